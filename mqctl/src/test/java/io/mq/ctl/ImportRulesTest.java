@@ -1,8 +1,5 @@
 package io.mq.ctl;
 
-import io.mq.ctl.chaos.faults.OutagePart;
-import io.mq.ctl.chaos.search.judge.Judge;
-import io.mq.ctl.chaos.faults.Outage;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
@@ -18,6 +15,9 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.faults.Cue;
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.faults.OutagePart;
+import io.mq.ctl.chaos.search.judge.Judge;
 import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.AdminClient;
@@ -174,20 +174,25 @@ class ImportRulesTest {
 
   @Test
   void the_judge_of_a_search_knows_neither_its_plan_nor_its_order() {
- neverUses("..search.[model|judge]", resideInAPackage("..search.[plan|order|loop]"));
- neverUses("..search.plan", resideInAPackage("..search.[order|loop]"));
- neverUses("..search.order", belongToAnyOf(Judge.class));
-}
+    neverUses("..search.[model|judge]", resideInAPackage("..search.[plan|order|loop]"));
+    neverUses("..search.plan", resideInAPackage("..search.[order|loop]"));
+    neverUses("..search.order", belongToAnyOf(Judge.class));
+  }
 
-@Test
-void only_the_list_of_outages_names_one() {
- for (Outage outage : Outage.values()) {
-  noClasses().that().doNotBelongToAnyOf(Outage.class).should().accessField(Outage.class, outage.name()).check(MAIN);
- }
-}
+  @Test
+  void only_the_list_of_outages_names_one() {
+    for (Outage outage : Outage.values()) {
+      noClasses()
+          .that()
+          .doNotBelongToAnyOf(Outage.class)
+          .should()
+          .accessField(Outage.class, outage.name())
+          .check(MAIN);
+    }
+  }
 
-@Test
-void the_loop_of_a_search_is_pure() {
+  @Test
+  void the_loop_of_a_search_is_pure() {
     usesOnly(
         "io.mq.ctl.chaos.search.[model|judge|plan|order|loop]",
         resideInAnyPackage("java.lang..", "java.util", "java.util.[function|regex|stream]")
@@ -200,7 +205,9 @@ void the_loop_of_a_search_is_pure() {
                     Point.class,
                     PointPattern.class,
                     Points.class,
-                    Cue.class, Outage.class, OutagePart.class,
+                    Cue.class,
+                    Outage.class,
+                    OutagePart.class,
                     Cued.class,
                     Course.class,
                     DiskError.class,

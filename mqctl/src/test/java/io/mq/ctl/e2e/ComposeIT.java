@@ -269,8 +269,12 @@ class ComposeIT {
 
     assertSays(
         4,
-        "redis +- +worker EXITS\nseed +done +-\n.*VIOLATION After redis lost power, worker exited"
-            + " with 1 and stayed down: [^\n]* 1 of 1 new clusters.\n  worker \\| ",
+        "kill +- +done[^\n"
+            + "]*\n"
+            + "power-loss +worker EXITS +-.*VIOLATION After redis lost power, worker exited with 1"
+            + " and stayed down: [^\n"
+            + "]* 1 of 1 new clusters.\n"
+            + "  worker \\| ",
         run);
   }
 
@@ -327,7 +331,7 @@ class ComposeIT {
 
     assertSays(
         0,
-        "kept +back in [^\n]*\nlost [^\n]*no volume\n.*lost has no volume, so it came back",
+        "KEPT +LOST.*\nrecreate +back in [^\n]*no volume\n.*lost has no volume, so it came back",
         run);
   }
 

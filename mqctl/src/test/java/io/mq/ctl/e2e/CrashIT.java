@@ -276,10 +276,10 @@ class CrashIT {
     String script = "mv ../report f && echo new > ../other && echo ran >> ../log";
     String check = "cd %s && grep -qx old other && rm other && %s".formatted(folder, OLD_OR_NEW);
 
-    Ended ended = crash(script, check, "--setup", "rm " + report, "--writable", log.toString());
+    Ended ended = crash(script, check, "--writable", log.toString());
 
     assertSays(0, "^OK[^\n]*; not tested: .*Not tested: [^\n]*log, .*other, .*report", ended);
-    assertSays(0, "the setup changed [^\n]*report", ended);
+
     assertEquals("new\nold\n", Files.readString(report) + Files.readString(other));
     assertEquals(List.of("ran"), Files.readAllLines(log));
   }

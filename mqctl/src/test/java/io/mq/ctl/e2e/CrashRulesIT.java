@@ -10,6 +10,7 @@ import io.mq.ctl.e2e.Tool.Ended;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code mqctl chaos crash} without a script, its events, and tests that take several runs. */
@@ -77,8 +79,8 @@ class CrashRulesIT {
     String script = "mv f f~ && echo new > t && sync t && mv t f && sync . && rm f~";
 
     assertSays(
-        4,
-        "^VIOLATION[^\n]*f is missing; its old contents are in f~.*Next: [^\n]*--read",
+        5,
+        "^UNDECIDED add --read[^\n]*f is missing; its old contents are in f~.*Next: [^\n]*--read",
         crash(script));
     assertSays(
         0, "^OK.*Rule: the output of --read", crash(script, "--read", inData("cat f || cat f~")));
@@ -173,6 +175,132 @@ class CrashRulesIT {
         4,
         "^VIOLATION after a power loss.*VIOLATION after a kill",
         crash(script, "--check", inData("test -s f && test -e b -o ! -e a")));
+  }
+
+  @Test
+  void a_log_that_only_grows_comes_last_and_hides_no_loss() throws IOException {
+    Files.writeString(data.resolve("a.log"), "earlier\n");
+    String script = "echo start >> a.log && echo new > t && mv t f && echo done >> a.log";
+    String check =
+        "test -s f || { echo lost; exit 1; }; tail -1 a.log | grep -v start || ! echo cut";
+
+    assertSays(4, "^VIOLATION after a power loss[^\n]*f is empty", crash(script));
+    assertEquals(
+        List.of("f damage", "a.log cut-append"),
+        saved().objects("findings").stream()
+            .map(it -> it.text("file", "") + " " + it.text("harm", ""))
+            .toList());
+    assertSays(
+        4,
+        "^VIOLATION after a power loss[^\n]*lost.*after a kill[^\n]*cut",
+        crash(script, "--check", inData(check)));
+    assertSays(0, "^OK", crash(script, "--ignore", "*.log", "--skip", "power-loss"));
+  }
+
+  @Test
+  void gzip_can_lose_both_copies_unless_it_syncs() {
+    assertSays(4, "^VIOLATION[^\n]*f is gone, and f.gz.*Fix: sync", crash("gzip f"));
+    assertSays(0, "^OK", crash("gzip --synchronous f"));
+  }
+
+  @Test
+  void each_run_gets_the_input_and_may_end_as_a_linter_does() {
+    Ended ended = mqctl.run("new\n", words("cat > f; exit 1").toArray(String[]::new));
+
+    assertSays(4, "^VIOLATION after a kill .1 state.: f is empty.*write 4 bytes.*Confirmed", ended);
+    assertSays(0, "^OK[^\n]*the command exits with 1", crash(SAVE + "; exit 1"));
+    assertSays(
+        2,
+        "put -- before",
+        mqctl.run("", "chaos", "crash", "--data=" + data, "gzip", "--best", "f"));
+  }
+
+  @Test
+  void a_pipe_that_stays_open_and_silent_holds_no_test_up() throws Exception {
+    List<String> command = new ArrayList<>(List.of(mqctl.launcher().toString()));
+    command.addAll(words(SAVE, "--only=kill"));
+    Process test = new ProcessBuilder(command).redirectErrorStream(true).start();
+
+    String output = new String(test.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+    assertEquals(0, test.waitFor(), output);
+    assertTrue(output.contains("open but silent"), output);
+  }
+
+  @Test
+  void a_finding_about_a_full_disk_says_how_to_repeat_it() {
+    assertSays(
+        4,
+        "rename t to f +gives up the old contents.*exited with 0.*space came back. A disk that"
+            + " stays full",
+        crash("echo one > t; echo two >> t && mv t f", "--only=full-disk"));
+    assertSays(
+        4,
+        "unlink f +gives up.*exited with 3.*stayed full",
+        crash("echo new > t || { rm f; exit 3; }; mv t f", "--only=full-disk"));
+  }
+
+  @Test
+  void what_the_setup_changes_outside_is_seen_by_all_runs_and_changes_no_real_file()
+      throws IOException {
+    Path gone =
+        Files.writeString(Files.createDirectory(folder.resolve("gone")).resolve("x"), "real");
+    Files.createSymbolicLink(folder.resolve("link"), gone.getParent());
+    String setup = inData("rm -r ../gone ../link && mkdir ../link && cp f ../link/x");
+    String check =
+        inData("test ! -e ../gone && { cmp f ../link/x || grep -x new f; } && rm ../link/x");
+
+    assertSays(0, "^OK", crash("rm ../link/x && " + SAVE, "--setup", setup, "--check", check));
+    assertEquals("real", Files.readString(gone));
+    assertSays(
+        5,
+        "^UNDECIDED the check fails before the command's first call",
+        crash(SAVE, "--check", inData("grep -x new f")));
+  }
+
+  @Test
+  void no_daemon_outlives_its_check() {
+    String seconds = "600." + ProcessHandle.current().pid();
+    String check =
+        "setsid -w env -i sh -c 'sleep %s > /dev/null 2>&1 &'; test -s $MQ_DATA/f"
+            .formatted(seconds);
+
+    assertSays(0, "^OK", crash(SAVE, "--only=kill", "--check", check));
+
+    assertFalse(
+        ProcessHandle.allProcesses()
+            .anyMatch(it -> it.info().commandLine().orElse("").endsWith("sleep " + seconds)));
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "user.name", matches = "root")
+  void the_copy_keeps_its_owners_and_a_mount_inside_it_is_refused() throws Exception {
+    for (Path each : List.of(folder, data, data.resolve("f"))) {
+      Files.setAttribute(each, "unix:uid", 65534);
+    }
+    String asOwner = "setpriv --reuid=65534 --regid=65534 --clear-groups sh -c '%s'";
+    assertSays(
+        0,
+        "^OK",
+        crash(
+            asOwner.formatted(SAVE),
+            "--check",
+            inData(asOwner.formatted("cat $MQ_SAID && test -w f -a -s f"))));
+
+    List<String> mounted =
+        new ArrayList<>(
+            List.of(
+                "--mount",
+                "sh",
+                "-c",
+                "mount -t tmpfs none $0 && exec \"$@\"",
+                Files.createDirectory(data.resolve("m")).toString(),
+                mqctl.launcher().toString()));
+    mounted.addAll(words("echo new > m/t && sync m/t && mv m/t f"));
+    assertSays(
+        5,
+        "a mount of its own",
+        mqctl.runProgram(Path.of("/usr/bin/unshare"), mounted.toArray(String[]::new)));
   }
 
   @Test
@@ -292,7 +420,7 @@ class CrashRulesIT {
 
     assertSays(
         0,
-        "^OK checked 3 of 10 states[^\n]*each of their 3 shapes.*same command",
+        "^OK checked 3 of 10 states[^\n]*each of their 3 kinds.*same command",
         crash(script, options));
     Files.writeString(check, "test -s $MQ_DATA/f");
     assertSays(0, "^OK checked 10 states", crash(script, options));

@@ -109,7 +109,7 @@ class OutagesIT {
 
   @TempDir Path folder;
   private Tool mqctl;
-private String length = "300ms";
+  private String length = "300ms";
 
   @BeforeEach
   void open() throws Exception {
@@ -170,8 +170,9 @@ private String length = "300ms";
     Ended run =
         chaos(
             "none",
-            "search --only vanish,new-address,late-start,long-stop,long-cut,long-reset,reboot,hang,late-boot,reschedule,overloaded,maintenance,warming-up --skip shop,points"
-                + " --for 1s --long 2s --jobs 1");
+            "search --only"
+                + " vanish,new-address,late-start,long-stop,long-cut,long-reset,reboot,hang,late-boot,reschedule,overloaded,maintenance,warming-up"
+                + " --skip shop,points --for 1s --long 2s --jobs 1");
 
     assertSays(0, "a long one 2s.*OK The system came back from all 13 faults", run);
   }
@@ -207,46 +208,49 @@ private String length = "300ms";
 
   @Test
   void a_reboot_a_hang_and_an_error_status_each_show_a_bug_that_a_kill_misses() throws Exception {
- length = "2500ms";
- assertStaysBroken("hates-silence", "reboot");
- assertStaysBroken("waits", "hang");
- assertStaysBroken("leaks", "overloaded");
-}
+    length = "2500ms";
+    assertStaysBroken("hates-silence", "reboot");
+    assertStaysBroken("waits", "hang");
+    assertStaysBroken("leaks", "overloaded");
+  }
 
-@Test
-void an_error_status_does_not_apply_to_another_protocol() throws Exception {
- length = "1s";
- Files.writeString(folder.resolve("test.sh"), "sleep 0.2; curl -sS -m 5 http://shop:7000/");
+  @Test
+  void an_error_status_does_not_apply_to_another_protocol() throws Exception {
+    length = "1s";
+    Files.writeString(folder.resolve("test.sh"), "sleep 0.2; curl -sS -m 5 http://shop:7000/");
 
- assertSays(5, "UNDECIDED [^\n]*does not apply", survive("none", "kind: overloaded"));
-}
+    assertSays(5, "UNDECIDED [^\n]*does not apply", survive("none", "kind: overloaded"));
+  }
 
-@Test
-void a_kill_before_a_reply_closes_the_connection_as_a_real_one_does() throws Exception {
- LiveRun.ok(survive("none", "kind: kill, before: reply POST"), runs());
+  @Test
+  void a_kill_before_a_reply_closes_the_connection_as_a_real_one_does() throws Exception {
+    LiveRun.ok(survive("none", "kind: kill, before: reply POST"), runs());
 
- String log = Files.readString(runs().resolve("latest/logs/n2.log"));
- assertTrue(log.contains("closed connection without response"), log);
-}
+    String log = Files.readString(runs().resolve("latest/logs/n2.log"));
+    assertTrue(log.contains("closed connection without response"), log);
+  }
 
-@Test
-void tests_that_never_pass_are_quoted_and_not_the_fault_that_waits_for_them() throws Exception {
- Files.writeString(folder.resolve("test.sh"), "sleep 0.5; echo 'Error: no plugin'; exit 1");
+  @Test
+  void tests_that_never_pass_are_quoted_and_not_the_fault_that_waits_for_them() throws Exception {
+    Files.writeString(folder.resolve("test.sh"), "sleep 0.5; echo 'Error: no plugin'; exit 1");
 
- Ended run = survive("none", "kind: kill, before: reply POST");
+    Ended run = survive("none", "kind: kill, before: reply POST");
 
- assertSays(5, "UNDECIDED (?![^\n]*never began).*no plugin", run);
-}
+    assertSays(5, "UNDECIDED (?![^\n]*never began).*no plugin", run);
+  }
 
-@Test
-void a_service_that_connects_only_once_exits_when_it_starts_first() throws Exception {
+  @Test
+  void a_service_that_connects_only_once_exits_when_it_starts_first() throws Exception {
     assertSays(
         4,
-        "VIOLATION After bank was down while [^\n]* shop exited with 1 [^\n]*no bank at the start.*stopped at its first violation",
+        "VIOLATION After bank was down while [^\n"
+            + "]* shop exited with 1 [^\n"
+            + "]*no bank at the start.*stopped at its first violation",
         chaos("tries-once", "search --only bank:late-start --fail-fast"));
     String page = Files.readString(folder.resolve("runs/latest/report.html"));
     assertTrue(
-        page.matches("(?s).*VIOLATION</b>.*<table>.*href=\"[^\"]*repeat[^\"]*/report.html.*"), page);
+        page.matches("(?s).*VIOLATION</b>.*<table>.*href=\"[^\"]*repeat[^\"]*/report.html.*"),
+        page);
   }
 
   @Test

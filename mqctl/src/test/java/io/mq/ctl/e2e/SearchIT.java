@@ -96,9 +96,12 @@ class SearchIT {
     assertSays(5, "UNDECIDED .* Left: n1:kill, n1:pause", search(options + " --time 100ms"));
     assertSays(
         4,
-        "Continuing the search.*n1 +NOT BACK +back in \\d+ s\n.*VIOLATION After n1 was killed,"
-            + " [^\n]* within 5s: \"AssertionError: no fixture\". 1 of 1 new clusters."
-            + "\n  .*test \\| AssertionError",
+        "Continuing the search.*Confirmed VIOLATION.*\n"
+            + "kill +NOT BACK\n"
+            + "pause +back in \\d+ s\n"
+            + ".*VIOLATION After n1 was killed, [^\n"
+            + "]* within 5s: \"AssertionError: no fixture\". 1 of 1 new clusters.\n"
+            + "  .*test \\| AssertionError",
         search(options));
 
     String junit = Files.readString(folder.resolve("junit.xml"));
@@ -169,7 +172,7 @@ class SearchIT {
   void a_built_in_workload_is_searched_too() {
     assertSays(
         0,
-        "n2 +back in \\d+ s.*OK The system came back from the fault",
+        "OUTAGE +N2\nkill +back in \\d+ s.*OK The system came back from the fault",
         mqctl.run("chaos search -n 3 --only n2:kill --for 500ms --rate 50 --runs " + folder));
   }
 }

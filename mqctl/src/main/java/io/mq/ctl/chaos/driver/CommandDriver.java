@@ -110,7 +110,7 @@ public final class CommandDriver implements Driver {
   @Override
   public IntPredicate probe() throws InterruptedException {
     clearedMillis = run.clock().millis();
-    
+
     tests.await();
     return _ -> true;
   }

@@ -91,7 +91,8 @@ public final class Course {
    * @param data the pairs of hosts that have sent data in this run
    * @param http those that have sent a request in plain HTTP/1 since the cluster started
    */
-  public record Talks(long time, List<Talk> connections, List<Talk> data, List<Talk> http) implements Observation {}
+  public record Talks(long time, List<Talk> connections, List<Talk> data, List<Talk> http)
+      implements Observation {}
 
   public record Talk(String from, String to) {}
 

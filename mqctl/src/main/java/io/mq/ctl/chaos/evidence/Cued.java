@@ -22,7 +22,13 @@ public final class Cued {
    * @param near if it had none, the last points of its nodes, provided that points were counted
    */
   public record FaultBegun(
-      long time, long injected, int index, String name, List<String> nodes, String point, List<String> near)
+      long time,
+      long injected,
+      int index,
+      String name,
+      List<String> nodes,
+      String point,
+      List<String> near)
       implements Observation {}
 
   /**

@@ -22,7 +22,8 @@ final class TalkWitness implements Witness {
                     new Course.Talks(
                         clock.nanos(),
                         talks(all, it -> it.openedMillis() > 0),
-                        talks(all, it -> it.dataMillis() >= startMillis), talks(all, Conversation::asksInHttp))));
+                        talks(all, it -> it.dataMillis() >= startMillis),
+                        talks(all, Conversation::asksInHttp))));
   }
 
   private static List<Course.Talk> talks(List<Conversation> all, Predicate<Conversation> test) {

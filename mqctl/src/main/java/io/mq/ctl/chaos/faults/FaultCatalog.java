@@ -17,7 +17,6 @@ public final class FaultCatalog {
               ProcessFaults.RESTART,
               ProcessFaults.CRASH_LOOP,
               ProcessFaults.PAUSE,
-              
               PartitionFaults.PARTITION,
               PartitionFaults.ONE_WAY,
               PartitionFaults.ISOLATE,
@@ -56,10 +55,10 @@ public final class FaultCatalog {
               ClientFaults.TIMEOUT));
 
   static {
- ALL.addAll(ALL.indexOf(ProcessFaults.PAUSE) + 1, MachineFaults.ALL);
-}
+    ALL.addAll(ALL.indexOf(ProcessFaults.PAUSE) + 1, MachineFaults.ALL);
+  }
 
-private FaultCatalog() {}
+  private FaultCatalog() {}
 
   /** Adds a fault for a test, and returns what removes it again. */
   static Runnable register(FaultKind kind) {

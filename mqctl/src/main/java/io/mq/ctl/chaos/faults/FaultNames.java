@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.faults;
 
-import java.util.HashMap;
 import io.mq.ctl.support.Suggestions;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,8 +19,6 @@ public final class FaultNames {
       "restart means SIGKILL in schedules and --faults, but SIGTERM in a search and as a command;"
           + " kill and terminate mean the same everywhere.";
 
-  
-
   /**
    * What a name stands for.
    *
@@ -36,17 +34,20 @@ public final class FaultNames {
   }
 
   private static final Map<String, Meaning> OTHERS =
-      new HashMap<>(Map.ofEntries(Map.entry("restart", new Meaning("restart", Map.of(), 0, RESTART)),
-          Map.entry("block", new Meaning("isolate")),
-          Map.entry("stop", new Meaning("terminate")),
-          Map.entry("elect", new Meaning("election")),
-          Map.entry("transfer-leader", new Meaning("transfer")),
-          Map.entry("failed-sync", new Meaning("disk-fail")),
-          Map.entry("slow-disk", new Meaning("disk-slow"))));
+      new HashMap<>(
+          Map.ofEntries(
+              Map.entry("restart", new Meaning("restart", Map.of(), 0, RESTART)),
+              Map.entry("block", new Meaning("isolate")),
+              Map.entry("stop", new Meaning("terminate")),
+              Map.entry("elect", new Meaning("election")),
+              Map.entry("transfer-leader", new Meaning("transfer")),
+              Map.entry("failed-sync", new Meaning("disk-fail")),
+              Map.entry("slow-disk", new Meaning("disk-slow"))));
 
   static {
     for (Outage outage : Outage.ofTable()) {
-      if (outage.has(OutagePart.Lasts.OVER_A_MINUTE) || !outage.faults().getFirst().kind().equals(outage.word())) {
+      if (outage.has(OutagePart.Lasts.OVER_A_MINUTE)
+          || !outage.faults().getFirst().kind().equals(outage.word())) {
         OTHERS.putIfAbsent(outage.word(), meaningOf(outage));
       }
     }
@@ -82,8 +83,16 @@ public final class FaultNames {
       return new Meaning(outage.word(), Map.of(), millis, "");
     }
     List<Outage.Fault> faults = outage.faults();
-    String remark = outage.word() + " is " + faults.getFirst().kind() + (millis == 0 ? "" : " for " + millis / 1_000 + "s")
-        + (faults.size() == 1 ? ", or until the run ends." : " here; to hit the clients too, as a search does, add " + faults.getLast().kind() + ".");
+    String remark =
+        outage.word()
+            + " is "
+            + faults.getFirst().kind()
+            + (millis == 0 ? "" : " for " + millis / 1_000 + "s")
+            + (faults.size() == 1
+                ? ", or until the run ends."
+                : " here; to hit the clients too, as a search does, add "
+                    + faults.getLast().kind()
+                    + ".");
     return new Meaning(faults.getFirst().kind(), faults.getFirst().settings(), millis, remark);
   }
 

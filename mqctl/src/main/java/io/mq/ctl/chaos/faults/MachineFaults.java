@@ -1,28 +1,27 @@
 package io.mq.ctl.chaos.faults;
 
-import io.mq.shared.fault.FaultEvidence;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.stream.Stream;
-import io.mq.ctl.chaos.faults.OutagePart.Returns;
+import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.OutagePart.Lasts;
 import io.mq.ctl.chaos.faults.OutagePart.Meets;
 import io.mq.ctl.chaos.faults.OutagePart.Open;
-import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.chaos.system.Need;
 import io.mq.ctl.cluster.fault.Machines;
 import io.mq.ctl.cluster.fault.Tells;
 import io.mq.ctl.os.sidecar.Conversation;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
+import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The faults that are built from the parts of an {@link Outage}, where no plain fault does it. */
 final class MachineFaults {
@@ -33,8 +32,6 @@ final class MachineFaults {
 
   private static final Setting<List<String>> STARTING =
       Setting.list("starting", "names of nodes", word -> word);
-
-  
 
   /** The sidecar records an exit a moment after it has happened. */
   private static final long EXIT_MILLIS = 2_000;
@@ -52,9 +49,11 @@ final class MachineFaults {
             .needs(Need.PROCESSES, Need.SANDBOX)
             .impacts(outage.stopsNodes() ? Impact.RESTARTS : Impact.LINKS)
             .planner(RandomFault::onLeaderOrNode)
-            .injector((fault, target) -> outage.has(Lasts.FROM_THE_START)
-                ? beginBeforeCallers(outage, fault, target)
-                : begin(outage, fault, target.select(fault.nodes()), target));
+            .injector(
+                (fault, target) ->
+                    outage.has(Lasts.FROM_THE_START)
+                        ? beginBeforeCallers(outage, fault, target)
+                        : begin(outage, fault, target.select(fault.nodes()), target));
     if (outage.endsInSilence()) {
       kind.settings(TELLS);
     }
@@ -78,7 +77,9 @@ final class MachineFaults {
   }
 
   private static String summary(Outage outage) {
-    return "A node is " + detail(outage, outage.has(Returns.AT_NEW_ADDRESS)).replace("vanished", "gone without a word")
+    return "A node is "
+        + detail(outage, outage.has(Returns.AT_NEW_ADDRESS))
+            .replace("vanished", "gone without a word")
         + (outage.has(Lasts.FROM_THE_START) ? " while its callers start" : "");
   }
 
@@ -89,7 +90,9 @@ final class MachineFaults {
     } else if (outage.has(Returns.WITH_ONLY_VOLUMES)) {
       state = "removed, to be created again";
     } else if (outage.has(Open.CLOSED)) {
-      state = (outage.has(Lasts.FROM_THE_START) ? "down" : "killed") + (outage.has(Meets.SILENCE) ? " and silent" : "");
+      state =
+          (outage.has(Lasts.FROM_THE_START) ? "down" : "killed")
+              + (outage.has(Meets.SILENCE) ? " and silent" : "");
     } else {
       state = outage.has(Open.FROZEN) ? "frozen, to die without a word" : "vanished";
     }
@@ -105,28 +108,34 @@ final class MachineFaults {
     return target.system().machines().orElseThrow();
   }
 
-  private static Injected begin(Outage outage, PlannedFault fault, List<NodeId> nodes, Target target) {
+  private static Injected begin(
+      Outage outage, PlannedFault fault, List<NodeId> nodes, Target target) {
     boolean moves = outage.has(Returns.AT_NEW_ADDRESS) || alsoMoves(fault);
     String detail = detail(outage, moves);
     if (outage.status().isPresent()) {
       return standIn(detail, outage.status().get(), nodes, machines(target));
     }
-    List<NodeId> hit = outage.has(Open.FROZEN) ? target.system().pause(nodes) : stop(outage, fault, nodes, target);
-    return new Injected(detail, hit, () -> {
-      if (outage.has(Open.FROZEN)) {
-        var _ = stop(outage, fault, hit, target);
-      }
-      if (moves) {
-        hit.forEach(machines(target)::move);
-      }
-      if (outage.has(Returns.WITH_ONLY_VOLUMES)) {
-        hit.forEach(machines(target)::recreate);
-      }
-      target.start(hit);
-    });
+    List<NodeId> hit =
+        outage.has(Open.FROZEN) ? target.system().pause(nodes) : stop(outage, fault, nodes, target);
+    return new Injected(
+        detail,
+        hit,
+        () -> {
+          if (outage.has(Open.FROZEN)) {
+            var _ = stop(outage, fault, hit, target);
+          }
+          if (moves) {
+            hit.forEach(machines(target)::move);
+          }
+          if (outage.has(Returns.WITH_ONLY_VOLUMES)) {
+            hit.forEach(machines(target)::recreate);
+          }
+          target.start(hit);
+        });
   }
 
-  private static List<NodeId> stop(Outage outage, PlannedFault fault, List<NodeId> nodes, Target target) {
+  private static List<NodeId> stop(
+      Outage outage, PlannedFault fault, List<NodeId> nodes, Target target) {
     if (outage.endsInSilence()) {
       for (NodeId node : target.stoppable(nodes)) {
         machines(target).unplug(node, fault.settings().get(TELLS), outage.has(Open.CLOSED));
@@ -135,10 +144,13 @@ final class MachineFaults {
     return target.stop(nodes, outage.has(Open.DRAINED));
   }
 
-  private static Injected standIn(String detail, int status, List<NodeId> nodes, Machines machines) {
+  private static Injected standIn(
+      String detail, int status, List<NodeId> nodes, Machines machines) {
     Map<NodeId, FaultEvidence> seen = new HashMap<>();
     nodes.forEach(node -> machines.standIn(node, status));
-    return new Injected(detail, nodes,
+    return new Injected(
+        detail,
+        nodes,
         () -> nodes.forEach(node -> seen.computeIfAbsent(node, machines::endStandIn)),
         false,
         () -> seen.values().stream().reduce(FaultEvidence::plus),
@@ -170,7 +182,12 @@ final class MachineFaults {
               return Optional.of(done).filter(all -> all.containsAll(starting));
             });
     return new Injected(
-        begun.detail() + " while " + names(starting) + " started", begun.victims(), begun.clear(), false, begun.evidence(), begun.hasActed());
+        begun.detail() + " while " + names(starting) + " started",
+        begun.victims(),
+        begun.clear(),
+        false,
+        begun.evidence(),
+        begun.hasActed());
   }
 
   /** A node that exits at once has started all the same. Any other failure is one of the fault. */

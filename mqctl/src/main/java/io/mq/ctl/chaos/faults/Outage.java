@@ -1,36 +1,38 @@
 package io.mq.ctl.chaos.faults;
 
-import io.mq.ctl.os.disk.DiskError;
-import java.util.Optional;
-import java.util.List;
-import java.util.Map;
-import io.mq.ctl.os.point.Point;
-import java.util.stream.Stream;
-import java.util.Locale;
+import static io.mq.ctl.chaos.faults.OutagePart.Lasts.FROM_THE_START;
+import static io.mq.ctl.chaos.faults.OutagePart.Lasts.OVER_A_MINUTE;
+import static io.mq.ctl.chaos.faults.OutagePart.Lasts.SECONDS;
+import static io.mq.ctl.chaos.faults.OutagePart.Meets.HTTP_429;
+import static io.mq.ctl.chaos.faults.OutagePart.Meets.HTTP_503;
 import static io.mq.ctl.chaos.faults.OutagePart.Meets.REFUSAL;
 import static io.mq.ctl.chaos.faults.OutagePart.Meets.SILENCE;
 import static io.mq.ctl.chaos.faults.OutagePart.Meets.THE_SAME;
-import static io.mq.ctl.chaos.faults.OutagePart.Meets.HTTP_429;
-import static io.mq.ctl.chaos.faults.OutagePart.Meets.HTTP_503;
-import static io.mq.ctl.chaos.faults.OutagePart.Lasts.SECONDS;
-import static io.mq.ctl.chaos.faults.OutagePart.Lasts.OVER_A_MINUTE;
-import static io.mq.ctl.chaos.faults.OutagePart.Lasts.FROM_THE_START;
 import static io.mq.ctl.chaos.faults.OutagePart.Returns.AS_IT_WAS;
-import static io.mq.ctl.chaos.faults.OutagePart.Returns.RESTARTED;
 import static io.mq.ctl.chaos.faults.OutagePart.Returns.AT_NEW_ADDRESS;
-import static io.mq.ctl.chaos.faults.OutagePart.Returns.WITH_ONLY_VOLUMES;
+import static io.mq.ctl.chaos.faults.OutagePart.Returns.RESTARTED;
 import static io.mq.ctl.chaos.faults.OutagePart.Returns.WITH_ONLY_SYNCED;
-import io.mq.ctl.chaos.faults.OutagePart.Open;
-import io.mq.ctl.chaos.faults.OutagePart.Meets;
+import static io.mq.ctl.chaos.faults.OutagePart.Returns.WITH_ONLY_VOLUMES;
+
 import io.mq.ctl.chaos.faults.OutagePart.Lasts;
+import io.mq.ctl.chaos.faults.OutagePart.Meets;
+import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
+import io.mq.ctl.os.disk.DiskError;
+import io.mq.ctl.os.point.Point;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What can happen to a service: a name from life for one answer to each of four questions. All else
- * follows from those answers, so other code asks for a {@link OutagePart part}, and names no outage.
+ * follows from those answers, so other code asks for a {@link OutagePart part}, and names no
+ * outage.
  *
- * <p>The list covers each pair of answers that can occur together and do not mask each other, which a
- * test checks. The plainest outages come first.
+ * <p>The list covers each pair of answers that can occur together and do not mask each other, which
+ * a test checks. The plainest outages come first.
  */
 @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
 public enum Outage {
@@ -43,19 +45,40 @@ public enum Outage {
   POWER_LOSS("lost power", Open.SILENT, SILENCE, SECONDS, WITH_ONLY_SYNCED),
   VANISH("vanished", Open.SILENT, SILENCE, SECONDS, RESTARTED),
   NEW_ADDRESS("came back at a new address", Open.CLOSED, REFUSAL, SECONDS, AT_NEW_ADDRESS),
-  LATE_START("was down while the services that use it started", Open.CLOSED, REFUSAL, FROM_THE_START, RESTARTED),
+  LATE_START(
+      "was down while the services that use it started",
+      Open.CLOSED,
+      REFUSAL,
+      FROM_THE_START,
+      RESTARTED),
   RECREATE("was recreated", Open.DRAINED, REFUSAL, SECONDS, WITH_ONLY_VOLUMES),
   LONG_STOP("was down for long", Open.CLOSED, REFUSAL, OVER_A_MINUTE, RESTARTED),
   LONG_CUT("was cut off for long", Open.SILENT, SILENCE, OVER_A_MINUTE, AS_IT_WAS),
   LONG_RESET("had its connections reset for long", Open.RESET, THE_SAME, OVER_A_MINUTE, AS_IT_WAS),
   REBOOT("was rebooted", Open.CLOSED, SILENCE, SECONDS, RESTARTED),
   HANG("hung and died without answering", Open.FROZEN, THE_SAME, SECONDS, RESTARTED),
-  LATE_BOOT("was silent while the services that use it started", Open.CLOSED, SILENCE, FROM_THE_START, RESTARTED),
-  RESCHEDULE("was gone for long and came back at a new address", Open.CLOSED, SILENCE, OVER_A_MINUTE, AT_NEW_ADDRESS),
-  FAILOVER("vanished and came back at a new address", Open.SILENT, SILENCE, SECONDS, AT_NEW_ADDRESS),
+  LATE_BOOT(
+      "was silent while the services that use it started",
+      Open.CLOSED,
+      SILENCE,
+      FROM_THE_START,
+      RESTARTED),
+  RESCHEDULE(
+      "was gone for long and came back at a new address",
+      Open.CLOSED,
+      SILENCE,
+      OVER_A_MINUTE,
+      AT_NEW_ADDRESS),
+  FAILOVER(
+      "vanished and came back at a new address", Open.SILENT, SILENCE, SECONDS, AT_NEW_ADDRESS),
   OVERLOADED("answered 429 for a while", Open.KEPT, HTTP_429, SECONDS, AS_IT_WAS),
   MAINTENANCE("answered 503 for long", Open.KEPT, HTTP_503, OVER_A_MINUTE, AS_IT_WAS),
-  WARMING_UP("answered 503 while the services that use it started", Open.KEPT, HTTP_503, FROM_THE_START, AS_IT_WAS),
+  WARMING_UP(
+      "answered 503 while the services that use it started",
+      Open.KEPT,
+      HTTP_503,
+      FROM_THE_START,
+      AS_IT_WAS),
   DISK_FAIL("had one sync fail", DiskError.SYNC_DROPS_BYTES),
   DISK_FULL("found its disk full", DiskError.FULL_ONCE);
 
@@ -97,20 +120,23 @@ public enum Outage {
 
   /** Returns the same, beginning with those that trigger the most bugs in public reports. */
   public static List<Outage> likeliestFirst() {
-    Stream<Outage> first = Stream.of(KILL, VANISH, LATE_START, NEW_ADDRESS, RESET, OVERLOADED, REBOOT, HANG);
+    Stream<Outage> first =
+        Stream.of(KILL, VANISH, LATE_START, NEW_ADDRESS, RESET, OVERLOADED, REBOOT, HANG);
     return Stream.concat(first, ofTable().stream()).distinct().toList();
   }
 
   /** Returns the outages that can strike at a point. */
   public static List<Outage> at(Point point) {
     return Stream.of(KILL, RESET, POWER_LOSS, DISK_FAIL, DISK_FULL, PAUSE)
-        .filter(each -> switch (each) {
-          case RESET -> point.kind() == Point.Kind.MESSAGE;
-          case POWER_LOSS -> point.unsyncedBytes() > 0;
-          case DISK_FAIL -> point.syncs();
-          case DISK_FULL -> point.grows();
-          default -> true;
-        })
+        .filter(
+            each ->
+                switch (each) {
+                  case RESET -> point.kind() == Point.Kind.MESSAGE;
+                  case POWER_LOSS -> point.unsyncedBytes() > 0;
+                  case DISK_FAIL -> point.syncs();
+                  case DISK_FULL -> point.grows();
+                  default -> true;
+                })
         .toList();
   }
 
@@ -148,7 +174,9 @@ public enum Outage {
     return !has(AS_IT_WAS) || has(FROM_THE_START);
   }
 
-  /** Returns true if the service ends, and its machine does not tell the callers that it is down. */
+  /**
+   * Returns true if the service ends, and its machine does not tell the callers that it is down.
+   */
   boolean endsInSilence() {
     return !has(AS_IT_WAS) && !has(REFUSAL);
   }
@@ -189,7 +217,10 @@ public enum Outage {
     return List.of(has(Open.RESET) || has(Open.KEPT) ? RESET : PAUSE);
   }
 
-  /** Returns true if no plain fault does it, so that the catalog has one that is built from its parts. */
+  /**
+   * Returns true if no plain fault does it, so that the catalog has one that is built from its
+   * parts.
+   */
   boolean isOwnFault() {
     boolean isPlain = has(AS_IT_WAS) ? status().isEmpty() : has(RESTARTED) && has(REFUSAL);
     return has(FROM_THE_START) || !(isPlain || needsDisk());
@@ -199,7 +230,8 @@ public enum Outage {
   public List<Fault> faults() {
     if (isOwnFault() || needsDisk()) {
       // The tests are told, since a test that waits for ever is no fault of the system.
-      return List.of(new Fault(word, isOwnFault() && endsInSilence() ? Map.of("tells", "clients") : Map.of()));
+      return List.of(
+          new Fault(word, isOwnFault() && endsInSilence() ? Map.of("tells", "clients") : Map.of()));
     }
     Map<String, String> delay = Map.of("delayMillis", "300");
     return switch ((Open) parts.getFirst()) {
@@ -209,7 +241,8 @@ public enum Outage {
       case SILENT -> List.of(new Fault("isolate"), new Fault("client-cut"));
       case SLOW -> List.of(new Fault("delay", delay), new Fault("client-delay", delay));
       // Requests still arrive, so that those who wait for their effects get a packet, and a reset.
-      case RESET -> List.of(new Fault("reset", Map.of("direction", "out")), new Fault("lost-reply"));
+      case RESET ->
+          List.of(new Fault("reset", Map.of("direction", "out")), new Fault("lost-reply"));
       case KEPT -> throw new IllegalStateException(this + " does nothing");
     };
   }

@@ -43,7 +43,7 @@ public final class Testbed implements AutoCloseable {
   private boolean isUnharmed = true;
   private UsualErrors usualErrors = new UsualErrors();
   private boolean hasJustPassed;
-  
+
   private boolean keepsData;
   private long startMillis;
 
@@ -92,7 +92,6 @@ public final class Testbed implements AutoCloseable {
             wasUsed || !trial.system().isTemporary(),
             hasJustPassed,
             startMillis,
-            
             keepsData,
             usualErrors,
             isUnharmed);
@@ -128,8 +127,6 @@ public final class Testbed implements AutoCloseable {
   public void keepLastPass(boolean isKept) {
     hasJustPassed = isKept;
   }
-
-  
 
   /** Says whether the next violations keep a data folder as their fault has left it. */
   public void keepData(boolean keeps) {

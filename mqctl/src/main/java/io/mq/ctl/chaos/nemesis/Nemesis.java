@@ -418,7 +418,9 @@ public final class Nemesis {
                 clock.nanos(),
                 item.index,
                 plan.name(),
-                words(injected.victims()), point, point.isEmpty() ? near(injected.victims()) : List.of()));
+                words(injected.victims()),
+                point,
+                point.isEmpty() ? near(injected.victims()) : List.of()));
       }
       // Counts from now: on a busy machine, injecting can take as long as the fault should last.
       long endMillis = clock.millis() + plan.forMillis();
@@ -430,10 +432,10 @@ public final class Nemesis {
   }
 
   private List<String> near(List<NodeId> victims) {
- return target.system().points().map(points -> points.latest(words(victims))).orElse(List.of());
-}
+    return target.system().points().map(points -> points.latest(words(victims))).orElse(List.of());
+  }
 
-private void fail(Item item, long beganNanos, String problem) {
+  private void fail(Item item, long beganNanos, String problem) {
     add(FaultOutcome.missed(beganNanos, item.plan.name(), problem));
     if (item.isCued()) {
       miss(item, false, ("had no effect. " + problem).strip());

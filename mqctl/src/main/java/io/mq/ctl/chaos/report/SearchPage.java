@@ -1,15 +1,12 @@
 package io.mq.ctl.chaos.report;
 
-import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.shared.page.PageFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Gatherers;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * The report of a search: its verdict, its table, and then the evidence of each finding.
@@ -18,40 +15,52 @@ import java.util.stream.Stream;
  * @param sections the verdict first
  * @param tables further ones, each with its headings first
  */
-public record SearchPage(List<List<Cell>> rows, List<String> legend, List<Section> sections, List<List<List<String>>> tables) {
-/** A cell of the table, with the folder of its trial if it has one. */
-public record Cell(String text, String folder, Status status) {
- public static Cell plain(String text) {
-  return new Cell(text, "", Status.OK);
- }
-}
-
-/** A verdict with its evidence, and the folder of its trial if it has one. */
-public record Section(Status status, String reason, List<String> lines, String folder) {}
-
-/** Writes the page, which works offline. */
-public void write(Path file) throws IOException {
- StringBuilder html = new StringBuilder(heading(sections.getFirst()));
- html.append("<div class=\"sides\"><div><table>\n<tr>");
- rows.getFirst().forEach(cell -> html.append(element("th", cell.text())));
- for (List<Cell> row : rows.subList(1, rows.size())) {
-  html.append("</tr>\n<tr>");
-  row.forEach(cell -> html.append("<td class=\"" + cell.status() + "\">" + link(cell.text(), cell.folder()) + "</td>"));
- }
- html.append("</tr>\n</table>\n");
- legend.forEach(line -> html.append(element("p", line)));
- html.append("</div><div>\n");
- for (Section section : sections) {
-  html.append(section.equals(sections.getFirst()) ? "" : heading(section));
-  if (!section.lines().isEmpty()) {
-   html.append(element("pre", String.join("\n", section.lines())));
+public record SearchPage(
+    List<List<Cell>> rows,
+    List<String> legend,
+    List<Section> sections,
+    List<List<List<String>>> tables) {
+  /** A cell of the table, with the folder of its trial if it has one. */
+  public record Cell(String text, String folder, Status status) {
+    public static Cell plain(String text) {
+      return new Cell(text, "", Status.OK);
+    }
   }
-  if (!section.folder().isEmpty()) {
-   html.append("<p>" + link("The trial, with its timeline and output", section.folder()) + "</p>\n");
-  }
- }
- html.append("</div></div>");
- for (List<List<String>> table : tables) {
+
+  /** A verdict with its evidence, and the folder of its trial if it has one. */
+  public record Section(Status status, String reason, List<String> lines, String folder) {}
+
+  /** Writes the page, which works offline. */
+  public void write(Path file) throws IOException {
+    StringBuilder html = new StringBuilder(heading(sections.getFirst()));
+    html.append("<div class=\"sides\"><div><table>\n<tr>");
+    rows.getFirst().forEach(cell -> html.append(element("th", cell.text())));
+    for (List<Cell> row : rows.subList(1, rows.size())) {
+      html.append("</tr>\n<tr>");
+      row.forEach(
+          cell ->
+              html.append(
+                  "<td class=\""
+                      + cell.status()
+                      + "\">"
+                      + link(cell.text(), cell.folder())
+                      + "</td>"));
+    }
+    html.append("</tr>\n</table>\n");
+    legend.forEach(line -> html.append(element("p", line)));
+    html.append("</div><div>\n");
+    for (Section section : sections) {
+      html.append(section.equals(sections.getFirst()) ? "" : heading(section));
+      if (!section.lines().isEmpty()) {
+        html.append(element("pre", String.join("\n", section.lines())));
+      }
+      if (!section.folder().isEmpty()) {
+        html.append(
+            "<p>" + link("The trial, with its timeline and output", section.folder()) + "</p>\n");
+      }
+    }
+    html.append("</div></div>");
+    for (List<List<String>> table : tables) {
       html.append("\n<table>");
       for (int i = 0; i < table.size(); i++) {
         String tag = i == 0 ? "th" : "td";
@@ -65,12 +74,15 @@ public void write(Path file) throws IOException {
   }
 
   private static String heading(Section section) {
- return "<h2><b class=\"%s\">%1$s</b> %s</h2>\n".formatted(section.status(), Report.html(section.reason()));
-}
+    return "<h2><b class=\"%s\">%1$s</b> %s</h2>\n"
+        .formatted(section.status(), Report.html(section.reason()));
+  }
 
-private static String link(String text, String folder) {
- return folder.isEmpty() ? Report.html(text) : "<a href=\"" + Report.url(folder + "/report.html") + "\">" + Report.html(text) + "</a>";
-}
+  private static String link(String text, String folder) {
+    return folder.isEmpty()
+        ? Report.html(text)
+        : "<a href=\"" + Report.url(folder + "/report.html") + "\">" + Report.html(text) + "</a>";
+  }
 
   private static String element(String name, String text) {
     return "<" + name + ">" + Report.html(text) + "</" + name + ">";

@@ -1,10 +1,10 @@
 package io.mq.ctl.chaos.search;
 
-import io.mq.ctl.chaos.search.model.KnownPoint;
+import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.judge.Ledger.State;
 import io.mq.ctl.chaos.search.judge.Ledger.Tally;
-import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.loop.Progress;
+import io.mq.ctl.chaos.search.model.KnownPoint;
 import io.mq.ctl.os.point.Points;
 import io.mq.shared.json.Json;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.mq.ctl.chaos.search;
 
-import io.mq.ctl.chaos.search.loop.Cell;
 import io.mq.ctl.chaos.search.judge.Finding;
-import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.judge.Proof;
+import io.mq.ctl.chaos.search.loop.Cell;
+import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import java.util.ArrayList;
 import java.util.List;

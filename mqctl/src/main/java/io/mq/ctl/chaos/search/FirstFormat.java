@@ -1,27 +1,27 @@
 package io.mq.ctl.chaos.search;
 
+import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
-import io.mq.ctl.chaos.search.model.Attempt;
-import io.mq.ctl.chaos.search.model.Attempt.Share;
 import io.mq.ctl.chaos.search.judge.Baseline;
-import io.mq.ctl.chaos.search.judge.ParallelSafety;
 import io.mq.ctl.chaos.search.judge.Finding;
-import io.mq.ctl.chaos.search.model.KnownPoint;
-import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.judge.Ledger.State;
 import io.mq.ctl.chaos.search.judge.Ledger.Tally;
+import io.mq.ctl.chaos.search.judge.ParallelSafety;
+import io.mq.ctl.chaos.search.judge.Proof;
+import io.mq.ctl.chaos.search.judge.Trust;
+import io.mq.ctl.chaos.search.loop.Saved;
+import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.search.model.Attempt.Share;
 import io.mq.ctl.chaos.search.model.FaultVariant;
+import io.mq.ctl.chaos.search.model.KnownPoint;
+import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.model.Move;
-import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Pace;
-import io.mq.ctl.chaos.search.plan.PointCatalog;
-import io.mq.ctl.chaos.search.judge.Proof;
 import io.mq.ctl.chaos.search.model.Recipe;
-import io.mq.ctl.chaos.search.loop.Saved;
 import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.search.model.Topology;
-import io.mq.ctl.chaos.search.judge.Trust;
+import io.mq.ctl.chaos.search.plan.PointCatalog;
 import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
@@ -166,7 +166,8 @@ final class FirstFormat {
           new Attempt(key, "", Share.TABLE, List.of(move), List.of(service.node()), "");
       long controlledMillis = 0;
       for (JsonObject control : table.objects("controls")) {
-        boolean fits = control.truth("isSupervised", false) == (outage.has(Returns.WITH_ONLY_SYNCED));
+        boolean fits =
+            control.truth("isSupervised", false) == (outage.has(Returns.WITH_ONLY_SYNCED));
         controlledMillis = Math.max(controlledMillis, fits ? control.number("millis") : 0);
       }
       add(cell, outcome, attempt, Optional.empty(), controlledMillis);
@@ -232,7 +233,8 @@ final class FirstFormat {
             outcome,
             !isProven && outcome.shows(Symptom.Kind.TEST_FAILS::equals) && fragile.isPresent(),
             recipe,
-            new Finding.Sighting(recipe, true, 0, List.of()), new Proof(tries, repeats, Math.max(1, tries) * RUNS_PER_TRY, 0, 0, isProven),
+            new Finding.Sighting(recipe, true, 0, List.of()),
+            new Proof(tries, repeats, Math.max(1, tries) * RUNS_PER_TRY, 0, 0, isProven),
             repeats == 0 ? tries : 0,
             old.texts("also").size() > 1 ? old.texts("also") : List.of()));
   }
@@ -261,7 +263,8 @@ final class FirstFormat {
         symptom.map(it -> new Symptom(it, text, text, reason, Optional.empty(), millis)),
         text,
         reason,
-        new Outcome.Run(old.text("folder"), old.text("command"), old.texts("details"), victims, List.of()),
+        new Outcome.Run(
+            old.text("folder"), old.text("command"), old.texts("details"), victims, List.of()),
         old.number("failures"),
         symptom.isPresent() ? 0 : millis);
   }

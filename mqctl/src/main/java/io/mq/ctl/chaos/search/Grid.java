@@ -1,18 +1,18 @@
 package io.mq.ctl.chaos.search;
 
-import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.chaos.faults.Cue;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.FaultNames;
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.launch.ChaosLauncher;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.model.Move;
-import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.model.Selection;
 import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.system.Need;
@@ -69,7 +69,13 @@ record Grid(Layout layout, Traits traits) {
           .forEach(fits::add);
       services.add(
           new Service(
-              node.id(), node.name(), node.group(), node.selector(), node.isContainer(), fits, node.isStock()));
+              node.id(),
+              node.name(),
+              node.group(),
+              node.selector(),
+              node.isContainer(),
+              fits,
+              node.isStock()));
     }
     boolean hasPoints =
         !traits.isMqnode()
@@ -87,7 +93,10 @@ record Grid(Layout layout, Traits traits) {
     return (mayStop || !outage.stopsNodes())
         && (nodes > 1 || !outage.needsCallers())
         && (node.hasVolumes() || !outage.needsDisk())
-        && !faults(outage.error().isPresent() ? Outage.plainest(Returns.WITH_ONLY_SYNCED) : outage, system, nodes)
+        && !faults(
+                outage.error().isPresent() ? Outage.plainest(Returns.WITH_ONLY_SYNCED) : outage,
+                system,
+                nodes)
             .isEmpty();
   }
 
@@ -155,7 +164,9 @@ record Grid(Layout layout, Traits traits) {
     List<Move> losses =
         layout.targets().stream()
             .filter(each -> isSupervised && each.hasDisk())
-            .map(each -> Move.after(0, Outage.plainest(Returns.WITH_ONLY_SYNCED), each.selector(), 0))
+            .map(
+                each ->
+                    Move.after(0, Outage.plainest(Returns.WITH_ONLY_SYNCED), each.selector(), 0))
             .toList();
     return plan(losses, 0, 0).schedule();
   }
@@ -219,8 +230,8 @@ record Grid(Layout layout, Traits traits) {
     boolean isNamed = layout.services().stream().anyMatch(it -> it.selector().equals(move.nodes()));
     Map<String, String> settings = new TreeMap<>(fault.settings());
     if (move.form() != Move.Form.WHOLE && move.outage().has(Returns.WITH_ONLY_SYNCED)) {
-// These losses are about the files. Dead connections would only make each of them slow.
-settings.put("tells", "all");
+      // These losses are about the files. Dead connections would only make each of them slow.
+      settings.put("tells", "all");
     }
     if (move.form() == Move.Form.PARTIAL) {
       settings.put("drop", "some");

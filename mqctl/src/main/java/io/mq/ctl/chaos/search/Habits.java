@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.search;
 
-import io.mq.ctl.chaos.search.model.Pace;
 import io.mq.ctl.chaos.search.loop.Progress;
+import io.mq.ctl.chaos.search.model.Pace;
 import java.util.Optional;
 
 /**

@@ -1,11 +1,7 @@
 package io.mq.ctl.chaos.search;
 
-import java.util.Optional;
-import java.io.OutputStream;
-import io.mq.ctl.chaos.faults.Outage;
-import java.util.zip.CheckedInputStream;
-import java.util.zip.CRC32C;
 import io.mq.ctl.chaos.RunSpec;
+import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.launch.ChaosLauncher;
 import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.tests.TestPlan;
@@ -14,6 +10,7 @@ import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.cluster.config.Container;
 import io.mq.ctl.cluster.config.Fields;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -22,25 +19,31 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 
 /**
- * Digests of what a search depends on. Cells of an earlier call count only while it {@link #matches}, since the user may have mended or broken the application in between.
+ * Digests of what a search depends on. Cells of an earlier call count only while it {@link
+ * #matches}, since the user may have mended or broken the application in between.
  *
  * @param command of the options, and of the environment variables that the programs mention
  * @param files of the cluster with its images, and of the sizes and times of programs and settings
- * @param contents of the command and of what all files contain, wherever they lie; empty if they are too many
+ * @param contents of the command and of what all files contain, wherever they lie; empty if they
+ *     are too many
  */
 public record Inputs(String command, String files, Optional<String> contents) {
 
   private static final int MAX_VISITS = 100_000;
-private static final long MAX_BYTES = 1 << 30;
+  private static final long MAX_BYTES = 1 << 30;
 
-private static final Pattern OUTPUT = Pattern.compile("(?!pom[.]xml).*[.](log|out|pyc|tap|xml|git)");
+  private static final Pattern OUTPUT =
+      Pattern.compile("(?!pom[.]xml).*[.](log|out|pyc|tap|xml|git)");
 
   /** Tests write logs and reports beside the sources, and those must not start a search afresh. */
   private static final Pattern SOURCE =
@@ -69,16 +72,17 @@ private static final Pattern OUTPUT = Pattern.compile("(?!pom[.]xml).*[.](log|ou
     trial.driver().tests().map(TestPlan::directory).ifPresent(roots::add);
     if (trial.system() instanceof Subject.FromFile from) {
       String cluster = from.file().description().fields().toString();
-// Without the fields that release a59f34a1 lacked, its searches are still continued.
-sources.times.add(cluster.replaceAll(", (stopMillis|changesHostName|isOptional|context)=[^,}]*", ""));
-for (Container each : from.file().description().get(Fields.CONTAINERS)) {
- // Each checkout builds an image with another id.
- if (each.image().context().filter(it -> it.startsWith("/")).isPresent()) {
-  roots.add(Path.of(each.image().context().get()));
-  cluster = cluster.replace(each.image().id(), "");
- }
-}
-sources.sums.add(portable(cluster));
+      // Without the fields that release a59f34a1 lacked, its searches are still continued.
+      sources.times.add(
+          cluster.replaceAll(", (stopMillis|changesHostName|isOptional|context)=[^,}]*", ""));
+      for (Container each : from.file().description().get(Fields.CONTAINERS)) {
+        // Each checkout builds an image with another id.
+        if (each.image().context().filter(it -> it.startsWith("/")).isPresent()) {
+          roots.add(Path.of(each.image().context().get()));
+          cluster = cluster.replace(each.image().id(), "");
+        }
+      }
+      sources.sums.add(portable(cluster));
       from.source().files().stream()
           .map(Path::toAbsolutePath)
           .forEach(file -> roots.add(Files.isDirectory(file) ? file : file.getParent()));
@@ -87,21 +91,29 @@ sources.sums.add(portable(cluster));
           .filter(mount -> mount.kind() == Container.Mount.Kind.COPY)
           .forEach(mount -> roots.add(Path.of(mount.source())));
     }
-    
+
     for (Path root : roots.stream().map(Path::normalize).distinct().toList()) {
       sources.read(root);
     }
-    return new Inputs(digest(command), digest(sources.times), Optional.of(digest(portable(command.toString()) + sources.sums)).filter(_ -> sources.isComplete));
-}
+    return new Inputs(
+        digest(command),
+        digest(sources.times),
+        Optional.of(digest(portable(command.toString()) + sources.sums))
+            .filter(_ -> sources.isComplete));
+  }
 
-/** The first form holds in one folder, whatever the tests write there; the second in a new checkout. */
-boolean matches(Inputs other) {
- return (command.equals(other.command) && files.equals(other.files)) || (contents.isPresent() && contents.equals(other.contents));
-}
+  /**
+   * The first form holds in one folder, whatever the tests write there; the second in a new
+   * checkout.
+   */
+  boolean matches(Inputs other) {
+    return (command.equals(other.command) && files.equals(other.files))
+        || (contents.isPresent() && contents.equals(other.contents));
+  }
 
-private static String portable(String text) {
- return text.replace(Path.of("").toAbsolutePath().toString(), ".");
-}
+  private static String portable(String text) {
+    return text.replace(Path.of("").toAbsolutePath().toString(), ".");
+  }
 
   private static String digest(Object value) {
     return UUID.nameUUIDFromBytes(value.toString().getBytes(StandardCharsets.UTF_8)).toString();
@@ -111,36 +123,37 @@ private static String portable(String text) {
   private static final class Sources extends SimpleFileVisitor<Path> {
 
     final SortedSet<String> times = new TreeSet<>();
-final SortedSet<String> sums = new TreeSet<>();
-boolean isComplete = true;
-private final Path runs;
-private Path root;
-private int visits;
-private long bytes;
+    final SortedSet<String> sums = new TreeSet<>();
+    boolean isComplete = true;
+    private final Path runs;
+    private Path root;
+    private int visits;
+    private long bytes;
 
-Sources(Path runs) {
- this.runs = runs;
-}
+    Sources(Path runs) {
+      this.runs = runs;
+    }
 
-void read(Path folder) throws IOException {
- root = folder;
- visits = 0;
- Files.walkFileTree(root, this);
- isComplete &= visits < MAX_VISITS;
-}
+    void read(Path folder) throws IOException {
+      root = folder;
+      visits = 0;
+      Files.walkFileTree(root, this);
+      isComplete &= visits < MAX_VISITS;
+    }
 
-private void sum(Path file, long size) {
- bytes += size;
- isComplete &= bytes <= MAX_BYTES;
- if (isComplete) {
-  try (CheckedInputStream in = new CheckedInputStream(Files.newInputStream(file), new CRC32C())) {
-   in.transferTo(OutputStream.nullOutputStream());
-   sums.add(portable(file.toString()) + " " + size + " " + in.getChecksum().getValue());
-  } catch (IOException e) {
-   isComplete = false;
-  }
- }
-}
+    private void sum(Path file, long size) {
+      bytes += size;
+      isComplete &= bytes <= MAX_BYTES;
+      if (isComplete) {
+        try (CheckedInputStream in =
+            new CheckedInputStream(Files.newInputStream(file), new CRC32C())) {
+          in.transferTo(OutputStream.nullOutputStream());
+          sums.add(portable(file.toString()) + " " + size + " " + in.getChecksum().getValue());
+        } catch (IOException e) {
+          isComplete = false;
+        }
+      }
+    }
 
     @Override
     public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
@@ -163,10 +176,11 @@ private void sum(Path file, long size) {
           || (attributes.isRegularFile() && Files.isExecutable(file))) {
         times.add(file + " " + attributes.size() + " " + attributes.lastModifiedTime());
       }
-      if (Files.isRegularFile(file) && (file.equals(root) || !OUTPUT.matcher(file.getFileName().toString()).matches())) {
- sum(file, file.toFile().length());
-}
-return ++visits < MAX_VISITS ? FileVisitResult.CONTINUE : FileVisitResult.TERMINATE;
+      if (Files.isRegularFile(file)
+          && (file.equals(root) || !OUTPUT.matcher(file.getFileName().toString()).matches())) {
+        sum(file, file.toFile().length());
+      }
+      return ++visits < MAX_VISITS ? FileVisitResult.CONTINUE : FileVisitResult.TERMINATE;
     }
 
     @Override

@@ -1,20 +1,20 @@
 package io.mq.ctl.chaos.search;
 
-import java.util.regex.Matcher;
-import java.util.ArrayList;
 import io.mq.ctl.chaos.search.judge.Finding;
-import io.mq.ctl.chaos.search.model.Service;
-import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.search.judge.Ledger.Tally;
 import io.mq.ctl.chaos.search.loop.Cell;
+import io.mq.ctl.chaos.search.loop.Progress;
+import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Job;
 import io.mq.ctl.chaos.search.model.Layout;
-import io.mq.ctl.chaos.search.judge.Ledger.Tally;
 import io.mq.ctl.chaos.search.model.Outcome;
-import io.mq.ctl.chaos.search.loop.Progress;
 import io.mq.ctl.chaos.search.model.Result;
+import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.search.model.Task;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
 
 /**
  * Says what a search is doing, in one line for each step.
@@ -22,41 +22,48 @@ import java.util.function.Consumer;
  * @param announced one violation of each cause
  */
 record Narrator(Consumer<String> out, List<Finding> announced) {
-Narrator(Consumer<String> out) {
- this(out, new ArrayList<>());
-}
-
-/** Tells of each bug once, as soon as it is confirmed. */
-void announce(Progress progress) {
- for (Finding finding : progress.findings()) {
-  if (finding.isProven() && announced.stream().noneMatch(it -> it.id() == finding.id() || it.hasCauseOf(finding))) {
-   announced.add(finding);
-   out.accept("Confirmed VIOLATION: " + finding.outcome().reason());
-   out.accept("  repeat it with " + finding.outcome().run().command());
-   if (announced.size() == 1) {
-    out.accept("  Ctrl-C ends the search with its result so far; --fail-fast does that here.");
-   }
+  Narrator(Consumer<String> out) {
+    this(out, new ArrayList<>());
   }
- }
-}
 
-/** Returns the place of an attempt, with the names of the services. */
-private static String place(Attempt attempt, Layout layout) {
- String place = attempt.place();
- if (attempt.aimed() >= 0) {
-  return String.join(" or ", attempt.nodes().stream().map(it -> layout.service(it).name()).toList()) + ": " + place.replace(" to n*", "");
- }
- for (Service each : attempt.isCell() ? List.<Service>of() : layout.services()) {
-  place = place.replaceAll("(?<= )" + each.node() + "(?=,|$)", Matcher.quoteReplacement(each.name()));
- }
- return place;
-}
+  /** Tells of each bug once, as soon as it is confirmed. */
+  void announce(Progress progress) {
+    for (Finding finding : progress.findings()) {
+      if (finding.isProven()
+          && announced.stream()
+              .noneMatch(it -> it.id() == finding.id() || it.hasCauseOf(finding))) {
+        announced.add(finding);
+        out.accept("Confirmed VIOLATION: " + finding.outcome().reason());
+        out.accept("  repeat it with " + finding.outcome().run().command());
+        if (announced.size() == 1) {
+          out.accept(
+              "  Ctrl-C ends the search with its result so far; --fail-fast does that here.");
+        }
+      }
+    }
+  }
 
-/** One run convicts no one, so a failure has a question mark. */
-private static String suspected(Outcome outcome) {
- return outcome.text() + (outcome.symptom().isPresent() ? "? (to be confirmed)" : "");
-}
+  /** Returns the place of an attempt, with the names of the services. */
+  private static String place(Attempt attempt, Layout layout) {
+    String place = attempt.place();
+    if (attempt.aimed() >= 0) {
+      return String.join(
+              " or ", attempt.nodes().stream().map(it -> layout.service(it).name()).toList())
+          + ": "
+          + place.replace(" to n*", "");
+    }
+    for (Service each : attempt.isCell() ? List.<Service>of() : layout.services()) {
+      place =
+          place.replaceAll(
+              "(?<= )" + each.node() + "(?=,|$)", Matcher.quoteReplacement(each.name()));
+    }
+    return place;
+  }
 
+  /** One run convicts no one, so a failure has a question mark. */
+  private static String suspected(Outcome outcome) {
+    return outcome.text() + (outcome.symptom().isPresent() ? "? (to be confirmed)" : "");
+  }
 
   /** Returns the name of a job, for its folder. */
   static String name(Task task) {
@@ -99,7 +106,8 @@ private static String suspected(Outcome outcome) {
     if (job.task() instanceof Task.Baseline && progress.tallies().isEmpty()) {
       Notes.blindSpots(progress).forEach(out);
     } else if (job.task() instanceof Task.Repeat) {
-      String what = tried.size() == 1 ? place(tried.getFirst(), progress.layout()) : tried.size() + " trials";
+      String what =
+          tried.size() == 1 ? place(tried.getFirst(), progress.layout()) : tried.size() + " trials";
       out.accept(
           what
               + " on a new cluster: "
@@ -125,7 +133,9 @@ private static String suspected(Outcome outcome) {
       for (Attempt it : tried) {
         progress
             .tally(it.key())
-            .ifPresent(tally -> out.accept(count + place(it, progress.layout()) + ": " + text(tally, outcome)));
+            .ifPresent(
+                tally ->
+                    out.accept(count + place(it, progress.layout()) + ": " + text(tally, outcome)));
       }
     }
   }
@@ -134,7 +144,8 @@ private static String suspected(Outcome outcome) {
     return switch (tally.state()) {
       case PASSED -> "ok";
       case MISSED -> "the point did not come";
-      case FAILED, UNCLEAR, STARVED -> outcome.symptom().isPresent() ? suspected(outcome) : "unclear";
+      case FAILED, UNCLEAR, STARVED ->
+          outcome.symptom().isPresent() ? suspected(outcome) : "unclear";
     };
   }
 }

@@ -1,8 +1,5 @@
 package io.mq.ctl.chaos.search;
 
-import java.util.Map;
-import java.util.function.Function;
-import java.util.regex.Pattern;
 import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.config.Container;
@@ -10,7 +7,10 @@ import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.shared.id.NodeId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -22,9 +22,13 @@ import java.util.stream.Stream;
  * @param areIsolated whether two such clusters cannot meet on a port or in a file
  */
 record Nodes(List<Node> all, boolean hasOneProgram, boolean areIsolated) {
-/** An interpreter, or a program beside the cluster file. Shell scripts mostly start a ready-made one. */
-private static final Pattern OWN_CODE = Pattern.compile("(.*/)?(python[0-9.]*|node|npm|bun|deno|java|ruby|php|dotnet)|[{]folder[}]/[^.]*");
-
+  /**
+   * An interpreter, or a program beside the cluster file. Shell scripts mostly start a ready-made
+   * one.
+   */
+  private static final Pattern OWN_CODE =
+      Pattern.compile(
+          "(.*/)?(python[0-9.]*|node|npm|bun|deno|java|ruby|php|dotnet)|[{]folder[}]/[^.]*");
 
   /**
    * One of them; see {@code Service}.
@@ -37,7 +41,8 @@ private static final Pattern OWN_CODE = Pattern.compile("(.*/)?(python[0-9.]*|no
       String group,
       String selector,
       boolean hasVolumes,
-      boolean isContainer, boolean isStock) {
+      boolean isContainer,
+      boolean isStock) {
 
     /** Tells nodes apart that share a host name. */
     private Node numbered() {
@@ -47,7 +52,8 @@ private static final Pattern OWN_CODE = Pattern.compile("(.*/)?(python[0-9.]*|no
 
   static Nodes of(Subject system) {
     if (system instanceof Subject.Mqnodes(int size)) {
-      return new Nodes(ids(size).map(id -> named(id, Optional.empty(), false)).toList(), true, true);
+      return new Nodes(
+          ids(size).map(id -> named(id, Optional.empty(), false)).toList(), true, true);
     }
     ClusterFile file = ((Subject.FromFile) system).file();
     List<Container> containers = file.description().get(Fields.CONTAINERS);
@@ -56,7 +62,10 @@ private static final Pattern OWN_CODE = Pattern.compile("(.*/)?(python[0-9.]*|no
             .map(
                 id ->
                     containers.isEmpty()
-                        ? named(id, file.program().map(other -> other.names(id).getFirst()), isStock(id, file))
+                        ? named(
+                            id,
+                            file.program().map(other -> other.names(id).getFirst()),
+                            isStock(id, file))
                         : of(id, containers))
             .toList();
     boolean areDistinct = all.stream().map(Node::name).distinct().count() == all.size();
@@ -70,15 +79,28 @@ private static final Pattern OWN_CODE = Pattern.compile("(.*/)?(python[0-9.]*|no
   }
 
   private static boolean runsOwnCode(List<String> command) {
- return command.stream().flatMap(word -> Stream.of(word.split(" "))).anyMatch(OWN_CODE.asMatchPredicate());
-}
+    return command.stream()
+        .flatMap(word -> Stream.of(word.split(" ")))
+        .anyMatch(OWN_CODE.asMatchPredicate());
+  }
 
-private static boolean isStock(NodeId id, ClusterFile file) {
- Function<NodeId, List<String>> command = node -> file.program().map(it -> it.command(node, Map.of())).orElse(List.of());
- return !runsOwnCode(command.apply(id)) && ids(file.nodes().size()).map(command).map(words -> words.stream().filter(word -> !word.matches("(.*/)?(ba)?sh|-c")).findFirst()).distinct().count() > 1;
-}
+  private static boolean isStock(NodeId id, ClusterFile file) {
+    Function<NodeId, List<String>> command =
+        node -> file.program().map(it -> it.command(node, Map.of())).orElse(List.of());
+    return !runsOwnCode(command.apply(id))
+        && ids(file.nodes().size())
+                .map(command)
+                .map(
+                    words ->
+                        words.stream()
+                            .filter(word -> !word.matches("(.*/)?(ba)?sh|-c"))
+                            .findFirst())
+                .distinct()
+                .count()
+            > 1;
+  }
 
-private static Stream<NodeId> ids(int size) {
+  private static Stream<NodeId> ids(int size) {
     return IntStream.rangeClosed(1, size).mapToObj(NodeId::new);
   }
 
@@ -102,7 +124,11 @@ private static Stream<NodeId> ids(int size) {
         service,
         isUnique ? name : id.toString(),
         container.data() == Container.Data.IN_OWN_VOLUMES,
-        true, container.image().context().isEmpty() && !runsOwnCode(container.program().command()) && all.stream().anyMatch(it -> !it.isSpared() && !it.image().equals(container.image())));
+        true,
+        container.image().context().isEmpty()
+            && !runsOwnCode(container.program().command())
+            && all.stream()
+                .anyMatch(it -> !it.isSpared() && !it.image().equals(container.image())));
   }
 
   private static long replicas(List<Container> containers, String service) {

@@ -1,9 +1,8 @@
 package io.mq.ctl.chaos.search;
 
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
-import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.loop.Progress;
+import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Service;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,9 +45,12 @@ final class Notes {
               + ".");
     }
     if (!progress.spared().isEmpty()) {
- notes.add("The files of dependencies (%s) were left alone; --deep tries them too.".formatted(SearchResult.some(progress.spared().stream().map(Service::name).toList())));
-}
-if (progress.runsTestsAlone()) {
+      notes.add(
+          "The files of dependencies (%s) were left alone; --deep tries them too."
+              .formatted(
+                  SearchResult.some(progress.spared().stream().map(Service::name).toList())));
+    }
+    if (progress.runsTestsAlone()) {
       notes.add(
           "One cluster worked at a time, because two runs of the tests get in each other's way.");
     }

@@ -1,15 +1,15 @@
 package io.mq.ctl.chaos.search;
 
-import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.Evidence;
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.launch.ChaosLauncher;
 import io.mq.ctl.chaos.launch.Choices;
 import io.mq.ctl.chaos.launch.Testbed;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.search.model.Move;
-import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.os.point.Point;
@@ -65,7 +65,10 @@ public record PointList(RunResult run, List<Row> rows, boolean isComplete) {
       if (service.fits().contains(Outage.plainest(Open.CLOSED))) {
         kills.add(
             Move.after(
-                kills.isEmpty() ? millis : SETTLE_MILLIS, Outage.plainest(Open.CLOSED), service.selector(), 0));
+                kills.isEmpty() ? millis : SETTLE_MILLIS,
+                Outage.plainest(Open.CLOSED),
+                service.selector(),
+                0));
       }
     }
     long comebackMillis = draft.limits().patience().recoveryMillis();

@@ -39,7 +39,14 @@ final class Reach {
         unreached,
         unproven,
         tests.map(Course.TestReach::skipped).orElse(List.of()),
-        tests.filter(Course.TestReach::startsContainers).isPresent(), nodes.stream().filter(node -> talks.filter(it -> it.http().stream().noneMatch(talk -> talk.to().equals(node))).isPresent()).toList());
+        tests.filter(Course.TestReach::startsContainers).isPresent(),
+        nodes.stream()
+            .filter(
+                node ->
+                    talks
+                        .filter(it -> it.http().stream().noneMatch(talk -> talk.to().equals(node)))
+                        .isPresent())
+            .toList());
   }
 
   private static List<String> uncalled(List<String> nodes, Course.Talks talks) {

@@ -1,6 +1,5 @@
 package io.mq.ctl.chaos.search;
 
-import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Cued;
@@ -12,10 +11,11 @@ import io.mq.ctl.chaos.evidence.Evidence;
 import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.evidence.LogLine;
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.model.Move;
-import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Pace;
 import io.mq.ctl.chaos.search.model.Result;
@@ -63,7 +63,7 @@ final class Reading {
   private final Facts facts;
   private final Layout layout;
   private final List<Move> moves;
-  
+
   private final Optional<Pace> pace;
   private final List<Operation> tests;
   private final Result.Faults faults;
@@ -90,7 +90,7 @@ final class Reading {
     this.facts = verdict.facts();
     this.layout = layout;
     this.moves = script.moves();
-    
+
     this.pace = pace;
     this.lostMillis = lostMillis;
     this.tests = operations().filter(TestsWorkload.TEST::is).toList();
@@ -104,7 +104,8 @@ final class Reading {
 
   /** Returns true if the system works at the end, so that it can serve another trial. */
   boolean isWell() {
-    return (tests.isEmpty() || hasPassed(tests.getLast())) && verdict.status() != Status.VIOLATION
+    return (tests.isEmpty() || hasPassed(tests.getLast()))
+        && verdict.status() != Status.VIOLATION
         && facts.recovery().filter(Recovery::succeeded).isPresent()
         && facts.evidence().last(Course.OwnFailure.class).isEmpty()
         && facts.faults().stream().allMatch(fault -> fault.escape().isEmpty());
@@ -192,7 +193,9 @@ final class Reading {
     for (FaultBegun it : facts.evidence().all(FaultBegun.class)) {
       int move = origins.get(it.index());
       begun.putIfAbsent(
-          move, new FaultBegun(it.time(), it.injected(), move, it.name(), it.nodes(), it.point(), it.near()));
+          move,
+          new FaultBegun(
+              it.time(), it.injected(), move, it.name(), it.nodes(), it.point(), it.near()));
     }
     List<FaultMissed> missed =
         facts.evidence().all(FaultMissed.class).stream()
@@ -267,7 +270,7 @@ final class Reading {
               + sentence(facts.named(symptom.clause()))
               + (wearsOut ? " The tests must pass again and again on the same cluster." : ""));
     }
-    
+
     Optional<String> doubt =
         facts.history().report().verdict() instanceof Verdict.Undecided(String why)
                 && layout.load() != Layout.Load.TEMPLATE
@@ -293,10 +296,17 @@ final class Reading {
     if (hasLostFiles()) {
       return outcome(Outcome.Kind.IDLE, "no volume", sentence(verdict.reason()), 0);
     }
-    if (isWell() && !faults.begun().isEmpty() && !faults.haveActed() && moves.getLast().outage().status().isPresent()) {
- return outcome(Outcome.Kind.IDLE, Outcome.MISFIT, names(faults.begun().getLast()) + " got no request in plain HTTP/1 meanwhile.", 0);
-}
-if (isWell()
+    if (isWell()
+        && !faults.begun().isEmpty()
+        && !faults.haveActed()
+        && moves.getLast().outage().status().isPresent()) {
+      return outcome(
+          Outcome.Kind.IDLE,
+          Outcome.MISFIT,
+          names(faults.begun().getLast()) + " got no request in plain HTTP/1 meanwhile.",
+          0);
+    }
+    if (isWell()
         && !faults.begun().isEmpty()
         && facts.faults().stream().allMatch(Reading::metNoTraffic)) {
       String reason = "No packet of " + names(faults.begun().getLast()) + " met the fault.";
@@ -454,22 +464,27 @@ if (isWell()
         new Outcome.Run(
             result.folder().path().getFileName().toString(),
             commands.text("command"),
-            details, victims, leads());
+            details,
+            victims,
+            leads());
     return new Outcome(kind, verdict.symptom(), text, reason, run, failures(), backMillis);
   }
 
   private List<Outcome.Lead> leads() {
- List<Outcome.Lead> leads = new ArrayList<>();
- if (!faults.begun().isEmpty() && (verdict.symptom().isPresent() || failures() > 0)) {
-  FaultBegun last = faults.begun().getLast();
-  for (String node : victims(last)) {
-   last.near().forEach(point -> leads.add(new Outcome.Lead(moves.get(last.index()).outage(), node, point)));
+    List<Outcome.Lead> leads = new ArrayList<>();
+    if (!faults.begun().isEmpty() && (verdict.symptom().isPresent() || failures() > 0)) {
+      FaultBegun last = faults.begun().getLast();
+      for (String node : victims(last)) {
+        last.near()
+            .forEach(
+                point ->
+                    leads.add(new Outcome.Lead(moves.get(last.index()).outage(), node, point)));
+      }
+    }
+    return leads;
   }
- }
- return leads;
-}
 
-/** Returns what the services have logged about a failure, and what the verdict rests on. */
+  /** Returns what the services have logged about a failure, and what the verdict rests on. */
   private List<String> details() {
     List<String> lines = new ArrayList<>();
     Optional<Service> culprit = verdict.symptom().flatMap(Symptom::node).map(layout::service);

@@ -1,15 +1,15 @@
 package io.mq.ctl.chaos.search;
 
-import io.mq.ctl.chaos.search.judge.Finding;
 import io.mq.ctl.chaos.launch.ChaosLauncher;
 import io.mq.ctl.chaos.launch.Choices;
-import io.mq.ctl.chaos.search.model.Job;
-import io.mq.ctl.chaos.search.order.Lanes;
+import io.mq.ctl.chaos.search.judge.Finding;
 import io.mq.ctl.chaos.search.loop.Loop;
-import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.search.loop.Progress;
+import io.mq.ctl.chaos.search.model.Job;
+import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.search.model.Selection;
+import io.mq.ctl.chaos.search.order.Lanes;
 import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.support.ClusterException;
@@ -29,8 +29,6 @@ import java.util.stream.Stream;
 public final class Search implements AutoCloseable {
 
   private static final long LOOK_MILLIS = 2_000;
-
-  
 
   /**
    * What the user has asked for.
@@ -53,7 +51,9 @@ public final class Search implements AutoCloseable {
       long patientMillis,
       int confirmations,
       Optional<Integer> jobs,
-      boolean isFresh, boolean isDeep, boolean failsFast,
+      boolean isFresh,
+      boolean isDeep,
+      boolean failsFast,
       Path runs) {}
 
   /** Where a search says what it is doing. */
@@ -137,10 +137,10 @@ public final class Search implements AutoCloseable {
     try {
       Optional<String> failure = Optional.empty();
       while (failure.isEmpty()) {
-narrator.announce(loop.progress());
-if (failsFast && loop.progress().findings().stream().anyMatch(Finding::isProven)) {
- return Optional.of("The search has stopped at its first violation");
-}
+        narrator.announce(loop.progress());
+        if (failsFast && loop.progress().findings().stream().anyMatch(Finding::isProven)) {
+          return Optional.of("The search has stopped at its first violation");
+        }
         loop.next((endNanos - System.nanoTime()) / 1_000_000).forEach(this::begin);
         if (running == 0) {
           break;

@@ -1,11 +1,11 @@
 package io.mq.ctl.chaos.search;
 
 import io.mq.ctl.chaos.files.RunFolder;
-import io.mq.ctl.chaos.search.order.Lanes;
-import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.loop.Loop;
-import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.search.loop.Saved;
+import io.mq.ctl.chaos.search.model.Layout;
+import io.mq.ctl.chaos.search.model.Options;
+import io.mq.ctl.chaos.search.order.Lanes;
 import io.mq.shared.files.AtomicFile;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
@@ -67,7 +67,8 @@ final class SearchFolder implements Closeable {
     Files.createDirectories(settings.runs());
     for (Path earlier : settings.isFresh() ? List.<Path>of() : searches(settings.runs())) {
       Optional<Inputs> its = read(earlier, json -> json.object("inputs").as(Inputs.class));
-      if (its.filter(each -> inputs.command().equals(each.command()) || inputs.matches(each)).isEmpty()) {
+      if (its.filter(each -> inputs.command().equals(each.command()) || inputs.matches(each))
+          .isEmpty()) {
         continue;
       }
       if (!its.get().matches(inputs)) {

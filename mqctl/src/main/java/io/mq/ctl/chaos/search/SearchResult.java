@@ -1,21 +1,20 @@
 package io.mq.ctl.chaos.search;
 
+import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.report.JunitFile;
 import io.mq.ctl.chaos.report.SearchPage;
-import io.mq.ctl.chaos.search.model.Attempt;
-import io.mq.ctl.chaos.search.loop.Cell;
 import io.mq.ctl.chaos.search.judge.Finding;
+import io.mq.ctl.chaos.search.judge.Proof;
+import io.mq.ctl.chaos.search.loop.Cell;
+import io.mq.ctl.chaos.search.loop.Progress;
+import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Options;
-import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Pace;
-import io.mq.ctl.chaos.search.loop.Progress;
-import io.mq.ctl.chaos.search.judge.Proof;
 import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.chaos.verdict.Symptom;
-import io.mq.ctl.cluster.config.Durations;
 import io.mq.shared.json.Json;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -73,11 +72,14 @@ public final class SearchResult {
   }
 
   /** Returns true if the time has ended, and nothing at all has gone wrong until then. */
-public boolean isOnlyUnfinished() {
- return !progress.isFinished() && stop.isEmpty() && progress.pace().isPresent() && entries().size() == 1;
-}
+  public boolean isOnlyUnfinished() {
+    return !progress.isFinished()
+        && stop.isEmpty()
+        && progress.pace().isPresent()
+        && entries().size() == 1;
+  }
 
-public Path report() {
+  public Path report() {
     return new RunFolder(folder).report();
   }
 
@@ -110,14 +112,14 @@ public Path report() {
     return entries.isEmpty() ? List.of(ofGoodTable()) : entries;
   }
 
-  /**
-   * Returns one entry for each cause. Wrong answers and exits come before expired limits.
-   */
+  /** Returns one entry for each cause. Wrong answers and exits come before expired limits. */
   private List<Entry> byCause() {
     List<List<Finding>> groups = new ArrayList<>();
     Stream.concat(cells.stream().flatMap(cell -> cell.finding().stream()), otherFindings())
         .distinct()
-        .sorted(Comparator.comparing((Finding it) -> !it.isProven()).thenComparing(it -> it.outcome().shows(Symptom.Kind::dependsOnTime)))
+        .sorted(
+            Comparator.comparing((Finding it) -> !it.isProven())
+                .thenComparing(it -> it.outcome().shows(Symptom.Kind::dependsOnTime)))
         .forEach(
             finding ->
                 groups.stream()
@@ -143,6 +145,7 @@ public Path report() {
       entries.add(Entry.of(doubts));
     }
     coverage.stream()
+        .filter(_ -> progress.findings().stream().noneMatch(Finding::isProven))
         .flatMap(it -> it.doubts().stream())
         .map(Entry::undecided)
         .forEach(entries::add);
@@ -159,7 +162,8 @@ public Path report() {
   private Entry ofGoodTable() {
     List<Cell> back = cells(cell -> cell.is(Outcome.Kind.BACK) && cell.twin().isEmpty()).toList();
     List<String> idle =
-        cells(cell -> cell.is(Outcome.Kind.IDLE) && !progress.unreached().contains(cell.service())).filter(cell -> back.isEmpty() || !cell.text().equals(Outcome.MISFIT))
+        cells(cell -> cell.is(Outcome.Kind.IDLE) && !progress.unreached().contains(cell.service()))
+            .filter(cell -> back.isEmpty() || !cell.text().equals(Outcome.MISFIT))
             .map(Cell::name)
             .toList();
     boolean lacksPoints = options.selection().hasPoints() && !progress.seeksPoints();
@@ -272,12 +276,15 @@ public Path report() {
   }
 
   public OutageTable table() {
- return new OutageTable(cells, progress, options);
-}
+    return new OutageTable(cells, progress, options);
+  }
 
-SearchPage page() {
- return new SearchPage(table().rows(), Stream.of(table().legend(), List.of(notTried()), notes()).flatMap(List::stream).toList(),
-  entries().stream().map(it -> new SearchPage.Section(it.status(), it.reason(), it.details(), it.folder()))
+  SearchPage page() {
+    return new SearchPage(
+        table().rows(),
+        Stream.of(table().legend(), List.of(notTried()), notes()).flatMap(List::stream).toList(),
+        entries().stream()
+            .map(it -> new SearchPage.Section(it.status(), it.reason(), it.details(), it.folder()))
             .toList(),
         Stream.of(coverage(), points()).filter(table -> table.size() > 1).toList());
   }
@@ -343,10 +350,11 @@ SearchPage page() {
         "command", files.map(_ -> run.command()).orElse(null));
   }
 
-  /** Returns a test case for each cell, for the points, and one for a verdict that none has.
- *
- * @param skipsRest whether what is left counts as skipped, and not as an error
- */
+  /**
+   * Returns a test case for each cell, for the points, and one for a verdict that none has.
+   *
+   * @param skipsRest whether what is left counts as skipped, and not as an error
+   */
   public List<JunitFile.Case> cases(boolean skipsRest) {
     List<JunitFile.Case> cases = new ArrayList<>();
     for (Cell cell : cells) {
@@ -354,15 +362,23 @@ SearchPage page() {
       cases.add(
           new JunitFile.Case(
               cell.name(),
-              cell.is(Outcome.Kind.IDLE) || (skipsRest && cell.is(Outcome.Kind.UNTRIED)) ? JunitFile.Outcome.SKIPPED : outcome(entry),
+              cell.is(Outcome.Kind.IDLE) || (skipsRest && cell.is(Outcome.Kind.UNTRIED))
+                  ? JunitFile.Outcome.SKIPPED
+                  : outcome(entry),
               entry.reason(),
               entry.details(),
               Duration.ofMillis(cell.spentMillis())));
     }
-if (skipsRest) {
- cases.add(new JunitFile.Case("search", JunitFile.Outcome.SKIPPED, entries().getFirst().reason(), List.of(), Duration.ZERO));
- return cases;
-}
+    if (skipsRest) {
+      cases.add(
+          new JunitFile.Case(
+              "search",
+              JunitFile.Outcome.SKIPPED,
+              entries().getFirst().reason(),
+              List.of(),
+              Duration.ZERO));
+      return cases;
+    }
     coverage
         .map(
             it ->

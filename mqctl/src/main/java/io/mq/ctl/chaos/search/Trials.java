@@ -112,9 +112,10 @@ final class Trials {
     }
     // The commands of a template cannot run again, and each of their failures is a violation.
     boolean keepFailing =
-         reading.outcome().shows(Symptom.Kind.TEST_FAILS::equals)
+        reading.outcome().shows(Symptom.Kind.TEST_FAILS::equals)
             && (grid.layout().load() == Layout.Load.TEMPLATE
-                || !read(testbed, Task.Script.withoutFaults(0, AGAIN_MILLIS, false), "again", habits)
+                || !read(
+                        testbed, Task.Script.withoutFaults(0, AGAIN_MILLIS, false), "again", habits)
                     .isWell());
     return Optional.of(
         reading.result(
@@ -152,7 +153,7 @@ final class Trials {
     Thread reminder = Thread.ofVirtual().name("search").start(() -> remind(name));
     RunResult result;
     long lostMillis;
-    
+
     testbed.keepData(script.keepsData() && keptData.get() < MAX_KEPT_DATA);
     try (StarvationMeter meter = StarvationMeter.start()) {
       result =

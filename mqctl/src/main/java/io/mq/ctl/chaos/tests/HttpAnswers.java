@@ -62,7 +62,12 @@ enum HttpAnswers {
 
   static boolean areAllAnswered(Traffic traffic) {
     return traffic.view() == Traffic.View.EXACT
-        && traffic.contacts().stream().noneMatch(it -> it.isLost() || it.exchanges().isEmpty() || (it.askedMillis() != 0 && it.isEndedByNode()));
+        && traffic.contacts().stream()
+            .noneMatch(
+                it ->
+                    it.isLost()
+                        || it.exchanges().isEmpty()
+                        || (it.askedMillis() != 0 && it.isEndedByNode()));
   }
 
   /** Says how patient a case was that ended with the same request again and again. */

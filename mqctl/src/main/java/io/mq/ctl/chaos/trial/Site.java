@@ -14,7 +14,6 @@ import java.util.Optional;
  *     this one
  * @param startMillis how long a new cluster may fail the tests at first, even if the run gives it
  *     less time to come back
- 
  * @param keepsData whether the data folders are copied as the faults leave them
  * @param isUnharmed whether no earlier trial has injected a fault here
  */
@@ -24,7 +23,6 @@ public record Site(
     boolean isShared,
     boolean hasJustPassed,
     long startMillis,
-    
     boolean keepsData,
     UsualErrors usualErrors,
     boolean isUnharmed) {

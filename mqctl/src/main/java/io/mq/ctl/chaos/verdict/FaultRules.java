@@ -1,12 +1,12 @@
 package io.mq.ctl.chaos.verdict;
 
-import io.mq.shared.history.Operation;
-import io.mq.ctl.chaos.workload.TestEnd;
-import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.files.SentMessages;
+import io.mq.ctl.chaos.workload.TestEnd;
+import io.mq.ctl.chaos.workload.TestsWorkload;
+import io.mq.shared.history.Operation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -34,7 +34,10 @@ final class FaultRules {
   static Optional<Answer> missedFault(Facts facts) {
     List<Operation> operations = facts.history().history().operations();
     // Tests that never pass end a run before its faults, and another rule quotes them.
-    if (!operations.isEmpty() && operations.stream().allMatch(it -> TestsWorkload.Phase.BEFORE.has(it) && TestEnd.of(it) != TestEnd.PASSED)) {
+    if (!operations.isEmpty()
+        && operations.stream()
+            .allMatch(
+                it -> TestsWorkload.Phase.BEFORE.has(it) && TestEnd.of(it) != TestEnd.PASSED)) {
       return Optional.empty();
     }
     return facts.evidence().all(Cued.FaultMissed.class).stream()

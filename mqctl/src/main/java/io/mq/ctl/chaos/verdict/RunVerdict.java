@@ -189,8 +189,6 @@ public record RunVerdict(
     return !facts.plan().faults().isEmpty() && !facts.isOfTests();
   }
 
-  
-
   /** Returns when the one fault began that is named as the likeliest cause of a violation. */
   public Optional<Long> likeliestNanos() {
     return symptom

@@ -135,7 +135,7 @@ public final class Context implements AutoCloseable {
   }
 
   /** Returns whether the commands are those of a script or shell. */
-  boolean isShared() {
+  public boolean isShared() {
     return shared;
   }
 

@@ -34,6 +34,12 @@ final class UsageErrors {
   private static String unmatched(CommandSpec command, List<String> words) {
     String word = words.getFirst();
     if (word.startsWith("-") && word.length() > 1) {
+      boolean hasBegunCommand =
+          command.positionalParameters().stream()
+              .anyMatch(
+                  it ->
+                      String.join(" ", it.description()).contains("after --")
+                          && !it.originalStringValues().isEmpty());
       List<String> options =
           command.options().stream()
               .filter(option -> !option.hidden())
@@ -45,7 +51,11 @@ final class UsageErrors {
       return (command.parent() == null ? "there is" : name(command) + " has")
           + " no option "
           + name
-          + Suggestions.ending(name.length() > 2 ? Suggestions.of(meant, options) : List.of());
+          + Suggestions.ending(name.length() > 2 ? Suggestions.of(meant, options) : List.of())
+          + (hasBegunCommand
+                  && !command.commandLine().getParseResult().originalArgs().contains("--")
+              ? " If it belongs to your command, put -- before that."
+              : "");
     }
     if (!command.subcommands().isEmpty()) {
       return UnknownCommand.describe(command, words);

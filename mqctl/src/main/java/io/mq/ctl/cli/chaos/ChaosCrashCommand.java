@@ -9,6 +9,7 @@ import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
+import io.mq.ctl.crash.model.Bytes;
 import io.mq.ctl.crash.run.CrashPlan;
 import io.mq.ctl.crash.run.CrashPlan.Criterion;
 import io.mq.ctl.crash.run.CrashPlan.Events;
@@ -19,12 +20,15 @@ import io.mq.ctl.crash.run.CrashResult.Verdict;
 import io.mq.ctl.crash.run.CrashRun;
 import io.mq.ctl.crash.run.CrashText;
 import io.mq.ctl.crash.run.Event;
+import io.mq.ctl.crash.run.Ignored;
+import io.mq.ctl.crash.run.PipedInput;
 import io.mq.ctl.crash.run.Places;
 import io.mq.ctl.crash.run.SavedStates;
 import io.mq.ctl.os.disk.FileSystemKind;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.json.Json;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,6 +43,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.PatternSyntaxException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -54,8 +59,8 @@ import picocli.CommandLine.Parameters;
       "Check every state that a crash of one command can leave",
       "",
       "Runs the command on a copy of DIR, and builds each state that a kill, a full",
-      "disk, a power loss or a failed sync can leave. In each, every file that exists",
-      "before and after must be old or new, unless --read or --check decides. What is",
+      "disk, a power loss or a failed sync can leave. In each, every file must be old",
+      "or new, or whole in what replaces it, unless --read or --check decides. What is",
       "written elsewhere is discarded. If time runs out, the same command continues.",
       "Needs no cluster and no root. Exit code 4 for a violation, 5 if undecided."
     },
@@ -67,6 +72,7 @@ import picocli.CommandLine.Parameters;
 final class ChaosCrashCommand extends BaseCommand {
 
   private static final int MAX_PLACES = 32;
+  private static final int MAX_GLOBS = 1_000;
   private static final int MAX_JOBS = 64;
   private static final int MAX_DEFAULT_JOBS = 8;
   private static final Duration MAX_TIME = Duration.ofHours(24);
@@ -118,6 +124,12 @@ final class ChaosCrashCommand extends BaseCommand {
 
   @Option(names = "--durable", description = "Require the new data once the command has succeeded")
   boolean isDurable;
+
+  @Option(
+      names = "--ignore",
+      paramLabel = "GLOB",
+      description = "Files or folders that the default rule leaves out (repeatable)")
+  List<String> ignore = new ArrayList<>();
 
   @Option(
       names = "--check",
@@ -195,10 +207,10 @@ final class ChaosCrashCommand extends BaseCommand {
   private ExitCode test() throws IOException, InterruptedException {
     Places places = places();
     Path parent = parentOfResults();
-    CrashPlan plan = plan(places, parent);
+    warnOfTakenOptions();
     CrashResult result;
     try (ShutdownGuard _ = new ShutdownGuard()) {
-      result = CrashRun.run(plan, progress());
+      result = runWithInput(places, parent);
       Path folder =
           RunFolder.create(parent, "crash", LocalDateTime.now(ZoneId.systemDefault())).path();
       new SavedStates(folder).write(result);
@@ -211,6 +223,54 @@ final class ChaosCrashCommand extends BaseCommand {
       throw new InterruptedException();
     }
     return ExitCode.valueOf(result.verdict().name());
+  }
+
+  private CrashResult runWithInput(Places places, Path parent)
+      throws IOException, InterruptedException {
+    // The input of a script or a shell is its further commands.
+    boolean isOwn = !context().terminals().in() && !context().isShared();
+    PipedInput input = PipedInput.of(isOwn ? context().in() : InputStream.nullInputStream());
+    long deadline = System.nanoTime() + duration("--time", time).toNanos();
+    while (true) {
+      Bytes given = input.await(deadline);
+      if (!input.hasEnded()) {
+        warn(
+            "warning: the standard input is open but silent, so the command gets the %d bytes that have come; < /dev/null saves this wait."
+                .formatted(given.size()));
+      }
+      CrashResult result = CrashRun.run(plan(places, parent, given), progress());
+      if (input.size() == given.size() || result.wasInterrupted()) {
+        return result;
+      }
+      note("More standard input has come, so the test starts again.");
+    }
+  }
+
+  private void warnOfTakenOptions() {
+    List<String> words = spec.commandLine().getParseResult().originalArgs();
+    if (!words.contains("--")
+        && !words
+            .subList(Math.max(0, words.size() - command.size()), words.size())
+            .equals(command)) {
+      warn(
+          "warning: the command is \"%s\", and mqctl took the options after it; put -- before it if they are its own."
+              .formatted(String.join(" ", command)));
+    }
+  }
+
+  private Ignored ignored(Places places) {
+    if (!ignore.isEmpty() && (check != null || read != null)) {
+      throw ClusterException.usage(
+          "--ignore applies only without --check and --read; let that command leave the files"
+              + " out.");
+    }
+    requireRange("the number of --ignore", ignore.size(), 0, MAX_GLOBS);
+    try {
+      return new Ignored(ignore, places);
+    } catch (PatternSyntaxException e) {
+      throw ClusterException.usage(
+          "--ignore takes a pattern such as '*.log'; got %s.".formatted(e.getPattern()));
+    }
   }
 
   private Criterion criterion() {
@@ -236,7 +296,7 @@ final class ChaosCrashCommand extends BaseCommand {
         isDurable);
   }
 
-  private CrashPlan plan(Places places, Path parent) {
+  private CrashPlan plan(Places places, Path parent, Bytes input) {
     Events events = new Events(new TreeSet<>(only), new TreeSet<>(skip));
     if (Stream.of(Event.values()).noneMatch(events::isChosen)) {
       throw ClusterException.usage("--skip leaves no event to test; take one out of it.");
@@ -248,6 +308,8 @@ final class ChaosCrashCommand extends BaseCommand {
         places,
         Optional.ofNullable(setup),
         command,
+        input,
+        ignored(places),
         criterion(),
         Optional.ofNullable(checkTimeout).map(span -> duration("--check-timeout", span)),
         events,

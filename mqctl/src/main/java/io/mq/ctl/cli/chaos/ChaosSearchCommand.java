@@ -1,7 +1,7 @@
 package io.mq.ctl.cli.chaos;
 
-import java.util.stream.IntStream;
 import io.mq.ctl.chaos.faults.FaultNames;
+import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.launch.ChaosLauncher;
 import io.mq.ctl.chaos.launch.Choices;
 import io.mq.ctl.chaos.report.JunitFile;
@@ -9,7 +9,6 @@ import io.mq.ctl.chaos.report.SearchPage;
 import io.mq.ctl.chaos.search.Entry;
 import io.mq.ctl.chaos.search.Search;
 import io.mq.ctl.chaos.search.SearchResult;
-import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.model.Selection;
 import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.cli.base.BaseCommand;
@@ -25,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -56,7 +56,7 @@ final class ChaosSearchCommand extends BaseCommand {
 
   private static final int MAX_CONFIRMATIONS = 100;
   private static final int MAX_JOBS = 64;
-private static final int WIDTH = 80;
+  private static final int WIDTH = 80;
 
   @Mixin FileOptions files = new FileOptions();
 
@@ -118,14 +118,18 @@ private static final int WIDTH = 80;
   @Option(names = "--fresh", description = "Start again instead of continuing an unfinished search")
   boolean isFresh;
 
-@Option(names = "--deep", description = "With tests, also try the files of dependencies, such as a database")
-boolean isDeep;
+  @Option(
+      names = "--deep",
+      description = "With tests, also try the files of dependencies, such as a database")
+  boolean isDeep;
 
-@Option(names = "--fail-fast", description = "Stop at the first violation")
-boolean failsFast;
+  @Option(names = "--fail-fast", description = "Stop at the first violation")
+  boolean failsFast;
 
-@Option(names = "--allow-unfinished", description = "Exit with 0 if the time ends and nothing has been found")
-boolean allowsUnfinished;
+  @Option(
+      names = "--allow-unfinished",
+      description = "Exit with 0 if the time ends and nothing has been found")
+  boolean allowsUnfinished;
 
   @Mixin DriverOptions driver;
 
@@ -170,7 +174,9 @@ boolean allowsUnfinished;
             choices.backWithinMillis.orElse(0L) + (hasOwnLimit ? 0 : EXTRA_PATIENCE_MILLIS),
             confirmations,
             Optional.ofNullable(jobs),
-            isFresh, isDeep, failsFast,
+            isFresh,
+            isDeep,
+            failsFast,
             runs);
     ChaosLauncher launcher = new ChaosLauncher(context().clusters(), this::cluster);
     Search.Log log = new Search.Log(this::note, isVerbose() ? this::note : _ -> {});
@@ -179,8 +185,8 @@ boolean allowsUnfinished;
         SharedImages _ = new SharedImages()) {
       result = Search.run(launcher, choices, settings, log);
       for (JunitFile.Case each : result.cases(allowsUnfinished && result.isOnlyUnfinished())) {
-junit.add(each);
-}
+        junit.add(each);
+      }
       print(result);
     }
     if (result.wasInterrupted()) {
@@ -189,7 +195,8 @@ junit.add(each);
     return switch (result.entries().getFirst().status()) {
       case OK -> ExitCode.OK;
       case VIOLATION -> ExitCode.VIOLATION;
-      case UNDECIDED -> allowsUnfinished && result.isOnlyUnfinished() ? ExitCode.OK : ExitCode.UNDECIDED;
+      case UNDECIDED ->
+          allowsUnfinished && result.isOnlyUnfinished() ? ExitCode.OK : ExitCode.UNDECIDED;
     };
   }
 
@@ -210,31 +217,38 @@ junit.add(each);
   }
 
   /** Prints a wide table in parts, each with the names of the outages. */
-private void printTable(List<List<SearchPage.Cell>> rows) {
- int[] widths = IntStream.range(0, rows.getFirst().size()).map(i -> rows.stream().mapToInt(row -> row.get(i).text().length()).max().orElseThrow()).toArray();
- for (int next = 1; next < widths.length; ) {
-  List<Integer> part = new ArrayList<>(List.of(0));
-  do {
-   part.add(next++);
-  } while (next < widths.length && part.stream().mapToInt(i -> widths[i] + 2).sum() + widths[next] <= WIDTH);
-  Table table = new Table(part.stream().map(i -> rows.getFirst().get(i).text()).toArray(String[]::new));
-  rows.stream().skip(1).forEach(row -> table.add(part.stream().map(i -> row.get(i).text()).toArray()));
-  printer().rows(table);
- }
-}
+  private void printTable(List<List<SearchPage.Cell>> rows) {
+    int[] widths =
+        IntStream.range(0, rows.getFirst().size())
+            .map(i -> rows.stream().mapToInt(row -> row.get(i).text().length()).max().orElseThrow())
+            .toArray();
+    for (int next = 1; next < widths.length; ) {
+      List<Integer> part = new ArrayList<>(List.of(0));
+      do {
+        part.add(next++);
+      } while (next < widths.length
+          && part.stream().mapToInt(i -> widths[i] + 2).sum() + widths[next] <= WIDTH);
+      Table table =
+          new Table(part.stream().map(i -> rows.getFirst().get(i).text()).toArray(String[]::new));
+      rows.stream()
+          .skip(1)
+          .forEach(row -> table.add(part.stream().map(i -> row.get(i).text()).toArray()));
+      printer().rows(table);
+    }
+  }
 
-private void print(SearchResult result) {
+  private void print(SearchResult result) {
     if (!isTable()) {
       printer().record(result.asMap());
       out().flush();
       return;
     }
     if (!result.table().isEmpty()) {
- printTable(result.table().rows());
- if (!isQuiet()) {
-  result.table().legend().forEach(out()::println);
- }
-}
+      printTable(result.table().rows());
+      if (!isQuiet()) {
+        result.table().legend().forEach(out()::println);
+      }
+    }
     if (!result.coverage().isEmpty()) {
       Table table = new Table(result.coverage().getFirst().toArray(String[]::new));
       result.coverage().stream().skip(1).forEach(row -> table.add(row.toArray()));

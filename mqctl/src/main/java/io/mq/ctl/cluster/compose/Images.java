@@ -139,10 +139,14 @@ final class Images {
               ? inspect(podman.isSuccess() ? PODMAN : DOCKER, Files.readString(id).strip())
               : Optional.empty();
       Optional<String> context = Optional.of(Values.text(build, "context", "."));
-return built.map(it -> new Found(new Image(it.image().engine(), it.image().id(), context), it.details())).orElseThrow(
-          () ->
-              ClusterException.failed(
-                  "podman cannot build the image of " + service + ":" + podman.lastLines()));
+      return built
+          .map(
+              it ->
+                  new Found(new Image(it.image().engine(), it.image().id(), context), it.details()))
+          .orElseThrow(
+              () ->
+                  ClusterException.failed(
+                      "podman cannot build the image of " + service + ":" + podman.lastLines()));
     } catch (IOException e) {
       throw ClusterException.failed(
           "cannot build the image of %s: %s.".formatted(service, e.getMessage()));

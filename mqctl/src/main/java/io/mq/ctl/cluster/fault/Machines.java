@@ -1,11 +1,11 @@
 package io.mq.ctl.cluster.fault;
 
-import io.mq.shared.fault.FaultEvidence;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.SupervisorClient;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.os.sidecar.Conversation;
+import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import java.util.Optional;

@@ -1,15 +1,15 @@
 package io.mq.ctl.cluster.fault;
 
-import java.util.List;
-import io.mq.ctl.os.point.Point;
-import java.util.Comparator;
 import io.mq.ctl.cluster.host.SupervisorClient;
 import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.os.point.Point;
 import io.mq.ctl.os.point.Points;
 import io.mq.ctl.os.point.Trap;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.json.Json;
 import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 public record NodePoints(ClusterState cluster) {
 
   private static final long RENEW_MILLIS = 1_000;
-private static final int LATEST = 8;
+  private static final int LATEST = 8;
 
   /** Forgets all counts, and counts from now on. */
   public void count() {
@@ -32,16 +32,21 @@ private static final int LATEST = 8;
   }
 
   /** Returns the calls and messages that some nodes have reached last; none if that is unknown. */
-public List<String> latest(List<String> nodes) {
- try {
-  return report().counts().stream().filter(it -> nodes.contains(it.node()) && it.point().kind() != Point.Kind.LOG)
-    .sorted(Comparator.comparingLong(Points.Count::lastMillis).reversed()).map(it -> it.point().name()).distinct().limit(LATEST).toList();
- } catch (ClusterException e) {
-  return List.of(); // The run reports a sidecar that has ended.
- }
-}
+  public List<String> latest(List<String> nodes) {
+    try {
+      return report().counts().stream()
+          .filter(it -> nodes.contains(it.node()) && it.point().kind() != Point.Kind.LOG)
+          .sorted(Comparator.comparingLong(Points.Count::lastMillis).reversed())
+          .map(it -> it.point().name())
+          .distinct()
+          .limit(LATEST)
+          .toList();
+    } catch (ClusterException e) {
+      return List.of(); // The run reports a sidecar that has ended.
+    }
+  }
 
-/** Sets a trap, which stays until it is released. */
+  /** Sets a trap, which stays until it is released. */
   public Armed arm(Trap.Spec spec) {
     return new Armed(this, ask(Trap.State.class, "type", "arm", "trap", Json.fields(spec)));
   }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * A process that mqctl has started and that ends with it, such as a node that speaks through pipes.
@@ -50,13 +51,19 @@ public final class ChildProcess {
    * @param variable such as {@code ID=1234}, with a value that no other process has
    */
   public static void killWithOffspring(Process process, String variable) {
+    killWithOffspring(process, variable, _ -> false);
+  }
+
+  /** Does the same, and also kills the processes whose folders in {@code /proc} pass a test. */
+  public static void killWithOffspring(Process process, String variable, Predicate<Path> isOwn) {
     if (process.isAlive()) {
       List<ProcessHandle> descendants = process.descendants().toList();
       process.toHandle().destroyForcibly();
       descendants.forEach(ProcessHandle::destroyForcibly);
     }
     for (int round = 0; round < MAX_KILL_ROUNDS; round++) {
-      List<ProcessHandle> left = LocalProcess.where(other -> has(other, variable)).toList();
+      List<ProcessHandle> left =
+          LocalProcess.where(other -> has(other, variable) || isOwn.test(other)).toList();
       if (left.isEmpty()) {
         return;
       }

@@ -1,6 +1,5 @@
 package io.mq.ctl.cluster.host;
 
-import io.mq.shared.fault.FaultEvidence;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeLog;
@@ -16,6 +15,7 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.Http;
 import io.mq.shared.client.HttpRequest;
 import io.mq.shared.client.HttpResponse;
+import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
@@ -109,7 +109,8 @@ public final class SupervisorClient {
   }
 
   /** Hides the coming end of a node of a sandbox from all but some hosts. */
-  public static void unplug(ClusterState state, NodeId node, Optional<List<NodeId>> told, boolean closes) {
+  public static void unplug(
+      ClusterState state, NodeId node, Optional<List<NodeId>> told, boolean closes) {
     try {
       var _ = send(state, node, silent(closes ? "deafen" : "unplug", told));
     } catch (IOException e) {
@@ -117,17 +118,20 @@ public final class SupervisorClient {
     }
   }
 
-  /** Sets the status of a node's stand-in, or 0 for none, and returns what the last one has done. */
+  /**
+   * Sets the status of a node's stand-in, or 0 for none, and returns what the last one has done.
+   */
   public static FaultEvidence standIn(ClusterState state, NodeId node, int status) {
     String body = Json.write(Json.object("status", status, "owner", ProcessHandle.current().pid()));
     try {
-      return send(state, node, HttpRequest.json("POST", "/admin/stand-in", body)).as(FaultEvidence.class);
+      return send(state, node, HttpRequest.json("POST", "/admin/stand-in", body))
+          .as(FaultEvidence.class);
     } catch (IOException e) {
       throw failed("answer in the place of", node, e);
     }
   }
 
-/** Gives a node of a sandbox a new address. */
+  /** Gives a node of a sandbox a new address. */
   public static void move(ClusterState state, NodeId node) {
     try {
       var _ = ask(state, node, "POST", "move");

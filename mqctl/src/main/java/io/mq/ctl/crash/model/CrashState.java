@@ -43,7 +43,7 @@ public final class CrashState {
   }
 
   /** Returns a measure of what the command had promised. Its end promises more than any output. */
-  int promised() {
+  public int promised() {
     return said() + (isAtEnd() ? 1 : 0);
   }
 

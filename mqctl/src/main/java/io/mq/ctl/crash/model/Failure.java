@@ -10,8 +10,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.IntPredicate;
-import java.util.stream.IntStream;
 
 /**
  * A call to fail in a further run of the command.
@@ -46,19 +44,6 @@ public record Failure(DiskError error, int call, int earlier) {
     ENOSPC,
     /** A sync fails. The data stays readable, and is lost when the machine goes down. */
     EIO
-  }
-
-  /** Returns true if the call is one of three or more syncs of files in a row, as a loop makes. */
-  public boolean isInLoop(CallLog log) {
-    List<Call> calls = log.calls();
-    IntPredicate syncsFile =
-        index ->
-            index >= 0
-                && index < calls.size()
-                && calls.get(index) instanceof Call.Sync sync
-                && !(log.last().inode(sync.inode()) instanceof Inode.Directory);
-    return IntStream.rangeClosed(call - 2, call)
-        .anyMatch(first -> IntStream.range(first, first + 3).allMatch(syncsFile));
   }
 
   /** Returns the error with which a call can fail, or null. */

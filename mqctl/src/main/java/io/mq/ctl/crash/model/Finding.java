@@ -1,5 +1,6 @@
 package io.mq.ctl.crash.model;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -8,7 +9,7 @@ import java.util.stream.Stream;
  *
  * @param state the smallest of them that was found
  * @param reason what the check said of that state
- * @param states how many of the failing states it explains
+ * @param states the failing states that it explains
  * @param cause equal for findings with the same cause, also in different runs
  * @param event such as "a kill" or "a power loss on ext4 or XFS"
  * @param lines the calls that matter, in order
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
 public record Finding(
     CrashState state,
     String reason,
-    int states,
+    List<CrashState> states,
     String cause,
     String event,
     List<Line> lines,
@@ -33,12 +34,8 @@ public record Finding(
     return state.isBeforeOutput();
   }
 
-  /**
-   * Returns a key that is equal for findings that differ only in files of one type.
-   *
-   * @param isOfAnyType whether the type is known to play no part
-   */
-  public String pattern(boolean isOfAnyType) {
+  /** Returns a key that is equal for findings that differ only in their files. */
+  public String pattern() {
     Stream<String> calls =
         lines.stream()
             .filter(line -> !line.remark().isEmpty())
@@ -48,8 +45,7 @@ public record Finding(
         "\n",
         event,
         calls.toList().toString(),
-        advice.replaceAll("(that becomes )?`.*`|\".*\"|\\d+", ""),
-        isOfAnyType ? "*" : Roles.extension(state.file()));
+        advice.replaceAll("(that becomes )?`.*`|\".*\"|\\d+", ""));
   }
 
   /**
@@ -82,7 +78,19 @@ public record Finding(
         isFixTried);
   }
 
-  Finding withStates(int count) {
-    return new Finding(state, reason, count, cause, event, lines, advice, isFixTried);
+  /** Returns the finding with a remark on a call, unless it has one for that. */
+  public Finding with(Line line) {
+    List<Line> all =
+        Stream.concat(
+                lines.stream(),
+                Stream.of(line)
+                    .filter(_ -> lines.stream().noneMatch(it -> it.call() == line.call())))
+            .sorted(Comparator.comparingInt(Line::call))
+            .toList();
+    return new Finding(state, reason, states, cause, event, all, advice, isFixTried);
+  }
+
+  public Finding withStates(List<CrashState> all) {
+    return new Finding(state, reason, all, cause, event, lines, advice, isFixTried);
   }
 }

@@ -10,20 +10,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Groups failing states by their cause, and explains each cause.
  *
  * <p>The likeliest state that is not yet explained is shrunk, and a sync is tried on the log. If
  * that helps, the finding explains every state that the sync removes. Otherwise it explains those
- * with a similar loss of a similar call. The check's message plays no part: it splits one cause
- * into many, and merges unrelated ones.
+ * with a similar loss of a similar call. Each kind of damage is explained apart and is kept while
+ * shrinking, so that a mild one never stands for a worse one.
  */
 public final class Findings {
 
   /** Runs the user's check. */
   public interface Check {
     Answer on(CrashState state);
+
+    /** Returns a key that is equal for rejected states with the same kind of damage. */
+    default String kind(CrashState state) {
+      return "";
+    }
   }
 
   /**
@@ -46,6 +52,9 @@ public final class Findings {
 
   private static final int MAX_PLACES = 8;
 
+  /** A check that quotes its data says something else of each state. Further kinds count as one. */
+  private static final int MAX_KINDS = 16;
+
   private static final int MAX_REPLAYED_CALLS = 50_000;
 
   /** How far to look for the end of a row of calls between which a kill does harm. */
@@ -58,7 +67,7 @@ public final class Findings {
     /** For each loss, whether a folder that the fix leaves with less output passes then. */
     final Map<Loss, Boolean> passesEarlier = new HashMap<>();
 
-    int states;
+    final List<CrashState> states = new ArrayList<>();
 
     Group(Finding finding, Optional<Fix> fix) {
       this.finding = finding;
@@ -72,6 +81,9 @@ public final class Findings {
   private final Map<String, Group> byLikeness = new HashMap<>();
   private boolean isOutOfTime;
   private int fixes;
+
+  /** Whether a kind of damage is the one that is being explained. */
+  private Predicate<String> isCurrent = _ -> true;
 
   private Findings(Check check) {
     this.check = check;
@@ -95,15 +107,39 @@ public final class Findings {
             .thenComparingInt(CrashState::point)
             .thenComparingLong(state -> state.folder().identity());
     List<CrashState> states = failed.keySet().stream().sorted(seriousFirst).toList();
-    if (!states.isEmpty() && log.calls().stream().anyMatch(Call.Failed.class::isInstance)) {
-      CrashState first = states.getFirst();
-      return List.of(new Wording(first, failed.get(first)).ofFailure().withStates(states.size()));
+    Map<Optional<String>, List<CrashState>> byKind = new LinkedHashMap<>();
+    for (CrashState state : states) {
+      Optional<String> kind = Optional.of(check.kind(state));
+      byKind
+          .computeIfAbsent(
+              kind.filter(_ -> byKind.containsKey(kind) || byKind.size() < MAX_KINDS),
+              _ -> new ArrayList<>())
+          .add(state);
     }
-    states.forEach(state -> findings.groupOf(state).states++);
-    return findings.byCause.values().stream()
-        .map(group -> group.finding.withStates(group.states))
-        .sorted(Comparator.comparing(Finding::state, seriousFirst))
-        .toList();
+    boolean hasFailedCall = log.calls().stream().anyMatch(Call.Failed.class::isInstance);
+    List<Finding> all = new ArrayList<>();
+    byKind.forEach(
+        (kind, alike) -> {
+          findings.isCurrent =
+              other ->
+                  kind.map(other::equals).orElseGet(() -> !byKind.containsKey(Optional.of(other)));
+          all.addAll(
+              hasFailedCall
+                  ? List.of(
+                      new Wording(alike.getFirst(), failed.get(alike.getFirst()))
+                          .ofFailure()
+                          .withStates(alike))
+                  : findings.causesOf(alike));
+        });
+    all.sort(Comparator.comparing(Finding::state, seriousFirst));
+    return all;
+  }
+
+  private List<Finding> causesOf(List<CrashState> states) {
+    byCause.clear();
+    byLikeness.clear();
+    states.forEach(state -> groupOf(state).states.add(state));
+    return byCause.values().stream().map(group -> group.finding.withStates(group.states)).toList();
   }
 
   /** Such a state makes a poor example, since shrinking keeps a crash after the first output. */
@@ -161,7 +197,7 @@ public final class Findings {
       }
       fixes++;
       Fix fix = new Fix(smallest.replay(), call);
-      if (!fails(fix.again(smallest)) && passesWith(fix, smallest)) {
+      if (isCured(fix.again(smallest)) && passesWith(fix, smallest)) {
         if (passesWith(fix, state)) {
           return add(isOutOfTime ? wording.outOfTime() : wording.ofFix(fix), fix);
         }
@@ -189,7 +225,19 @@ public final class Findings {
   }
 
   private boolean passesWith(Fix fix, CrashState state) {
-    return fix.remainder(state).filter(this::fails).isEmpty();
+    return fix.remainder(state).map(this::isCured).orElse(true);
+  }
+
+  /**
+   * A sync that only turns one damage into another is no fix. But none can cure what a kill does
+   * too.
+   */
+  private boolean isCured(CrashState state) {
+    if (!isRejected(state)) {
+      return true;
+    }
+    CrashState kill = state.killedAt(state.point());
+    return !fails(state) && isRejected(kill) && check.kind(kill).equals(check.kind(state));
   }
 
   /**
@@ -223,7 +271,7 @@ public final class Findings {
     }
     // Bisecting could jump into the next such row, and the states of this one are known anyway.
     for (int point : points) {
-      if (!fails(replay.state(Crash.kill(point)))) {
+      if (!isRejected(replay.state(Crash.kill(point)))) {
         return isOutOfTime ? -1 : point;
       }
     }
@@ -231,6 +279,10 @@ public final class Findings {
   }
 
   private boolean fails(CrashState state) {
+    return isRejected(state) && isCurrent.test(check.kind(state));
+  }
+
+  private boolean isRejected(CrashState state) {
     Answer answer = answers.computeIfAbsent(state.key(), _ -> check.on(state));
     isOutOfTime |= !answer.isKnown();
     return answer.reason().isPresent();

@@ -26,20 +26,25 @@ public final class Folder {
   /** A path that differs between two folders. The side on which it does not exist is null. */
   public record Change(String path, Entry before, Entry after) {}
 
+  /** The user and the group of an inode. Like its times, they are no part of a state's identity. */
+  public record Owner(int uid, int gid) {}
+
   private record Link(int directory, String name) {}
 
   private record Node(Inode inode, List<Link> links) {}
 
   private final Trie<Node> nodes;
   private final Trie<Times> times;
+  private final Trie<Owner> owners;
 
-  private Folder(Trie<Node> nodes, Trie<Times> times) {
+  private Folder(Trie<Node> nodes, Trie<Times> times, Trie<Owner> owners) {
+    this.owners = owners;
     this.nodes = nodes;
     this.times = times;
   }
 
   public static Folder empty() {
-    return new Folder(null, null).with(ROOT, new Directory(0755));
+    return new Folder(null, null, null).with(ROOT, new Directory(0755));
   }
 
   /** Returns a hash of all paths and what they hold, whatever the numbers of the inodes. */
@@ -64,7 +69,15 @@ public final class Folder {
   }
 
   public Folder withTimes(int number, Times known) {
-    return new Folder(nodes, Trie.put(times, number, known));
+    return new Folder(nodes, Trie.put(times, number, known), owners);
+  }
+
+  public Optional<Owner> owner(int number) {
+    return Optional.ofNullable(Trie.get(owners, number));
+  }
+
+  public Folder withOwner(int number, Optional<Owner> known) {
+    return known.map(it -> new Folder(nodes, times, Trie.put(owners, number, it))).orElse(this);
   }
 
   /** Returns the contents of a regular file. */
@@ -107,7 +120,7 @@ public final class Folder {
   public Folder with(int number, Inode inode) {
     Node old = Trie.get(nodes, number);
     List<Link> links = old == null ? List.of() : old.links();
-    Folder result = new Folder(Trie.put(nodes, number, new Node(inode, links)), times);
+    Folder result = new Folder(Trie.put(nodes, number, new Node(inode, links)), times, owners);
     for (Link link : links) {
       result = result.withChild(link, new Child(link.name(), number, inode));
     }
@@ -223,6 +236,7 @@ public final class Folder {
     if (isPresent) {
       links.add(link);
     }
-    return new Folder(Trie.put(nodes, number, new Node(node.inode(), List.copyOf(links))), times);
+    return new Folder(
+        Trie.put(nodes, number, new Node(node.inode(), List.copyOf(links))), times, owners);
   }
 }

@@ -73,7 +73,7 @@ final class Roles {
     return directory + "/*" + (role.endsWith("/") ? "/" : extension(role));
   }
 
-  static String extension(String path) {
+  private static String extension(String path) {
     Matcher found = EXTENSION.matcher(path);
     return found.find() ? found.group() : "";
   }

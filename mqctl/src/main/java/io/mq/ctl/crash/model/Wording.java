@@ -166,7 +166,8 @@ final class Wording {
     }
     List<Line> lines = new ArrayList<>();
     remarks.forEach((call, remark) -> lines.add(new Line(call, replay.call(call).text(), remark)));
-    return new Finding(state, reason, 1, cause, event(), List.copyOf(lines), advice, isFixTried);
+    return new Finding(
+        state, reason, List.of(state), cause, event(), List.copyOf(lines), advice, isFixTried);
   }
 
   private String event() {

@@ -4,6 +4,7 @@ import io.mq.ctl.crash.model.Bytes;
 import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.model.Inode;
 import io.mq.ctl.crash.model.Times;
+import io.mq.ctl.os.linux.Linux;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Reads a real folder into the model, and changes nothing. Sockets, pipes and devices are left out.
@@ -23,6 +25,7 @@ public final class FolderReader {
 
   private static final int PERMISSION_BITS = 0xfff;
   private static final int CHUNK_BYTES = 1 << 16;
+  private static final boolean IS_ROOT = Linux.call("geteuid") == 0;
 
   private final Map<Object, Integer> numbers = new HashMap<>();
   private final Map<Bytes, Bytes> shared = new HashMap<>();
@@ -116,7 +119,10 @@ public final class FolderReader {
         }
       }
     }
-    folder = folder.withTimes(number, times(folder.inode(number), real));
+    folder =
+        folder
+            .withTimes(number, times(folder.inode(number), real))
+            .withOwner(number, owner(path, LinkOption.NOFOLLOW_LINKS));
     return number;
   }
 
@@ -132,6 +138,15 @@ public final class FolderReader {
     Limits.requireMemory(readBytes);
     Bytes contents = contents(path);
     return new Inode.File(shared.getOrDefault(contents, contents), mode);
+  }
+
+  /** Returns the owner of a file if this process is root, since no other can give a copy away. */
+  static Optional<Folder.Owner> owner(Path path, LinkOption... options) throws IOException {
+    if (!IS_ROOT || !Files.exists(path, options)) {
+      return Optional.empty();
+    }
+    Map<String, Object> ids = Files.readAttributes(path, "unix:uid,gid", options);
+    return Optional.of(new Folder.Owner((Integer) ids.get("uid"), (Integer) ids.get("gid")));
   }
 
   static Times times(Inode inode, BasicFileAttributes real) {

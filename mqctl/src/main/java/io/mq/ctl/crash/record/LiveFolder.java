@@ -269,7 +269,11 @@ final class LiveFolder implements AutoCloseable {
     }
     int number = nextNumber++;
     numbers.put(real.fileKey(), number);
-    initial = initial.with(number, inode).withTimes(number, FolderReader.times(inode, real));
+    initial =
+        initial
+            .with(number, inode)
+            .withTimes(number, FolderReader.times(inode, real))
+            .withOwner(number, FolderReader.owner(path));
     now = now.with(number, inode);
     return number;
   }
@@ -404,12 +408,24 @@ final class LiveFolder implements AutoCloseable {
     }
   }
 
+  /** Returns the number of the inode at a path, if it has one. */
+  Optional<Integer> numberAt(Path path) {
+    try {
+      return Optional.ofNullable(numbers.get(FolderReader.attributes(path).fileKey()));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
   /** Notes when the inodes that calls have touched were modified. No process may be left. */
   void noteTimes() throws IOException {
     for (Node node : nodes.values()) {
       FileTime modified = Files.getLastModifiedTime(node.pin.path());
       FileTime lastWrite = node.lastWrite == null ? modified : node.lastWrite;
       Times times = initial.times(node.number).orElseThrow();
+      if (initial.paths(node.number).isEmpty()) {
+        initial = initial.withOwner(node.number, FolderReader.owner(node.pin.path()));
+      }
       initial =
           initial.withTimes(
               node.number, times.endingWith(now.inode(node.number), lastWrite, modified));

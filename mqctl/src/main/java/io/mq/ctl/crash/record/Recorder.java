@@ -14,8 +14,11 @@ import io.mq.ctl.os.trace.Tracer.Held;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -39,6 +42,7 @@ public final class Recorder implements Tracer.Handler {
   private final CallFollower follower;
   private final int killAt;
   private final Reports reports;
+  private final Map<Integer, Integer> reads = new HashMap<>();
   private Tracer tracer;
   private volatile boolean isKillDue;
   private volatile String gap;
@@ -144,12 +148,13 @@ public final class Recorder implements Tracer.Handler {
         Optional.ofNullable(gap),
         follower.refused(),
         folder.journalsOverlap(),
+        Map.copyOf(reads),
         outside);
   }
 
   @Override
   public synchronized Answer entered(Tracer tracer, Held call) {
-    if (reports == Reports.READS && surroundings.noteIfRead(call)) {
+    if (reports == Reports.READS && surroundings.noteIfRead(call, this::noteRead)) {
       return new Answer.Run(false);
     }
     Answer later = new Answer.Hold(() -> entered(tracer, call));
@@ -171,6 +176,10 @@ public final class Recorder implements Tracer.Handler {
       gap = e.getMessage();
       return later;
     }
+  }
+
+  private void noteRead(Path file) {
+    folder.numberAt(file).ifPresent(number -> reads.putIfAbsent(number, folder.callCount()));
   }
 
   private Optional<CallFollower.Step> stepOf(Held call) throws IOException {

@@ -2,6 +2,7 @@ package io.mq.ctl.crash.record;
 
 import io.mq.ctl.crash.model.CallLog;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -12,6 +13,8 @@ import java.util.Optional;
  * @param gap why the log is incomplete, so that no state may be made from it
  * @param refused the ways to write that the command asked for and was denied, such as io_uring
  * @param journalsOverlap whether it changed folders on two file systems with no sync in between
+ * @param reads for each inode that it opened for reading, how many calls came before; if that was
+ *     asked for
  */
 public record Recording(
     CallLog log,
@@ -21,6 +24,7 @@ public record Recording(
     Optional<String> gap,
     List<String> refused,
     boolean journalsOverlap,
+    Map<Integer, Integer> reads,
     Outside outside) {
 
   public enum End {

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Watches what a command does outside the tested folders.
@@ -40,6 +41,7 @@ final class Surroundings {
   /** A program loads its code first, so the files that it reads after these matter least. */
   private static final int MAX_READ = 100_000;
 
+  private static final int O_WRONLY = 1;
   private static final Path PROC = Path.of("/proc");
   private static final Set<String> WITH_REFLINKS = Set.of("xfs", "btrfs", "bcachefs", "zfs");
 
@@ -143,25 +145,34 @@ final class Surroundings {
     return mounts.holding(one.getParent()).equals(mounts.holding(other.getParent()));
   }
 
-  /** Returns true if the call only opens a file for reading, and then notes which. */
-  boolean noteIfRead(Held held) {
+  /**
+   * Notes which file a call opens in a way that lets it read the old contents.
+   *
+   * @return true if the call does nothing else
+   */
+  boolean noteIfRead(Held held, Consumer<Path> opened) {
     Syscall call = held.call().orElse(null);
     int name = call == Syscall.OPEN ? 0 : 1;
-    if ((call != Syscall.OPEN && call != Syscall.OPENAT)
-        || (held.argument(name + 1) & (Linux.O_ACCMODE | Linux.O_CREAT | Linux.O_TRUNC)) != 0) {
+    if (call != Syscall.OPEN && call != Syscall.OPENAT) {
       return false;
     }
+    long flags = held.argument(name + 1);
+    boolean onlyReads = (flags & (Linux.O_ACCMODE | Linux.O_CREAT | Linux.O_TRUNC)) == 0;
     Caller caller = new Caller(held.thread());
     try {
-      long directory = name == 0 ? Caller.AT_FDCWD : held.argument(0);
+      Path file =
+          caller.path(name == 0 ? Caller.AT_FDCWD : held.argument(0), held.argument(name), false);
+      if ((flags & (O_WRONLY | Linux.O_TRUNC)) == 0) {
+        opened.accept(file);
+      }
       caller
-          .ownName(caller.path(directory, held.argument(name), false))
-          .filter(path -> !isTested(path) && read.size() < MAX_READ)
+          .ownName(file)
+          .filter(path -> onlyReads && !isTested(path) && read.size() < MAX_READ)
           .ifPresent(read::add);
     } catch (IOException e) {
       // The kernel cannot read that name either, so the call opens nothing.
     }
-    return true;
+    return onlyReads;
   }
 
   /** Takes a file that is about to be changed, and is not followed. */

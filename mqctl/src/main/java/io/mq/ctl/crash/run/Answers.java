@@ -66,9 +66,13 @@ final class Answers {
   private Answer judge(Rule.Probe probe, Recorded run, Question question)
       throws IOException, InterruptedException {
     Answer answer = rule.judge(probe, run, question);
-    return isDurable && answer.equals(Answer.PASSED) && question.exit().equals(OptionalInt.of(0))
+    return mustBeDone(run, question) && answer.equals(Answer.PASSED)
         ? rule.requireDone(probe, run, question)
         : answer;
+  }
+
+  boolean mustBeDone(Recorded run, Question question) {
+    return isDurable && question.exit().isPresent() && run.hasSucceeded();
   }
 
   /** Returns a probe that starts no process for a state that is known. */

@@ -31,12 +31,12 @@ final class Calibration {
     this.checker = checker;
   }
 
-  static Answers of(CrashPlan plan, Checker checker, Recorded clean)
+  static Answers of(CrashPlan plan, Checker checker, Recorded clean, OldOrNew files)
       throws IOException, InterruptedException, Unfit {
     Calibration trial = new Calibration(plan, checker);
     Rule rule =
         switch (plan.criterion().kind()) {
-          case OLD_OR_NEW -> new OldOrNew(clean);
+          case OLD_OR_NEW -> files;
           case READ -> trial.ofRead(clean);
           case CHECK, STAYING_CHECK -> trial.ofCheck(clean);
         };

@@ -39,7 +39,8 @@ public record Checkpoint(String test, long start, long recording, Set<Long> pass
    * @param folder the tested folders as they are before the setup
    * @param read what the command has read outside them
    */
-  static String digest(CrashPlan plan, Folder folder, Set<Path> read) throws IOException {
+  static String digest(CrashPlan plan, Folder folder, Set<Path> read, Rule rule)
+      throws IOException {
     List<Object> parts =
         List.of(
             FORMAT,
@@ -54,7 +55,12 @@ public record Checkpoint(String test, long start, long recording, Set<Long> pass
             new TreeSet<>(plan.fileSystems()),
             plan.isPosixBinding(),
             NamedFiles.stamps(plan, read));
-    return Outcome.digest(parts.toString().getBytes(StandardCharsets.UTF_8));
+    // Where these play no part, the tests of earlier releases are still continued.
+    String more =
+        (plan.input().size() == 0 ? "" : plan.input().hash())
+            + String.join("\0", plan.ignored().globs())
+            + (rule instanceof OldOrNew files && files.hasSources() ? "sources" : "");
+    return Outcome.digest((parts + more).getBytes(StandardCharsets.UTF_8));
   }
 
   /** Returns the checkpoint of the latest run of a test, if that left something to do. */

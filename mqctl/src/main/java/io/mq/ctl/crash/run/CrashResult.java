@@ -1,11 +1,14 @@
 package io.mq.ctl.crash.run;
 
 import io.mq.ctl.crash.model.CallLog;
+import io.mq.ctl.crash.model.CrashState;
 import io.mq.ctl.crash.model.Finding;
 import io.mq.ctl.crash.model.Trees;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +21,7 @@ import java.util.function.Predicate;
  * The outcome of a crash test. Its sentences lack a full stop.
  *
  * @param log the run in which nothing failed
+ * @param exitCode of that run
  * @param findings the violations, the worst first, and then the notes
  * @param doubts what keeps the verdict from being OK
  * @param untested what the command changed outside the tested folders
@@ -26,6 +30,7 @@ import java.util.function.Predicate;
 public record CrashResult(
     CrashPlan plan,
     CallLog log,
+    int exitCode,
     Coverage coverage,
     List<Found> findings,
     List<String> doubts,
@@ -48,10 +53,19 @@ public record CrashResult(
     DAMAGE,
     /** It is rejected only because of what the command had printed, or because it had ended. */
     BROKEN_PROMISE,
+    /** It passes once a temporary file, such as a lock, is removed. */
+    LEFTOVER,
+    /** A file has all its old contents, but not all that was appended. */
+    CUT_APPEND,
     /** A file is damaged, but its old contents are there under another name. */
     COPY_REMAINS,
-    /** It passes once a temporary file, such as a lock, is removed. */
-    LEFTOVER
+    /** A file is damaged beside a journal, or is gone although the program may not need it. */
+    MAY_RECOVER;
+
+    /** Returns true if only the program can tell whether data is lost. */
+    boolean isDoubt() {
+      return compareTo(COPY_REMAINS) >= 0;
+    }
   }
 
   /** How much of one kind of work was done. */
@@ -156,22 +170,32 @@ public record CrashResult(
    */
   public record RealKill(int calls, String after, Optional<String> reason) {}
 
-  /** One cause. */
+  /** One kind of damage to one file, or to several with one cause. */
   public static final class Found {
 
     private final Finding finding;
     private final Recorded run;
     private final Harm harm;
+    private final String file;
     private final boolean isNote;
     private final Set<Event> events = EnumSet.noneOf(Event.class);
     private final SortedSet<String> otherFiles = new TreeSet<>();
-    private int states;
+    private final Set<String> otherReasons = new LinkedHashSet<>();
+
+    /** By their events, the rejected states, or the runs with a failed call. */
+    private final Map<Event, Set<Object>> evidence = new EnumMap<>(Event.class);
+
     private Optional<RealKill> realKill = Optional.empty();
 
-    Found(Finding finding, Recorded run, int states, Harm harm, boolean isNote) {
+    Found(Finding finding, Recorded run, String file, Harm harm, boolean isNote) {
       this.finding = finding;
       this.run = run;
-      this.states = states;
+      this.file = file;
+      for (CrashState state : finding.states()) {
+        evidence
+            .computeIfAbsent(Event.of(state, run.failure()), _ -> new HashSet<>())
+            .add(run.failure().isPresent() ? run : state.folder().identity());
+      }
       this.harm = harm;
       this.isNote = isNote;
       events.add(event());
@@ -190,18 +214,43 @@ public record CrashResult(
       return run;
     }
 
-    /** Returns how many rejected states have this cause, in all runs. */
+    /** Returns how many of the states or failed calls that were checked for its event show it. */
     public int states() {
-      return states;
+      return Math.max(
+          1,
+          evidence.keySet().stream()
+              .filter(event()::includes)
+              .mapToInt(it -> evidence.get(it).size())
+              .sum());
+    }
+
+    /**
+     * Returns the damaged file. With the user's process, it is the likeliest one, and may be empty.
+     */
+    String file() {
+      return file;
+    }
+
+    /** Returns what else the user's process has said of states with this cause. */
+    Set<String> otherReasons() {
+      return otherReasons;
+    }
+
+    boolean isDoubt() {
+      return harm.isDoubt() && !isNote;
+    }
+
+    boolean needsSpaceBack() {
+      return run.hasRegainedSpace(finding.state().point());
     }
 
     public Harm harm() {
       return harm;
     }
 
-    /** Returns true if only POSIX allows it, or if it breaks nothing that was promised. */
+    /** Returns true if only POSIX allows it, if it breaks no promise, or if it may do no harm. */
     public boolean isNote() {
-      return isNote;
+      return isNote || harm.isDoubt();
     }
 
     public Optional<RealKill> realKill() {
@@ -231,18 +280,24 @@ public record CrashResult(
     /** Returns words such as "after a kill (4 states): the file is empty". */
     public String title() {
       return "after %s (%s): %s"
-          .formatted(finding.event(), counted(states, "state"), finding.reason());
+              .formatted(
+                  finding.event(),
+                  counted(states(), event().failsCalls() ? "failed call" : "state"),
+                  finding.reason())
+          + (otherFiles.isEmpty()
+              ? ""
+              : "; the same for " + counted(otherFiles.size(), "more file"));
     }
 
     /** Takes in a finding with the same cause. */
     void absorb(Found other) {
-      states += other.states;
+      other.evidence.forEach(
+          (event, more) -> evidence.computeIfAbsent(event, _ -> new HashSet<>()).addAll(more));
       events.addAll(other.events);
-      String file = other.finding.state().file();
-      if (other.event() == event()
-          && !file.equals(finding.state().file())
-          && Trees.find(other.run.first(), file).isPresent()) {
-        otherFiles.add(file);
+      if (other.event() == event() && Trees.find(other.run.first(), other.file).isPresent()) {
+        otherFiles.add(other.file);
+        otherFiles.addAll(other.otherFiles);
+        otherFiles.remove(file);
       }
     }
 
@@ -282,10 +337,11 @@ public record CrashResult(
           coverage.text()
               + (coverage.isComplete()
                   ? ""
-                  : ", with at least one of each of their " + shapes.of("shape"))
+                  : ", with at least one of each of their " + shapes.of("kind"))
               + (plan.criterion().kind() == CrashPlan.Kind.OLD_OR_NEW
                   ? "; each file is old or new"
                   : "")
+              + (exitCode == 0 ? "" : "; the command exits with " + exitCode)
               + (buffering == Buffering.LIKELY ? "; the output may have been buffered" : "")
               + (untested.isEmpty() ? "" : "; not tested: " + untested.text(1));
       case UNDECIDED ->
@@ -294,7 +350,7 @@ public record CrashResult(
                   .formatted(
                       coverage.text(),
                       wasInterrupted ? "it was interrupted" : "the time ran out",
-                      shapes.of("shape"),
+                      shapes.of("kind") + " of them",
                       wasInterrupted ? "" : ", or raise --time from " + Answers.words(plan.time()))
               : doubts.getFirst();
     };

@@ -17,6 +17,7 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -43,6 +44,9 @@ public final class CrashRun {
   /** Each run that the test's mounts stop, or that moves in unseen files, is repeated. */
   private static final int MAX_ATTEMPTS = 50;
 
+  /** From here on, an exit code says that a program could not run, or was killed. */
+  private static final int FIRST_CODE_OF_SHELL = 126;
+
   private final CrashPlan plan;
   private final Progress progress;
   private final List<Worker> workers = new ArrayList<>();
@@ -50,6 +54,8 @@ public final class CrashRun {
   private final List<String> warnings = new ArrayList<>();
   private final long began = System.nanoTime();
   private final long deadline;
+  private OldOrNew files;
+  private int exitCode;
   private long commandNanos;
   private long recordedAt;
   private boolean wasInterrupted;
@@ -90,7 +96,9 @@ public final class CrashRun {
     Folder real = Worker.read(() -> Originals.survey(stage.roots()), plan.places().text());
     Recording recording = record(stage, setUp(stage, real));
     Recorded clean = Recorded.of(recording, Optional.empty());
-    Optional<Answers> answers = isUsable(recording) ? calibrate(clean) : Optional.empty();
+    files = new OldOrNew(clean, recording.reads(), plan.ignored());
+    exitCode = recording.exitCode();
+    Optional<Answers> answers = isUsable(recording, stage) ? calibrate(clean) : Optional.empty();
     if (answers.isEmpty()) {
       return result(clean.log(), Coverage.none(clean.log()), List.of());
     }
@@ -100,7 +108,7 @@ public final class CrashRun {
               + " and not all that they can lose independently was tried; put them on one");
     }
     boolean isInDoubt = !doubts.isEmpty();
-    String test = Checkpoint.digest(plan, real, recording.outside().read());
+    String test = Checkpoint.digest(plan, real, recording.outside().read(), answers.get().rule());
     long fingerprint = Agenda.fingerprint(clean.log());
     Search search =
         new Search(
@@ -143,13 +151,16 @@ public final class CrashRun {
     Folder start = real;
     if (plan.setup().isPresent()) {
       start = workers.getFirst().setUp(real, plan.setup().get(), deadline);
-      ofSetup = workers.getFirst().changedOutside(Set.of());
+      ofSetup = workers.getFirst().passOnSetup();
       stage.expect(start);
     } else if (stage.isLarge()) {
       onWorkers(workers.subList(0, Math.min(2, workers.size())), worker -> worker.prepare(real));
     }
     if (!ofSetup.isEmpty()) {
-      warnings.add(discarded("setup", ofSetup) + ", which was discarded");
+      warnings.add(
+          discarded("setup", ofSetup)
+              + ", which was discarded, because it is unreadable or more than 256 MiB or 20,000"
+              + " files");
     }
     return start;
   }
@@ -167,7 +178,7 @@ public final class CrashRun {
       // Either the program has changed, or each run writes other bytes, if only the time of day.
       TimeUnit.NANOSECONDS.sleep(recordedAt + TimeUnit.SECONDS.toNanos(1) - System.nanoTime());
       Recording again = workers.getFirst().record(clean.first(), new Intervention.None(), deadline);
-      if (!Recorded.of(again, Optional.empty()).hasSucceeded()
+      if (!Recorded.of(again, Optional.empty()).exit().equals(clean.exit())
           || Agenda.fingerprint(again.log()) == fingerprint) {
         progress.note("The command may have changed since the last run, so the test starts again.");
         return Set.of();
@@ -180,7 +191,7 @@ public final class CrashRun {
       throws IOException, InterruptedException {
     Coverage all = search.coverage();
     progress.note(
-        "Recorded %d calls; checking %d states and %d failed calls of %d shapes%s."
+        "Recorded %d calls; checking %d states and %d failed calls of %d kinds%s."
             .formatted(
                 all.calls(),
                 all.states().total(),
@@ -222,14 +233,45 @@ public final class CrashRun {
     onWorkers(
         workers.subList(0, 1),
         worker -> {
+          if (rejected.stream().anyMatch(it -> !it.states().isEmpty())
+              && rejectsTheStart(worker, answers, rejected.getFirst().run(), grace)) {
+            return;
+          }
           // A third of the time is kept for verifying, which matters more than a tried fix.
           Grouping grouping =
-              new Grouping(plan, worker, answers, rejected.getFirst().run(), until - nanos / 3);
+              new Grouping(
+                  plan, worker, answers, files, rejected.getFirst().run(), until - nanos / 3);
           Verifier verifier = new Verifier(worker, answers, needsOutside, until, grace);
           findings.addAll(verifier.verified(grouping.of(rejected, search.statesAtEnd())));
           doubts.addAll(0, verifier.doubts());
+          findings.stream()
+              .filter(Found::isDoubt)
+              .findFirst()
+              .ifPresent(it -> doubts.addFirst(CrashText.doubt(it, plan)));
         });
     return findings;
+  }
+
+  /** Such a check would convict any command. Notes that doubt. */
+  private boolean rejectsTheStart(Worker worker, Answers answers, Recorded clean, Duration grace)
+      throws IOException, InterruptedException {
+    if (!plan.criterion().isCheck()) {
+      return false;
+    }
+    Optional<String> reason =
+        answers
+            .ask(
+                worker.checker(),
+                clean,
+                Question.of(clean.first()),
+                System.nanoTime() + grace.toNanos())
+            .reason();
+    reason.ifPresent(
+        it ->
+            doubts.addFirst(
+                "the check fails before the command's first call (%s); let it accept the old data too%s"
+                    .formatted(it, hint("setup", ofSetup))));
+    return reason.isPresent();
   }
 
   /** Runs the command without a fault, until the stage suits what it does outside the folders. */
@@ -248,7 +290,7 @@ public final class CrashRun {
   }
 
   /** Returns false, after noting the doubt, if no state can be made from a recording. */
-  private boolean isUsable(Recording recording) throws IOException {
+  private boolean isUsable(Recording recording, Stage stage) throws IOException {
     for (String way : recording.refused()) {
       doubts.add(
           "the command asked for %s, whose writes mqctl cannot see, and was refused; turn that off"
@@ -258,20 +300,35 @@ public final class CrashRun {
     if (recording.end() == Recording.End.LEFT_PROCESSES) {
       warnings.add("the command left processes running, which were killed after 2s");
     }
+    boolean isIdle =
+        recording.log().calls().stream()
+            .allMatch(call -> call instanceof Call.Print || call instanceof Call.Sync);
+    boolean hasFailed =
+        exitCode >= FIRST_CODE_OF_SHELL
+            || (exitCode != 0
+                && recording.log().last().identity() == recording.log().initial().identity());
+    Optional<Path> mount = stage.innerMountOf(recording.log());
     if (recording.gap().isPresent()) {
       doubts.add(recording.gap().get());
     } else if (recording.end() == Recording.End.TIMED_OUT) {
       doubts.add("the command did not end within %s; raise --time".formatted(time()));
-    } else if (recording.exitCode() != 0 && recording.refused().isEmpty()) {
+    } else if (hasFailed && recording.refused().isEmpty()) {
       throw ClusterException.usage(
           "the command must succeed without a crash, but it "
               + Job.exit(recording.exitCode(), workers.getFirst().lastWords())
               + hint("setup", ofSetup));
-    } else if (recording.log().calls().stream()
-        .allMatch(call -> call instanceof Call.Print || call instanceof Call.Sync)) {
+    } else if (mount.isPresent()) {
+      doubts.add(
+          "the command changes %s, a mount of its own, which the copy lacks; give --data for folders with no mount inside"
+              .formatted(mount.get()));
+    } else if (isIdle) {
       doubts.add("the command changed nothing in " + plan.places().text());
     } else {
-      return recording.exitCode() == 0;
+      if (exitCode != 0) {
+        warnings.add(
+            "without any crash, the command " + Job.exit(exitCode, workers.getFirst().lastWords()));
+      }
+      return exitCode == 0 || recording.refused().isEmpty();
     }
     return false;
   }
@@ -305,7 +362,7 @@ public final class CrashRun {
   private Optional<Answers> calibrate(Recorded clean) throws IOException, InterruptedException {
     Answers answers;
     try {
-      answers = Calibration.of(plan, workers.getFirst().checker(), clean);
+      answers = Calibration.of(plan, workers.getFirst().checker(), clean, files);
     } catch (Calibration.Unfit e) {
       if (doubts.isEmpty()) {
         throw ClusterException.usage(
@@ -419,6 +476,7 @@ public final class CrashRun {
     return new CrashResult(
         plan,
         log,
+        exitCode,
         coverage,
         findings,
         List.copyOf(doubts),

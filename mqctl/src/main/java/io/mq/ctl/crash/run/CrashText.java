@@ -1,6 +1,8 @@
 package io.mq.ctl.crash.run;
 
+import io.mq.ctl.crash.model.Bytes;
 import io.mq.ctl.crash.model.Finding;
+import io.mq.ctl.crash.model.Inode;
 import io.mq.ctl.crash.run.CrashResult.Count;
 import io.mq.ctl.crash.run.CrashResult.Coverage;
 import io.mq.ctl.crash.run.CrashResult.Found;
@@ -9,12 +11,14 @@ import io.mq.ctl.crash.run.CrashResult.Tally;
 import io.mq.ctl.crash.run.CrashResult.Verdict;
 import io.mq.ctl.os.disk.FileSystemKind;
 import io.mq.shared.json.Json;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /** A result in lines for people, and in fields for programs. Calls are numbered from 1. */
@@ -50,6 +54,26 @@ public final class CrashText {
   /** Returns where else a finding's cause shows, what a real kill did, and why it is a note. */
   public static List<String> remarks(Found found) {
     List<String> lines = new ArrayList<>();
+    if (found.event().failsCalls()) {
+      OptionalInt exit = found.question().exit();
+      lines.add(
+          exit.isPresent()
+              ? "The command exited with " + exit.getAsInt() + "."
+              : found.run().exit().stream()
+                  .mapToObj(code -> "Left to run, the command exits with " + code + ".")
+                  .findFirst()
+                  .orElse("The command did not end."));
+    }
+    if (found.event() == Event.FULL_DISK) {
+      lines.add(
+          found.needsSpaceBack()
+              ? "The disk was full for that one write only, and then space came back. A disk that"
+                  + " stays full may not show this."
+              : "The disk stayed full from that write on: no space came back.");
+    }
+    found.otherReasons().stream()
+        .limit(MAX_OTHER_FILES)
+        .forEach(it -> lines.add("With the same cause: " + it));
     if (!found.otherFiles().isEmpty()) {
       lines.add(
           "The same happens to " + some(List.copyOf(found.otherFiles()), MAX_OTHER_FILES) + ".");
@@ -60,10 +84,28 @@ public final class CrashText {
       }
     }
     found.realKill().map(CrashText::sentence).ifPresent(lines::add);
-    if (found.isNote() && !found.finding().state().isOnlyPosix()) {
+    if (found.isNote() && !found.harm().isDoubt() && !found.finding().state().isOnlyPosix()) {
       lines.add("If a command that has succeeded must never be undone, add --durable.");
     }
     return lines;
+  }
+
+  /** Says first how to let the program decide about a damage from which it may recover. */
+  static String doubt(Found found, CrashPlan plan) {
+    Path file =
+        Path.of("").toAbsolutePath().relativize(plan.places().roots().base().resolve(found.file()));
+    Inode magic =
+        new Inode.File(Bytes.of("SQLite format 3".getBytes(StandardCharsets.US_ASCII)), 0);
+    boolean isSqlite =
+        file.toString().matches("[\\w./][\\w./-]*")
+            && Contents.file(found.run().last(), found.file())
+                .filter(it -> Contents.startsWith(it, magic))
+                .isPresent();
+    return "add --read %s, since the program may recover by itself: after %s, %s"
+        .formatted(
+            isSqlite ? "'sqlite3 " + file + " .dump'" : "CMD with a command that prints the data",
+            found.finding().event(),
+            found.finding().reason());
   }
 
   /** Returns words such as "a, b and 3 more". */
@@ -88,7 +130,7 @@ public final class CrashText {
   /** Returns the verdict of each event in rows of cells, below a row of headings. */
   public static List<List<String>> table(CrashResult result) {
     List<List<String>> rows =
-        new ArrayList<>(List.of(List.of("EVENT", "VERDICT", "CHECKED", "SHAPES", "FINDINGS")));
+        new ArrayList<>(List.of(List.of("EVENT", "VERDICT", "CHECKED", "KINDS", "FINDINGS")));
     for (Event event : Event.values()) {
       Tally tally = result.coverage().of(event::includes);
       rows.add(
@@ -153,10 +195,11 @@ public final class CrashText {
       case READ -> List.of("Rule: the output of --read must be old or new" + end);
       case OLD_OR_NEW ->
           List.of(
-              "Rule: each file that exists before and after the command must be old or new" + end,
-              result.verdict() == Verdict.VIOLATION
+              "Rule: each file must be old or new, or whole in what replaces it" + end,
+              result.verdict() != Verdict.OK
                   ? "Next: if the program recovers by itself, as from a backup or a journal, add"
-                      + " --read CMD with a command that prints its data."
+                      + " --read CMD with a command that prints its data. --ignore GLOB leaves"
+                      + " out a file that does not matter."
                   : "Next: to test that the files also fit each other, add --read CMD with a"
                       + " command that prints the program's data.");
     };
@@ -258,15 +301,28 @@ public final class CrashText {
       }
     }
     return Json.object(
-        "rule", label(criterion.isCheck() ? CrashPlan.Kind.CHECK : criterion.kind()),
-        "read", criterion.isCheck() ? "" : criterion.line(),
-        "durable", criterion.isDurable(),
-        "events", events,
-        "shapes", Json.fields(result.coverage().all().shapes()),
-        "complete", result.coverage().isComplete(),
-        "passed_earlier", result.coverage().all().earlier(),
-        "interrupted", result.wasInterrupted(),
-        "buffering", label(result.buffering()));
+        "rule",
+        label(criterion.isCheck() ? CrashPlan.Kind.CHECK : criterion.kind()),
+        "read",
+        criterion.isCheck() ? "" : criterion.line(),
+        "ignored",
+        result.plan().ignored().globs(),
+        "exit_code",
+        result.exitCode(),
+        "durable",
+        criterion.isDurable(),
+        "events",
+        events,
+        "shapes",
+        Json.fields(result.coverage().all().shapes()),
+        "complete",
+        result.coverage().isComplete(),
+        "passed_earlier",
+        result.coverage().all().earlier(),
+        "interrupted",
+        result.wasInterrupted(),
+        "buffering",
+        label(result.buffering()));
   }
 
   private static String label(Enum<?> value) {
@@ -280,23 +336,42 @@ public final class CrashText {
             .map(l -> Json.object("call", l.call() + 1, "text", l.text(), "remark", l.remark()))
             .toList();
     return Json.object(
-        "number", number,
-        "kind", found.isNote() ? "note" : "violation",
-        "event", finding.event(),
-        "loss", finding.state().loss().label(),
+        "number",
+        number,
+        "kind",
+        found.isNote() ? "note" : "violation",
+        "event",
+        finding.event(),
+        "loss",
+        finding.state().loss().label(),
         "file_systems",
-            finding.state().fileSystems().stream().sorted().map(FileSystemKind::label).toList(),
-        "harm", label(found.harm()),
-        "other_files", List.copyOf(found.otherFiles()),
-        "reason", finding.reason(),
-        "states", found.states(),
-        "calls", calls,
-        "advice", finding.advice(),
-        "fix_tried", finding.isFixTried(),
+        finding.state().fileSystems().stream().sorted().map(FileSystemKind::label).toList(),
+        "harm",
+        label(found.harm()),
+        "file",
+        found.file(),
+        "exit_code",
+        found.run().exit().stream().boxed().findFirst().orElse(null),
+        "space_came_back",
+        found.needsSpaceBack(),
+        "other_reasons",
+        List.copyOf(found.otherReasons()),
+        "other_files",
+        List.copyOf(found.otherFiles()),
+        "reason",
+        finding.reason(),
+        "states",
+        found.states(),
+        "calls",
+        calls,
+        "advice",
+        finding.advice(),
+        "fix_tried",
+        finding.isFixTried(),
         "real_kill",
-            found
-                .realKill()
-                .map(kill -> kill.reason().isPresent() ? "confirmed" : "not-confirmed")
-                .orElse("not-tried"));
+        found
+            .realKill()
+            .map(kill -> kill.reason().isPresent() ? "confirmed" : "not-confirmed")
+            .orElse("not-tried"));
   }
 }

@@ -40,7 +40,7 @@ final class FreshChecker implements Checker {
     builder.environment().putAll(scene.tell(question));
     String who = criterion.isCheck() ? "the check " : "--read ";
     int code;
-    try (Job job = new Job(builder)) {
+    try (Job job = scene.start(builder)) {
       Job.End end =
           job.await(
               output,

@@ -1,49 +1,126 @@
 package io.mq.ctl.crash.run;
 
+import io.mq.ctl.crash.model.Call;
 import io.mq.ctl.crash.model.CrashState;
 import io.mq.ctl.crash.model.Finding;
 import io.mq.ctl.crash.model.Findings;
 import io.mq.ctl.crash.model.Findings.Answer;
-import io.mq.ctl.crash.model.Leftovers;
+import io.mq.ctl.crash.model.Folder;
+import io.mq.ctl.crash.model.Trees;
 import io.mq.ctl.crash.run.CrashResult.Found;
 import io.mq.ctl.crash.run.CrashResult.Harm;
-import io.mq.ctl.support.ClusterException;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** Turns the rejected states of all runs into one finding for each cause, the worst first. */
+/**
+ * Turns the rejected states of all runs into findings. Each damage to each file is explained by
+ * itself. Only then are those with one cause joined, under the worst of them.
+ */
 final class Grouping {
+  /** Beyond so many changed files, those that get the same calls are explained together. */
+  private static final int FEW_FILES = 40;
 
-  private static final int MAX_NAMED_FILES = 3;
+  /** What is explained apart: a harm, and a file or what is done to many. */
+  private record Subject(Harm harm, Object file) {}
+
+  /** A finding with what tells whether another has its cause, and how bad it is. */
+  private record Candidate(Found found, String cause, String pattern, String kind, int loss) {}
 
   private final CrashPlan plan;
-  private final Worker worker;
   private final Answers answers;
+  private final OldOrNew files;
   private final Recorded clean;
-  private final Leftovers leftovers;
+  private final Diagnosis diagnosis;
   private final long end;
-  private final Map<String, Found> byCause = new LinkedHashMap<>();
-  private final Map<String, Found> byPattern = new HashMap<>();
-  private long deadline;
+  private final Map<String, Object> treatments = new HashMap<>();
 
-  Grouping(CrashPlan plan, Worker worker, Answers answers, Recorded clean, long end) {
+  Grouping(
+      CrashPlan plan, Worker worker, Answers answers, OldOrNew files, Recorded clean, long end) {
     this.plan = plan;
-    this.worker = worker;
     this.answers = answers;
+    this.files = files;
     this.clean = clean;
     this.end = end;
-    leftovers = new Leftovers(clean.log());
+    diagnosis = new Diagnosis(worker, answers, files, clean);
+  }
+
+  /** The states of one run with one subject. As a check, it rejects no others. */
+  private final class Inquiry implements Findings.Check {
+    final Recorded run;
+    final Subject subject;
+    final Map<CrashState, String> states = new LinkedHashMap<>();
+
+    /** The files with each kind of damage, by the event. */
+    final Map<List<Object>, Set<String>> hit = new HashMap<>();
+
+    private final Map<List<Object>, Damage> damages = new HashMap<>();
+
+    private final Set<String> kinds = new HashSet<>();
+
+    Inquiry(Recorded run, Subject subject) {
+      this.run = run;
+      this.subject = subject;
+    }
+
+    void add(CrashState state, Damage damage) {
+      states.putIfAbsent(state, damage.sentence());
+      kinds.add(damage.kind());
+      damages.putIfAbsent(key(state), damage);
+      hit.computeIfAbsent(
+              List.of(Event.of(state, run.failure()), damage.kind()), _ -> new HashSet<>())
+          .add(damage.file());
+    }
+
+    private static List<Object> key(CrashState state) {
+      return List.of(state.folder().identity(), state.promised());
+    }
+
+    Damage damage(CrashState state) {
+      return damages.get(key(state));
+    }
+
+    @Override
+    public Answer on(CrashState state) {
+      Answer answer = diagnosis.ask(answers, run, run.at(state));
+      answer.reason().stream()
+          .flatMap(reason -> diagnosis.of(run, state, reason).stream())
+          .filter(it -> subjectOf(it).equals(subject))
+          .findFirst()
+          .ifPresent(it -> damages.putIfAbsent(key(state), it));
+      return damage(state) != null
+          ? Answer.failed(damage(state).sentence())
+          : answer.isKnown() ? Answer.PASSED : answer;
+    }
+
+    /** A process that does not say what is wrong treats a file that is wiped out like a trifle. */
+    @Override
+    public String kind(CrashState state) {
+      String kind = damage(state).kind();
+      boolean isVague =
+          !diagnosis.isOfFiles() && (kinds.size() == 1 || kind.startsWith("--read printed"));
+      return kind + (isVague && files.wipedFile(run, state.folder()).isPresent());
+    }
+  }
+
+  private Subject subjectOf(Damage damage) {
+    FileHistory history = files.history();
+    return new Subject(
+        damage.harm(),
+        history.paths().size() <= FEW_FILES
+            ? damage.file()
+            : treatments.computeIfAbsent(damage.file(), history::treatmentOf));
   }
 
   /**
@@ -53,205 +130,224 @@ final class Grouping {
    * @param atEnd the states that a crash can leave once the command has ended
    */
   List<Found> of(List<Search.Rejected> runs, List<CrashState> atEnd) {
-    Set<CrashState> ofClean = runs.getFirst().states().keySet();
     // Sorting the states may take a check for each, and must leave time to explain them.
-    deadline = end - (end - System.nanoTime()) / 2;
-    leftovers.learn(
-        ofClean,
-        (state, folder) -> ask(answers, clean, clean.at(state).with(folder)).equals(Answer.PASSED));
-    List<Map<Harm, Map<CrashState, String>>> sorted = runs.stream().map(this::byHarm).toList();
-    deadline = end;
-    for (int i = 0; i < runs.size(); i++) {
-      Recorded run = runs.get(i).run();
-      sorted
-          .get(i)
-          .forEach((harm, states) -> explain(run, harm, states, ofClean.stream().findFirst()));
+    diagnosis.until(end - (end - System.nanoTime()) / 2);
+    diagnosis.learnLeftovers(runs.getFirst());
+    List<Inquiry> inquiries =
+        runs.stream()
+            .flatMap(this::inquiries)
+            .sorted(Comparator.comparing(it -> it.subject.harm()))
+            .toList();
+    diagnosis.until(end);
+    Optional<CrashState> ofClean = runs.getFirst().states().keySet().stream().findFirst();
+    List<Candidate> candidates = new ArrayList<>();
+    for (Inquiry inquiry : inquiries) {
+      explain(inquiry).forEach(it -> candidates.add(candidate(inquiry, it, ofClean)));
     }
-    List<Found> all = new ArrayList<>(new LinkedHashSet<>(byCause.values()));
-    boolean isDecided = plan.criterion().isCheck() || plan.criterion().isDurable();
-    if (!isDecided && all.stream().allMatch(Found::isNote)) {
-      undone(atEnd).ifPresent(all::add);
+    List<Found> all = joined(candidates);
+    if (!plan.criterion().isCheck()
+        && !plan.criterion().isDurable()
+        && all.stream().allMatch(it -> it.isNote() && !it.isDoubt())) {
+      undone(atEnd).ifPresent(all::addFirst);
     }
-    OldOrNew versions = new OldOrNew(clean);
-    all.sort(
-        Comparator.comparing(Found::isNote)
-            .thenComparing(found -> found.isNote() && found.finding().state().isOnlyPosix())
-            .thenComparing(found -> found.harm() == Harm.LEFTOVER)
-            .thenComparing(found -> found.finding().isBeforeOutput())
-            .thenComparing(Found::harm)
-            // Lost bytes are beyond repair, unlike whole files that do not fit each other.
-            .thenComparing(found -> !versions.hasTornFile(found.finding().state().folder()))
-            .thenComparing(Found::event));
     return all;
   }
 
-  /** One kind of harm must not stand for a worse one, so each is explained apart. */
-  private Map<Harm, Map<CrashState, String>> byHarm(Search.Rejected rejected) {
-    Recorded run = rejected.run();
-    Map<Harm, Map<CrashState, String>> kinds = new EnumMap<>(Harm.class);
+  private Stream<Inquiry> inquiries(Search.Rejected rejected) {
+    Map<Subject, Inquiry> all = new LinkedHashMap<>();
     rejected
         .states()
         .forEach(
-            (state, reason) ->
-                kinds
-                    .computeIfAbsent(harm(run, state), _ -> new LinkedHashMap<>())
-                    .put(state, reason(run, state, reason)));
-    return kinds;
+            (state, reason) -> {
+              for (Damage damage : diagnosis.of(rejected.run(), state, reason)) {
+                all.computeIfAbsent(subjectOf(damage), it -> new Inquiry(rejected.run(), it))
+                    .add(state, damage);
+              }
+            });
+    return all.values().stream();
   }
 
-  private void explain(
-      Recorded run, Harm harm, Map<CrashState, String> states, Optional<CrashState> ofClean) {
-    Map<CrashState, String> explained = states;
-    if (harm == Harm.LEFTOVER) {
-      CrashState first =
-          Collections.min(
-              states.keySet(),
-              Comparator.comparing(CrashState::isOnlyPosix)
-                  .thenComparing(CrashState::loss)
-                  .thenComparingInt(CrashState::point));
-      explained = Map.of(first, states.get(first));
+  /** Below a real loss, one example is enough. */
+  private List<Finding> explain(Inquiry inquiry) {
+    Set<CrashState> states = inquiry.states.keySet();
+    if (!isMild(inquiry.subject.harm())) {
+      return Findings.of(inquiry.run.log(), inquiry.states, inquiry);
     }
-    for (Finding finding : Findings.of(run.log(), explained, state -> answer(run, harm, state))) {
-      boolean isNote = finding.state().isOnlyPosix() && !plan.isPosixBinding();
-      boolean isLeftover = harm == Harm.LEFTOVER;
-      Found found =
-          new Found(
-              reworded(
-                  run,
-                  isLeftover ? finding.withAdvice(adviceOnLeftovers(states.keySet())) : finding),
-              run,
-              isLeftover ? states.size() : finding.states(),
-              harm == Harm.DAMAGE && passesWithoutPromise(run, finding.state())
-                  ? Harm.BROKEN_PROMISE
-                  : harm,
-              isNote);
-      String scope = isNote + " " + harm;
-      String cause = scope + (isLeftover ? "" : finding.cause());
-      boolean isInLoop = run.failure().filter(call -> call.isInLoop(clean.log())).isPresent();
-      String pattern = scope + (isLeftover ? "" : found.harm() + finding.pattern(isInLoop));
-      Found same =
-          Optional.ofNullable(byCause.getOrDefault(cause, byPattern.get(pattern)))
-              .or(
-                  () ->
-                      ofClean
-                          .flatMap(state -> killWithSameCause(run, harm, state))
-                          .map(kill -> byCause.get(scope + kill)))
-              .orElse(found);
+    CrashState first =
+        Collections.min(
+            states,
+            Comparator.comparing(CrashState::isOnlyPosix)
+                .thenComparing(CrashState::loss)
+                .thenComparingInt(CrashState::point));
+    Finding finding =
+        Findings.of(inquiry.run.log(), Map.of(first, inquiry.states.get(first)), inquiry)
+            .getFirst()
+            .withStates(
+                states.stream().filter(it -> it.isOnlyPosix() == first.isOnlyPosix()).toList());
+    return List.of(
+        switch (inquiry.subject.harm()) {
+          case LEFTOVER -> finding.withAdvice(diagnosis.adviceOnLeftovers(states));
+          case CUT_APPEND ->
+              finding.withAdvice(
+                  "No old data is lost. If its readers cope with that, leave the file out with"
+                      + " --ignore.");
+          default -> finding.withAdvice("Only the program can tell whether data is lost.");
+        });
+  }
+
+  private static boolean isMild(Harm harm) {
+    return harm.compareTo(Harm.LEFTOVER) >= 0;
+  }
+
+  private Candidate candidate(Inquiry inquiry, Finding finding, Optional<CrashState> ofClean) {
+    Recorded run = inquiry.run;
+    CrashState state = finding.state();
+    Damage damage = inquiry.damage(state);
+    Optional<String> wiped = files.wipedFile(run, state.folder());
+    String file = damage.file().isEmpty() ? wiped.orElse(state.file()) : damage.file();
+    boolean isNote = state.isOnlyPosix() && !plan.isPosixBinding();
+    Harm harm =
+        damage.harm() == Harm.DAMAGE && diagnosis.passesWithoutPromise(run, state)
+            ? Harm.BROKEN_PROMISE
+            : damage.harm();
+    Finding counted =
+        finding.withStates(
+            finding.states().stream()
+                .filter(it -> isNote || plan.isPosixBinding() || !it.isOnlyPosix())
+                .toList());
+    Found found = new Found(reworded(run, counted, file), run, file, harm, isNote);
+    found
+        .otherFiles()
+        .addAll(inquiry.hit.getOrDefault(List.of(found.event(), damage.kind()), Set.of()));
+    found.otherFiles().removeAll(List.of("", file));
+    String scope = isNote + " " + damage.harm();
+    String cause =
+        isMild(harm)
+            ? ""
+            : ofClean.flatMap(it -> killWithSameCause(inquiry, it)).orElse(finding.cause());
+    String kind =
+        diagnosis.isOfFiles()
+            ? damage.kind()
+            : new Damage(
+                    harm, "", damage.sentence().replaceAll("\\b" + Pattern.quote(file) + "\\b", ""))
+                .kind();
+    // Files without an extension that lie apart, as a branch and the index of git do, have other
+    // jobs.
+    String place =
+        file.matches("(?s).*[^/][.]\\w+") ? "*" : file.substring(0, file.lastIndexOf('/') + 1);
+    int loss =
+        diagnosis.isOfFiles()
+            ? (files.history().isOverwrittenUnread(file) ? 0 : 1)
+            : wiped.isPresent() ? 2 : files.hasTornFile(state.folder()) ? 1 : 0;
+    return new Candidate(
+        found, scope + cause, scope + harm + finding.pattern() + kind + place, damage.kind(), loss);
+  }
+
+  private List<Found> joined(List<Candidate> candidates) {
+    candidates.sort(
+        Comparator.comparing((Candidate it) -> it.found().isNote())
+            .thenComparing(it -> it.found().isNote() && !it.found().isDoubt())
+            .thenComparing(it -> isMild(it.found().harm()))
+            .thenComparing(it -> it.found().finding().isBeforeOutput())
+            .thenComparing(it -> it.found().harm())
+            // Lost bytes are beyond repair, unlike whole files that do not fit each other.
+            .thenComparing(it -> -it.loss())
+            .thenComparing(it -> it.found().needsSpaceBack())
+            .thenComparing(it -> it.found().event()));
+    Map<String, Found> byKey = new LinkedHashMap<>();
+    Map<Found, Set<String>> kinds = new HashMap<>();
+    for (Candidate each : candidates) {
+      Found found = each.found();
+      String ofFile = found.isNote() + " " + found.harm() + " " + found.file();
+      List<String> keys = new ArrayList<>(List.of(each.cause(), each.pattern()));
+      if (found.event() == Event.KILL) {
+        // Kills in one row of calls leave a file first empty and then short, and have one cure.
+        found.finding().lines().forEach(line -> keys.add(ofFile + " " + line.call()));
+      }
+      Found same = keys.stream().map(byKey::get).filter(Objects::nonNull).findFirst().orElse(found);
+      // A file that a kill destroys must be saved in another way, whatever else a power loss does
+      // to it.
+      if (diagnosis.isOfFiles() && found.event() == Event.KILL) {
+        byKey.putIfAbsent(ofFile, same);
+      } else if (found.event() == Event.POWER_LOSS && byKey.containsKey(ofFile)) {
+        continue;
+      }
+      boolean isNewKind = kinds.computeIfAbsent(same, _ -> new HashSet<>()).add(each.kind());
       if (!same.equals(found)) {
         same.absorb(found);
+        if (isNewKind && !diagnosis.isOfFiles()) {
+          same.otherReasons().add(found.finding().reason());
+        }
       }
-      byCause.put(cause, same);
-      byPattern.putIfAbsent(pattern, same);
+      keys.forEach(key -> byKey.putIfAbsent(key, same));
     }
+    return new ArrayList<>(new LinkedHashSet<>(byKey.values()));
   }
 
   /**
    * A command that gives up at a failed call stops there as if it were killed. If that kill does
-   * harm too, the failed call is no cause of its own. Returns the cause of the kill.
+   * the same harm, the failed call is no cause of its own. Returns the cause of the kill.
    */
-  private Optional<String> killWithSameCause(Recorded run, Harm harm, CrashState ofClean) {
-    if (run.failure().isEmpty() || run.hasSucceeded()) {
+  private Optional<String> killWithSameCause(Inquiry failed, CrashState ofClean) {
+    if (failed.run.failure().isEmpty() || failed.run.hasSucceeded()) {
       return Optional.empty();
     }
-    CrashState kill = ofClean.killedAt(run.failure().get().call());
-    return answer(clean, harm, kill)
+    CrashState kill = ofClean.killedAt(failed.run.failure().get().call());
+    Inquiry killed = new Inquiry(clean, failed.subject);
+    return killed
+        .on(kill)
         .reason()
         .map(
             reason ->
-                Findings.of(clean.log(), Map.of(kill, reason), state -> answer(clean, harm, state))
-                    .getFirst()
-                    .cause());
+                Findings.of(clean.log(), Map.of(kill, reason), killed::on).getFirst().cause());
   }
 
-  private Finding reworded(Recorded run, Finding finding) {
-    return run.failure().isPresent() || plan.events().isChosen(Event.KILL)
-        ? finding
-        : finding.asPowerLoss();
+  /**
+   * After a failed call, the damage is done by another: one that removes, replaces or cuts the
+   * file.
+   */
+  private Finding reworded(Recorded run, Finding finding, String file) {
+    if (run.failure().isEmpty()) {
+      return plan.events().isChosen(Event.KILL) ? finding : finding.asPowerLoss();
+    }
+    List<Call> calls = run.log().calls();
+    Folder folder = run.first();
+    int inode = Trees.find(folder, file).map(Folder.Entry::number).orElse(Folder.NONE);
+    Finding more = finding;
+    for (int call = 0; call < finding.state().point(); call++) {
+      Folder next = folder.after(calls.get(call));
+      if (inode != Folder.NONE
+          && (next.paths(inode).isEmpty()
+              || Contents.size(next.inode(inode)) < Contents.size(folder.inode(inode)))) {
+        more =
+            finding.with(
+                new Finding.Line(call, calls.get(call).text(), "gives up the old contents"));
+      }
+      if (inode == Folder.NONE || next.paths(inode).isEmpty()) {
+        inode = Trees.find(next, file).map(Folder.Entry::number).orElse(Folder.NONE);
+      }
+      folder = next;
+    }
+    return more;
   }
 
   /** Returns the note that a power loss can undo the finished command. */
   private Optional<Found> undone(List<CrashState> atEnd) {
-    Findings.Check check = state -> ask(answers.durable(), clean, clean.at(state));
+    Findings.Check check = state -> diagnosis.ask(answers.durable(), clean, clean.at(state));
     Map<CrashState, String> undone = new LinkedHashMap<>();
     atEnd.stream()
-        .filter(state -> ask(answers, clean, clean.at(state)).equals(Answer.PASSED))
+        .filter(state -> diagnosis.ask(answers, clean, clean.at(state)).equals(Answer.PASSED))
         .forEach(state -> check.on(state).reason().ifPresent(reason -> undone.put(state, reason)));
     return undone.keySet().stream()
         .max(Comparator.comparingInt(state -> state.fileSystems().size()))
         .map(state -> Findings.of(clean.log(), Map.of(state, undone.get(state)), check).getFirst())
-        .map(finding -> new Found(finding, clean, undone.size(), Harm.BROKEN_PROMISE, true));
-  }
-
-  /** Returns the harm of a rejected state. It does not yet tell a broken promise from damage. */
-  private Harm harm(Recorded run, CrashState state) {
-    if (!leftovers.in(state.folder()).isEmpty()
-        && withoutLeftovers(run, state).reason().isEmpty()) {
-      return Harm.LEFTOVER;
-    }
-    return answers.rule().hasCopies(run, state.folder()) && !passesWithoutPromise(run, state)
-        ? Harm.COPY_REMAINS
-        : Harm.DAMAGE;
-  }
-
-  private boolean passesWithoutPromise(Recorded run, CrashState state) {
-    Question question = run.at(state);
-    return (question.said().length > 0 || question.exit().isPresent())
-        && ask(answers, run, Question.of(leftovers.removedFrom(state.folder())))
-            .equals(Answer.PASSED);
-  }
-
-  /** Rejects only the states with one kind of harm. */
-  private Answer answer(Recorded run, Harm harm, CrashState state) {
-    Answer answer = ask(answers, run, run.at(state));
-    return answer
-        .reason()
         .map(
-            reason ->
-                harm(run, state) == harm
-                    ? Answer.failed(reason(run, state, reason))
-                    : Answer.PASSED)
-        .orElse(answer);
-  }
-
-  /** A check that stops at a stale lock does not get to say what else is wrong. */
-  private String reason(Recorded run, CrashState state, String given) {
-    List<String> files = leftovers.in(state.folder());
-    return files.isEmpty()
-        ? given
-        : withoutLeftovers(run, state)
-            .reason()
-            .filter(other -> !other.equals(given))
-            .map(other -> other + " (once " + names(files) + " removed)")
-            .orElse(given);
-  }
-
-  private Answer withoutLeftovers(Recorded run, CrashState state) {
-    return ask(answers, run, run.at(state).with(leftovers.removedFrom(state.folder())));
-  }
-
-  private String adviceOnLeftovers(Set<CrashState> states) {
-    List<String> files =
-        states.stream()
-            .flatMap(state -> leftovers.in(state.folder()).stream())
-            .distinct()
-            .sorted()
-            .toList();
-    return "The state passes once %s removed. Remove such files at the next start, or in the check."
-        .formatted(names(files));
-  }
-
-  private static String names(List<String> files) {
-    return CrashText.some(files, MAX_NAMED_FILES) + (files.size() == 1 ? " is" : " are");
-  }
-
-  private Answer ask(Answers of, Recorded run, Question question) {
-    try {
-      return of.of(worker, run, question, deadline);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw ClusterException.failed("interrupted");
-    }
+            finding ->
+                new Found(
+                    finding.withStates(List.copyOf(undone.keySet())),
+                    clean,
+                    finding.state().file(),
+                    Harm.BROKEN_PROMISE,
+                    true));
   }
 }

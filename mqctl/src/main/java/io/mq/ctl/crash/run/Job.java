@@ -9,11 +9,13 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** A process of the user's that is not traced. Closing it kills all that it has started. */
 final class Job implements AutoCloseable {
@@ -35,12 +37,20 @@ final class Job implements AutoCloseable {
 
   private final String id = UUID.randomUUID().toString();
   private final Process process;
+  private final Predicate<Path> isOwn;
   private final List<Thread> copiers = new ArrayList<>();
   private volatile boolean isFlooded;
   private volatile IOException failure;
   private boolean isClosed;
 
-  Job(ProcessBuilder builder) throws IOException {
+  /**
+   * Starts a job.
+   *
+   * @param isOwn knows a daemon that has overwritten its environment, by its folder in {@code
+   *     /proc}
+   */
+  Job(ProcessBuilder builder, Predicate<Path> isOwn) throws IOException {
+    this.isOwn = isOwn;
     builder.environment().put(MARK, id);
     process = builder.command(ChildProcess.inNewSession(builder.command())).start();
   }
@@ -125,7 +135,7 @@ final class Job implements AutoCloseable {
     }
     isClosed = true;
     Linux.call("kill", -process.pid(), Linux.SIGKILL);
-    ChildProcess.killWithOffspring(process, MARK + "=" + id);
+    ChildProcess.killWithOffspring(process, MARK + "=" + id, isOwn);
     process.onExit().join();
   }
 }

@@ -1,5 +1,10 @@
 package io.mq.ctl.crash.run;
 
+import static io.mq.ctl.crash.run.Contents.file;
+import static io.mq.ctl.crash.run.Contents.isSame;
+import static io.mq.ctl.crash.run.Contents.size;
+import static io.mq.ctl.crash.run.Contents.startsWith;
+
 import io.mq.ctl.crash.model.Call;
 import io.mq.ctl.crash.model.CallLog;
 import io.mq.ctl.crash.model.Failure;
@@ -8,10 +13,10 @@ import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.model.Folder.Entry;
 import io.mq.ctl.crash.model.Inode;
 import io.mq.ctl.crash.model.Trees;
-import io.mq.ctl.crash.record.Originals;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.mq.ctl.crash.run.CrashResult.Harm;
+import io.mq.ctl.crash.run.Replacements.Target;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,21 +24,24 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The rule without a script: each file that exists before and after the command is old or new. A
- * command that saves several times has several new versions, each of which it renamed into place.
+ * The rule without a script, which asks whether the data survives. Each file that exists before and
+ * after the command is old or new, and a source is gone only if its {@link Replacements} are whole.
+ * A command that saves several times has several new versions, each of which it renamed into place.
  */
 final class OldOrNew implements Rule {
 
   /** Random parts may make a file shorter by up to this share. Beyond it, it is cut short. */
   private static final double VARIATION = 0.1;
 
-  /** A file that breaks the rule, and where else its old contents are. */
-  private record Damage(String sentence, Optional<String> copy) {}
-
   private final Recorded clean;
+  private final FileHistory history;
+  private final Replacements replacements;
+  private final List<String> journals;
+  private final Ignored ignored;
   private final Map<String, List<Inode>> versions;
 
   /**
@@ -45,23 +53,45 @@ final class OldOrNew implements Rule {
   /** The least size of each of those that has passed as new after a failed call. */
   private final Map<String, Long> passed = new ConcurrentHashMap<>();
 
-  /** Takes the run without any fault. */
-  OldOrNew(Recorded clean) {
+  /** The files that the command makes under another name in each run. */
+  private final Set<String> renamed = ConcurrentHashMap.newKeySet();
+
+  /** Takes the run without any fault, with what {@link FileHistory} needs. */
+  OldOrNew(Recorded clean, Map<Integer, Integer> reads, Ignored ignored) {
     this.clean = clean;
+    this.ignored = ignored;
     versions = versions(clean.log());
+    history = new FileHistory(clean.log(), reads);
+    replacements = new Replacements(history, ignored);
+    journals = history.journals();
+  }
+
+  FileHistory history() {
+    return history;
+  }
+
+  boolean hasSources() {
+    return !replacements.isEmpty();
   }
 
   /** Returns true if the command touches no file that the rule is about. */
   boolean isVacuous() {
-    Folder folder = clean.first();
-    for (Call call : clean.log().calls()) {
-      Folder next = folder.after(call);
-      if (Trees.differingPaths(folder, next).stream().anyMatch(path -> isCovered(clean, path))) {
-        return false;
-      }
-      folder = next;
-    }
-    return true;
+    return !hasSources() && history.paths().stream().noneMatch(path -> isCovered(clean, path));
+  }
+
+  /**
+   * Returns a file that has data before and after the command, and none in a state. Scratch files
+   * do not count.
+   */
+  Optional<String> wipedFile(Recorded run, Folder state) {
+    return changedFiles(run, state).stream()
+        .filter(path -> !history.isOverwrittenUnread(path))
+        .filter(
+            path ->
+                file(state, path).filter(it -> size(it) > 0).isEmpty()
+                    && Stream.of(run.first(), clean.last())
+                        .allMatch(it -> file(it, path).filter(file -> size(file) > 0).isPresent()))
+        .findFirst();
   }
 
   /**
@@ -106,63 +136,129 @@ final class OldOrNew implements Rule {
 
   @Override
   public Answer judge(Probe probe, Recorded run, Question question) {
-    List<Damage> all = damages(run, question.folder());
-    if (all.isEmpty()) {
-      return Answer.PASSED;
-    }
-    Damage worst =
-        all.stream().filter(each -> each.copy().isEmpty()).findFirst().orElse(all.getFirst());
-    return Answer.failed(
-        worst.sentence()
-            + worst.copy().map(path -> "; its old contents are in " + path).orElse("")
-            + (all.size() > 1 ? "; and " + CrashResult.counted(all.size() - 1, "more file") : ""));
+    return worst(damages(run, question.folder()));
   }
 
-  @Override
-  public boolean hasCopies(Recorded run, Folder state) {
-    return damages(run, state).stream().allMatch(damage -> damage.copy().isPresent());
+  private static Answer worst(List<Damage> all) {
+    return all.stream()
+        .min(Comparator.comparing(Damage::harm))
+        .map(it -> Answer.failed(it.sentence()))
+        .orElse(Answer.PASSED);
   }
 
-  private List<Damage> damages(Recorded run, Folder state) {
+  /** Returns at most one damage for each file. */
+  List<Damage> damages(Recorded run, Folder state) {
+    Contents contents = new Contents(run.first(), state);
     List<Damage> damages = new ArrayList<>();
-    Map<Object, String> byContents = null;
-    for (String path : coveredChanges(run, state)) {
+    for (String path : changedFiles(run, state)) {
       Optional<Inode> found = file(state, path);
       Inode old = file(run.first(), path).orElseThrow();
-      if (found.isEmpty() || !(isSame(found.get(), old) || isNew(run, path, found.get()))) {
-        if (byContents == null) {
-          byContents = byContents(run, state);
+      Optional<List<Target>> targets = replacements.of(path);
+      if (isSame(found, Optional.of(old))) {
+        continue;
+      }
+      if (targets.filter(it -> !it.isEmpty()).isPresent()) {
+        if (contents.holding(old).isEmpty() && found.filter(it -> startsWith(it, old)).isEmpty()) {
+          targets.get().stream()
+              .filter(it -> !isWhole(it, run, state, contents))
+              .findFirst()
+              .ifPresent(it -> damages.add(ofSource(path, old, it, state)));
         }
-        Optional<String> copy =
-            Optional.ofNullable(size(old) == 0 ? null : byContents.get(key(old)));
-        damages.add(
-            new Damage(
-                path + " is " + found.map(file -> describe(path, file, old)).orElse("missing"),
-                copy));
+      } else if (isCovered(run, path)
+          && found.map(it -> !isNew(run, path, it)).orElse(targets.isEmpty())) {
+        damages.add(ofFile(path, old, state, contents));
       }
     }
     return damages;
   }
 
-  /** Returns the paths of the files that are new or changed in a state, by their contents. */
-  private static Map<Object, String> byContents(Recorded run, Folder state) {
-    Map<Object, String> paths = new HashMap<>();
-    for (String path : Trees.differingPaths(run.first(), state)) {
-      file(state, path).ifPresent(file -> paths.putIfAbsent(key(file), path));
+  private boolean isWhole(Target target, Recorded run, Folder state, Contents contents) {
+    if (contents.holding(target.contents()).isPresent()
+        || file(state, target.path())
+            .filter(it -> startsWith(it, target.contents()) || isNew(run, target.path(), it))
+            .isPresent()) {
+      return true;
     }
-    return paths;
+    // In another run, it is the file that got all its writes.
+    return run.failure().isPresent()
+        && renamed.contains(target.path())
+        && Trees.differingPaths(run.first(), state).stream()
+            .anyMatch(
+                path ->
+                    isSame(file(state, path), file(run.last(), path))
+                        && file(state, path)
+                            .filter(
+                                it ->
+                                    size(it)
+                                        >= size(target.contents())
+                                            * (metFullDisk(run, it) ? 1 : 1 - VARIATION))
+                            .isPresent());
   }
 
-  private static Object key(Inode inode) {
-    return inode instanceof Inode.File file ? file.bytes() : inode;
+  private Damage ofSource(String path, Inode old, Target target, Folder state) {
+    Optional<Inode> found = file(state, target.path());
+    String sentence =
+        "%s is %s, and %s, which %s it, is %s"
+            .formatted(
+                path,
+                file(state, path)
+                    .map(it -> size(it) == 0 ? "emptied" : "overwritten")
+                    .orElse("gone"),
+                target.path(),
+                target.isGuess() ? "may replace" : "replaces",
+                found.map(it -> size(it) == 0 ? "empty" : "incomplete").orElse("missing"));
+    boolean isOnlyAppend = found.filter(it -> startsWith(it, old)).isPresent();
+    return new Damage(
+        target.isGuess() || journals.contains(path)
+            ? Harm.MAY_RECOVER
+            : isOnlyAppend ? Harm.CUT_APPEND : Harm.DAMAGE,
+        path,
+        sentence);
   }
 
-  /** Returns the files that the rule is about, and that differ from those at the start. */
-  private List<String> coveredChanges(Recorded run, Folder state) {
+  private Damage ofFile(String path, Inode old, Folder state, Contents contents) {
+    Optional<Inode> found = file(state, path);
+    Inode last = file(clean.last(), path).orElseThrow();
+    String sentence =
+        path + " is " + found.map(file -> describe(path, file, old)).orElse("missing");
+    Optional<String> copy = contents.holding(old).filter(it -> isSpare(it, old));
+    Optional<String> journal = journals.stream().filter(it -> guards(it, path, state)).findFirst();
+    if (copy.isPresent()) {
+      return new Damage(
+          Harm.COPY_REMAINS, path, sentence + "; its old contents are in " + copy.get());
+    } else if (journal.isPresent()) {
+      return new Damage(
+          Harm.MAY_RECOVER, path, sentence + "; " + journal.get() + " looks like a journal");
+    } else if (startsWith(last, old) && found.filter(it -> startsWith(it, old)).isPresent()) {
+      return new Damage(
+          Harm.CUT_APPEND,
+          path,
+          path + " has its old contents, but only a part of what was appended");
+    }
+    return new Damage(Harm.DAMAGE, path, sentence);
+  }
+
+  /** A file that happens to hold the same on its way to other contents is no copy. */
+  private boolean isSpare(String path, Inode old) {
+    return file(clean.last(), path).map(it -> isSame(it, old)).orElse(true);
+  }
+
+  /** Between two commits, a database is neither old nor new, and its journal is gone. */
+  private static boolean guards(String journal, String path, Folder state) {
+    Predicate<String> hasData = name -> file(state, name).filter(it -> size(it) > 0).isPresent();
+    return journal.startsWith(path)
+        ? hasData.test(journal) || hasData.test(path)
+        : journal.startsWith(path.substring(0, path.lastIndexOf('/') + 1))
+            && hasData.test(journal)
+            && hasData.test(path);
+  }
+
+  /** Returns the files of the start that differ in a state. */
+  private List<String> changedFiles(Recorded run, Folder state) {
     return Trees.differences(run.first(), state).stream()
         .filter(change -> change.before() != null && !Trees.isOfDirectory(change))
         .flatMap(change -> Trees.below(change.before()).stream().map(Entry::path))
-        .filter(path -> isCovered(run, path))
+        .filter(path -> file(run.first(), path).isPresent() && !ignored.has(path))
         .toList();
   }
 
@@ -179,7 +275,9 @@ final class OldOrNew implements Rule {
   }
 
   private boolean isCovered(Recorded run, String path) {
-    return file(run.first(), path).isPresent() && file(clean.last(), path).isPresent();
+    return file(run.first(), path).isPresent()
+        && file(clean.last(), path).isPresent()
+        && !ignored.has(path);
   }
 
   private boolean isNew(Recorded run, String path, Inode found) {
@@ -191,18 +289,22 @@ final class OldOrNew implements Rule {
       return false;
     }
     // No other run has these bytes, so they count as new unless they are cut short.
-    boolean metFullDisk =
-        run.log().calls().stream()
-            .anyMatch(
-                call ->
-                    call instanceof Call.Failed failed
-                        && failed.errno() == Failure.Errno.ENOSPC
-                        && found.equals(run.last().inode(failed.inode())));
-    boolean mayBeWhole = size(found) >= varying.get(path) * (metFullDisk ? 1 : 1 - VARIATION);
+
+    boolean mayBeWhole =
+        size(found) >= varying.get(path) * (metFullDisk(run, found) ? 1 : 1 - VARIATION);
     if (mayBeWhole) {
       passed.merge(path, size(found), Math::min);
     }
     return mayBeWhole;
+  }
+
+  private static boolean metFullDisk(Recorded run, Inode file) {
+    return run.log().calls().stream()
+        .anyMatch(
+            call ->
+                call instanceof Call.Failed failed
+                    && failed.errno() == Failure.Errno.ENOSPC
+                    && file.equals(run.last().inode(failed.inode())));
   }
 
   @Override
@@ -220,7 +322,14 @@ final class OldOrNew implements Rule {
 
   @Override
   public Answer requireDone(Probe probe, Recorded run, Question question) {
+    return worst(undone(run, question));
+  }
+
+  /** Returns the files that are not as a command that has succeeded left them. */
+  List<Damage> undone(Recorded run, Question question) {
+    List<Damage> damages = new ArrayList<>();
     SortedSet<String> paths = Trees.differingPaths(run.first(), run.last());
+    paths.removeIf(ignored::has);
     versions.keySet().stream().filter(path -> isCovered(run, path)).forEach(paths::add);
     for (String path : paths) {
       Optional<Inode> old = file(run.first(), path);
@@ -234,60 +343,26 @@ final class OldOrNew implements Rule {
                 : !isOld
                     ? "is not as it left it"
                     : file(clean.last(), path).isEmpty() ? "is back" : "is old";
-        return Answer.failed("the command had succeeded, but " + path + " " + state);
+        damages.add(
+            new Damage(
+                Harm.BROKEN_PROMISE, path, "the command had succeeded, but " + path + " " + state));
       }
     }
-    return Answer.PASSED;
+    return damages;
   }
 
   @Override
   public void compare(Probe probe, Recorded control) {
+    versions.keySet().stream()
+        .filter(path -> file(control.last(), path).isEmpty())
+        .forEach(renamed::add);
     versions(control.log())
         .forEach(
             (path, others) -> {
-              if (isCovered(control, path) && !others.equals(versions.get(path))) {
+              if (versions.containsKey(path) && !others.equals(versions.get(path))) {
                 Stream.concat(others.stream(), versions.getOrDefault(path, List.of()).stream())
                     .forEach(version -> varying.merge(path, size(version), Math::min));
               }
             });
-  }
-
-  /** Returns the regular file or symbolic link at a path. */
-  private static Optional<Inode> file(Folder folder, String path) {
-    return Trees.find(folder, path)
-        .map(Entry::inode)
-        .filter(inode -> !(inode instanceof Inode.Directory));
-  }
-
-  private static long size(Inode inode) {
-    return switch (inode) {
-      case Inode.File file -> file.bytes().size();
-      case Inode.Unread file -> file.size();
-      case Inode.Symlink link -> link.target().length();
-      case Inode.Directory _ -> 0;
-    };
-  }
-
-  private static boolean isSame(Optional<Inode> one, Optional<Inode> other) {
-    return (one.isPresent() && other.isPresent())
-        ? isSame(one.get(), other.get())
-        : one.equals(other);
-  }
-
-  /** Compares the contents, and not the permissions. */
-  private static boolean isSame(Inode one, Inode other) {
-    return one.equals(other) || (size(one) == size(other) && contents(one).equals(contents(other)));
-  }
-
-  private static Object contents(Inode inode) {
-    try {
-      return switch (inode) {
-        case Inode.File file -> file.bytes();
-        case Inode.Unread file -> Originals.contents(file);
-        case Inode.Symlink _, Inode.Directory _ -> inode;
-      };
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

@@ -1,5 +1,6 @@
 package io.mq.ctl.crash.run;
 
+import io.mq.ctl.crash.model.Call;
 import io.mq.ctl.crash.model.CallLog;
 import io.mq.ctl.crash.model.CrashState;
 import io.mq.ctl.crash.model.Failure;
@@ -54,8 +55,24 @@ final class Recorded {
     return failure;
   }
 
+  OptionalInt exit() {
+    return exit;
+  }
+
+  /**
+   * Without a failed call, any exit code is the usual one: a linter that mends a file exits with 1.
+   */
   boolean hasSucceeded() {
-    return exit.equals(OptionalInt.of(0));
+    return failure.isEmpty() ? exit.isPresent() : exit.equals(OptionalInt.of(0));
+  }
+
+  /** Returns true if a write has failed for lack of space, and a later one has found some. */
+  boolean hasRegainedSpace(int point) {
+    return failure.filter(it -> it.errno() == Failure.Errno.ENOSPC && !it.lasts()).isPresent()
+        && log.calls().stream()
+            .limit(point)
+            .dropWhile(call -> !(call instanceof Call.Failed))
+            .anyMatch(call -> Failure.errnoOf(call) == Failure.Errno.ENOSPC);
   }
 
   Question at(CrashState state) {

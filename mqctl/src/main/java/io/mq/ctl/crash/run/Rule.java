@@ -1,7 +1,6 @@
 package io.mq.ctl.crash.run;
 
 import io.mq.ctl.crash.model.Findings.Answer;
-import io.mq.ctl.crash.model.Folder;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -30,11 +29,6 @@ interface Rule {
   default Answer requireDone(Probe probe, Recorded run, Question question)
       throws IOException, InterruptedException {
     return Answer.PASSED;
-  }
-
-  /** Returns true if all old contents that a rejected state lacks are there under other names. */
-  default boolean hasCopies(Recorded run, Folder state) {
-    return false;
   }
 
   /** Learns from another run without any fault what differs from run to run. */

@@ -135,6 +135,8 @@ final class Scene implements AutoCloseable {
    * Writes what the command had printed and how it had ended, and returns the variables for that.
    */
   Map<String, String> tell(Question question) throws IOException {
+    // The check may run as another user. Only the processes of this view can get here.
+    Files.setAttribute(view.reach(stage.scratch()), "unix:mode", 0755);
     write("said", question.said());
     write("said.exit", question.exitText().getBytes(StandardCharsets.UTF_8));
     return Map.of(
@@ -145,6 +147,7 @@ final class Scene implements AutoCloseable {
     // Truncating a file with data makes ext4 write it out, which takes longer than many checks.
     Files.deleteIfExists(inScratch(name));
     Files.write(inScratch(name), bytes, StandardOpenOption.CREATE_NEW);
+    Files.setAttribute(inScratch(name), "unix:mode", 0644);
   }
 
   private Path inScratch(String name) {
@@ -153,6 +156,23 @@ final class Scene implements AutoCloseable {
 
   ProcessBuilder process(List<String> command) {
     return stage.process(view, command);
+  }
+
+  Job start(ProcessBuilder process) throws IOException {
+    return new Job(process, view::holds);
+  }
+
+  /**
+   * Lets all later runs see what the last one has changed outside. Returns false if that is too
+   * much.
+   */
+  boolean passOn() throws IOException {
+    boolean isTaken = stage.inheritFrom(view);
+    if (isTaken) {
+      view = null;
+      close();
+    }
+    return isTaken;
   }
 
   /** Returns true if the tested folders are still in their places. */

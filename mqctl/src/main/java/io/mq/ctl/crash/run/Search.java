@@ -216,12 +216,15 @@ final class Search {
   private Answer checkAfterFailure(Worker worker, Recorded run)
       throws IOException, InterruptedException {
     Event event = Event.of(run.failure().orElseThrow());
+    Map<CrashState, String> bad = new LinkedHashMap<>();
+    boolean isKnown = true;
     for (CrashState state : CrashStates.of(run.log(), plan.fileSystems(), plan.isPosixBinding())) {
       boolean isSkipped =
           state.isAfterPowerLoss()
               ? !plan.events().losesPowerAfter(event)
               : !state.isAtEnd() && plan.events().skip().contains(Event.KILL);
-      if (isSkipped) {
+      // A mild damage must not hide a worse one, which would still be there at the end.
+      if (isSkipped || !isKnown || (!bad.isEmpty() && !state.isAtEnd())) {
         continue;
       }
       Answer answer = answers.of(worker, run, run.at(state), deadline);
@@ -229,21 +232,21 @@ final class Search {
           && !state.isAtEnd()
           && isKillAloneHarmful(worker, run, state)) {
         continue;
-      } else if (answer.reason().isPresent() && !plan.criterion().isCheck()) {
+      } else if (answer.reason().isPresent() && !plan.criterion().isCheck() && bad.isEmpty()) {
         answer =
             compareRuns(worker) ? answers.of(worker, run, run.at(state), deadline) : Answer.UNKNOWN;
       }
       synchronized (this) {
         statesAfterFailures += answer.isKnown() ? 1 : 0;
-        answer
-            .reason()
-            .ifPresent(reason -> reject(event, new Rejected(run, Map.of(state, reason))));
       }
-      if (!answer.equals(Answer.PASSED)) {
-        return answer;
-      }
+      answer.reason().ifPresent(reason -> bad.put(state, reason));
+      isKnown = answer.isKnown();
     }
-    return Answer.PASSED;
+    if (bad.isEmpty()) {
+      return isKnown ? Answer.PASSED : Answer.UNKNOWN;
+    }
+    reject(event, new Rejected(run, bad));
+    return Answer.failed(bad.values().iterator().next());
   }
 
   /**
@@ -282,7 +285,7 @@ final class Search {
   private boolean compareRuns(Worker worker) throws IOException, InterruptedException {
     Recording control = worker.record(clean.first(), new Intervention.None(), deadline);
     Recorded run = Recorded.of(control, Optional.empty());
-    if (control.gap().isEmpty() && run.hasSucceeded()) {
+    if (control.gap().isEmpty() && run.exit().equals(clean.exit())) {
       answers.rule().compare(answers.probe(worker, deadline), run);
     }
     return System.nanoTime() - deadline < 0;

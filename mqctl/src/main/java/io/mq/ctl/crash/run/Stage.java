@@ -3,6 +3,7 @@ package io.mq.ctl.crash.run;
 import io.mq.ctl.cluster.host.ChildProcess;
 import io.mq.ctl.cluster.host.FolderProcesses;
 import io.mq.ctl.cluster.host.TemporaryFolder;
+import io.mq.ctl.crash.model.CallLog;
 import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.model.Folder.Entry;
 import io.mq.ctl.crash.model.Inode;
@@ -12,6 +13,7 @@ import io.mq.ctl.crash.record.Setting;
 import io.mq.ctl.os.disk.Blocks;
 import io.mq.ctl.os.linux.MountTable;
 import io.mq.ctl.os.sandbox.UserNamespace;
+import io.mq.ctl.os.sandbox.view.Inheritance;
 import io.mq.ctl.os.sandbox.view.View;
 import io.mq.ctl.os.sandbox.view.ViewSpec;
 import io.mq.ctl.os.sandbox.view.Views;
@@ -56,6 +58,8 @@ final class Stage implements AutoCloseable {
   private final Map<String, Blocks> blocks = new HashMap<>();
   private ViewSpec spec;
   private boolean isLarge;
+  private Optional<View> ofSetup = Optional.empty();
+  private Inheritance inheritance = Inheritance.NONE;
 
   private Stage(Places places, Map<String, String> environment, TemporaryFolder folder)
       throws IOException {
@@ -162,10 +166,30 @@ final class Stage implements AutoCloseable {
     return views.isInMemory();
   }
 
+  /** Takes over the view of the setup, unless its changes are too large for the later ones. */
+  boolean inheritFrom(View view) throws IOException {
+    Optional<Inheritance> changes = view.inheritance();
+    inheritance = changes.orElse(Inheritance.NONE);
+    ofSetup = changes.map(_ -> view);
+    return changes.isPresent();
+  }
+
+  /** Returns a mount inside the tested folders on which a run has changed something. */
+  Optional<Path> innerMountOf(CallLog log) {
+    if (roots().folders().stream().noneMatch(mounts::hasMountBelow)) {
+      return Optional.empty();
+    }
+    return new FileHistory(log, Map.of())
+        .paths().stream()
+            .map(path -> mounts.holding(roots().base().resolve(path)).point())
+            .filter(point -> roots().contains(point) && !roots().folders().contains(point))
+            .findFirst();
+  }
+
   /** Opens a view, and closes an earlier one, whose tested folders it takes over if it can. */
   View view(ViewSpec wanted, Optional<View> earlier) {
     try {
-      return views.open(wanted, earlier);
+      return views.open(wanted, earlier, inheritance);
     } catch (IOException e) {
       throw refusal(e);
     }
@@ -222,6 +246,7 @@ final class Stage implements AutoCloseable {
 
   @Override
   public void close() {
+    ofSetup.ifPresent(View::close);
     views.close();
     folder.close();
   }

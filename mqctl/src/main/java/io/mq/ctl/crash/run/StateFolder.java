@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributeView;
@@ -203,7 +204,7 @@ public final class StateFolder {
             directories.put(
                 entry.path(), Files.getAttribute(Files.createDirectories(path), "unix:ino"));
         case Inode.Symlink(String target) ->
-            setTimes(Files.createSymbolicLink(path, Path.of(target)), state, entry.number());
+            setAttributes(Files.createSymbolicLink(path, Path.of(target)), state, entry.number());
         case Inode.File _, Inode.Unread _ when firstNames.containsKey(entry.number()) -> {
           Files.deleteIfExists(path);
           Files.createLink(path, firstNames.get(entry.number()));
@@ -212,7 +213,7 @@ public final class StateFolder {
             firstNames.put(entry.number(), path);
         case Inode.Unread file -> {
           firstNames.put(entry.number(), path);
-          copy(file, path, entry.path());
+          copy(file, path, entry.path(), state.owner(entry.number()));
         }
         case Inode.File _ -> {
           firstNames.put(entry.number(), path);
@@ -231,7 +232,7 @@ public final class StateFolder {
   }
 
   private static void finishDirectory(Path path, Folder state, int number) throws IOException {
-    setTimes(path, state, number);
+    setAttributes(path, state, number);
     setMode(path, ((Inode.Directory) state.inode(number)).mode());
   }
 
@@ -239,7 +240,8 @@ public final class StateFolder {
     return state.times(number).map(times -> times.modified(state.inode(number)));
   }
 
-  private static void setTimes(Path path, Folder state, int number) throws IOException {
+  private static void setAttributes(Path path, Folder state, int number) throws IOException {
+    setOwner(path, state.owner(number));
     FileTime old = FileTime.fromMillis(System.currentTimeMillis() - AGE_MILLIS);
     Files.getFileAttributeView(path, BasicFileAttributeView.class, NOFOLLOW_LINKS)
         .setTimes(
@@ -313,8 +315,10 @@ public final class StateFolder {
     return tested.all().stream().anyMatch(root -> root.name().startsWith(name + "/"));
   }
 
-  private void copy(Inode.Unread file, Path path, String name) throws IOException {
+  private void copy(Inode.Unread file, Path path, String name, Optional<Folder.Owner> owner)
+      throws IOException {
     Files.copy(Originals.of(file), path);
+    setOwner(path, owner);
     Files.setLastModifiedTime(path, file.modified());
     setMode(path, file.mode());
     shown.put(
@@ -354,7 +358,7 @@ public final class StateFolder {
         }
       }
     }
-    setTimes(path, state, number);
+    setAttributes(path, state, number);
     setMode(path, file.mode());
     shown.put(name, new Shown(file, modified, Files.readAttributes(path, STAMP, NOFOLLOW_LINKS)));
   }
@@ -373,6 +377,18 @@ public final class StateFolder {
       }
     }
     return pages;
+  }
+
+  private static void setOwner(Path path, Optional<Folder.Owner> owner) throws IOException {
+    try {
+      if (owner.isPresent()) {
+        Files.setAttribute(path, "unix:uid", owner.get().uid(), NOFOLLOW_LINKS);
+        Files.setAttribute(path, "unix:gid", owner.get().gid(), NOFOLLOW_LINKS);
+      }
+    } catch (FileSystemException e) {
+      // The root of a user namespace may lack that user, and then cannot run a command as it
+      // either.
+    }
   }
 
   private static void setMode(Path path, int mode) throws IOException {

@@ -38,8 +38,8 @@ final class StayingChecker implements Checker {
     volatile String lastLine = "";
     int answers;
 
-    Session(ProcessBuilder builder) throws IOException {
-      job = new Job(builder);
+    Session(Job job) {
+      this.job = job;
       Thread.ofPlatform().daemon().start(() -> read(job.process().getInputStream(), true));
       Thread.ofPlatform().daemon().start(() -> read(job.process().getErrorStream(), false));
     }
@@ -120,7 +120,7 @@ final class StayingChecker implements Checker {
     if (session == null) {
       ProcessBuilder builder = scene.process(Stage.shell(line));
       builder.environment().put("MQ_SAID", saidFile);
-      session = new Session(builder.redirectInput(Redirect.PIPE));
+      session = new Session(scene.start(builder.redirectInput(Redirect.PIPE)));
     }
     Session asked = session;
     Reply reply = asked.ask(folder + " " + saidFile, limit);

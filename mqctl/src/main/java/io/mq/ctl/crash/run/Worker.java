@@ -63,6 +63,14 @@ final class Worker implements AutoCloseable {
     return Untested.of(files);
   }
 
+  /**
+   * Lets later runs see what the setup has changed outside, and returns what was too much for that.
+   */
+  Untested passOnSetup() throws IOException {
+    Untested changed = changedOutside(Set.of());
+    return changed.isEmpty() || ofCommand.passOn() ? Untested.NONE : changed;
+  }
+
   Checker checker() {
     if (checker == null) {
       // One copy of a large folder serves both the command and the check.
@@ -81,7 +89,7 @@ final class Worker implements AutoCloseable {
     prepare(start);
     File output = emptyFile("setup.out");
     ProcessBuilder builder = ofCommand.process(Stage.shell(line));
-    try (Job job = new Job(builder.redirectErrorStream(true))) {
+    try (Job job = ofCommand.start(builder.redirectErrorStream(true))) {
       String problem =
           switch (job.await(output, Optional.empty(), deadline)) {
             case TIMED_OUT -> "did not end within --time";
@@ -136,6 +144,7 @@ final class Worker implements AutoCloseable {
     ProcessBuilder builder =
         ofCommand
             .process(plan.command())
+            .redirectInput(input())
             .redirectOutput(Redirect.appendTo(emptyFile("command.out")))
             .redirectError(Redirect.appendTo(emptyFile("command.err")));
     Recording run =
@@ -149,6 +158,11 @@ final class Worker implements AutoCloseable {
   String lastWords() throws IOException {
     String error = Job.lastLine(home.resolve("command.err").toFile());
     return error.isEmpty() ? Job.lastLine(home.resolve("command.out").toFile()) : error;
+  }
+
+  private File input() throws IOException {
+    Path file = plan.input().size() == 0 ? Path.of("/dev/null") : home.resolve("command.in");
+    return (Files.exists(file) ? file : Files.write(file, plan.input().toArray())).toFile();
   }
 
   private File emptyFile(String name) throws IOException {

@@ -1,7 +1,5 @@
 package io.mq.ctl.os.sandbox;
 
-import java.util.function.BooleanSupplier;
-import io.mq.shared.fault.FaultEvidence;
 import io.mq.ctl.os.sandbox.SandboxConfig.Names;
 import io.mq.ctl.os.sandbox.SandboxConfig.Port;
 import io.mq.ctl.os.sandbox.net.Addresses;
@@ -11,6 +9,7 @@ import io.mq.ctl.os.sidecar.Hosts;
 import io.mq.ctl.os.sidecar.Hosts.Starter;
 import io.mq.ctl.os.sidecar.Network;
 import io.mq.ctl.os.sidecar.SidecarConfig;
+import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -32,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** The machines of one cluster, in a sidecar that has a {@link UserNamespace}. Thread-safe. */
@@ -103,7 +103,9 @@ public final class Sandbox implements Hosts {
 
   private boolean resolves(NodeId asker, Names wanted) {
     // If its name failed at once, no attempt would meet the silence of a machine that reboots.
-boolean isUp = network.isDeaf(wanted.node()) || machines.get(wanted.node()).isUp(Path.of(wanted.stopped()));
+    boolean isUp =
+        network.isDeaf(wanted.node())
+            || machines.get(wanted.node()).isUp(Path.of(wanted.stopped()));
     if (!isUp) {
       network.noteRefusal(asker, wanted.node());
     }
@@ -161,11 +163,11 @@ boolean isUp = network.isDeaf(wanted.node()) || machines.get(wanted.node()).isUp
 
   @Override
   public FaultEvidence standIn(NodeId node, int status, BooleanSupplier isWanted) {
- return network.standIn(node, status, isWanted);
-}
+    return network.standIn(node, status, isWanted);
+  }
 
-@Override
-public void unplug(NodeId node, Set<NodeId> told, boolean closes) {
+  @Override
+  public void unplug(NodeId node, Set<NodeId> told, boolean closes) {
     Optional<Process> doomed = machines.get(node).running();
     if (doomed.isPresent()) {
       network.unplug(node, told, closes);

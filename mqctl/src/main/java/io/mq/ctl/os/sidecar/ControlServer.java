@@ -129,12 +129,18 @@ final class ControlServer implements AutoCloseable {
     SupervisedDisks disks = sidecar.disks();
     return switch (action) {
       case "POST stand-in" -> {
- JsonObject request = Json.parse(body(exchange));
- Optional<ProcessHandle> owner = ProcessHandle.of(request.number("owner"));
- yield Json.fields(sidecar.hosts().standIn(node, (int) request.number("status"), () -> owner.filter(ProcessHandle::isAlive).isPresent()));
-}
-case "POST unplug", "POST deafen" -> {
- unplug(exchange, node, action.equals("POST deafen"));
+        JsonObject request = Json.parse(body(exchange));
+        Optional<ProcessHandle> owner = ProcessHandle.of(request.number("owner"));
+        yield Json.fields(
+            sidecar
+                .hosts()
+                .standIn(
+                    node,
+                    (int) request.number("status"),
+                    () -> owner.filter(ProcessHandle::isAlive).isPresent()));
+      }
+      case "POST unplug", "POST deafen" -> {
+        unplug(exchange, node, action.equals("POST deafen"));
         yield Map.of();
       }
       case "POST move" -> {

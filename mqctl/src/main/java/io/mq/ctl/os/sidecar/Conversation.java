@@ -8,4 +8,5 @@ package io.mq.ctl.os.sidecar;
  * @param dataMillis when it last sent data, on a connection that either has opened
  * @param asksInHttp whether it has sent a request in plain HTTP/1
  */
-public record Conversation(String from, String to, long openedMillis, long dataMillis, boolean asksInHttp) {}
+public record Conversation(
+    String from, String to, long openedMillis, long dataMillis, boolean asksInHttp) {}

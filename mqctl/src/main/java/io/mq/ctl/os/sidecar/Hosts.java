@@ -1,6 +1,5 @@
 package io.mq.ctl.os.sidecar;
 
-import java.util.function.BooleanSupplier;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.id.NodeId;
 import java.io.Closeable;
@@ -9,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** Where a {@link Sidecar} starts nodes and connects to them: this machine, or a sandbox. */
 public interface Hosts extends Closeable {
@@ -58,7 +58,8 @@ public interface Hosts extends Closeable {
    *
    * @return what has been answered since the call before
    */
-  default FaultEvidence standIn(NodeId node, int status, BooleanSupplier isWanted) throws IOException {
+  default FaultEvidence standIn(NodeId node, int status, BooleanSupplier isWanted)
+      throws IOException {
     throw new IOException("only a sandbox can answer in the place of a node");
   }
 

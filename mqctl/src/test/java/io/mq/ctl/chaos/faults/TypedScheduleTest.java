@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.schedule.ScheduleFile;
-import io.mq.ctl.chaos.faults.Outage;
 import io.mq.shared.config.ConfigException;
 import java.util.ArrayList;
 import java.util.List;

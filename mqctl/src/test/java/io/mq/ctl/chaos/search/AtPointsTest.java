@@ -9,11 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.search.Model.Effect;
-import io.mq.ctl.chaos.search.model.Attempt;
-import io.mq.ctl.chaos.search.judge.Finding;
-import io.mq.ctl.chaos.search.model.Move;
 import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.search.Model.Effect;
+import io.mq.ctl.chaos.search.judge.Finding;
+import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.search.model.Move;
 import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.os.disk.DiskError;
@@ -185,16 +185,20 @@ class AtPointsTest {
         lines.stream().map(line -> line.replaceFirst("^\\[.*?] ", "")).toList());
   }
 
+  @Test
+  void the_files_of_a_dependency_are_left_alone_unless_a_lucky_hit_leads_there() {
+    String name = "sends a command again after a kill";
+    SimulatedSearch sound = search(Models.named(name).fixed(), "", "").call(600_000);
+    SimulatedSearch lucky = search(Models.named(name), "", "").callUntilViolation(120_000);
 
-@Test
-void the_files_of_a_dependency_are_left_alone_unless_a_lucky_hit_leads_there() {
- String name = "sends a command again after a kill";
- SimulatedSearch sound = search(Models.named(name).fixed(), "", "").call(600_000);
- SimulatedSearch lucky = search(Models.named(name), "", "").callUntilViolation(120_000);
-
- assertEquals(Status.OK, sound.status(), sound.verdict());
- assertTrue(sound.progress().tallies().stream().noneMatch(it -> it.point().contains("wal/")));
- assertTrue(sound.result().notes().getFirst().contains("(db) were left alone; --deep"));
- assertEquals(List.of("kill before sync wal/# after write"), lucky.progress().findings().stream().filter(Finding::isProven).map(it -> it.subject().place()).toList());
-}
+    assertEquals(Status.OK, sound.status(), sound.verdict());
+    assertTrue(sound.progress().tallies().stream().noneMatch(it -> it.point().contains("wal/")));
+    assertTrue(sound.result().notes().getFirst().contains("(db) were left alone; --deep"));
+    assertEquals(
+        List.of("kill before sync wal/# after write"),
+        lucky.progress().findings().stream()
+            .filter(Finding::isProven)
+            .map(it -> it.subject().place())
+            .toList());
+  }
 }

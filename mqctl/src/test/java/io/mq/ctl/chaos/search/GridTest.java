@@ -5,18 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.search.loop.Cell;
-import io.mq.ctl.chaos.search.order.Lanes;
-import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.loop.Loop;
+import io.mq.ctl.chaos.search.loop.Saved;
 import io.mq.ctl.chaos.search.model.FaultVariant;
+import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.model.Move;
 import io.mq.ctl.chaos.search.model.Options;
-import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.search.loop.Saved;
 import io.mq.ctl.chaos.search.model.Selection;
 import io.mq.ctl.chaos.search.model.Service;
+import io.mq.ctl.chaos.search.order.Lanes;
 import io.mq.ctl.chaos.system.Need;
 import io.mq.ctl.chaos.system.Offers;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
@@ -160,7 +160,8 @@ class GridTest {
 
   @Test
   void only_and_skip_take_the_names_of_schedules_unless_a_service_has_that_name() {
-    List<Service> services = List.of(new Service("n1", "delay", "delay", "n1", true, Set.of(), false));
+    List<Service> services =
+        List.of(new Service("n1", "delay", "delay", "n1", true, Set.of(), false));
     Selection typed =
         new Selection(
             List.of("isolate", "delay", "delay:terminate", "failed-sync before sync *"),

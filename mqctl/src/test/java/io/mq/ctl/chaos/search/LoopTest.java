@@ -1,13 +1,11 @@
 package io.mq.ctl.chaos.search;
 
-import java.util.stream.Collectors;
-import java.util.ArrayList;
 import static io.mq.ctl.chaos.search.SimulatedSearch.options;
 import static io.mq.ctl.chaos.search.Stories.HOURS;
 import static io.mq.ctl.chaos.search.Stories.changed;
+import static io.mq.ctl.chaos.search.Stories.column;
 import static io.mq.ctl.chaos.search.Stories.failingOnce;
 import static io.mq.ctl.chaos.search.Stories.failure;
-import static io.mq.ctl.chaos.search.Stories.column;
 import static io.mq.ctl.chaos.search.Stories.search;
 import static io.mq.ctl.chaos.search.Stories.shop;
 import static io.mq.ctl.chaos.search.Stories.soundShop;
@@ -16,21 +14,23 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.report.JunitFile;
 import io.mq.ctl.chaos.search.Model.Effect;
-import io.mq.ctl.chaos.search.loop.Cell;
 import io.mq.ctl.chaos.search.judge.Finding;
-import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.judge.Proof;
+import io.mq.ctl.chaos.search.loop.Cell;
+import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.chaos.verdict.Symptom;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** What a search concludes and how it confirms that, told as stories about simulated systems. */
@@ -167,7 +167,9 @@ class LoopTest {
   @Test
   void an_effect_that_comes_late_is_blamed_on_its_cause_and_not_on_the_next_trial() {
     SimulatedSearch search =
-        search(Models.named("exits 15 s after a cut"), "db", "points,power-loss").withJobs(1).call(HOURS);
+        search(Models.named("exits 15 s after a cut"), "db", "points,power-loss")
+            .withJobs(1)
+            .call(HOURS);
 
     assertEquals(
         List.of("db:cut-off"),
@@ -289,32 +291,44 @@ class LoopTest {
 
   @Test
   void a_violation_is_told_once_and_a_failure_before_it_has_a_question_mark() {
- SimulatedSearch search = search(shop(Effect.DAMAGE, (hit, _, _) -> hit.stops()), "db,kill,restart", "points").call(HOURS);
- SimulatedSearch.Running first = search.jobs.get(1);
- List<String> lines = new ArrayList<>();
- Narrator narrator = new Narrator(lines::add);
+    SimulatedSearch search =
+        search(shop(Effect.DAMAGE, (hit, _, _) -> hit.stops()), "db,kill,restart", "points")
+            .call(HOURS);
+    SimulatedSearch.Running first = search.jobs.get(1);
+    List<String> lines = new ArrayList<>();
+    Narrator narrator = new Narrator(lines::add);
 
- narrator.ended(first.job(), first.result().orElseThrow(), ((Task.Try) first.job().task()).attempts(), search.progress());
- narrator.announce(search.progress());
- narrator.announce(search.progress());
+    narrator.ended(
+        first.job(),
+        first.result().orElseThrow(),
+        ((Task.Try) first.job().task()).attempts(),
+        search.progress());
+    narrator.announce(search.progress());
+    narrator.announce(search.progress());
 
- assertEquals("[2/2] db:kill: KEEPS_FAILING? (to be confirmed)", lines.getFirst());
- assertEquals(1, lines.stream().filter(it -> it.contains("VIOLATION")).count());
- assertEquals(1, search.result().entries().size());
-}
+    assertEquals("[2/2] db:kill: KEEPS_FAILING? (to be confirmed)", lines.getFirst());
+    assertEquals(1, lines.stream().filter(it -> it.contains("VIOLATION")).count());
+    assertEquals(1, search.result().entries().size());
+  }
 
-@Test
-void only_a_search_in_which_nothing_went_wrong_may_pass_unfinished() {
- SearchResult sound = search(soundShop(), "", "").call(40_000).result();
- SearchResult doubtful = search(soundShop(), "", "").distorting(failingOnce(Symptom.Kind.EXIT)).call(40_000).result();
+  @Test
+  void only_a_search_in_which_nothing_went_wrong_may_pass_unfinished() {
+    SearchResult sound = search(soundShop(), "", "").call(40_000).result();
+    SearchResult doubtful =
+        search(soundShop(), "", "")
+            .distorting(failingOnce(Symptom.Kind.EXIT))
+            .call(40_000)
+            .result();
 
- assertTrue(sound.isOnlyUnfinished());
- assertEquals(Set.of(JunitFile.Outcome.OK, JunitFile.Outcome.SKIPPED), sound.cases(true).stream().map(JunitFile.Case::outcome).collect(Collectors.toSet()));
- assertFalse(doubtful.isOnlyUnfinished());
-}
+    assertTrue(sound.isOnlyUnfinished());
+    assertEquals(
+        Set.of(JunitFile.Outcome.OK, JunitFile.Outcome.SKIPPED),
+        sound.cases(true).stream().map(JunitFile.Case::outcome).collect(Collectors.toSet()));
+    assertFalse(doubtful.isOnlyUnfinished());
+  }
 
-@Test
-void a_failure_that_convicts_no_one_but_is_unlike_an_outage_is_quoted() {
+  @Test
+  void a_failure_that_convicts_no_one_but_is_unlike_an_outage_is_quoted() {
     Model hidden = Models.named("charges twice, ordinary tests");
     SimulatedSearch inTable = search(hidden, "db:reset", "").call(HOURS);
     Model raw = shop(Effect.WRONG_ONCE, (hit, _, _) -> hit.is(Outage.RESET, "reply INSERT"));

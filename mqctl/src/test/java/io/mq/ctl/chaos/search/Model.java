@@ -1,9 +1,9 @@
 package io.mq.ctl.chaos.search;
 
-import io.mq.ctl.chaos.search.model.Layout;
-import io.mq.ctl.chaos.search.model.FaultVariant;
-import io.mq.ctl.chaos.search.model.Move;
 import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.search.model.FaultVariant;
+import io.mq.ctl.chaos.search.model.Layout;
+import io.mq.ctl.chaos.search.model.Move;
 import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.search.model.Topology;
 import io.mq.ctl.os.disk.DiskError;
@@ -120,8 +120,6 @@ final class Model {
 
   /** The nodes whose outages neither fail a test nor hold it up. */
   List<String> unused = List.of();
-
-  
 
   Topology topology = Topology.UNKNOWN;
   boolean elects;

@@ -1,10 +1,10 @@
 package io.mq.ctl.chaos.search;
 
+import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.Model.Effect;
 import io.mq.ctl.chaos.search.Model.Occasion;
 import io.mq.ctl.chaos.search.model.FaultVariant;
 import io.mq.ctl.chaos.search.model.Move;
-import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.search.model.Topology;
 import io.mq.ctl.os.disk.DiskError;
@@ -234,7 +234,12 @@ final class Models {
 
   static Topology uncalled(List<Service> services) {
     return new Topology(
-        services.stream().map(Service::node).toList(), List.of(), List.of(), List.of(), false, List.of()) ;
+        services.stream().map(Service::node).toList(),
+        List.of(),
+        List.of(),
+        List.of(),
+        false,
+        List.of());
   }
 
   private static Model.Trigger onDb(Outage... outages) {
@@ -258,9 +263,16 @@ final class Models {
         application("exits after a reset, tests pass once", 10_000, 1)
             .with(it -> it.passesOnce = true)
             .bug(Effect.EXITS, onDb(Outage.RESET)),
-        application("sends a command again after a kill", 300, 1).with(it -> it.speaksHttp = true)
- .bug(Effect.WRONG_ONCE, (hit, earlier, _) -> hit.crashesAt("sync wal") || (hit.move().form() == Move.Form.WHOLE && hit.stops() && earlier.isEmpty())),
-application("charges twice, ordinary tests", 300, 1)
+        application("sends a command again after a kill", 300, 1)
+            .with(it -> it.speaksHttp = true)
+            .bug(
+                Effect.WRONG_ONCE,
+                (hit, earlier, _) ->
+                    hit.crashesAt("sync wal")
+                        || (hit.move().form() == Move.Form.WHOLE
+                            && hit.stops()
+                            && earlier.isEmpty())),
+        application("charges twice, ordinary tests", 300, 1)
             .with(it -> it.speaksHttp = true)
             .bug(
                 Effect.WRONG_ONCE,
@@ -395,7 +407,8 @@ application("charges twice, ordinary tests", 300, 1)
         server("checkpoint retried once a minute", 1, 3_000)
             .at("n1", 60_000, "sync table after write", "rename control after sync")
             .bug(
-                Effect.DAMAGE, (hit, _, _) -> hit.is(FaultVariant.DROPS_BYTES_AND_RUNS_ON, "sync table")),
+                Effect.DAMAGE,
+                (hit, _, _) -> hit.is(FaultVariant.DROPS_BYTES_AND_RUNS_ON, "sync table")),
         server("full disk in a compaction every 12 s", 1, 3_000)
             .at("n1", 12_000, "create table.tmp after sync", "write table.tmp after create")
             .bug(Effect.EXITS, (hit, _, _) -> hit.is(Outage.DISK_FULL, "write table.tmp")),

@@ -5,11 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.report.SearchPage;
-import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.judge.Ledger.Tally;
-import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.search.loop.Saved;
+import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.search.model.Task;
 import io.mq.shared.json.Json;
 import java.io.IOException;
@@ -33,7 +32,8 @@ class SearchFolderTest {
 
   private SearchFolder open(Model model, Options options, Inputs inputs) throws IOException {
     Search.Settings settings =
-        new Search.Settings(options.selection(), 1, 0, 0, 0, 3, Optional.empty(), false, false, false, runs);
+        new Search.Settings(
+            options.selection(), 1, 0, 0, 0, 3, Optional.empty(), false, false, false, runs);
     return SearchFolder.open(settings, inputs, model.layout(), options, _ -> {});
   }
 
@@ -53,10 +53,14 @@ class SearchFolderTest {
       assertEquals(Saved.START, saved(model, options, INPUTS), "another process works on it");
     }
 
-    assertEquals(Saved.START, saved(model, options, new Inputs("other", "files", Optional.of("other"))));
-    assertEquals(Saved.START, saved(model, options, new Inputs("command", "edited", Optional.of("edited"))));
-    assertEquals(search.saved(), saved(model, options, new Inputs("elsewhere", "touched", INPUTS.contents())));
-try (SearchFolder folder = open(model, options, INPUTS)) {
+    assertEquals(
+        Saved.START, saved(model, options, new Inputs("other", "files", Optional.of("other"))));
+    assertEquals(
+        Saved.START, saved(model, options, new Inputs("command", "edited", Optional.of("edited"))));
+    assertEquals(
+        search.saved(),
+        saved(model, options, new Inputs("elsewhere", "touched", INPUTS.contents())));
+    try (SearchFolder folder = open(model, options, INPUTS)) {
       assertEquals(search.saved(), folder.saved());
       folder.save(search.call(HOURS).saved());
     }
@@ -95,8 +99,7 @@ try (SearchFolder folder = open(model, options, INPUTS)) {
     assertEquals(
         List.of("n1:pause", "n1:slow", "confirming n1:kill"), search.result().asMap().get("left"));
     assertEquals(
-        List.of("n1", "UNAVAILABLE", "BACK", "BACK"),
-        Stories.column(search.call(HOURS), 0));
+        List.of("n1", "UNAVAILABLE", "BACK", "BACK"), Stories.column(search.call(HOURS), 0));
   }
 
   @Test

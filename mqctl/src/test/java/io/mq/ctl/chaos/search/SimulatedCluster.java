@@ -6,12 +6,12 @@ import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Cued.FaultBegun;
 import io.mq.ctl.chaos.evidence.Cued.FaultMissed;
 import io.mq.ctl.chaos.evidence.Cued.PointReached;
+import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.Model.Effect;
 import io.mq.ctl.chaos.search.Model.Hit;
 import io.mq.ctl.chaos.search.Model.Occasion;
 import io.mq.ctl.chaos.search.Model.Spot;
 import io.mq.ctl.chaos.search.model.Move;
-import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Pace;
 import io.mq.ctl.chaos.search.model.Result;
@@ -66,8 +66,7 @@ final class SimulatedCluster {
         task instanceof Task.Pair
             ? script.lingerMillis() == 0
             : hasPassed && !script.moves().isEmpty() && Pace.sharesPasses(model.suiteMillis);
-    Result result =
-         runsOnce ? run.playOnce() : run.play(keepsPass);
+    Result result = runsOnce ? run.playOnce() : run.play(keepsPass);
     hasPassed = result.isWell();
     return result;
   }
@@ -91,10 +90,9 @@ final class SimulatedCluster {
     private boolean lasts;
     private final List<Result.Start> restarts = new ArrayList<>();
 
-    
     private long readyNanos;
     private final Map<String, Integer> starts = new HashMap<>();
-    
+
     private long noticeMillis;
     private long longestMillis = model.suiteMillis;
 
@@ -249,7 +247,8 @@ final class SimulatedCluster {
 
     private void strike(int index, Move move, List<String> nodes, Optional<Spot> spot) {
       String point = spot.map(it -> it.point().name()).orElse("");
-      begun.add(new FaultBegun(nanos(), nanos(), index, move.outage().word(), nodes, point, List.of()));
+      begun.add(
+          new FaultBegun(nanos(), nanos(), index, move.outage().word(), nodes, point, List.of()));
       if (spot.isPresent() || !move.nodes().equals(Move.OTHERS)) {
         same = nodes;
       }
@@ -266,8 +265,8 @@ final class SimulatedCluster {
         long occurrence =
             spot.filter(it -> it.periodMillis() > 0).map(it -> now / it.periodMillis()).orElse(1L);
         Hit hit = new Hit(move, node, spot, occurrence);
-        if ( model.trigger.fires(hit, hits, random)) {
-          
+        if (model.trigger.fires(hit, hits, random)) {
+
           fire(end);
         }
         hits.add(hit);
@@ -463,11 +462,21 @@ final class SimulatedCluster {
     }
 
     /** All that the victim of a plain outage does at work is near. */
-private List<Outcome.Lead> leads() {
- return previous.filter(hit -> hit.spot().isEmpty() && script.countsPoints()).stream().flatMap(hit -> model.spots.stream().filter(it -> it.occasion() == Occasion.WORK && it.nodes().contains(hit.node())).limit(8).map(it -> new Outcome.Lead(hit.move().outage(), hit.node(), it.point().name()))).toList();
-}
+    private List<Outcome.Lead> leads() {
+      return previous.filter(hit -> hit.spot().isEmpty() && script.countsPoints()).stream()
+          .flatMap(
+              hit ->
+                  model.spots.stream()
+                      .filter(
+                          it -> it.occasion() == Occasion.WORK && it.nodes().contains(hit.node()))
+                      .limit(8)
+                      .map(
+                          it ->
+                              new Outcome.Lead(hit.move().outage(), hit.node(), it.point().name())))
+          .toList();
+    }
 
-/** Each case fails in its own words. An outage is said to be one, and so is not quoted. */
+    /** Each case fails in its own words. An outage is said to be one, and so is not quoted. */
     private List<Course.TestFailure> quotes() {
       return failedCases.entrySet().stream()
           .filter(it -> it.getKey().equals("bug"))

@@ -1,27 +1,27 @@
 package io.mq.ctl.chaos.search;
 
-import java.util.EnumSet;
-import io.mq.ctl.chaos.faults.Outage;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.judge.Finding;
-import io.mq.ctl.chaos.search.order.Heuristic;
-import io.mq.ctl.chaos.search.model.Job;
-import io.mq.ctl.chaos.search.order.Lanes;
-import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.loop.Loop;
+import io.mq.ctl.chaos.search.loop.Progress;
+import io.mq.ctl.chaos.search.loop.Saved;
+import io.mq.ctl.chaos.search.model.Job;
+import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.search.model.Pace;
-import io.mq.ctl.chaos.search.loop.Progress;
 import io.mq.ctl.chaos.search.model.Result;
-import io.mq.ctl.chaos.search.loop.Saved;
 import io.mq.ctl.chaos.search.model.Selection;
 import io.mq.ctl.chaos.search.model.Task;
+import io.mq.ctl.chaos.search.order.Heuristic;
+import io.mq.ctl.chaos.search.order.Lanes;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +56,7 @@ final class SimulatedSearch {
   private Lanes.Capacity capacity = new Lanes.Capacity(8, false);
   private UnaryOperator<Result> distortion = UnaryOperator.identity();
   private final Set<Heuristic> heuristics = EnumSet.allOf(Heuristic.class);
-private Loop loop;
+  private Loop loop;
   private long now;
   private int mostAtOnce;
 
@@ -84,11 +84,11 @@ private Loop loop;
   }
 
   SimulatedSearch without(Heuristic... some) {
-List.of(some).forEach(heuristics::remove);
-return this;
-}
+    List.of(some).forEach(heuristics::remove);
+    return this;
+  }
 
-SimulatedSearch withJobs(int count) {
+  SimulatedSearch withJobs(int count) {
     capacity = new Lanes.Capacity(count, true);
     return this;
   }

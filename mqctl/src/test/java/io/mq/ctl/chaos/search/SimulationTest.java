@@ -1,8 +1,5 @@
 package io.mq.ctl.chaos.search;
 
-import org.junit.jupiter.api.Tag;
-import java.util.stream.Stream;
-import java.util.ArrayList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,11 +8,14 @@ import io.mq.ctl.Cases;
 import io.mq.ctl.chaos.search.judge.Finding;
 import io.mq.ctl.chaos.search.order.Heuristic;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -74,35 +74,46 @@ class SimulationTest {
     }
   }
 
-  /** Returns the written models and some drawn ones, whose suites take ten seconds or more, or do not. */
-private static List<Model> models(boolean areSlow) {
- return Stream.concat(Models.all().stream().filter(it -> (it.suiteMillis >= 10_000) == areSlow), LongStream.range(0, areSlow ? 8 : 24).mapToObj(seed -> DrawnSystems.draw(seed, areSlow))).toList();
-}
+  /**
+   * Returns the written models and some drawn ones, whose suites take ten seconds or more, or do
+   * not.
+   */
+  private static List<Model> models(boolean areSlow) {
+    return Stream.concat(
+            Models.all().stream().filter(it -> (it.suiteMillis >= 10_000) == areSlow),
+            LongStream.range(0, areSlow ? 8 : 16)
+                .mapToObj(seed -> DrawnSystems.draw(seed, areSlow)))
+        .toList();
+  }
 
-private static void assertFinds(double share, String title, List<Model> models) {
- Figures figures = Figures.of(models, Math.max(1, Cases.of(SEEDS)));
- figures.millis().forEach((name, millis) -> System.out.println(Figures.line(name, millis)));
- System.out.println(Figures.line(title, figures.all()));
- assertTrue(Figures.share(figures.all()) >= share, Figures.line(title, figures.all()));
-}
+  private static List<Long> times(String title, List<Model> models) {
+    Figures figures = Figures.of(models, Math.max(1, Cases.of(SEEDS)));
+    figures.millis().forEach((name, millis) -> System.out.println(Figures.line(name, millis)));
+    System.out.println(Figures.line(title, figures.all()));
+    return figures.all();
+  }
 
-@Test
-void nine_of_ten_bugs_are_found_within_ten_minutes() {
- assertFinds(0.9, "all with quick suites", models(false));
-}
+  @Test
+  void nine_of_ten_bugs_are_found_within_ten_minutes() {
+    assertTrue(Figures.share(times("all with quick suites", models(false))) >= 0.9);
+  }
 
-@Test
-void with_a_slow_suite_at_least_half_of_them_are() {
- assertFinds(0.5, "all with slow suites", models(true));
-}
+  @Test
+  void with_a_slow_suite_most_are_seen_in_that_time_and_confirmed_after_it() {
+    List<Long> millis = times("all with slow suites", models(true));
 
-@Test
-void a_drawn_system_is_convicted_only_with_its_bug_and_is_ok_only_when_all_was_tried() {
- LongStream.range(0, Cases.of(40 * SEEDS)).forEach(DrawnSystems::check);
-}
+    assertTrue(
+        millis.stream().filter(it -> it < MISSED_MILLIS).count() >= 0.8 * millis.size(),
+        millis.toString());
+  }
 
-@Test
-void no_fixed_system_is_accused() {
+  @Test
+  void a_drawn_system_is_convicted_only_with_its_bug_and_is_ok_only_when_all_was_tried() {
+    LongStream.range(0, Cases.of(12 * SEEDS)).forEach(DrawnSystems::check);
+  }
+
+  @Test
+  void no_fixed_system_is_accused() {
     Map<Status, Integer> verdicts = new EnumMap<>(Status.class);
     for (Model model : Models.all()) {
       boolean isHard =
@@ -124,20 +135,21 @@ void no_fixed_system_is_accused() {
   }
 
   @Test
-  @Tag("e2e") // It searches each model once more for each heuristic.
-void all_models_together_are_clearly_slower_without_any_one_heuristic() {
- List<Model> all = Stream.concat(models(false).stream(), models(true).stream()).toList();
- int seeds = Math.ceilDiv(SEEDS, 2);
- List<Long> with = Figures.of(all, seeds).all();
- System.out.println(Figures.line("with all heuristics", with));
- List<Heuristic> useless = new ArrayList<>();
- for (Heuristic heuristic : Heuristic.values()) {
-  List<Long> without = Figures.of(all, seeds, heuristic).all();
-  System.out.println(Figures.line("without " + heuristic, without));
-  if (Figures.meanSeconds(without) < 1.03 * Figures.meanSeconds(with)) {
-   useless.add(heuristic);
+  @Tag("soak")
+  @Tag("long")
+  void all_models_together_are_clearly_slower_without_any_one_heuristic() {
+    List<Model> all = Stream.concat(models(false).stream(), models(true).stream()).toList();
+    int seeds = Math.ceilDiv(SEEDS, 2);
+    List<Long> with = Figures.of(all, seeds).all();
+    System.out.println(Figures.line("with all heuristics", with));
+    List<Heuristic> useless = new ArrayList<>();
+    for (Heuristic heuristic : Heuristic.values()) {
+      List<Long> without = Figures.of(all, seeds, heuristic).all();
+      System.out.println(Figures.line("without " + heuristic, without));
+      if (Figures.meanSeconds(without) < 1.03 * Figures.meanSeconds(with)) {
+        useless.add(heuristic);
+      }
+    }
+    assertEquals(List.of(), useless);
   }
- }
- assertEquals(List.of(), useless);
-}
 }

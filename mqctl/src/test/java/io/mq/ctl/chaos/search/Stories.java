@@ -2,7 +2,6 @@ package io.mq.ctl.chaos.search;
 
 import static io.mq.ctl.chaos.search.SimulatedSearch.options;
 
-import io.mq.ctl.chaos.report.SearchPage;
 import io.mq.ctl.chaos.search.Model.Effect;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Result;
@@ -34,9 +33,9 @@ final class Stories {
   }
 
   /** Returns the name of a service, and its cells. */
-static List<String> column(SimulatedSearch search, int service) {
- return search.result().table().rows().stream().map(row -> row.get(service + 1).text()).toList();
-}
+  static List<String> column(SimulatedSearch search, int service) {
+    return search.result().table().rows().stream().map(row -> row.get(service + 1).text()).toList();
+  }
 
   static Result changed(Result result, Outcome outcome, boolean isStarved) {
     return new Result(

@@ -2,17 +2,17 @@ package io.mq.ctl.chaos.search;
 
 import static io.mq.ctl.chaos.search.Stories.HOURS;
 import static io.mq.ctl.chaos.search.Stories.changed;
-import static io.mq.ctl.chaos.search.Stories.failure;
 import static io.mq.ctl.chaos.search.Stories.column;
+import static io.mq.ctl.chaos.search.Stories.failure;
 import static io.mq.ctl.chaos.search.Stories.search;
 import static io.mq.ctl.chaos.search.Stories.shop;
 import static io.mq.ctl.chaos.search.Stories.soundShop;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.Model.Effect;
 import io.mq.ctl.chaos.search.model.Attempt;
-import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.search.model.Topology;
@@ -78,7 +78,8 @@ class TableTest {
 
     assertEquals(List.of("db:kill", "db:vanish", "db:late-start"), cells.subList(0, 3));
     assertTrue(cells.contains("db:long-cut") && !cells.contains("web:long-cut"), cells.toString());
-    assertEquals(List.of("web", "BACK"), column(search(soundShop(), "web:vanish", "").call(HOURS), 0));
+    assertEquals(
+        List.of("web", "BACK"), column(search(soundShop(), "web:vanish", "").call(HOURS), 0));
   }
 
   @Test
@@ -99,7 +100,12 @@ class TableTest {
                 it ->
                     it.topology =
                         new Topology(
-                            List.of(), List.of("n2"), List.of(), List.of("test_mail"), true, List.of()));
+                            List.of(),
+                            List.of("n2"),
+                            List.of(),
+                            List.of("test_mail"),
+                            true,
+                            List.of()));
     SimulatedSearch search = search(model, "kill", "points").call(HOURS);
 
     assertEquals(List.of("web", "no test"), column(search, 1));
@@ -114,7 +120,8 @@ class TableTest {
 
   @Test
   void a_service_that_only_fetches_data_is_back_only_if_a_test_has_missed_it() {
-    Topology fetching = new Topology(List.of("n2"), List.of(), List.of("n2"), List.of(), false, List.of());
+    Topology fetching =
+        new Topology(List.of("n2"), List.of(), List.of("n2"), List.of(), false, List.of());
     Model worker =
         soundShop().with(it -> it.topology = fetching).with(it -> it.failsInOutage = false);
     Model idler =

@@ -224,7 +224,7 @@ class FindingsTest {
 
       List<Finding> findings = Findings.of(log, failed, check);
 
-      assertEquals(failed.size(), findings.stream().mapToInt(Finding::states).sum());
+      assertEquals(failed.size(), findings.stream().mapToInt(it -> it.states().size()).sum());
       assertTrue(findings.stream().allMatch(f -> check.on(f.state()).reason().isPresent()));
       assertTrue(
           failed.keySet().stream().allMatch(CrashState::isOnlyPosix)

@@ -18,7 +18,8 @@ class JobTest {
   @TempDir Path folder;
 
   private Job.End run(String line) throws Exception {
-    try (Job job = new Job(new ProcessBuilder(Stage.shell(line)).redirectErrorStream(true))) {
+    try (Job job =
+        new Job(new ProcessBuilder(Stage.shell(line)).redirectErrorStream(true), _ -> false)) {
       return job.await(
           folder.resolve("out").toFile(),
           Optional.empty(),

@@ -9,8 +9,12 @@ import io.mq.ctl.crash.model.CrashStates;
 import io.mq.ctl.crash.model.Failure;
 import io.mq.ctl.crash.model.Findings.Answer;
 import io.mq.ctl.crash.model.Program;
+import io.mq.ctl.crash.model.Trees;
 import io.mq.ctl.os.disk.FileSystemKind;
+import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -24,6 +28,23 @@ class OldOrNewTest {
     return new Recorded(program.log(), OptionalInt.of(0), Optional.empty());
   }
 
+  /** The command reads the file {@code f} first. */
+  private static OldOrNew ruleOf(Recorded run) {
+    return new OldOrNew(
+        run,
+        Map.of(Trees.find(run.first(), "f").orElseThrow().number(), 0),
+        new Ignored(List.of("*.cache"), new Places(List.of(Path.of("/d")), List.of())));
+  }
+
+  private static Set<String> harms(Program program) {
+    Recorded run = run(program);
+    OldOrNew rule = ruleOf(run);
+    return CrashStates.of(run.log(), EnumSet.allOf(FileSystemKind.class), false).stream()
+        .flatMap(state -> rule.damages(run, state.folder()).stream())
+        .map(it -> it.file() + " " + it.harm())
+        .collect(Collectors.toSet());
+  }
+
   private static Program old() {
     return new Program().given("f", "old").given("other", "same");
   }
@@ -34,7 +55,7 @@ class OldOrNewTest {
 
   private static Set<String> reasons(Program program) {
     Recorded run = run(program);
-    OldOrNew rule = new OldOrNew(run);
+    OldOrNew rule = ruleOf(run);
     return CrashStates.of(run.log(), EnumSet.allOf(FileSystemKind.class), false).stream()
         .flatMap(state -> rule.judge(null, run, run.at(state)).reason().stream())
         .collect(Collectors.toSet());
@@ -69,13 +90,13 @@ class OldOrNewTest {
 
   @Test
   void the_rule_says_nothing_of_files_that_are_only_created_or_deleted() {
-    assertTrue(new OldOrNew(run(old().create("g").append("g", "new").unlink("other"))).isVacuous());
-    assertFalse(new OldOrNew(run(old().truncate("f", 0).append("f", "old"))).isVacuous());
+    assertTrue(ruleOf(run(old().create("g").append("g", "new").unlink("other"))).isVacuous());
+    assertFalse(ruleOf(run(old().truncate("f", 0).append("f", "old"))).isVacuous());
   }
 
   @Test
   void contents_that_differ_in_each_run_are_new_unless_a_full_disk_cut_them() {
-    OldOrNew rule = new OldOrNew(run(save(old(), "saved at 10:00:00")));
+    OldOrNew rule = ruleOf(run(save(old(), "saved at 10:00:00")));
     Recorded later = run(save(old(), "saved at 10:00:01"));
     Recorded cut =
         run(
@@ -95,7 +116,7 @@ class OldOrNewTest {
 
   @Test
   void contents_that_are_a_little_shorter_than_in_any_sound_run_are_in_doubt() {
-    OldOrNew rule = new OldOrNew(run(save(old(), "saved at 10:00:00")));
+    OldOrNew rule = ruleOf(run(save(old(), "saved at 10:00:00")));
     rule.compare(null, run(save(old(), "saved at 10:00:02")));
     Recorded shorter = run(save(old(), "saved at 10:00:0"));
 
@@ -110,7 +131,7 @@ class OldOrNewTest {
   @Test
   void a_durable_command_keeps_what_it_changed_created_and_deleted() {
     Recorded run = run(save(old(), "new").create("g").unlink("other"));
-    OldOrNew rule = new OldOrNew(run);
+    OldOrNew rule = ruleOf(run);
     Function<Program, String> undone =
         left ->
             rule.requireDone(null, run, run.atEnd().with(left.log().last())).reason().orElse("");
@@ -121,5 +142,70 @@ class OldOrNewTest {
         "the command had succeeded, but other is back",
         undone.apply(save(old(), "new").create("g")));
     assertEquals(Answer.PASSED, rule.requireDone(null, run, run.atEnd()));
+  }
+
+  @Test
+  void a_source_may_go_only_when_what_replaces_it_is_whole() {
+    assertTrue(
+        reasons(old().create("f.gz").append("f.gz", "packed").unlink("f"))
+            .contains("f is gone, and f.gz, which replaces it, is empty"));
+    assertEquals(
+        Set.of("f DAMAGE"),
+        harms(old().append("other", "old").unlink("f")).stream()
+            .filter(it -> it.startsWith("f"))
+            .collect(Collectors.toSet()));
+    assertEquals(
+        Set.of("f DAMAGE"),
+        harms(old().unlink("f").create("f.gz").append("f.gz", "packed").fsync("f.gz")));
+    assertEquals(
+        Set.of(), harms(old().create("f.gz").append("f.gz", "packed").fsync("f.gz").unlink("f")));
+  }
+
+  @Test
+  void a_rotation_loses_nothing_unless_it_cuts_the_log_before_its_copy_is_synced() {
+    assertEquals(
+        Set.of(),
+        harms(
+            old()
+                .given("f.1", "older")
+                .given("f.2", "oldest")
+                .unlink("f.2")
+                .rename("f.1", "f.2")
+                .rename("f", "f.1")
+                .create("f")));
+    assertEquals(
+        Set.of("f DAMAGE"), harms(old().create("f.1").append("f.1", "old").truncate("f", 0)));
+  }
+
+  @Test
+  void each_file_has_a_harm_of_its_own_unless_it_is_ignored() {
+    assertEquals(
+        Set.of("other CUT_APPEND", "f DAMAGE"),
+        harms(
+            old()
+                .given("a.cache", "x")
+                .append("other", "1")
+                .truncate("f", 0)
+                .append("f", "new")
+                .truncate("a.cache", 0)
+                .append("a.cache", "y")
+                .append("other", "2")));
+  }
+
+  @Test
+  void a_journal_leaves_the_question_to_the_program_but_only_for_its_own_file() {
+    assertEquals(
+        Set.of("f MAY_RECOVER", "other DAMAGE"),
+        harms(
+            old()
+                .create("f-journal")
+                .append("f-journal", "undo")
+                .fsync("f-journal")
+                .truncate("f", 1)
+                .append("f", "new")
+                .fsync("f")
+                .unlink("f-journal")
+                .truncate("other", 0)
+                .append("other", "new")));
   }
 }

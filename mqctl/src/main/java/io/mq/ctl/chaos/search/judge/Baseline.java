@@ -1,14 +1,14 @@
 package io.mq.ctl.chaos.search.judge;
 
-import io.mq.ctl.chaos.search.model.Outcome;
-import io.mq.ctl.chaos.search.model.Options;
-import io.mq.ctl.chaos.search.model.Result;
-import io.mq.ctl.chaos.search.model.Pace;
+import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.model.Layout;
+import io.mq.ctl.chaos.search.model.Options;
+import io.mq.ctl.chaos.search.model.Outcome;
+import io.mq.ctl.chaos.search.model.Pace;
+import io.mq.ctl.chaos.search.model.Result;
+import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.search.model.Topology;
-import io.mq.ctl.chaos.search.model.Service;
-import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.verdict.Symptom;
 import java.util.List;
 import java.util.Optional;
@@ -127,7 +127,9 @@ public final class Baseline {
     return ended.contains(node);
   }
 
-  /** Tests that pass only once run after the fault, so no fault can wait for one of their points. */
+  /**
+   * Tests that pass only once run after the fault, so no fault can wait for one of their points.
+   */
   public boolean seeksPoints() {
     return !passesOnce && layout.hasPoints() && options.selection().hasPoints();
   }
@@ -138,9 +140,7 @@ public final class Baseline {
 
   /** Returns true if new clusters get supervisors unless a job says otherwise. */
   public boolean prefersSupervisors() {
-    return seeksPoints()
-        && canSupervise()
-        && layout.targets().stream().anyMatch(Service::hasDisk);
+    return seeksPoints() && canSupervise() && layout.targets().stream().anyMatch(Service::hasDisk);
   }
 
   /** Returns true if nothing else can be tried before the next run without faults. */
@@ -163,11 +163,12 @@ public final class Baseline {
             ? Math.min(RETRY_LIMIT_MILLIS, options.backWithinMillis())
             : 0;
     return Optional.of(
-        Task.Script.withoutFaults(pace.isEmpty() ? firstMillis : nextMillis, limitMillis, seeksPoints()));
+        Task.Script.withoutFaults(
+            pace.isEmpty() ? firstMillis : nextMillis, limitMillis, seeksPoints()));
   }
 
   /** Takes a run that has passed. */
-void passed(long millis, Result result) {
+  void passed(long millis, Result result) {
     if (pace.isEmpty()) {
       pace = Optional.of(Pace.of(result.tests().usualMillis(), options.outageMillis()));
       hasRoles =
@@ -180,8 +181,14 @@ void passed(long millis, Result result) {
     supervisedFailure.ifPresent(failure -> supervisorProblem = failure.reason());
     supervisedFailure = Optional.empty();
     // A user who has named a point that comes again and again need not wait for rarer ones.
-boolean hasNamedPoint = result.sights().points().stream().anyMatch(it -> it.count() > 1 && it.lastTime() > result.sights().readyNanos() && options.selection().names(it.point()));
-boolean wantsMinute = seeksPoints() && !hasNamedPoint;
+    boolean hasNamedPoint =
+        result.sights().points().stream()
+            .anyMatch(
+                it ->
+                    it.count() > 1
+                        && it.lastTime() > result.sights().readyNanos()
+                        && options.selection().names(it.point()));
+    boolean wantsMinute = seeksPoints() && !hasNamedPoint;
     nextMillis = wantsMinute && millis < MINUTE_MILLIS ? MINUTE_MILLIS : 0;
     if (nextMillis > 0 && millis < SECOND_MILLIS && !layout.hasTests()) {
       nextMillis = SECOND_MILLIS;
@@ -220,8 +227,8 @@ boolean wantsMinute = seeksPoints() && !hasNamedPoint;
   }
 
   void noteEnded(List<String> nodes) {
-ended.addAll(nodes);
-}
+    ended.addAll(nodes);
+  }
 
   /** Returns the outcome of a cell that needs no run, or can have none. */
   public Optional<Outcome> idle(Service service, Outage outage) {
@@ -230,10 +237,16 @@ ended.addAll(nodes);
       return Optional.of(
           Outcome.without(Outcome.Kind.IDLE, "done", service.name() + " is a job that has ended."));
     }
-    if (outage.status().isPresent() && topology.withoutHttp().contains(service.node()) && !options.selection().names(outage)) {
- return Optional.of(Outcome.without(Outcome.Kind.IDLE, Outcome.MISFIT, "No service has sent " + service.name() + " a request in plain HTTP/1."));
-}
-if (needsDisk && empty.contains(service.node())) {
+    if (outage.status().isPresent()
+        && topology.withoutHttp().contains(service.node())
+        && !options.selection().names(outage)) {
+      return Optional.of(
+          Outcome.without(
+              Outcome.Kind.IDLE,
+              Outcome.MISFIT,
+              "No service has sent " + service.name() + " a request in plain HTTP/1."));
+    }
+    if (needsDisk && empty.contains(service.node())) {
       String reason = service.name() + " has written nothing to its volumes.";
       return Optional.of(Outcome.without(Outcome.Kind.IDLE, "no data", reason));
     }

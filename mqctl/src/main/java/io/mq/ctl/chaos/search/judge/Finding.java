@@ -1,12 +1,12 @@
 package io.mq.ctl.chaos.search.judge;
 
-import io.mq.ctl.chaos.search.model.Outcome;
-import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Options;
-import io.mq.ctl.chaos.search.model.Result;
+import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Recipe;
+import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.os.point.StableText;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -59,13 +59,9 @@ public record Finding(
    * @param wasAlone whether no other trial ran meanwhile
    * @param limitMillis the shortened limit for coming back, or 0
    * @param failedCases those of the user's tests that were believed
-   
    */
   public record Sighting(
-      Recipe history,
-      boolean wasAlone,
-      long limitMillis,
-      List<String> failedCases) {}
+      Recipe history, boolean wasAlone, long limitMillis, List<String> failedCases) {}
 
   /** What a finding needs next. */
   public sealed interface Need {
@@ -96,27 +92,32 @@ public record Finding(
   }
 
   /**
- * Returns true if one bug seems to be behind both. A limit that has ended says little by itself, so
- * the same service must have been hit, and the tests or the services must have said the same.
- */
-public boolean hasCauseOf(Finding other) {
- if (!outcome.shows(Symptom.Kind::dependsOnTime) || !other.outcome.shows(Symptom.Kind::dependsOnTime)) {
-  return isLike(other.outcome);
- }
- return !Collections.disjoint(subject().nodes(), other.subject().nodes()) && (isLike(other.outcome) || !Collections.disjoint(logLines(), other.logLines()));
-}
+   * Returns true if one bug seems to be behind both. A limit that has ended says little by itself,
+   * so the same service must have been hit, and the tests or the services must have said the same.
+   */
+  public boolean hasCauseOf(Finding other) {
+    if (!outcome.shows(Symptom.Kind::dependsOnTime)
+        || !other.outcome.shows(Symptom.Kind::dependsOnTime)) {
+      return isLike(other.outcome);
+    }
+    return !Collections.disjoint(subject().nodes(), other.subject().nodes())
+        && (isLike(other.outcome) || !Collections.disjoint(logLines(), other.logLines()));
+  }
 
-private List<String> logLines() {
- return outcome.run().details().stream().filter(line -> line.matches("(?!test )\\S+ [|] \\S.*")).map(StableText::of).toList();
-}
+  private List<String> logLines() {
+    return outcome.run().details().stream()
+        .filter(line -> line.matches("(?!test )\\S+ [|] \\S.*"))
+        .map(StableText::of)
+        .toList();
+  }
 
-/** Returns true unless it is plain that other trials on this machine cannot have caused it. */
+  /** Returns true unless it is plain that other trials on this machine cannot have caused it. */
   public boolean needsQuiet() {
     return !isProven() && !isOwnFault(outcome) && !isLateByMinutes();
   }
 
   /** Other trials do not hold a system up for minutes, and must not have to wait so long. */
-  boolean isLateByMinutes() {
+  public boolean isLateByMinutes() {
     return outcome.shows(Symptom.Kind::isLateness) && first.limitMillis() >= MIN_LATE_MILLIS;
   }
 
@@ -156,14 +157,29 @@ private List<String> logLines() {
     List<Recipe> guesses = new ArrayList<>();
     if (outcome.shows(Symptom.Kind::isWrongResult)) {
       guesses.addAll(recipe.halves());
+    } else if (endsRound()) {
+      guesses.add(recipe.with(List.of(subject())));
     }
     for (int i = 0; i < options.confirmations(); i++) {
       guesses.add(recipe);
-      if (i == 0 &&  !first.history().equals(recipe)) {
+      if (i == 0 && !first.history().equals(recipe)) {
         guesses.add(first.history());
       }
     }
     return guesses;
+  }
+
+  /** An exit ends a round at once, so its last trial is the likeliest cause. */
+  private boolean endsRound() {
+    return outcome.shows(Symptom.Kind.EXIT::equals)
+        && recipe.steps().size() > 1
+        && subject().aimed() >= 0
+        && !subject().isChained();
+  }
+
+  /** Returns true if a new cluster has played all of it in vain. */
+  public boolean hasMissed() {
+    return proof.repeats() == 0 ? cursor > (endsRound() ? 1 : 0) : proof.tries() > proof.repeats();
   }
 
   /** Counts a run on a new cluster. */
@@ -176,9 +192,8 @@ private List<String> logLines() {
             || isProven()
             || isOwnFault(result.outcome())
             || (isLateByMinutes() && result.outcome().shows(Symptom.Kind::isLateness));
-    
-    boolean shows =
-        result.accuses() && isAsBad && counts ;
+
+    boolean shows = result.accuses() && isAsBad && counts;
     int runs = result.tests().runs();
     if (proof.repeats() == 0 && shows) {
       int tries = Collections.frequency(guesses(options).subList(0, cursor + 1), tried);

@@ -1,10 +1,10 @@
 package io.mq.ctl.chaos.search.judge;
 
-import io.mq.ctl.chaos.search.model.Outcome;
+import io.mq.ctl.chaos.search.judge.Ledger.State;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Options;
+import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Recipe;
-import io.mq.ctl.chaos.search.judge.Ledger.State;
 import io.mq.ctl.chaos.verdict.Symptom;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -62,7 +62,8 @@ public final class Findings {
   }
 
   /**
-   * Returns those that need more runs. One that looks like an earlier one waits for its verdict, unless it alone has a point.
+   * Returns those that need more runs. One that looks like an earlier one waits for its verdict,
+   * unless it alone has a point.
    */
   public List<Finding> due() {
     List<Finding> open = all.values().stream().filter(it -> needs.containsKey(it.id())).toList();
@@ -71,7 +72,8 @@ public final class Findings {
             finding ->
                 open.stream()
                     .takeWhile(earlier -> earlier.id() != finding.id())
-                    .filter(earlier -> earlier.isAtPoint() || !finding.isAtPoint()).noneMatch(earlier -> !earlier.isProven() && hasOneCause(earlier, finding)))
+                    .filter(earlier -> earlier.isAtPoint() || !finding.isAtPoint())
+                    .noneMatch(earlier -> !earlier.isProven() && hasOneCause(earlier, finding)))
         .toList();
   }
 

@@ -1,14 +1,14 @@
 package io.mq.ctl.chaos.search.judge;
 
-import io.mq.ctl.chaos.search.model.Outcome;
-import io.mq.ctl.chaos.search.model.Job;
-import io.mq.ctl.chaos.search.model.Attempt;
-import io.mq.ctl.chaos.search.model.Result;
-import io.mq.ctl.chaos.search.model.Move;
-import io.mq.ctl.chaos.search.model.Recipe;
-import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.faults.OutagePart.Lasts;
 import io.mq.ctl.chaos.search.judge.Ledger.State;
+import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.search.model.Job;
+import io.mq.ctl.chaos.search.model.Move;
+import io.mq.ctl.chaos.search.model.Outcome;
+import io.mq.ctl.chaos.search.model.Recipe;
+import io.mq.ctl.chaos.search.model.Result;
+import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.verdict.Symptom;
 import java.util.List;
 import java.util.Optional;
@@ -17,97 +17,102 @@ import java.util.stream.Stream;
 
 /** Says what the result of a run proves, and adds that to the {@link Knowledge}. */
 public final class Judge {
-/** What it must know of the plan. */
-public interface Intent {
- /** Returns the attempt with a key, if the user wants it tried. */
- Optional<Attempt> attempt(String key);
+  /** What it must know of the plan. */
+  public interface Intent {
+    /** Returns the attempt with a key, if the user wants it tried. */
+    Optional<Attempt> attempt(String key);
 
- /** Returns the test cases that are not believed during some attempts; empty if none is. */
- Optional<List<String>> fragile(List<Attempt> attempts);
-}
-
-private final Knowledge known;
-private final Intent intent;
-
-public Judge(Knowledge known, Intent intent) {
- this.known = known;
- this.intent = intent;
-}
-
-/**
- * Takes a run.
- *
- * @param past what its cluster had seen before
- * @param wasAlone whether no other job ran meanwhile
- */
-public void take(Job job, Round round, List<Job.Step> past, boolean wasAlone) {
- Result result = round.result();
- known.baseline.noteEnded(result.sights().ended());
- boolean hasPassed = result.outcome().kind() == Outcome.Kind.BACK;
- switch (job.task()) {
-  case Task.Start _ -> throw new IllegalArgumentException("a start has no result");
-  case Task.Try task -> tried(task, round, past, wasAlone);
-  case Task.Repeat task -> {
-   countSurvivors(round);
-   known.findings.get(task.finding()).ifPresent(it -> repeated(it, task.recipe(), result));
+    /** Returns the test cases that are not believed during some attempts; empty if none is. */
+    Optional<List<String>> fragile(List<Attempt> attempts);
   }
-  case Task.Pair _ when hasPassed && result.outcome().failures() == 0 -> known.safety.passed();
-  case Task.Pair _ -> known.safety.refuse();
-  case Task.Control task when hasPassed -> {
-   noteFlakes(result, wasAlone);
-   controlled(task, result);
+
+  private final Knowledge known;
+  private final Intent intent;
+
+  public Judge(Knowledge known, Intent intent) {
+    this.known = known;
+    this.intent = intent;
   }
-  case Task.Control _ -> failedWithoutFaults(result, wasAlone, false);
-  case Task.Baseline task when hasPassed -> {
-   known.baseline.passed(task.script().lingerMillis(), result);
-   noteFlakes(result, wasAlone);
+
+  /**
+   * Takes a run.
+   *
+   * @param past what its cluster had seen before
+   * @param wasAlone whether no other job ran meanwhile
+   */
+  public void take(Job job, Round round, List<Job.Step> past, boolean wasAlone) {
+    Result result = round.result();
+    known.baseline.noteEnded(result.sights().ended());
+    boolean hasPassed = result.outcome().kind() == Outcome.Kind.BACK;
+    switch (job.task()) {
+      case Task.Start _ -> throw new IllegalArgumentException("a start has no result");
+      case Task.Try task -> tried(task, round, past, wasAlone);
+      case Task.Repeat task -> {
+        countSurvivors(round);
+        known.findings.get(task.finding()).ifPresent(it -> repeated(it, task.recipe(), result));
+      }
+      case Task.Pair _ when hasPassed && result.outcome().failures() == 0 -> known.safety.passed();
+      case Task.Pair _ -> known.safety.refuse();
+      case Task.Control task when hasPassed -> {
+        noteFlakes(result, wasAlone);
+        controlled(task, result);
+      }
+      case Task.Control _ -> failedWithoutFaults(result, wasAlone, false);
+      case Task.Baseline task when hasPassed -> {
+        known.baseline.passed(task.script().lingerMillis(), result);
+        noteFlakes(result, wasAlone);
+      }
+      case Task.Baseline _ -> {
+        if (!known.baseline.tryEachRunAnew(result)) {
+          failedWithoutFaults(result, wasAlone, job.isSupervised());
+        }
+      }
+    }
+    if (known.layout.hasTests() && known.safety.answer() == ParallelSafety.Answer.NO) {
+      known.findings.dismiss(
+          it -> ParallelSafety.mayExplain(it) && known.findings.need(it).isEmpty());
+    }
   }
-  case Task.Baseline _ -> {
-   if (!known.baseline.tryEachRunAnew(result)) {
-    failedWithoutFaults(result, wasAlone, job.isSupervised());
-   }
+
+  /** Takes the news that two runs of the tests would write the same reports. */
+  public void testsShareFiles() {
+    known.safety.refuse();
   }
- }
- if (known.layout.hasTests() && known.safety.answer() == ParallelSafety.Answer.NO) {
-  known.findings.dismiss(it -> ParallelSafety.mayExplain(it) && known.findings.need(it).isEmpty());
- }
-}
 
-/** Takes the news that two runs of the tests would write the same reports. */
-public void testsShareFiles() {
- known.safety.refuse();
-}
+  public void secondClusterFailed() {
+    known.safety.stopAsking();
+  }
 
-public void secondClusterFailed() {
- known.safety.stopAsking();
-}
+  public void supervisorsFailed(String problem) {
+    known.baseline.giveUpSupervisors(problem);
+  }
 
-public void supervisorsFailed(String problem) {
- known.baseline.giveUpSupervisors(problem);
-}
+  /** Gives a point new tries, because it has turned out that they waited in the wrong way. */
+  public void forgetMisses(String point) {
+    known.ledger.forgetMisses(point);
+  }
 
-/** Gives a point new tries, because it has turned out that they waited in the wrong way. */
-public void forgetMisses(String point) {
- known.ledger.forgetMisses(point);
-}
+  /** Beside other trials, such a failure only shows that they must go. The run is then repeated. */
+  private void failedWithoutFaults(Result result, boolean wasAlone, boolean wasSupervised) {
+    if (wasAlone || result.outcome().shows(Symptom.Kind.WRONG_RESULT::equals)) {
+      known.baseline.failed(result.outcome(), wasSupervised);
+    } else {
+      known.safety.refuse();
+    }
+  }
 
-/** Beside other trials, such a failure only shows that they must go. The run is then repeated. */
-private void failedWithoutFaults(Result result, boolean wasAlone, boolean wasSupervised) {
- if (wasAlone || result.outcome().shows(Symptom.Kind.WRONG_RESULT::equals)) {
-  known.baseline.failed(result.outcome(), wasSupervised);
- } else {
-  known.safety.refuse();
- }
-}
+  private void controlled(Task.Control task, Result result) {
+    long millis = task.script().lingerMillis() + known.aroundMillis();
+    for (int id : task.findings()) {
+      known
+          .findings
+          .get(id)
+          .map(it -> it.with(it.proof().controlled(millis, result.tests().runs()), it.cursor()))
+          .ifPresent(known.findings::put);
+    }
+  }
 
-private void controlled(Task.Control task, Result result) {
- long millis = task.script().lingerMillis() + known.aroundMillis();
- for (int id : task.findings()) {
-  known.findings.get(id).map(it -> it.with(it.proof().controlled(millis, result.tests().runs()), it.cursor())).ifPresent(known.findings::put);
- }
-}
-
-private void repeated(Finding finding, Recipe recipe, Result result) {
+  private void repeated(Finding finding, Recipe recipe, Result result) {
     long limitMillis = finding.first().limitMillis();
     // A system that needs longer than the first trial has waited is only slow.
     boolean isSlow =
@@ -122,15 +127,13 @@ private void repeated(Finding finding, Recipe recipe, Result result) {
     }
   }
 
-  
-
   private void tried(Task.Try task, Round round, List<Job.Step> past, boolean wasAlone) {
     Result result = round.result();
     if (task.attempts().getFirst().isCell()
         && wasMissed(task.script().moves().getFirst(), result, wasAlone)) {
       known.baseline.noteNeeded(task.attempts().getFirst().nodes());
     }
-    
+
     // Without any fault, only an assertion beside another run of the tests may have an excuse.
     boolean hasCause = !result.faults().begun().isEmpty() || !past.isEmpty();
     if (result.accuses() && !hasCause && (wasAlone || !known.layout.hasTests())) {
@@ -140,15 +143,14 @@ private void repeated(Finding finding, Recipe recipe, Result result) {
       // An error of the disk may fail a request. From now on, only what stays broken counts.
       known.trust.tolerateDiskErrors();
       count(round, false);
-    
+
     } else if (hasCause && (accusesWhatWasAsked(task, result) || brokeBeforeItsFault(result))) {
       count(round, false);
       suspect(task, round, past, wasAlone);
-      
+
     } else {
       count(round, round.attempts().size() == 1 && (wasAlone || !result.isStarved()));
     }
-    
   }
 
   /**
@@ -172,8 +174,6 @@ private void repeated(Finding finding, Recipe recipe, Result result) {
         && task.script().fragile().isPresent();
   }
 
-  
-
   /**
    * A cell that the user has left out runs only to see which tests can be believed. If it keeps
    * failing, the result says so.
@@ -190,8 +190,6 @@ private void repeated(Finding finding, Recipe recipe, Result result) {
   private static boolean brokeBeforeItsFault(Result result) {
     return !result.isWell() && result.faults().begun().isEmpty() && !result.isStarved();
   }
-
-  
 
   /** Counts a run for each of its attempts, except for those that it did not get to. */
   private void count(Round round, boolean wasFair) {
@@ -211,7 +209,10 @@ private void repeated(Finding finding, Recipe recipe, Result result) {
       Attempt step = round.attempts().get(i);
       boolean isWhole =
           step.isCell()
-              || intent.attempt(step.key()).filter(it -> it.moves().size() == step.moves().size()).isPresent();
+              || intent
+                  .attempt(step.key())
+                  .filter(it -> it.moves().size() == step.moves().size())
+                  .isPresent();
       if (isWhole
           && round.state(i) == State.PASSED
           && (!step.isCell() || round.attempts().size() == 1)) {
@@ -268,18 +269,16 @@ private void repeated(Finding finding, Recipe recipe, Result result) {
     dismissFlakes();
   }
 
-  
-
   /** Takes a run without faults in which some cases may have failed, but passed in the end. */
   private void noteFlakes(Result result, boolean wasAlone) {
- if (wasAlone) {
-  result.tests().failures().forEach(known.oddities::addUsual);
-  known.trust.failedWithoutFault(result.tests().failedCases().keySet());
-  dismissFlakes();
- } else if (!result.tests().failedCases().isEmpty()) {
-  known.safety.refuse();
- }
-}
+    if (wasAlone) {
+      result.tests().failures().forEach(known.oddities::addUsual);
+      known.trust.failedWithoutFault(result.tests().failedCases().keySet());
+      dismissFlakes();
+    } else if (!result.tests().failedCases().isEmpty()) {
+      known.safety.refuse();
+    }
+  }
 
   /** The attempts of such a finding run again, and then only a failure that lasts counts. */
   private void dismissFlakes() {

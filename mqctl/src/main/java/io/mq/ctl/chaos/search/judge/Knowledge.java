@@ -1,78 +1,77 @@
 package io.mq.ctl.chaos.search.judge;
 
-import io.mq.ctl.chaos.search.model.Outcome;
-import io.mq.ctl.chaos.search.model.Attempt;
-import io.mq.ctl.chaos.search.model.Options;
-import io.mq.ctl.chaos.search.model.Pace;
-import io.mq.ctl.chaos.search.model.Layout;
-import java.util.stream.Stream;
-import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.search.judge.Ledger.State;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
+import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.search.model.Layout;
+import io.mq.ctl.chaos.search.model.Options;
+import io.mq.ctl.chaos.search.model.Outcome;
+import io.mq.ctl.chaos.search.model.Pace;
+import io.mq.ctl.chaos.search.model.Service;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
+import java.util.stream.Stream;
 
 /** What the runs of a search have shown. Only the {@link Judge} can change it. */
 public final class Knowledge {
 
   private static final long CATCH_UP_MILLIS = 5_000;
   private static final long COMEBACK_MILLIS = 10_000;
-  
 
   public final Layout layout;
-public final Options options;
-public final Baseline baseline;
-public final ParallelSafety safety;
-public final Ledger ledger;
-public final Trust trust;
-public final Oddities oddities;
-public final Findings findings;
-private long slowestMillis;
+  public final Options options;
+  public final Baseline baseline;
+  public final ParallelSafety safety;
+  public final Ledger ledger;
+  public final Trust trust;
+  public final Oddities oddities;
+  public final Findings findings;
+  private long slowestMillis;
 
-/** Its part of a saved search, under the names that the file has. */
-public interface Saved {
- Baseline.Saved calm();
+  /** Its part of a saved search, under the names that the file has. */
+  public interface Saved {
+    Baseline.Saved calm();
 
- ParallelSafety.Answer company();
+    ParallelSafety.Answer company();
 
- List<Ledger.Tally> tallies();
+    List<Ledger.Tally> tallies();
 
- Trust.Saved trust();
+    Trust.Saved trust();
 
- Oddities.Saved oddities();
+    Oddities.Saved oddities();
 
- List<Finding> findings();
+    List<Finding> findings();
 
- public long slowestMillis();
-}
+    public long slowestMillis();
+  }
 
-public Knowledge(Layout layout, Options options, Saved saved) {
- this.layout = layout;
- this.options = options;
- baseline = new Baseline(saved.calm(), layout, options);
- safety = new ParallelSafety(saved.company(), layout);
- ledger = new Ledger(saved.tallies());
- trust = new Trust(saved.trust());
- oddities = new Oddities(saved.oddities());
- findings = new Findings(saved.findings(), options, ledger);
- slowestMillis = saved.slowestMillis();
-}
+  public Knowledge(Layout layout, Options options, Saved saved) {
+    this.layout = layout;
+    this.options = options;
+    baseline = new Baseline(saved.calm(), layout, options);
+    safety = new ParallelSafety(saved.company(), layout);
+    ledger = new Ledger(saved.tallies());
+    trust = new Trust(saved.trust());
+    oddities = new Oddities(saved.oddities());
+    findings = new Findings(saved.findings(), options, ledger);
+    slowestMillis = saved.slowestMillis();
+  }
 
-public long slowestMillis() {
- return slowestMillis;
-}
+  public long slowestMillis() {
+    return slowestMillis;
+  }
 
-/** Returns the points near the failures that plain outages have caused by luck. */
-public List<Outcome.Lead> leads() {
- Stream<Outcome> lucky = findings.all().stream().filter(it -> it.mayBeChance() || it.proof().repeats() < it.proof().tries()).map(Finding::outcome);
- return Stream.concat(lucky, oddities.all().stream()).flatMap(it -> it.run().leads().stream()).distinct().toList();
-}
+  /** Returns the points near the failures that plain outages have caused by luck. */
+  public List<Outcome.Lead> leads() {
+    Stream<Outcome> lucky =
+        findings.all().stream()
+            .filter(it -> it.mayBeChance() || it.proof().repeats() < it.proof().tries())
+            .map(Finding::outcome);
+    return Stream.concat(lucky, oddities.all().stream())
+        .flatMap(it -> it.run().leads().stream())
+        .distinct()
+        .toList();
+  }
 
-public Pace pace() {
+  public Pace pace() {
     return baseline.pace().orElseThrow();
   }
 
@@ -105,11 +104,11 @@ public Pace pace() {
   }
 
   /** The tests also run once before the time of a run begins, and once after it has ended. */
-public long aroundMillis() {
- return layout.load() == Layout.Load.TESTS ? 2 * pace().usualMillis() : 0;
-}
+  public long aroundMillis() {
+    return layout.load() == Layout.Load.TESTS ? 2 * pace().usualMillis() : 0;
+  }
 
-/** Returns how long a run continues after an attempt. */
+  /** Returns how long a run continues after an attempt. */
   public long lingerMillis(boolean isLong) {
     return isLong ? CATCH_UP_MILLIS : pace().settleMillis();
   }
@@ -131,5 +130,4 @@ public long aroundMillis() {
     return findings.of(cell).filter(Finding::isProven).isPresent()
         || (!trust.hasComeBack(cell) && !isOpen(cell) && !findings.suspects(cell.key()));
   }
-
-  }
+}

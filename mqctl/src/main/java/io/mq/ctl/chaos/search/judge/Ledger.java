@@ -1,8 +1,8 @@
 package io.mq.ctl.chaos.search.judge;
 
-import io.mq.ctl.chaos.search.model.Outcome;
-import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.search.model.Outcome;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -117,7 +117,6 @@ public final class Ledger {
     }
   }
 
-  
   void forgetMisses(String point) {
     missesByPoint.remove(point);
     tallies.values().removeIf(it -> it.point().equals(point) && it.state() == State.MISSED);

@@ -1,10 +1,10 @@
 package io.mq.ctl.chaos.search.judge;
 
+import io.mq.ctl.chaos.evidence.Course.TestFailure;
+import io.mq.ctl.chaos.faults.OutagePart.Open;
+import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Result;
-import io.mq.ctl.chaos.search.model.Attempt;
-import io.mq.ctl.chaos.faults.OutagePart.Open;
-import io.mq.ctl.chaos.evidence.Course.TestFailure;
 import io.mq.ctl.os.point.StableText;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -53,12 +53,19 @@ public final class Oddities {
   }
 
   /** Returns those whose words no violation quotes. */
-public List<Outcome> beside(List<Finding> findings) {
- List<String> quoted = findings.stream().filter(Finding::isProven).map(it -> StableText.of(it.outcome().reason())).toList();
- return odd.values().stream().filter(it -> quoted.stream().noneMatch(reason -> reason.contains(it.cause()))).map(Oddity::outcome).toList();
-}
+  public List<Outcome> beside(List<Finding> findings) {
+    List<String> quoted =
+        findings.stream()
+            .filter(Finding::isProven)
+            .map(it -> StableText.of(it.outcome().reason()))
+            .toList();
+    return odd.values().stream()
+        .filter(it -> quoted.stream().noneMatch(reason -> reason.contains(it.cause())))
+        .map(Oddity::outcome)
+        .toList();
+  }
 
-/**
+  /**
    * Returns true for a failure that a plain outage does not explain, although it came in one. An
    * outage fails each run in the same way, or leaves a request without a good answer.
    */

@@ -1,8 +1,9 @@
 package io.mq.ctl.chaos.search.judge;
 
+import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.model.Pace;
 import io.mq.ctl.chaos.search.model.Task;
-import io.mq.ctl.chaos.search.model.Layout;
+
 /**
  * Whether the user's tests can run twice at once, although they share their working directory.
  * Until two runs without faults have shown that, they run alone.
@@ -49,10 +50,11 @@ public final class ParallelSafety {
 
   /** Returns what each run of the next pair does. */
   public Task pair(Pace pace) {
-    
+
     long firstMillis = pace.outlastsOutage() ? 0 : FIRST_MILLIS;
     return new Task.Pair(
-        Task.Script.withoutFaults(answer == Answer.UNKNOWN ? firstMillis : SECOND_MILLIS, 0, false));
+        Task.Script.withoutFaults(
+            answer == Answer.UNKNOWN ? firstMillis : SECOND_MILLIS, 0, false));
   }
 
   /** Takes one run of a pair that has passed. */

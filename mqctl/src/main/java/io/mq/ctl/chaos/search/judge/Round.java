@@ -1,11 +1,11 @@
 package io.mq.ctl.chaos.search.judge;
 
-import io.mq.ctl.chaos.search.model.Outcome;
-import io.mq.ctl.chaos.search.model.Result;
-import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.evidence.Cued.FaultBegun;
 import io.mq.ctl.chaos.evidence.Cued.FaultMissed;
 import io.mq.ctl.chaos.search.judge.Ledger.State;
+import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.search.model.Outcome;
+import io.mq.ctl.chaos.search.model.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.mq.ctl.chaos.search.judge;
 
 import io.mq.ctl.chaos.search.model.Attempt;
-import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.search.model.Move;
 import io.mq.ctl.chaos.search.model.Pace;
+import io.mq.ctl.chaos.search.model.Result;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -43,13 +43,12 @@ public final class Trust {
    */
   public record Saved(Map<String, Runs> cells, List<String> flaky, boolean toleratesDiskErrors) {}
 
-  
   private final Map<String, Runs> cells;
   private final SortedSet<String> flaky;
   private boolean toleratesDiskErrors;
 
   Trust(Saved saved) {
-    
+
     cells = new TreeMap<>(saved.cells());
     flaky = new TreeSet<>(saved.flaky());
     toleratesDiskErrors = saved.toleratesDiskErrors();
@@ -90,19 +89,18 @@ public final class Trust {
     return runs(cell).count() > 0;
   }
 
-  
-
-  /** Returns true if a cell must run, or run again, before the tests can be judged by it. A case that has failed once in it may have met a bug by luck, and must not be written off for that. */
+  /**
+   * Returns true if a cell must run, or run again, before the tests can be judged by it. A case
+   * that has failed once in it may have met a bug by luck, and must not be written off for that.
+   */
   public boolean isUnsettled(Attempt cell) {
     Runs known = runs(cell);
-    return known.count() == 0
-        || ( known.count() < MAX_RUNS
-            && known.failedCases().containsValue(1));
+    return known.count() == 0 || (known.count() < MAX_RUNS && known.failedCases().containsValue(1));
   }
 
   /** Returns the cases that are not believed during some moves; empty if none is. */
   public Optional<List<String>> fragile(List<Move> moves, Collection<Attempt> plain, Pace pace) {
-    
+
     SortedSet<String> names = new TreeSet<>(flaky);
     for (Attempt cell : plain) {
       runs(cell).failedCases().entrySet().stream()

@@ -1,9 +1,9 @@
 package io.mq.ctl.chaos.search.loop;
 
-import io.mq.ctl.chaos.search.model.Outcome;
-import io.mq.ctl.chaos.search.judge.Finding;
-import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.search.judge.Finding;
+import io.mq.ctl.chaos.search.model.Outcome;
+import io.mq.ctl.chaos.search.model.Service;
 import java.util.Optional;
 
 /**
@@ -31,11 +31,11 @@ public record Cell(
   }
 
   /** Returns its few words, with a question mark for a failure that is not confirmed. */
-public String text() {
- return outcome.text() + (is(Outcome.Kind.FAILED) && !isViolation() ? "?" : "");
-}
+  public String text() {
+    return outcome.text() + (is(Outcome.Kind.FAILED) && !isViolation() ? "?" : "");
+  }
 
-public boolean isViolation() {
+  public boolean isViolation() {
     return finding.filter(Finding::isProven).isPresent();
   }
 

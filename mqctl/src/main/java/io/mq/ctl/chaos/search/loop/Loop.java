@@ -1,28 +1,23 @@
 package io.mq.ctl.chaos.search.loop;
 
-import io.mq.ctl.chaos.search.judge.ParallelSafety;
-import io.mq.ctl.chaos.search.order.Lanes;
-import io.mq.ctl.chaos.search.model.Job;
-import io.mq.ctl.chaos.search.order.Heuristic;
 import io.mq.ctl.chaos.search.judge.Judge;
-import io.mq.ctl.chaos.search.model.Attempt;
-import io.mq.ctl.chaos.search.plan.Plan;
-import io.mq.ctl.chaos.search.model.Options;
-import io.mq.ctl.chaos.search.model.Result;
-import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.judge.Knowledge;
-import java.util.Set;
-import io.mq.ctl.chaos.search.model.Task;
+import io.mq.ctl.chaos.search.judge.ParallelSafety;
 import io.mq.ctl.chaos.search.judge.Round;
-import java.util.EnumSet;
-import io.mq.ctl.chaos.search.order.Order;
+import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.search.model.Job;
+import io.mq.ctl.chaos.search.model.Layout;
+import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.search.model.Outcome;
-import io.mq.ctl.chaos.search.model.Attempt.Share;
-import io.mq.ctl.chaos.verdict.Symptom;
-import java.util.ArrayList;
-import java.util.Collections;
+import io.mq.ctl.chaos.search.model.Result;
+import io.mq.ctl.chaos.search.model.Task;
+import io.mq.ctl.chaos.search.order.Heuristic;
+import io.mq.ctl.chaos.search.order.Lanes;
+import io.mq.ctl.chaos.search.order.Order;
+import io.mq.ctl.chaos.search.plan.Plan;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 
 /**
  * A search as a state machine. Its caller asks for {@link #next} jobs, carries them out, and
@@ -34,40 +29,55 @@ import java.util.Optional;
 public final class Loop {
 
   private final Knowledge known;
-private final Plan plan;
-private final Judge judge;
-private final Order order;
-private final Lanes lanes;
-private boolean hasSupervised;
+  private final Plan plan;
+  private final Judge judge;
+  private final Order order;
+  private final Lanes lanes;
+  private boolean hasSupervised;
 
-/** Begins or continues a search. */
-public Loop(Layout layout, Options options, Lanes.Capacity capacity, Saved saved) {
- this(layout, options, capacity, saved, EnumSet.allOf(Heuristic.class));
-}
+  /** Begins or continues a search. */
+  public Loop(Layout layout, Options options, Lanes.Capacity capacity, Saved saved) {
+    this(layout, options, capacity, saved, EnumSet.allOf(Heuristic.class));
+  }
 
-public Loop(Layout layout, Options options, Lanes.Capacity capacity, Saved saved, Set<Heuristic> heuristics) {
- known = new Knowledge(layout, options, saved);
- plan = new Plan(known, saved.catalog(), saved.fruitful());
- judge = new Judge(known, plan);
- lanes = new Lanes(mustRunAlone() ? new Lanes.Capacity(1, true) : capacity);
- order = new Order(known, plan, lanes, saved.spentMillis(), heuristics);
- hasSupervised = known.baseline.pace().isPresent() && known.baseline.prefersSupervisors();
-}
+  public Loop(
+      Layout layout,
+      Options options,
+      Lanes.Capacity capacity,
+      Saved saved,
+      Set<Heuristic> heuristics) {
+    known = new Knowledge(layout, options, saved);
+    plan = new Plan(known, saved.catalog(), saved.fruitful());
+    judge = new Judge(known, plan);
+    lanes = new Lanes(mustRunAlone() ? new Lanes.Capacity(1, true) : capacity);
+    order = new Order(known, plan, lanes, saved.spentMillis(), heuristics);
+    hasSupervised = known.baseline.pace().isPresent() && known.baseline.prefersSupervisors();
+  }
 
-private boolean mustRunAlone() {
- return known.safety.answer() == ParallelSafety.Answer.NO;
-}
+  private boolean mustRunAlone() {
+    return known.safety.answer() == ParallelSafety.Answer.NO;
+  }
 
-public Saved saved() {
- return new Saved(known.baseline.saved(), known.safety.answer(), plan.catalog.saved(), known.ledger.all(), known.trust.saved(), known.oddities.saved(), known.findings.all(), plan.fruitful(), known.slowestMillis(), order.spentMillis());
-}
+  public Saved saved() {
+    return new Saved(
+        known.baseline.saved(),
+        known.safety.answer(),
+        plan.catalog.saved(),
+        known.ledger.all(),
+        known.trust.saved(),
+        known.oddities.saved(),
+        known.findings.all(),
+        plan.fruitful(),
+        known.slowestMillis(),
+        order.spentMillis());
+  }
 
-/** See {@link Order#next}. */
-public List<Job> next(long leftMillis) {
- return order.next(leftMillis);
-}
+  /** See {@link Order#next}. */
+  public List<Job> next(long leftMillis) {
+    return order.next(leftMillis);
+  }
 
-/** Returns a view of what is known now. */
+  /** Returns a view of what is known now. */
   public Progress progress() {
     return new Progress(known, plan);
   }
@@ -116,7 +126,7 @@ public List<Job> next(long leftMillis) {
     }
     if (job.isSupervised() && !hasSupervised) {
       judge.supervisorsFailed(problem);
-replan();
+      replan();
       return job.task() instanceof Task.Baseline || job.task() instanceof Task.Try;
     }
     return job.task() instanceof Task.Start || !wasAlone;
@@ -141,29 +151,34 @@ replan();
         };
     order.end(job, round.begun(), millis, isReusable(round));
     boolean hasPassed = result.outcome().kind() == Outcome.Kind.BACK;
-if (job.task() instanceof Task.Baseline && hasPassed) {
- plan.catalog.addBaseline(result, judge::forgetMisses);
- if (result.tests().shareReports() && !lanes.isFixed()) {
-  judge.testsShareFiles();
- }
-}
-boolean isRoutine = job.task() instanceof Task.Try task && !task.attempts().getFirst().isCell() && !plan.learn(round) && hasPassed && result.tests().failures().isEmpty() && result.sights().ended().isEmpty();
-judge.take(job, round, past, wasAlone);
-if (mustRunAlone() && lanes.most() > 1) {
- lanes.keepOne();
-}
-if (!isRoutine) {
- replan();
-}
-return round.attempts().subList(0, round.reached());
+    if (job.task() instanceof Task.Baseline && hasPassed) {
+      plan.catalog.addBaseline(result, judge::forgetMisses);
+      if (result.tests().shareReports() && !lanes.isFixed()) {
+        judge.testsShareFiles();
+      }
+    }
+    boolean isRoutine =
+        job.task() instanceof Task.Try task
+            && !task.attempts().getFirst().isCell()
+            && !plan.learn(round)
+            && hasPassed
+            && result.tests().failures().isEmpty()
+            && result.sights().ended().isEmpty();
+    judge.take(job, round, past, wasAlone);
+    if (mustRunAlone() && lanes.most() > 1) {
+      lanes.keepOne();
+    }
+    if (!isRoutine) {
+      replan();
+    }
+    return round.attempts().subList(0, round.reached());
   }
 
   private boolean isReusable(Round round) {
     // A node that has lost its data may not have caught up, and the next kill would take the rest.
     boolean hasLostData =
         !known.layout.keepsData()
-            && Attempt.moves(round.attempts()).stream()
-                .anyMatch(it -> it.outage().stopsNodes());
+            && Attempt.moves(round.attempts()).stream().anyMatch(it -> it.outage().stopsNodes());
     return round.result().isWell()
         && !hasLostData
         && !known.baseline.passesOnce()
@@ -171,7 +186,7 @@ return round.attempts().subList(0, round.reached());
   }
 
   private void replan() {
-plan.changed();
-order.planChanged();
-}
+    plan.changed();
+    order.planChanged();
+  }
 }

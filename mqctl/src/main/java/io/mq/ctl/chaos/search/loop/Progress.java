@@ -1,21 +1,21 @@
 package io.mq.ctl.chaos.search.loop;
 
-import io.mq.ctl.chaos.search.model.Outcome;
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.search.judge.Finding;
+import io.mq.ctl.chaos.search.judge.Knowledge;
+import io.mq.ctl.chaos.search.judge.Ledger;
+import io.mq.ctl.chaos.search.judge.Ledger.Tally;
 import io.mq.ctl.chaos.search.judge.ParallelSafety;
 import io.mq.ctl.chaos.search.model.Attempt;
-import io.mq.ctl.chaos.search.plan.Plan;
-import io.mq.ctl.chaos.search.judge.Ledger;
-import io.mq.ctl.chaos.search.model.Pace;
-import io.mq.ctl.chaos.search.model.Layout;
-import io.mq.ctl.chaos.search.judge.Knowledge;
-import io.mq.ctl.os.point.Point;
 import io.mq.ctl.chaos.search.model.KnownPoint;
-import io.mq.ctl.chaos.search.plan.PointCatalog;
-import io.mq.ctl.chaos.search.model.Topology;
-import io.mq.ctl.chaos.search.judge.Finding;
+import io.mq.ctl.chaos.search.model.Layout;
+import io.mq.ctl.chaos.search.model.Outcome;
+import io.mq.ctl.chaos.search.model.Pace;
 import io.mq.ctl.chaos.search.model.Service;
-import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.search.judge.Ledger.Tally;
+import io.mq.ctl.chaos.search.model.Topology;
+import io.mq.ctl.chaos.search.plan.Plan;
+import io.mq.ctl.chaos.search.plan.PointCatalog;
+import io.mq.ctl.os.point.Point;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -45,10 +45,10 @@ public final class Progress {
   }
 
   private final Knowledge known;
-private final Plan plan;
+  private final Plan plan;
 
   Progress(Knowledge known, Plan plan) {
-this.plan = plan;
+    this.plan = plan;
     this.known = known;
   }
 
@@ -68,7 +68,8 @@ this.plan = plan;
 
   /** Returns true if nothing at all is left to try. Only then can a search be OK. */
   public boolean isFinished() {
-    return obstacle().isPresent() || (!needsBaseline() && open().isEmpty() && unsettled().isEmpty());
+    return obstacle().isPresent()
+        || (!needsBaseline() && open().isEmpty() && unsettled().isEmpty());
   }
 
   /** Returns true if a run without faults is left, which may show more points. */
@@ -230,15 +231,21 @@ this.plan = plan;
   }
 
   public List<Outage> pointless() {
- return plan.pointless();
-}
+    return plan.pointless();
+  }
 
-/** Returns the dependencies that have points on files, which are not planned. */
-public List<Service> spared() {
- return plan.catalog.all().stream().filter(it -> it.point().kind() == Point.Kind.FILE).flatMap(it -> it.nodes().stream()).distinct().filter(plan::sparesFiles).map(known.layout::service).toList();
-}
+  /** Returns the dependencies that have points on files, which are not planned. */
+  public List<Service> spared() {
+    return plan.catalog.all().stream()
+        .filter(it -> it.point().kind() == Point.Kind.FILE)
+        .flatMap(it -> it.nodes().stream())
+        .distinct()
+        .filter(plan::sparesFiles)
+        .map(known.layout::service)
+        .toList();
+  }
 
-/** Returns the services that no fault has struck, neither them nor an equal replica. */
+  /** Returns the services that no fault has struck, neither them nor an equal replica. */
   public List<Service> untriedServices() {
     Set<String> tried = new HashSet<>();
     cells().stream().filter(Progress::hasStruck).forEach(cell -> tried.add(cell.service().node()));

@@ -1,15 +1,15 @@
 package io.mq.ctl.chaos.search.loop;
 
-import io.mq.ctl.chaos.search.model.Topology;
-import io.mq.ctl.chaos.search.judge.ParallelSafety;
-import io.mq.ctl.chaos.search.judge.Trust;
 import io.mq.ctl.chaos.search.judge.Baseline;
-import io.mq.ctl.chaos.search.plan.PointCatalog;
 import io.mq.ctl.chaos.search.judge.Finding;
-import io.mq.ctl.chaos.search.model.Attempt;
-import io.mq.ctl.chaos.search.judge.Oddities;
 import io.mq.ctl.chaos.search.judge.Knowledge;
 import io.mq.ctl.chaos.search.judge.Ledger.Tally;
+import io.mq.ctl.chaos.search.judge.Oddities;
+import io.mq.ctl.chaos.search.judge.ParallelSafety;
+import io.mq.ctl.chaos.search.judge.Trust;
+import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.search.model.Topology;
+import io.mq.ctl.chaos.search.plan.PointCatalog;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +31,8 @@ public record Saved(
     List<Finding> findings,
     List<Attempt> fruitful,
     long slowestMillis,
-    Map<String, Long> spentMillis) implements Knowledge.Saved {
+    Map<String, Long> spentMillis)
+    implements Knowledge.Saved {
 
   /** A search that has not begun. */
   public static final Saved START =

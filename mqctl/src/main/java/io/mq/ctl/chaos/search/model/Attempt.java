@@ -29,8 +29,8 @@ public record Attempt(
     /** Under a built-in workload, the cells that test how the nodes find each other again. */
     CELLS_OF_PEERS(2),
     /** The points that were near when a fault at no point made something fail. */
-LEADS(64),
-/** Confirming and shortening findings. */
+    LEADS(64),
+    /** Confirming and shortening findings. */
     FINDINGS(16),
     WORK(8, 16),
     /** Between a node's check and its use of the result lies a request. */
@@ -103,11 +103,11 @@ LEADS(64),
   }
 
   /** Returns the aim of that move, which it must have. */
-public Move.Aim aim() {
- return moves.get(aimed()).aim().orElseThrow();
-}
+  public Move.Aim aim() {
+    return moves.get(aimed()).aim().orElseThrow();
+  }
 
-/** Returns the outage that it is about; the others only lead there, or check. */
+  /** Returns the outage that it is about; the others only lead there, or check. */
   public Outage outage() {
     return (aimed() < 0 ? moves.getLast() : moves.get(aimed())).outage();
   }

@@ -38,7 +38,14 @@ public enum FaultVariant {
 
   /** Returns the variants of an outage in the first pass. Each is an attempt of its own. */
   public static List<FaultVariant> of(Outage outage) {
-    return outage.error().map(error -> error.failsSync() ? List.of(DROPS_BYTES_AND_RUNS_ON, KEEPS_BYTES) : List.of(FULL_ONCE_AND_RUNS_ON, STAYS_FULL_AND_RUNS_ON)).orElse(List.of(USUAL));
+    return outage
+        .error()
+        .map(
+            error ->
+                error.failsSync()
+                    ? List.of(DROPS_BYTES_AND_RUNS_ON, KEEPS_BYTES)
+                    : List.of(FULL_ONCE_AND_RUNS_ON, STAYS_FULL_AND_RUNS_ON))
+        .orElse(List.of(USUAL));
   }
 
   /** Returns the same error with the other time for the restart. */

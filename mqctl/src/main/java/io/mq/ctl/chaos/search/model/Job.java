@@ -8,6 +8,6 @@ package io.mq.ctl.chaos.search.model;
  * @param isSupervised whether that cluster runs under supervisors
  */
 public record Job(int lane, boolean isFresh, boolean isSupervised, Task task) {
-/** An attempt that the cluster of a job has been through, and how long it took. */
-public record Step(Attempt attempt, long millis) {}
+  /** An attempt that the cluster of a job has been through, and how long it took. */
+  public record Step(Attempt attempt, long millis) {}
 }

@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.search.model;
 
-import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.Cue;
+import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.os.point.Point;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +43,8 @@ public record Move(
    * A pattern of points, the occurrence to strike at, what must be unsynced there, and how long to
    * wait for it.
    */
-  public record Aim(String point, int times, int unsyncedBytes, long withinMillis, FaultVariant manner) {
+  public record Aim(
+      String point, int times, int unsyncedBytes, long withinMillis, FaultVariant manner) {
 
     private static final long MAX_EXTRA_MILLIS = 15_000;
 

@@ -1,7 +1,6 @@
 package io.mq.ctl.chaos.search.model;
 
 import java.util.List;
-import java.util.Set;
 
 /**
  * What the user has asked for, apart from the time. The loop plans without knowing how much there
@@ -27,6 +26,4 @@ public record Options(
   public long limitMillis(List<Move> moves) {
     return moves.stream().anyMatch(Move::isSlowToEnd) ? patientMillis : backWithinMillis;
   }
-
-  
 }

@@ -29,9 +29,9 @@ public record Outcome(
       without(Kind.UNTRIED, "not tried", "It has not been tried.");
 
   /** The text for an answer in HTTP from a service that speaks TLS or another protocol. */
-public static final String MISFIT = "does not apply";
+  public static final String MISFIT = "does not apply";
 
-public enum Kind {
+  public enum Kind {
     UNTRIED,
     BACK,
     /** The fault had nothing to act on: no traffic, or no data. */
@@ -50,15 +50,26 @@ public enum Kind {
    * @param victims the ids of the nodes that its faults have hit
    * @param leads for the last of those faults
    */
-  public record Run(String folder, String command, List<String> details, List<String> victims, List<Lead> leads) {}
+  public record Run(
+      String folder,
+      String command,
+      List<String> details,
+      List<String> victims,
+      List<Lead> leads) {}
 
-/** A point that a node had just reached when an outage at no point struck it. */
-public record Lead(Outage outage, String node, String point) {}
+  /** A point that a node had just reached when an outage at no point struck it. */
+  public record Lead(Outage outage, String node, String point) {}
 
   /** Returns the outcome of a cell that has no run. */
   public static Outcome without(Kind kind, String text, String reason) {
     return new Outcome(
-        kind, Optional.empty(), text, reason, new Run("", "", List.of(), List.of(), List.of()), 0, 0);
+        kind,
+        Optional.empty(),
+        text,
+        reason,
+        new Run("", "", List.of(), List.of(), List.of()),
+        0,
+        0);
   }
 
   /** Returns true if it has a symptom of such a kind. */

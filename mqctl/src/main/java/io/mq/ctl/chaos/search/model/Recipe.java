@@ -12,15 +12,11 @@ import java.util.Set;
  * @param steps at least one
  * @param lingerMillis how long the run continues after them
  * @param fragile see {@link Task.Script}
- 
  */
-public record Recipe(
-    List<Attempt> steps, long lingerMillis, Optional<List<String>> fragile) {
+public record Recipe(List<Attempt> steps, long lingerMillis, Optional<List<String>> fragile) {
 
   /** If so many ways to shorten a recipe have failed, it is short enough. */
   private static final int MAX_SHORTER = 8;
-
-  
 
   public List<Move> moves() {
     return Attempt.moves(steps);
@@ -30,7 +26,7 @@ public record Recipe(
     return moves().stream().anyMatch(Move::needsDisk);
   }
 
-  Recipe with(List<Attempt> others) {
+  public Recipe with(List<Attempt> others) {
     return new Recipe(List.copyOf(others), lingerMillis, fragile);
   }
 

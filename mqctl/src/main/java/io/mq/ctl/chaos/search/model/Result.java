@@ -28,12 +28,8 @@ public record Result(
    * What became of the moves. The index of each record is that of its move.
    *
    * @param haveActed whether any of them has touched a node or its traffic
-   
    */
-  public record Faults(
-      List<FaultBegun> begun,
-      List<FaultMissed> missed,
-      boolean haveActed) {}
+  public record Faults(List<FaultBegun> begun, List<FaultMissed> missed, boolean haveActed) {}
 
   /**
    * What the user's tests did.

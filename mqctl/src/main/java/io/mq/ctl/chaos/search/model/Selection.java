@@ -78,11 +78,12 @@ public record Selection(List<String> only, List<String> skip) {
   }
 
   /** Returns true if {@code --only} asks for calls on files, or for errors of them. */
-public boolean namesFiles() {
- return places(only).stream().anyMatch(place -> place.pattern().kind() == Point.Kind.FILE) || Stream.of(Outage.values()).anyMatch(it -> it.error().isPresent() && names(it));
-}
+  public boolean namesFiles() {
+    return places(only).stream().anyMatch(place -> place.pattern().kind() == Point.Kind.FILE)
+        || Stream.of(Outage.values()).anyMatch(it -> it.error().isPresent() && names(it));
+  }
 
-/** Returns true if {@code --only} names an outage. */
+  /** Returns true if {@code --only} names an outage. */
   public boolean names(Outage outage) {
     return terms(only).stream().anyMatch(term -> term.fault().equals(outage.word()));
   }

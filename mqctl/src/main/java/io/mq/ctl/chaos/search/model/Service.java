@@ -19,12 +19,12 @@ public record Service(
     String group,
     String selector,
     boolean isContainer,
-    Set<Outage> fits, boolean isStock) {
-/** Returns true if faults of the disk can act on it. */
-public boolean hasDisk() {
- return fits.stream().anyMatch(Outage::needsDisk);
-}
-
+    Set<Outage> fits,
+    boolean isStock) {
+  /** Returns true if faults of the disk can act on it. */
+  public boolean hasDisk() {
+    return fits.stream().anyMatch(Outage::needsDisk);
+  }
 
   /** Returns the name of one of its cells, as {@code --only} takes it. */
   public String cell(Outage outage) {

@@ -31,7 +31,6 @@ public sealed interface Task {
    * @param comebackMillis how long the system may take to serve after each move
    * @param fragile the cases whose failures count only if they last; all, if it is empty
    * @param limitMillis a shorter limit for coming back than the user's, or 0
-   
    * @param keepsData whether a violation keeps the data folder as its fault has left it
    */
   record Script(
@@ -41,13 +40,11 @@ public sealed interface Task {
       Optional<List<String>> fragile,
       long limitMillis,
       boolean countsPoints,
-      
       boolean keepsData) {
 
     /** Returns a run without faults. */
     public static Script withoutFaults(long millis, long limitMillis, boolean countsPoints) {
-      return new Script(
-          List.of(), millis, 0, Optional.empty(), limitMillis, countsPoints, false);
+      return new Script(List.of(), millis, 0, Optional.empty(), limitMillis, countsPoints, false);
     }
   }
 

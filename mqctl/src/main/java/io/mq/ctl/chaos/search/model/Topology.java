@@ -21,7 +21,8 @@ public record Topology(
     List<String> unreached,
     List<String> unproven,
     List<String> skipped,
-    boolean startsContainers, List<String> withoutHttp) {
+    boolean startsContainers,
+    List<String> withoutHttp) {
 
   public static final Topology UNKNOWN =
       new Topology(List.of(), List.of(), List.of(), List.of(), false, List.of());
@@ -45,7 +46,8 @@ public record Topology(
             .filter(node -> later.isUnseen(node) && !stillUnreached.contains(node))
             .toList(),
         skipped,
-        startsContainers, withoutHttp.stream().filter(later.withoutHttp::contains).toList());
+        startsContainers,
+        withoutHttp.stream().filter(later.withoutHttp::contains).toList());
   }
 
   /** Takes nodes whose outage has failed a test, or held it up. */
@@ -55,6 +57,7 @@ public record Topology(
         unreached,
         unproven.stream().filter(node -> !nodes.contains(node)).toList(),
         skipped,
-        startsContainers, withoutHttp);
+        startsContainers,
+        withoutHttp);
   }
 }

@@ -1,12 +1,12 @@
 package io.mq.ctl.chaos.search.order;
 
-import io.mq.ctl.chaos.search.model.Move;
-import io.mq.ctl.chaos.search.judge.Knowledge;
-import io.mq.ctl.chaos.search.model.Recipe;
-import io.mq.ctl.chaos.search.judge.Findings;
-import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.search.judge.Finding;
+import io.mq.ctl.chaos.search.judge.Findings;
+import io.mq.ctl.chaos.search.judge.Knowledge;
 import io.mq.ctl.chaos.search.model.Attempt.Share;
+import io.mq.ctl.chaos.search.model.Move;
+import io.mq.ctl.chaos.search.model.Recipe;
+import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.verdict.Symptom;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -40,14 +40,17 @@ final class Confirmations {
     return free().stream()
         .filter(this::isUrgent)
         .findFirst()
-        .filter(_ -> running.isEmpty())
+        .filter(
+            _ ->
+                running.stream()
+                        .flatMap(id -> findings.get(id).stream())
+                        .allMatch(Finding::isLateByMinutes)
+                    && running.size() < 2)
         .map(this::offer);
   }
 
   private boolean isUrgent(Finding finding) {
-    return !findings.hasViolation()
-        && finding.cursor() == 0
-        && finding.proof().tries() == finding.proof().repeats();
+    return !findings.hasViolation() && !finding.hasMissed();
   }
 
   /**
@@ -79,8 +82,7 @@ final class Confirmations {
     return finding.subject().isCell()
         && finding.recipe().steps().size() == 1
         && findings.all().stream()
-            .anyMatch(
-                it -> it.isProven() && it.proof().repeats() > 0 && it.hasCauseOf(finding));
+            .anyMatch(it -> it.isProven() && it.proof().repeats() > 0 && it.hasCauseOf(finding));
   }
 
   private List<Finding> free() {
@@ -119,13 +121,12 @@ final class Confirmations {
         recipe.fragile(),
         0,
         false,
-        
         keepsData);
   }
 
   /** One run serves all findings that have been repeated by now on that kind of cluster. */
   private Task control(Finding finding) {
-    
+
     long runMillis = Math.max(TEST_INTERVAL_MILLIS, known.pace().usualMillis());
     long millis =
         finding.proof().controlMillis() < finding.controlMillis()
@@ -137,15 +138,10 @@ final class Confirmations {
             .filter(it -> !it.isProven() && it.proof().repeats() > 0)
             .filter(it -> it.recipe().needsDisk() == finding.recipe().needsDisk())
             .filter(it -> finding.needsQuiet() || !it.needsQuiet())
-            
             .map(Finding::id)
             .toList();
-    return new Task.Control(
-        served,
-        Task.Script.withoutFaults(millis, 0, false));
+    return new Task.Control(served, Task.Script.withoutFaults(millis, 0, false));
   }
-
-  
 
   private static List<Integer> about(Task task) {
     return switch (task) {
@@ -162,5 +158,4 @@ final class Confirmations {
   void end(Task task) {
     about(task).forEach(running::remove);
   }
-
-  }
+}

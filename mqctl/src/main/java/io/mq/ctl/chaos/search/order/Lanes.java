@@ -1,9 +1,10 @@
 package io.mq.ctl.chaos.search.order;
 
-import io.mq.ctl.chaos.search.model.Job;
 import io.mq.ctl.chaos.search.model.Attempt;
-import io.mq.ctl.chaos.search.model.Task;
+import io.mq.ctl.chaos.search.model.Job;
 import io.mq.ctl.chaos.search.model.Job.Step;
+import io.mq.ctl.chaos.search.model.Move;
+import io.mq.ctl.chaos.search.model.Task;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,13 +52,12 @@ public final class Lanes {
    */
   record Demand(Task task, Age age, Optional<Boolean> isSupervised, boolean isAlone) {}
 
-  
-
   private static final class Lane {
     boolean isUp;
     boolean isSupervised;
     boolean isBusy;
     boolean demandsQuiet;
+    boolean mostlyWaits;
     boolean wasAlone;
     final List<Step> past = new ArrayList<>();
   }
@@ -119,7 +119,7 @@ public final class Lanes {
   /** Adds a cluster while the machine has room, and takes one away when it is full. */
   public void sense(Machine machine) {
     hasMemory = machine.hasMemory();
-    int busy = busy();
+    int busy = working();
     if (isFixed || busy == 0 || most == 1) {
       return;
     }
@@ -146,7 +146,14 @@ public final class Lanes {
   }
 
   boolean hasRoom() {
-    return busy() < limit && !isQuietDemanded();
+    return working() < limit && (hasSpare() || (busy() < limit && !isQuietDemanded()));
+  }
+
+  /**
+   * A job that sits out minutes takes memory, but would keep a busy machine from all other trials.
+   */
+  private int working() {
+    return count(lane -> lane.isBusy && !lane.mostlyWaits);
   }
 
   /** Returns true if one more job could work, although that may slow the others down. */
@@ -176,6 +183,11 @@ public final class Lanes {
     lane.isUp = true;
     lane.isBusy = true;
     lane.demandsQuiet = demand.isAlone();
+    lane.mostlyWaits =
+        demand.task() instanceof Task.Repeat repeat
+            ? repeat.script().moves().stream().anyMatch(Move::isSlowToEnd)
+            : demand.task() instanceof Task.Try trial
+                && trial.attempts().getFirst().share() == Attempt.Share.LONG_CELLS;
     return new Job(lanes.indexOf(lane), isFresh, lane.isSupervised, demand.task());
   }
 

@@ -1,56 +1,64 @@
 package io.mq.ctl.chaos.search.order;
 
-import io.mq.ctl.chaos.search.judge.ParallelSafety;
-import io.mq.ctl.chaos.search.model.Job;
-import java.util.Collections;
-import io.mq.ctl.chaos.search.model.Attempt;
-import io.mq.ctl.chaos.search.plan.Plan;
-import java.util.Optional;
-import java.util.List;
-import java.util.ArrayList;
 import io.mq.ctl.chaos.search.judge.Knowledge;
-import java.util.Map;
-import java.util.Set;
-import io.mq.ctl.chaos.search.model.Task;
+import io.mq.ctl.chaos.search.judge.ParallelSafety;
+import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Attempt.Share;
-/** Chooses the jobs that begin next. It only reorders and packs what the plan and the findings need. */
-public final class Order {
-/** Fewer attempts are not worth the runs that show whether the tests can run side by side. */
-private static final int WORTH_A_PAIR = 4;
-
-private final Knowledge known;
-private final Plan plan;
-private final Lanes lanes;
-private final Shares shares;
-private final Rounds rounds;
-private final Confirmations confirmations;
-private final boolean confirmsFirst;
-private boolean isBaselineRunning;
-private boolean hasBegun;
-
-/** What the first run without faults has cost in this call, or else a guess. */
-private long baselineMillis;
-
-public Order(Knowledge known, Plan plan, Lanes lanes, Map<String, Long> spentMillis, Set<Heuristic> heuristics) {
- this.known = known;
- this.plan = plan;
- this.lanes = lanes;
- shares = new Shares(spentMillis, known.layout, heuristics.contains(Heuristic.WEIGHTED_SHARES));
- rounds = new Rounds(new Ranking(known, plan, heuristics));
- confirmations = new Confirmations(known);
- confirmsFirst = heuristics.contains(Heuristic.CONFIRM_FIRST);
- baselineMillis = shares.spentMillis(Share.CALM);
-}
-
-public Map<String, Long> spentMillis() {
- return shares.saved();
-}
-
-public void planChanged() {
- rounds.rank();
-}
+import io.mq.ctl.chaos.search.model.Job;
+import io.mq.ctl.chaos.search.model.Task;
+import io.mq.ctl.chaos.search.plan.Plan;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /**
+ * Chooses the jobs that begin next. It only reorders and packs what the plan and the findings need.
+ */
+public final class Order {
+  /** Fewer attempts are not worth the runs that show whether the tests can run side by side. */
+  private static final int WORTH_A_PAIR = 4;
+
+  private final Knowledge known;
+  private final Plan plan;
+  private final Lanes lanes;
+  private final Shares shares;
+  private final Rounds rounds;
+  private final Confirmations confirmations;
+  private final boolean confirmsFirst;
+  private boolean isBaselineRunning;
+  private boolean hasBegun;
+
+  /** What the first run without faults has cost in this call, or else a guess. */
+  private long baselineMillis;
+
+  public Order(
+      Knowledge known,
+      Plan plan,
+      Lanes lanes,
+      Map<String, Long> spentMillis,
+      Set<Heuristic> heuristics) {
+    this.known = known;
+    this.plan = plan;
+    this.lanes = lanes;
+    shares = new Shares(spentMillis, known.layout, heuristics.contains(Heuristic.WEIGHTED_SHARES));
+    rounds = new Rounds(new Ranking(known, plan, heuristics));
+    confirmations = new Confirmations(known);
+    confirmsFirst = heuristics.contains(Heuristic.CONFIRM_FIRST);
+    baselineMillis = shares.spentMillis(Share.CALM);
+  }
+
+  public Map<String, Long> spentMillis() {
+    return shares.saved();
+  }
+
+  public void planChanged() {
+    rounds.rank();
+  }
+
+  /**
    * Returns the jobs to begin now.
    *
    * @param leftMillis of this call. When none are left, only a first violation is still worked for.
@@ -83,28 +91,23 @@ public void planChanged() {
   /** On a full machine, the first verdict would otherwise wait for a minute of other trials. */
   private List<Shares.Offer> beyondLimit() {
     boolean mayAdd =
-        confirmsFirst
-            && lanes.hasSpare()
-            && known.safety.isAllowed()
-            && !known.baseline.isUrgent();
+        confirmsFirst && lanes.hasSpare() && known.safety.isAllowed() && !known.baseline.isUrgent();
     return mayAdd ? confirmations.urgent().stream().toList() : List.of();
   }
 
   /** Returns one job, or several that must begin together, or none. */
   private List<Shares.Offer> choose(long leftMillis) {
-    Optional<Shares.Offer> baseline = known.baseline.next().filter(_ -> !isBaselineRunning).map(this::baseline);
+    Optional<Shares.Offer> baseline =
+        known.baseline.next().filter(_ -> !isBaselineRunning).map(this::baseline);
     if (known.baseline.isUrgent()) {
       return baseline.stream().toList();
     }
     Optional<Shares.Offer> urgent =
-        confirmations
-            .urgent()
-            .filter(_ -> leftMillis <= 0 || confirmsFirst);
+        confirmations.urgent().filter(_ -> leftMillis <= 0 || confirmsFirst);
     if (urgent.isPresent() || leftMillis <= 0) {
       return urgent.stream().toList();
     }
-    if (lanes.most() > 1
-        && (known.safety.isInDoubt(known.findings) || isPairWorthIt(leftMillis))) {
+    if (lanes.most() > 1 && (known.safety.isInDoubt(known.findings) || isPairWorthIt(leftMillis))) {
       return pair();
     }
     List<Shares.Offer> offers = new ArrayList<>(rounds.offers(leftMillis));
@@ -118,7 +121,8 @@ public void planChanged() {
     }
     // A long run holds up the end of a call, and any job that must run alone. So it never fills a
     // gap in which other work is only waiting.
-    baseline.filter(it -> offers.isEmpty() ? lanes.busy() == 0 : it.millis() <= leftMillis)
+    baseline
+        .filter(it -> offers.isEmpty() ? lanes.busy() == 0 : it.millis() <= leftMillis)
         .ifPresent(offers::add);
     return shares.choose(offers).stream().toList();
   }
@@ -170,9 +174,7 @@ public void planChanged() {
   private Job begin(Shares.Offer offer, Lanes.Demand demand) {
     Job job = lanes.begin(demand, known.baseline.prefersSupervisors());
     shares.begin(
-        job,
-        offer,
-        job.task() instanceof Task.Try task ? rounds.millis(task.script().moves()) : 0);
+        job, offer, job.task() instanceof Task.Try task ? rounds.millis(task.script().moves()) : 0);
     confirmations.begin(job.task());
     if (job.task() instanceof Task.Try task) {
       rounds.begin(task);
@@ -183,17 +185,16 @@ public void planChanged() {
   }
 
   /** Ends a job. Its cluster is given up unless it is kept for another. */
-public void end(Job job, List<Attempt> begun, long millis, boolean isKept) {
+  public void end(Job job, List<Attempt> begun, long millis, boolean isKept) {
     // A job that runs alone takes the time of all lanes.
     shares.end(
         job, millis * (lanes.demandsQuiet(job) && known.safety.isAllowed() ? lanes.limit() : 1));
     baselineMillis = known.baseline.pace().isEmpty() ? millis : baselineMillis;
-lanes.end(job, begun, millis, isKept);
+    lanes.end(job, begun, millis, isKept);
     confirmations.end(job.task());
     if (job.task() instanceof Task.Try task) {
       rounds.end(task);
     }
     isBaselineRunning &= !(job.task() instanceof Task.Baseline);
   }
-
-  }
+}

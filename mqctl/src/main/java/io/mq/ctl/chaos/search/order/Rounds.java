@@ -1,14 +1,14 @@
 package io.mq.ctl.chaos.search.order;
 
+import io.mq.ctl.chaos.search.judge.Knowledge;
+import io.mq.ctl.chaos.search.judge.Ledger.State;
 import io.mq.ctl.chaos.search.model.Attempt;
-import io.mq.ctl.chaos.search.plan.Plan;
+import io.mq.ctl.chaos.search.model.Attempt.Share;
+import io.mq.ctl.chaos.search.model.KnownPoint;
 import io.mq.ctl.chaos.search.model.Move;
 import io.mq.ctl.chaos.search.model.Pace;
-import io.mq.ctl.chaos.search.judge.Knowledge;
 import io.mq.ctl.chaos.search.model.Task;
-import io.mq.ctl.chaos.search.model.KnownPoint;
-import io.mq.ctl.chaos.search.model.Attempt.Share;
-import io.mq.ctl.chaos.search.judge.Ledger.State;
+import io.mq.ctl.chaos.search.plan.Plan;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -33,25 +33,24 @@ final class Rounds {
   private static final int SECOND_ROUND = 4;
 
   private static final long RESTART_MILLIS = 1_000;
-  
 
   private final Knowledge known;
   private final Set<String> running = new HashSet<>();
 
   private final Plan plan;
-private final Ranking ranking;
-private List<Attempt> ranked;
+  private final Ranking ranking;
+  private List<Attempt> ranked;
 
-Rounds(Ranking ranking) {
- this.ranking = ranking;
- known = ranking.known();
- plan = ranking.plan();
- rank();
-}
+  Rounds(Ranking ranking) {
+    this.ranking = ranking;
+    known = ranking.known();
+    plan = ranking.plan();
+    rank();
+  }
 
-void rank() {
- ranked = ranking.attempts();
-}
+  void rank() {
+    ranked = ranking.attempts();
+  }
 
   void begin(Task.Try task) {
     task.attempts().forEach(attempt -> running.add(attempt.key()));
@@ -132,7 +131,7 @@ void rank() {
   }
 
   private boolean isForRounds(Attempt attempt) {
-    return !attempt.isCell() && !known.layout.hasTests() ;
+    return !attempt.isCell() && !known.layout.hasTests();
   }
 
   private boolean needsNewCluster(Attempt attempt) {
@@ -155,11 +154,11 @@ void rank() {
 
   private List<Attempt> pack(Attempt first, List<Attempt> ready, long leftMillis) {
     List<Attempt> round = new ArrayList<>(List.of(retried(first)));
-    long millis = millis(first.moves());
+    long millis = millis(unchecked(first).moves());
     int room = room(first);
     for (Iterator<Attempt> rest = ready.iterator(); rest.hasNext() && round.size() < room; ) {
       Attempt other = rest.next();
-      long more = millis(other.moves());
+      long more = millis(unchecked(other).moves());
       if (!other.equals(first)
           && room(other) == room
           && millis + more <= Math.min(ROUND_MILLIS, leftMillis)) {
@@ -167,11 +166,37 @@ void rank() {
         millis += more;
       }
     }
-    return round;
-}
+    Attempt last = round.removeLast();
+    boolean isShared = !round.isEmpty() && !unchecked(last).equals(last);
+    round.replaceAll(it -> isShared && it.nodes().equals(last.nodes()) ? unchecked(it) : it);
+    List<Move> moves = new ArrayList<>(last.moves());
+    if (isShared) {
+      // The shared check must not depend on whether the last point has come.
 
-private boolean mayChain(Attempt attempt) {
-    return ranking.heuristics().contains(Heuristic.CHAINED_CATCH_UP)
+      moves.add(moves.removeLast().on(known.selectors(last.nodes())));
+    }
+    round.add(last.with(List.copyOf(moves)));
+    return round;
+  }
+
+  /**
+   * Returns an attempt without the restart that checks it, if it may leave that to the last one of
+   * its round. They must hit one node. The second pass checks each fault by itself.
+   */
+  private Attempt unchecked(Attempt attempt) {
+    boolean mayShare =
+        ranking.heuristics().contains(Heuristic.SHARED_RESTARTS)
+            && attempt.follows().isEmpty()
+            && attempt.nodes().size() == 1
+            && attempt.aimed() >= 0
+            && attempt.aimed() == attempt.moves().size() - 2;
+    return mayShare
+        ? attempt.with(List.copyOf(attempt.moves().subList(0, attempt.aimed() + 1)))
+        : attempt;
+  }
+
+  private boolean mayChain(Attempt attempt) {
+    return ranking.heuristics().contains(Heuristic.SHARED_RESTARTS)
         && isForRounds(attempt)
         && attempt.follows().isEmpty()
         && known.ledger.runs(attempt.key()) == 0
@@ -241,8 +266,10 @@ private boolean mayChain(Attempt attempt) {
             known.comebackMillis() * (runs + 1),
             plan.fragile(round),
             // The longer limit is needed to convict a system, but not to suspect it.
-runs == 0 && known.options.limitMillis(moves) > known.options.backWithinMillis() ? known.options.backWithinMillis() : 0,
-known.baseline.seeksPoints(),
+            runs == 0 && known.options.limitMillis(moves) > known.options.backWithinMillis()
+                ? known.options.backWithinMillis()
+                : 0,
+            known.baseline.seeksPoints(),
             false);
     return new Lanes.Demand(
         new Task.Try(round, script),
@@ -253,6 +280,4 @@ known.baseline.seeksPoints(),
         isSupervised,
         runs > 1 && known.ledger.is(first.key(), State.STARVED));
   }
-
-  
 }

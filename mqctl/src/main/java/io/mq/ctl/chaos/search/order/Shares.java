@@ -1,8 +1,8 @@
 package io.mq.ctl.chaos.search.order;
 
+import io.mq.ctl.chaos.search.model.Attempt.Share;
 import io.mq.ctl.chaos.search.model.Job;
 import io.mq.ctl.chaos.search.model.Layout;
-import io.mq.ctl.chaos.search.model.Attempt.Share;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -27,7 +27,6 @@ final class Shares {
    * A job that runs.
    *
    * @param millis how long it is likely to take
-   
    */
   private record Running(Share share, long millis) {}
 
@@ -74,11 +73,8 @@ final class Shares {
 
   /** Takes a job, and how long it is likely to take now that its round is packed. */
   void begin(Job job, Offer offer, long millis) {
-    running.put(
-        job.lane(), new Running(offer.share(), Math.max(offer.millis(), millis)));
+    running.put(job.lane(), new Running(offer.share(), Math.max(offer.millis(), millis)));
   }
-
-  
 
   void end(Job job, long millis) {
     spentMillis.merge(running.remove(job.lane()).share().name(), millis, Long::sum);

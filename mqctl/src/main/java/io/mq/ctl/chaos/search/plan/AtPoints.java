@@ -1,24 +1,20 @@
 package io.mq.ctl.chaos.search.plan;
 
-import io.mq.ctl.chaos.search.model.Outcome;
-import io.mq.ctl.chaos.search.model.FaultVariant;
-import io.mq.ctl.chaos.search.model.Attempt;
-import io.mq.ctl.chaos.search.model.Move;
-import io.mq.ctl.chaos.search.judge.Knowledge;
-import io.mq.ctl.chaos.search.model.KnownPoint;
-import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.chaos.faults.OutagePart.Open;
+import io.mq.ctl.chaos.faults.OutagePart.Returns;
+import io.mq.ctl.chaos.search.judge.Knowledge;
+import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Attempt.Share;
+import io.mq.ctl.chaos.search.model.FaultVariant;
+import io.mq.ctl.chaos.search.model.KnownPoint;
 import io.mq.ctl.chaos.search.model.KnownPoint.Origin;
-import io.mq.ctl.os.disk.Loss;
+import io.mq.ctl.chaos.search.model.Move;
+import io.mq.ctl.chaos.search.model.Outcome;
+import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.os.point.Point;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -42,7 +38,8 @@ record AtPoints(Knowledge known, Plan plan) {
   /** What a step gets, on top of its wait, to come again and to finish. */
   private static final long FINISH_MILLIS = 1_000;
 
-  private record Slot(KnownPoint point, Outage outage, FaultVariant manner, List<String> victims, boolean isLead) {
+  private record Slot(
+      KnownPoint point, Outage outage, FaultVariant manner, List<String> victims, boolean isLead) {
     String key() {
       boolean isFirstForm = FaultVariant.of(outage).getFirst() == manner;
       return point.key()
@@ -55,26 +52,30 @@ record AtPoints(Knowledge known, Plan plan) {
     boolean hasSecondForm() {
       return !point.comesOnce() || outage.has(Returns.WITH_ONLY_SYNCED);
     }
-
-    
   }
 
   List<Attempt> attempts() {
     List<Slot> slots = new ArrayList<>();
-List<Outcome.Lead> leads = known.leads();
+    List<Outcome.Lead> leads = known.leads();
     for (KnownPoint point : plan.catalog.all()) {
       if (point.point().kind() == Point.Kind.FILE && !known.baseline.canSupervise()) {
         continue;
       }
       for (Outage outage : outages(point)) {
-        boolean isLead = point.origin() == Origin.WORK && leads.stream().anyMatch(it -> leadsTo(it, point, outage));
-List<String> victims = chosen(point, outage, isLead).stream().filter(node -> plan.mayUse(node, outage)).toList();
-if (!victims.isEmpty()) {
-          FaultVariant.of(outage).forEach(manner -> slots.add(new Slot(point, outage, manner, victims, isLead)));
+        boolean isLead =
+            point.origin() == Origin.WORK
+                && leads.stream().anyMatch(it -> leadsTo(it, point, outage));
+        List<String> victims =
+            chosen(point, outage, isLead).stream()
+                .filter(node -> plan.mayUse(node, outage))
+                .toList();
+        if (!victims.isEmpty()) {
+          FaultVariant.of(outage)
+              .forEach(manner -> slots.add(new Slot(point, outage, manner, victims, isLead)));
         }
       }
     }
-    
+
     return Stream.concat(
             slots.stream().map(slot -> attempt(slot, false)),
             slots.stream().filter(Slot::hasSecondForm).map(slot -> attempt(slot, true)))
@@ -82,8 +83,10 @@ if (!victims.isEmpty()) {
   }
 
   private static boolean leadsTo(Outcome.Lead lead, KnownPoint point, Outage outage) {
- return lead.outage().aimed().contains(outage) && point.nodes().contains(lead.node()) && PointCatalog.general(lead.point()).equals(point.point().name());
-}
+    return lead.outage().aimed().contains(outage)
+        && point.nodes().contains(lead.node())
+        && PointCatalog.general(lead.point()).equals(point.point().name());
+  }
 
   /** Returns the outages to try at a point. */
   List<Outage> outages(KnownPoint point) {
@@ -99,7 +102,9 @@ if (!victims.isEmpty()) {
   /** Returns the nodes on which an outage is wanted at a point, even if they cannot stand it. */
   List<String> chosen(KnownPoint point, Outage outage, boolean isLead) {
     return nodes(point).stream()
-        .filter(node -> isLead || point.point().kind() != Point.Kind.FILE || !plan.sparesFiles(node)).map(known.layout::service)
+        .filter(
+            node -> isLead || point.point().kind() != Point.Kind.FILE || !plan.sparesFiles(node))
+        .map(known.layout::service)
         .filter(service -> service.fits().contains(outage))
         .filter(service -> known.options.selection().includes(service, outage, point.point()))
         .map(Service::node)
@@ -114,7 +119,7 @@ if (!victims.isEmpty()) {
   private Attempt attempt(Slot slot, boolean isSecond) {
     KnownPoint point = slot.point();
     Share share = slot.isLead() && !isSecond ? Share.LEADS : share(slot);
-share = isSecond && share == Share.WORK ? Share.SECOND_PASS : share;
+    share = isSecond && share == Share.WORK ? Share.SECOND_PASS : share;
     List<Move> moves = new ArrayList<>(point.prefix());
     moves.add(fault(slot, isSecond));
     boolean hitsAll =
@@ -127,7 +132,7 @@ share = isSecond && share == Share.WORK ? Share.SECOND_PASS : share;
       moves.add(Move.during(0, Outage.plainest(Returns.WITH_ONLY_SYNCED), Move.OTHERS, 0));
     }
     // Damage to files shows only at the next start.
-Stream.of(Outage.plainest(Returns.WITH_ONLY_SYNCED), Outage.plainest(Open.CLOSED))
+    Stream.of(Outage.plainest(Returns.WITH_ONLY_SYNCED), Outage.plainest(Open.CLOSED))
         .filter(_ -> slot.victims().stream().anyMatch(this::hasPlannedFiles))
         .filter(check -> slot.victims().stream().allMatch(node -> plan.mayUse(node, check)))
         .findFirst()
@@ -149,10 +154,12 @@ Stream.of(Outage.plainest(Returns.WITH_ONLY_SYNCED), Outage.plainest(Open.CLOSED
   }
 
   private boolean hasPlannedFiles(String node) {
- return !plan.sparesFiles(node) && plan.catalog.all().stream().anyMatch(it -> it.point().kind() == Point.Kind.FILE && it.nodes().contains(node));
-}
+    return !plan.sparesFiles(node)
+        && plan.catalog.all().stream()
+            .anyMatch(it -> it.point().kind() == Point.Kind.FILE && it.nodes().contains(node));
+  }
 
-private Move fault(Slot slot, boolean isSecond) {
+  private Move fault(Slot slot, boolean isSecond) {
     KnownPoint point = slot.point();
     List<String> victims = slot.victims();
     // The first sync after a start often saves what the start has left, and not what the load
@@ -179,7 +186,8 @@ private Move fault(Slot slot, boolean isSecond) {
                 known.pace().settleMillis(), slot.outage(), known.selectors(victims), forMillis)
             : Move.during(0, slot.outage(), point.selector(), forMillis);
     // A partial loss of much unsynced data leaves holes in a file, so it is tried first there.
-    boolean isPartial = slot.outage().has(Returns.WITH_ONLY_SYNCED) && isSecond == (point.stakeBytes() == 0);
+    boolean isPartial =
+        slot.outage().has(Returns.WITH_ONLY_SYNCED) && isSecond == (point.stakeBytes() == 0);
     long waitMillis = point.waitMillis() * (times + 1) / 2;
     return move.before(
             new Move.Aim(point.point().name(), times, point.stakeBytes(), waitMillis, manner))

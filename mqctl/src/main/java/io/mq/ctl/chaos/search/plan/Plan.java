@@ -1,98 +1,113 @@
 package io.mq.ctl.chaos.search.plan;
 
+import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.judge.Judge;
-import io.mq.ctl.chaos.search.model.Attempt;
-import java.util.Optional;
-import java.util.List;
-import io.mq.ctl.chaos.search.model.Move;
-import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.judge.Knowledge;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Set;
-import java.util.LinkedHashSet;
-import io.mq.ctl.chaos.search.model.KnownPoint;
 import io.mq.ctl.chaos.search.judge.Round;
-import java.util.stream.Stream;
 import io.mq.ctl.chaos.search.judge.Trust;
+import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.search.model.KnownPoint;
+import io.mq.ctl.chaos.search.model.Layout;
+import io.mq.ctl.chaos.search.model.Move;
+import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.search.model.Topology;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
-import io.mq.ctl.chaos.search.model.Service;
-import io.mq.ctl.chaos.faults.Outage;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
 /** What must be tried before a search can say OK. */
 public final class Plan implements Judge.Intent {
-private static final int MAX_FRUITFUL = 200;
+  private static final int MAX_FRUITFUL = 200;
 
-public final PointCatalog catalog;
-private final Knowledge known;
+  public final PointCatalog catalog;
+  private final Knowledge known;
 
-/** The long outages that have brought new points. */
-private final Map<String, Attempt> fruitful = new LinkedHashMap<>();
+  /** The long outages that have brought new points. */
+  private final Map<String, Attempt> fruitful = new LinkedHashMap<>();
 
-/** These follow from what is known, and are computed again after {@link #changed}. */
-private final Map<String, Attempt> attempts = new LinkedHashMap<>();
-private final Map<String, List<Attempt>> cells = new HashMap<>();
-private final Map<String, Boolean> usable = new HashMap<>();
+  /** These follow from what is known, and are computed again after {@link #changed}. */
+  private final Map<String, Attempt> attempts = new LinkedHashMap<>();
 
-public Plan(Knowledge known, PointCatalog.Saved points, List<Attempt> fruitful) {
- this.known = known;
- catalog = new PointCatalog(points, known.layout);
- fruitful.forEach(it -> this.fruitful.put(it.key(), it));
- changed();
-}
+  private final Map<String, List<Attempt>> cells = new HashMap<>();
+  private final Map<String, Boolean> usable = new HashMap<>();
 
-/** Must be called whenever something has become known that may change it. */
-public void changed() {
- attempts.clear();
- cells.clear();
- usable.clear();
- if (known.baseline.pace().isPresent()) {
-  Stream.of(new WholeServices(known, this).attempts(), new Sequences(known, this).attempts(), new AtPoints(known, this).attempts())
-   .flatMap(List::stream).forEach(it -> attempts.putIfAbsent(it.key(), it));
- }
-}
-
-/** Returns all attempts, also those that have run. Each keeps its key from one release to the next. */
-public Stream<Attempt> attempts() {
- return attempts.values().stream();
-}
-
-@Override
-public Optional<Attempt> attempt(String key) {
- return Optional.ofNullable(attempts.get(key));
-}
-
-/** Takes the points of a run, and returns true if there is anything new to try. */
-public boolean learn(Round round) {
- PointCatalog.News news = catalog.add(round);
- for (Attempt each : news.fruitful()) {
-  if (each.point().isEmpty() && each.isLong() && fruitful.size() < MAX_FRUITFUL) {
-   fruitful.putIfAbsent(each.key(), each);
+  public Plan(Knowledge known, PointCatalog.Saved points, List<Attempt> fruitful) {
+    this.known = known;
+    catalog = new PointCatalog(points, known.layout);
+    fruitful.forEach(it -> this.fruitful.put(it.key(), it));
+    changed();
   }
- }
- return news.isChanged();
-}
 
-public List<Attempt> fruitful() {
- return List.copyOf(fruitful.values());
-}
+  /** Must be called whenever something has become known that may change it. */
+  public void changed() {
+    attempts.clear();
+    cells.clear();
+    usable.clear();
+    if (known.baseline.pace().isPresent()) {
+      Stream.of(
+              new WholeServices(known, this).attempts(),
+              new Sequences(known, this).attempts(),
+              new AtPoints(known, this).attempts())
+          .flatMap(List::stream)
+          .forEach(it -> attempts.putIfAbsent(it.key(), it));
+    }
+  }
 
-/** Returns true for a dependency: the user's tests ask whether their own code is right, not its files. */
-public boolean sparesFiles(String node) {
- Topology topology = known.baseline.topology();
- return known.layout.hasTests() && !known.options.isDeep() && !known.options.selection().namesFiles() && known.layout.service(node).isStock()
-  // If no service calls another, the application runs inside the tests.
-  && (topology.isCalled(node) || known.targets().stream().noneMatch(topology::isCalled));
-}
+  /**
+   * Returns all attempts, also those that have run. Each keeps its key from one release to the
+   * next.
+   */
+  public Stream<Attempt> attempts() {
+    return attempts.values().stream();
+  }
 
-/** Returns the attempts that fill a cell: its own, or those of equal replicas. */
-public List<Attempt> covering(Service service, Outage outage) {
- return new WholeServices(known, this).covering(service, outage);
-}
+  @Override
+  public Optional<Attempt> attempt(String key) {
+    return Optional.ofNullable(attempts.get(key));
+  }
 
-/** Returns the cells that must first show which tests can be believed during an attempt. */
-public List<Attempt> prerequisites(Attempt attempt) {
+  /** Takes the points of a run, and returns true if there is anything new to try. */
+  public boolean learn(Round round) {
+    PointCatalog.News news = catalog.add(round);
+    for (Attempt each : news.fruitful()) {
+      if (each.point().isEmpty() && each.isLong() && fruitful.size() < MAX_FRUITFUL) {
+        fruitful.putIfAbsent(each.key(), each);
+      }
+    }
+    return news.isChanged();
+  }
+
+  public List<Attempt> fruitful() {
+    return List.copyOf(fruitful.values());
+  }
+
+  /**
+   * Returns true for a dependency: the user's tests ask whether their own code is right, not its
+   * files.
+   */
+  public boolean sparesFiles(String node) {
+    Topology topology = known.baseline.topology();
+    return known.layout.hasTests()
+        && !known.options.isDeep()
+        && !known.options.selection().namesFiles()
+        && known.layout.service(node).isStock()
+        // If no service calls another, the application runs inside the tests.
+        && (topology.isCalled(node) || known.targets().stream().noneMatch(topology::isCalled));
+  }
+
+  /** Returns the attempts that fill a cell: its own, or those of equal replicas. */
+  public List<Attempt> covering(Service service, Outage outage) {
+    return new WholeServices(known, this).covering(service, outage);
+  }
+
+  /** Returns the cells that must first show which tests can be believed during an attempt. */
+  public List<Attempt> prerequisites(Attempt attempt) {
     if (attempt.isCell() || known.layout.load() != Layout.Load.TESTS) {
       return List.of();
     }
@@ -109,7 +124,7 @@ public List<Attempt> prerequisites(Attempt attempt) {
   /** Returns the outages that were wanted at some point, but that the system stands at no time. */
   public List<Outage> pointless() {
     AtPoints aimed = new AtPoints(known, this);
-Set<Outage> outages = EnumSet.noneOf(Outage.class);
+    Set<Outage> outages = EnumSet.noneOf(Outage.class);
     for (KnownPoint point : catalog.all()) {
       for (Outage outage : aimed.outages(point)) {
         List<String> nodes = aimed.chosen(point, outage, false);
@@ -158,9 +173,8 @@ Set<Outage> outages = EnumSet.noneOf(Outage.class);
     return all;
   }
 
-  
   @Override
-public Optional<List<String>> fragile(List<Attempt> attempts) {
+  public Optional<List<String>> fragile(List<Attempt> attempts) {
     return known.layout.load() != Layout.Load.TESTS || attempts.stream().anyMatch(Attempt::isCell)
         ? Optional.empty()
         : known.trust.fragile(Attempt.moves(attempts), plain(attempts), known.pace());

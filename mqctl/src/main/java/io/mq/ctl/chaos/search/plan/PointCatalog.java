@@ -1,19 +1,19 @@
 package io.mq.ctl.chaos.search.plan;
 
-import io.mq.ctl.chaos.search.model.Attempt;
-import io.mq.ctl.chaos.search.model.Result;
-import io.mq.ctl.chaos.search.model.Move;
-import io.mq.ctl.chaos.search.model.Pace;
-import io.mq.ctl.chaos.search.model.Layout;
-import io.mq.ctl.chaos.search.model.KnownPoint;
-import io.mq.ctl.chaos.search.judge.Round;
-import io.mq.ctl.chaos.search.model.Service;
-import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.evidence.Cued.FaultBegun;
 import io.mq.ctl.chaos.evidence.Cued.PointReached;
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.faults.OutagePart.Open;
+import io.mq.ctl.chaos.search.judge.Round;
+import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.search.model.KnownPoint;
 import io.mq.ctl.chaos.search.model.KnownPoint.Occasion;
 import io.mq.ctl.chaos.search.model.KnownPoint.Origin;
+import io.mq.ctl.chaos.search.model.Layout;
+import io.mq.ctl.chaos.search.model.Move;
+import io.mq.ctl.chaos.search.model.Pace;
+import io.mq.ctl.chaos.search.model.Result;
+import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.os.point.Point;
 import io.mq.ctl.os.point.Points;
 import java.util.ArrayList;
@@ -72,7 +72,7 @@ public final class PointCatalog {
   record News(boolean isChanged, Set<Attempt> fruitful) {}
 
   private final Layout layout;
-  
+
   private final Map<String, KnownPoint> points = new LinkedHashMap<>();
 
   /** Lines of logs are not tried, but a new kind shows that a run has reached new code. */
@@ -84,7 +84,7 @@ public final class PointCatalog {
 
   PointCatalog(Saved saved, Layout layout) {
     this.layout = layout;
-    
+
     saved.points().forEach(point -> points.put(point.key(), point));
     logLines = new LinkedHashSet<>(saved.logLines());
     folded = new HashMap<>(saved.folded());
@@ -230,7 +230,6 @@ public final class PointCatalog {
         seen.stream()
             .filter(it -> it.occasion().isOfStart() && it.point().kind() == Point.Kind.FILE)
             .filter(it -> !points.containsKey(it.key()) && !folded.containsKey(it.key()))
-            
             .toList();
     int from = 0;
     for (int to = 1; to <= calls.size(); to++) {
@@ -369,12 +368,14 @@ public final class PointCatalog {
     isChanged |= !both.nodes().equals(old.nodes()) || !both.point().equals(old.point());
   }
 
-  /** The nodes of a cluster file may run one program, so it does not matter which of them receives. */
-static String general(String point) {
- return RECEIVER.matcher(point).replaceFirst(" to n*");
-}
+  /**
+   * The nodes of a cluster file may run one program, so it does not matter which of them receives.
+   */
+  static String general(String point) {
+    return RECEIVER.matcher(point).replaceFirst(" to n*");
+  }
 
-private KnownPoint atWork(PointReached reached, long waitMillis) {
+  private KnownPoint atWork(PointReached reached, long waitMillis) {
     return known(reached, Origin.WORK, List.of(), "", waitMillis, Occasion.WORK);
   }
 
@@ -387,8 +388,7 @@ private KnownPoint atWork(PointReached reached, long waitMillis) {
       Occasion occasion) {
     Service service = layout.service(reached.node());
     Point point = reached.point();
-    
-    
+
     return new KnownPoint(
         service.isContainer() ? service.group() : "",
         point.renamed(general(point.name())),

@@ -1,14 +1,14 @@
 package io.mq.ctl.chaos.search.plan;
 
-import io.mq.ctl.chaos.search.model.Attempt;
-import io.mq.ctl.chaos.search.model.Move;
-import io.mq.ctl.chaos.search.judge.Knowledge;
-import io.mq.ctl.chaos.search.model.KnownPoint;
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.chaos.faults.OutagePart.Open;
+import io.mq.ctl.chaos.faults.OutagePart.Returns;
+import io.mq.ctl.chaos.search.judge.Knowledge;
+import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Attempt.Share;
+import io.mq.ctl.chaos.search.model.KnownPoint;
 import io.mq.ctl.chaos.search.model.KnownPoint.Origin;
+import io.mq.ctl.chaos.search.model.Move;
 import io.mq.ctl.os.point.Point;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Plans the plain outages that lead to more code: restarts show the points of a recovery, and
- * long outages those of catching up. A long one that has brought new points is extended by another.
+ * Plans the plain outages that lead to more code: restarts show the points of a recovery, and long
+ * outages those of catching up. A long one that has brought new points is extended by another.
  */
 record Sequences(Knowledge known, Plan plan) {
 
@@ -33,9 +33,9 @@ record Sequences(Knowledge known, Plan plan) {
   private static final int MAX_MOVES = 3;
   private static final int MAX_SEQUENCES = 200;
 
-private static final Outage CRASH = Outage.plainest(Open.CLOSED );
-private static final Outage STOP = Outage.plainest(Open.DRAINED );
-private static final Outage LOSS = Outage.plainest(Returns.WITH_ONLY_SYNCED );
+  private static final Outage CRASH = Outage.plainest(Open.CLOSED);
+  private static final Outage STOP = Outage.plainest(Open.DRAINED);
+  private static final Outage LOSS = Outage.plainest(Returns.WITH_ONLY_SYNCED);
 
   List<Attempt> attempts() {
     if (!known.baseline.seeksPoints()) {
@@ -45,7 +45,8 @@ private static final Outage LOSS = Outage.plainest(Returns.WITH_ONLY_SYNCED );
     List<Attempt> attempts = new ArrayList<>(restarts(replicas));
     fallingBehind(replicas).ifPresent(attempts::add);
     // An application has its long outages in the table. Only replicas have more to catch up on.
-if (known.options.selection().isOfAllPoints() && (!known.layout.hasTests() || known.options.isDeep() || !replicas.isEmpty())) {
+    if (known.options.selection().isOfAllPoints()
+        && (!known.layout.hasTests() || known.options.isDeep() || !replicas.isEmpty())) {
       List<Move> next = longOutages(replicas);
       Stream.concat(Stream.of(List.<Move>of()), plan.fruitful().stream().map(Attempt::moves))
           .filter(start -> start.size() < MAX_MOVES)
@@ -84,9 +85,7 @@ if (known.options.selection().isOfAllPoints() && (!known.layout.hasTests() || kn
     boolean areAll = replicas.equals(known.targets());
     // Killing a follower causes no election, so it misses more writes than a leader would.
     String behind =
-        areAll && plan.mayUseAll(CRASH)
-            ? "follower"
-            : known.selectors(List.of(replicas.getLast()));
+        areAll && plan.mayUseAll(CRASH) ? "follower" : known.selectors(List.of(replicas.getLast()));
     // The others must get through their rarest step, which tends to be the one that trims their
     // log.
     long rarestMillis =
@@ -109,7 +108,8 @@ if (known.options.selection().isOfAllPoints() && (!known.layout.hasTests() || kn
   private List<Move> longOutages(List<String> replicas) {
     List<Move> moves = new ArrayList<>();
     boolean isByRole = replicas.equals(known.targets());
-    for (Outage outage : List.of(CRASH, Outage.plainest(Open.SILENT), Outage.plainest(Open.FROZEN))) {
+    for (Outage outage :
+        List.of(CRASH, Outage.plainest(Open.SILENT), Outage.plainest(Open.FROZEN))) {
       if (isByRole && plan.mayUseAll(outage)) {
         moves.add(after(outage, "leader", longMillis()));
         moves.add(after(outage, Move.SAME, longMillis()));
@@ -127,7 +127,11 @@ if (known.options.selection().isOfAllPoints() && (!known.layout.hasTests() || kn
   }
 
   private Stream<KnownPoint> files() {
-    return plan.catalog.all().stream().filter(each -> each.point().kind() == Point.Kind.FILE && !each.nodes().stream().allMatch(plan::sparesFiles));
+    return plan.catalog.all().stream()
+        .filter(
+            each ->
+                each.point().kind() == Point.Kind.FILE
+                    && !each.nodes().stream().allMatch(plan::sparesFiles));
   }
 
   /** Returns three or more nodes that write the same files, or none. */

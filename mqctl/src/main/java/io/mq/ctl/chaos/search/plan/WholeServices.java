@@ -1,14 +1,13 @@
 package io.mq.ctl.chaos.search.plan;
 
-import io.mq.ctl.chaos.search.model.Move;
-import io.mq.ctl.chaos.search.model.Pace;
-import io.mq.ctl.chaos.search.model.Attempt;
-import io.mq.ctl.chaos.search.model.Service;
-import io.mq.ctl.chaos.search.judge.Knowledge;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Lasts;
+import io.mq.ctl.chaos.search.judge.Knowledge;
+import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Attempt.Share;
-import java.util.Comparator;
+import io.mq.ctl.chaos.search.model.Move;
+import io.mq.ctl.chaos.search.model.Pace;
+import io.mq.ctl.chaos.search.model.Service;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,7 +17,7 @@ import java.util.stream.Stream;
 record WholeServices(Knowledge known, Plan plan) {
 
   List<Attempt> attempts() {
-    
+
     Set<Attempt> attempts = new LinkedHashSet<>();
     for (Outage outage : Outage.likeliestFirst()) {
       for (Service service : known.layout.targets()) {
@@ -30,11 +29,10 @@ record WholeServices(Knowledge known, Plan plan) {
     return List.copyOf(attempts);
   }
 
-  
   List<Attempt> covering(Service service, Outage outage) {
     List<Service> twins = twins(service);
     boolean shares =
-         twins.size() > 1
+        twins.size() > 1
             && twins.stream().allMatch(each -> known.options.selection().isLikeOthers(each, outage))
             && known.ledger.tally(service.cell(outage)).isEmpty();
     if (!shares) {
@@ -42,8 +40,7 @@ record WholeServices(Knowledge known, Plan plan) {
     }
     if (service.isContainer()) {
       // Each outage takes another replica, in case they differ after all.
-      return List.of(
-          own(twins.get(Outage.ofTable().indexOf(outage) % twins.size()), outage));
+      return List.of(own(twins.get(Outage.ofTable().indexOf(outage) % twins.size()), outage));
     }
     return Stream.of("leader", "follower")
         .map(role -> attempt(role + ":" + outage.word(), outage, role, twins))

@@ -1,6 +1,8 @@
 /**
- * Job: says what must be tried before OK: the table, the outages that lead to more points, and the faults at those. Whatever finds a bug that would otherwise be missed belongs here.
+ * Job: says what must be tried before OK: the table, the outages that lead to more points, and the
+ * faults at those. Whatever finds a bug that would otherwise be missed belongs here.
  *
- * <p>Import rule: {@code model}, what that imports, and {@code judge} for reading. No threads, clocks, files, processes or randomness.
+ * <p>Import rule: {@code model}, what that imports, and {@code judge} for reading. No threads,
+ * clocks, files, processes or randomness.
  */
 package io.mq.ctl.chaos.search.plan;

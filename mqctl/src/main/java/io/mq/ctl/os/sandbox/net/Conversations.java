@@ -16,7 +16,7 @@ final class Conversations {
   private static final class Times {
     volatile long openedMillis;
     volatile long dataMillis;
-volatile boolean asksInHttp;
+    volatile boolean asksInHttp;
   }
 
   private final Map<Ends, Times> all = new ConcurrentHashMap<>();
@@ -32,10 +32,10 @@ volatile boolean asksInHttp;
     }
     if (Packet.carriesData(packet)) {
       Times times = times(from, to);
-times.dataMillis = System.currentTimeMillis();
-if (!times.asksInHttp && Packet.asksInHttp(packet)) {
- times.asksInHttp = true;
-}
+      times.dataMillis = System.currentTimeMillis();
+      if (!times.asksInHttp && Packet.asksInHttp(packet)) {
+        times.asksInHttp = true;
+      }
     }
   }
 
@@ -56,7 +56,8 @@ if (!times.asksInHttp && Packet.asksInHttp(packet)) {
                     ends.from().toString(),
                     ends.to().toString(),
                     times.openedMillis,
-                    times.dataMillis, times.asksInHttp)));
+                    times.dataMillis,
+                    times.asksInHttp)));
     return list;
   }
 }

@@ -38,8 +38,8 @@ final class MessagePoints {
 
     void deliver(NodeId to, Packet packet);
 
-/** Tells the receiver of a packet that its sender has died before it. */
-void closeBefore(NodeId from, NodeId to, Packet packet);
+    /** Tells the receiver of a packet that its sender has died before it. */
+    void closeBefore(NodeId from, NodeId to, Packet packet);
   }
 
   private record End(NodeId host, int port) {}
@@ -125,11 +125,11 @@ void closeBefore(NodeId from, NodeId to, Packet packet);
           each.to().equals(first.to()) && each.packet().ports() == first.packet().ports();
       if (how == Trap.Release.DISCARD || (how == Trap.Release.RESET && isOfPoint)) {
         if (how == Trap.Release.DISCARD) {
- wire.closeBefore(from, each.to(), each.packet());
-} else {
- wire.deliver(each.to(), each.packet().resetForReceiver());
-}
-// Without a reset, the sender's kernel would send it again, even after a kill.
+          wire.closeBefore(from, each.to(), each.packet());
+        } else {
+          wire.deliver(each.to(), each.packet().resetForReceiver());
+        }
+        // Without a reset, the sender's kernel would send it again, even after a kill.
         wire.deliver(from, each.packet().resetForSender());
       } else {
         wire.carry(from, each.to(), each.packet());

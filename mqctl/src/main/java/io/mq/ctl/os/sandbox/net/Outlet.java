@@ -1,10 +1,10 @@
 package io.mq.ctl.os.sandbox.net;
 
-import java.util.Map;
-import java.util.List;
-import java.util.HashMap;
 import io.mq.shared.id.NodeId;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -30,9 +30,9 @@ final class Outlet {
   }
 
   /** TCP sends again what is dropped beyond this. */
-private static final int MAX_ATTEMPTS = 1_000;
+  private static final int MAX_ATTEMPTS = 1_000;
 
-private record Flow(int peer, int ports) {}
+  private record Flow(int peer, int ports) {}
 
   private final Set<Flow> sincePlugged = new HashSet<>();
 
@@ -50,7 +50,7 @@ private record Flow(int peer, int ports) {}
 
   /** Cuts the host off from all but those who are to learn of its end as after a kill. */
   synchronized void unplug(Set<NodeId> except, boolean closes) {
- isDeaf = closes;
+    isDeaf = closes;
     told = Set.copyOf(except);
     isPlugged = false;
     isFiltering = true;
@@ -58,8 +58,8 @@ private record Flow(int peer, int ports) {}
   }
 
   /**
-   * Returns the attempts to connect that are still waiting. A machine is up before its services, and
-   * refuses them then. That moment is too short here for TCP to send them again by itself.
+   * Returns the attempts to connect that are still waiting. A machine is up before its services,
+   * and refuses them then. That moment is too short here for TCP to send them again by itself.
    */
   synchronized List<Packet> plugIn() {
     if (!isPlugged) {
@@ -115,9 +115,9 @@ private record Flow(int peer, int ports) {}
       sincePlugged.add(flow);
     }
     if (packet.abortsConnection() && !sincePlugged.contains(flow)) {
- return Fate.DROPPED;
-}
-// A machine that has started again answers a packet of an old connection with a reset.
+      return Fate.DROPPED;
+    }
+    // A machine that has started again answers a packet of an old connection with a reset.
     return !packet.has(Packet.ACK) || packet.has(Packet.RST) || sincePlugged.contains(flow)
         ? Fate.PASSES
         : Fate.REFUSED;

@@ -1,10 +1,10 @@
 package io.mq.ctl.os.sandbox.net;
 
-import java.util.regex.Pattern;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 
 /**
  * An IPv4 packet (RFC 791), and as much of TCP (RFC 9293) and UDP as faults need. A header that is
@@ -39,16 +39,17 @@ final class Packet {
   private static final int DATA_OFFSET_AT = 12;
   private static final int FLAGS_AT = 13;
   private static final int WINDOW_AT = 14;
-private static final int TCP_CHECKSUM_AT = 16;
+  private static final int TCP_CHECKSUM_AT = 16;
   private static final int UDP_CHECKSUM_AT = 6;
   private static final int ICMP_BYTES = 8;
 
   /** The type and the code of an ICMP message. */
   private static final char HOST_UNREACHABLE = 0x0301;
 
-  private static final Pattern HTTP_REQUEST = Pattern.compile("[A-Z]{3,9} \\S+ HTTP/1[.][01]\\r?\\n");
+  private static final Pattern HTTP_REQUEST =
+      Pattern.compile("[A-Z]{3,9} \\S+ HTTP/1[.][01]\\r?\\n");
 
-private final byte[] array;
+  private final byte[] array;
   private final ByteBuffer bytes;
 
   /** The source port in the high half and the destination port in the low half; 0 without any. */
@@ -177,22 +178,24 @@ private final byte[] array;
       return isDatagram(packet);
     }
     return packet.byteSize() > dataOffset(packet);
-}
+  }
 
-/** Returns true for a TCP segment that begins a request of HTTP/1. */
-static boolean asksInHttp(MemorySegment packet) {
- if (isDatagram(packet) || !carriesData(packet)) {
-  return false;
- }
- MemorySegment data = packet.asSlice(dataOffset(packet));
- return "DGHOP".indexOf(data.get(ValueLayout.JAVA_BYTE, 0)) >= 0
-   && HTTP_REQUEST.matcher(StandardCharsets.ISO_8859_1.decode(data.asByteBuffer())).lookingAt();
-}
+  /** Returns true for a TCP segment that begins a request of HTTP/1. */
+  static boolean asksInHttp(MemorySegment packet) {
+    if (isDatagram(packet) || !carriesData(packet)) {
+      return false;
+    }
+    MemorySegment data = packet.asSlice(dataOffset(packet));
+    return "DGHOP".indexOf(data.get(ValueLayout.JAVA_BYTE, 0)) >= 0
+        && HTTP_REQUEST
+            .matcher(StandardCharsets.ISO_8859_1.decode(data.asByteBuffer()))
+            .lookingAt();
+  }
 
-private static int dataOffset(MemorySegment packet) {
- int tcp = headerBytes(packet);
- return tcp + (packet.get(ValueLayout.JAVA_BYTE, tcp + DATA_OFFSET_AT) >> 4 & 0xf) * 4;
-}
+  private static int dataOffset(MemorySegment packet) {
+    int tcp = headerBytes(packet);
+    return tcp + (packet.get(ValueLayout.JAVA_BYTE, tcp + DATA_OFFSET_AT) >> 4 & 0xf) * 4;
+  }
 
   private static int tcpFlags(MemorySegment packet) {
     int flagsAt = headerBytes(packet) + FLAGS_AT;
@@ -245,26 +248,28 @@ private static int dataOffset(MemorySegment packet) {
   /** Returns the reset that the receiver of this TCP segment accepts in its place. */
   Packet resetForReceiver() {
     return segment(false, RST, "");
-}
+  }
 
-/** Returns the end of the stream, which the receiver of this TCP segment accepts in its place. */
-Packet endForReceiver() {
- return segment(false, FIN | ACK, "");
-}
+  /** Returns the end of the stream, which the receiver of this TCP segment accepts in its place. */
+  Packet endForReceiver() {
+    return segment(false, FIN | ACK, "");
+  }
 
-/** Returns a segment that acknowledges this one, with further flags and a text of ASCII. */
-Packet answer(int flags, String data) {
- return segment(true, flags | ACK, data);
-}
+  /** Returns a segment that acknowledges this one, with further flags and a text of ASCII. */
+  Packet answer(int flags, String data) {
+    return segment(true, flags | ACK, data);
+  }
 
-/** Returns true for the reset of a socket that was closed with unread data. It answers no packet. */
-boolean abortsConnection() {
- return has(RST) && has(ACK) && sequence() != 0;
-}
+  /**
+   * Returns true for the reset of a socket that was closed with unread data. It answers no packet.
+   */
+  boolean abortsConnection() {
+    return has(RST) && has(ACK) && sequence() != 0;
+  }
 
-int sequence() {
- return bytes.getInt(headerBytes() + SEQUENCE_AT);
-}
+  int sequence() {
+    return bytes.getInt(headerBytes() + SEQUENCE_AT);
+  }
 
   /** Returns the reset that the sender of this TCP segment accepts as the answer. */
   Packet resetForSender() {
@@ -296,18 +301,22 @@ int sequence() {
   private Packet segment(boolean isAnswer, int flags, String data) {
     int acknowledged = bytes.getInt(headerBytes() + ACKNOWLEDGED_AT);
     ByteBuffer out = ByteBuffer.allocate(MIN_BYTES + TCP_BYTES + data.length());
-    putHeader(out, TCP, isAnswer ? DESTINATION_AT : SOURCE_AT, isAnswer ? SOURCE_AT : DESTINATION_AT);
+    putHeader(
+        out, TCP, isAnswer ? DESTINATION_AT : SOURCE_AT, isAnswer ? SOURCE_AT : DESTINATION_AT);
     out.putInt(MIN_BYTES, isAnswer ? Integer.rotateLeft(ports, Short.SIZE) : ports);
     out.putInt(MIN_BYTES + SEQUENCE_AT, isAnswer ? acknowledged : sequence());
     if ((flags & ACK) != 0) {
-      out.putInt(MIN_BYTES + ACKNOWLEDGED_AT, isAnswer ? dataEnd() + (has(FIN) ? 1 : 0) : acknowledged);
+      out.putInt(
+          MIN_BYTES + ACKNOWLEDGED_AT, isAnswer ? dataEnd() + (has(FIN) ? 1 : 0) : acknowledged);
       out.putChar(MIN_BYTES + WINDOW_AT, Character.MAX_VALUE);
     }
     out.put(MIN_BYTES + DATA_OFFSET_AT, (byte) 0x50); // A header of 5 words.
     out.put(MIN_BYTES + FLAGS_AT, (byte) flags);
     out.put(MIN_BYTES + TCP_BYTES, data.getBytes(StandardCharsets.US_ASCII));
     // TCP's checksum also covers both addresses, the protocol and the length.
-    out.putChar(MIN_BYTES + TCP_CHECKSUM_AT, checksum(out, SOURCE_AT, out.capacity(), TCP + TCP_BYTES + data.length()));
+    out.putChar(
+        MIN_BYTES + TCP_CHECKSUM_AT,
+        checksum(out, SOURCE_AT, out.capacity(), TCP + TCP_BYTES + data.length()));
     return new Packet(out.array());
   }
 

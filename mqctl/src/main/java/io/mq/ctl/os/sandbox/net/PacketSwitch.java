@@ -1,7 +1,5 @@
 package io.mq.ctl.os.sandbox.net;
 
-import java.util.function.BooleanSupplier;
-import io.mq.shared.fault.FaultEvidence;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
 import io.mq.ctl.os.sidecar.Contact;
@@ -10,6 +8,7 @@ import io.mq.ctl.os.sidecar.Conversation;
 import io.mq.ctl.os.sidecar.FaultTables;
 import io.mq.ctl.os.sidecar.Network;
 import io.mq.shared.fault.Effect.NetworkEffect;
+import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
@@ -24,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 
@@ -69,7 +69,7 @@ public final class PacketSwitch implements Network {
   private final FaultyLinks links;
   private final MissedPackets missed;
   private final MessagePoints messages;
-private final StandIn standIn;
+  private final StandIn standIn;
   private volatile boolean isClosed;
 
   /**
@@ -82,7 +82,7 @@ private final StandIn standIn;
     links = new FaultyLinks(faults, this::deliver);
     missed = new MissedPackets(faults, this::kernelDrops);
     standIn = new StandIn(this::deliver, isOwnPort);
-MessagePoints.Wire wire =
+    MessagePoints.Wire wire =
         new MessagePoints.Wire() {
           @Override
           public void carry(NodeId from, NodeId to, Packet packet) {
@@ -94,12 +94,12 @@ MessagePoints.Wire wire =
             PacketSwitch.this.deliver(to, packet);
           }
 
-@Override
-public void closeBefore(NodeId from, NodeId to, Packet packet) {
- if (outlet(from).tells(to)) {
-  standIn.closeBefore(from, to, packet);
- }
-}
+          @Override
+          public void closeBefore(NodeId from, NodeId to, Packet packet) {
+            if (outlet(from).tells(to)) {
+              standIn.closeBefore(from, to, packet);
+            }
+          }
         };
     messages = new MessagePoints(faults.points(), wire, isOwnPort);
   }
@@ -132,26 +132,28 @@ public void closeBefore(NodeId from, NodeId to, Packet packet) {
    * Lets a host fall silent, for all but some others, until it is {@link #plugBack plugged back}.
    */
   public void unplug(NodeId id, Set<NodeId> told, boolean closes) {
- outlet(id).unplug(told, closes);
-}
+    outlet(id).unplug(told, closes);
+  }
 
-public void plugBack(NodeId id) {
- outlet(id).plugIn().stream().filter(attempt -> attempt.destination() == present(id)).forEach(attempt -> deliver(id, attempt));
-}
+  public void plugBack(NodeId id) {
+    outlet(id).plugIn().stream()
+        .filter(attempt -> attempt.destination() == present(id))
+        .forEach(attempt -> deliver(id, attempt));
+  }
 
-/** Returns true while a host has closed its connections, and ignores new ones. */
-public boolean isDeaf(NodeId id) {
- return outlet(id).isDeaf();
-}
+  /** Returns true while a host has closed its connections, and ignores new ones. */
+  public boolean isDeaf(NodeId id) {
+    return outlet(id).isDeaf();
+  }
 
-private Outlet outlet(NodeId id) {
- return hosts.get(Addresses.bits(id)).outlet();
-}
+  private Outlet outlet(NodeId id) {
+    return hosts.get(Addresses.bits(id)).outlet();
+  }
 
-/** See {@code Hosts.standIn}. */
-public FaultEvidence standIn(NodeId id, int status, BooleanSupplier isWanted) {
- return standIn.answerFor(id, status, isWanted);
-}
+  /** See {@code Hosts.standIn}. */
+  public FaultEvidence standIn(NodeId id, int status, BooleanSupplier isWanted) {
+    return standIn.answerFor(id, status, isWanted);
+  }
 
   /**
    * Gives a host a new address. Only the clients' host can still reach it at its first one. The
@@ -235,14 +237,15 @@ public FaultEvidence standIn(NodeId id, int status, BooleanSupplier isWanted) {
       deliver(sender.id(), headers(bytes).resetForSender());
     }
     return fate == Outlet.Fate.PASSES
-        && (!receiver.outlet().isFiltering() || receiver.outlet().hears(sender.id(), headers(bytes)));
+        && (!receiver.outlet().isFiltering()
+            || receiver.outlet().hears(sender.id(), headers(bytes)));
   }
 
   private void carry(Host sender, Host receiver, MemorySegment bytes, Fragments fragments) {
     if (standIn.isWatching() && standIn.takes(sender.id(), receiver.id(), bytes, headers(bytes))) {
- return;
-}
-if (messages.isWatching()
+      return;
+    }
+    if (messages.isWatching()
         && messages.takes(sender.id(), receiver.id(), bytes, headers(bytes))) {
       return;
     }

@@ -1,19 +1,20 @@
 package io.mq.ctl.os.sandbox.net;
 
-import java.lang.foreign.MemorySegment;
-import java.util.function.BooleanSupplier;
-import java.util.SequencedMap;
 import io.mq.shared.fault.FaultEvidence;
-import java.util.HashMap;
 import io.mq.shared.id.NodeId;
-import java.util.Map;
-import java.util.function.IntPredicate;
-import java.util.function.BiConsumer;
+import java.lang.foreign.MemorySegment;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
+
 /**
- * Speaks in the place of a host: it answers HTTP requests with an error, and it closes the connections
- * of a node that was killed at a point. The two kernels disagree about such a connection from then on,
- * so the stand-in also takes what the peer still sends on it. Thread-safe.
+ * Speaks in the place of a host: it answers HTTP requests with an error, and it closes the
+ * connections of a node that was killed at a point. The two kernels disagree about such a
+ * connection from then on, so the stand-in also takes what the peer still sends on it. Thread-safe.
  */
 final class StandIn {
   /** The oldest is forgotten, and its peer gets a reset from the host's kernel. */
@@ -65,13 +66,20 @@ final class StandIn {
     if (ended == null) {
       return FaultEvidence.NONE;
     }
-    String misfit = "it does not apply, because %s got no request in plain HTTP/1; TLS and other protocols pass".formatted(host);
-    return new FaultEvidence(ended.answered, 0, 0, ended.answered == 0 && ended.hasSeenOtherData ? misfit : "");
+    String misfit =
+        "it does not apply, because %s got no request in plain HTTP/1; TLS and other protocols pass"
+            .formatted(host);
+    return new FaultEvidence(
+        ended.answered, 0, 0, ended.answered == 0 && ended.hasSeenOtherData ? misfit : "");
   }
 
-  /** Ends a connection just before a segment, as the kernel does if the sender dies before it writes. */
+  /**
+   * Ends a connection just before a segment, as the kernel does if the sender dies before it
+   * writes.
+   */
   synchronized void closeBefore(NodeId sender, NodeId receiver, Packet unsent) {
-    takeOver(new Flow(receiver, sender, Integer.rotateLeft(unsent.ports(), Short.SIZE)), Rest.RESET);
+    takeOver(
+        new Flow(receiver, sender, Integer.rotateLeft(unsent.ports(), Short.SIZE)), Rest.RESET);
     delivery.accept(receiver, unsent.endForReceiver());
   }
 
@@ -90,7 +98,8 @@ final class StandIn {
       return false;
     }
     Flow flow = new Flow(from, to, start.ports());
-    Rest rest = start.has(Packet.SYN | Packet.FIN | Packet.RST) ? flows.remove(flow) : flows.get(flow);
+    Rest rest =
+        start.has(Packet.SYN | Packet.FIN | Packet.RST) ? flows.remove(flow) : flows.get(flow);
     if (rest == null || start.has(Packet.SYN)) {
       return start.hasTcpData() && answers(flow, bytes, start);
     }
@@ -125,14 +134,17 @@ final class StandIn {
   }
 
   private boolean isProbe(NodeId sender, Packet packet) {
-    return sender.equals(NodeId.CLIENT) && (packet.typeOfService() == PacketSwitch.OWN_TRAFFIC || isOwnPort.test(packet.sourcePort()));
+    return sender.equals(NodeId.CLIENT)
+        && (packet.typeOfService() == PacketSwitch.OWN_TRAFFIC
+            || isOwnPort.test(packet.sourcePort()));
   }
 
   /** It has a body, since a client that forgets to read one loses the connection from its pool. */
   private static String response(int status, Packet request) {
     String reason = status == 429 ? "Too Many Requests" : "Service Unavailable";
     String body = "{\"error\":\"" + reason + "\"}";
-    return String.join("\r\n",
+    return String.join(
+        "\r\n",
         "HTTP/1.1 " + status + " " + reason,
         "Content-Type: application/json",
         "Content-Length: " + body.length(),

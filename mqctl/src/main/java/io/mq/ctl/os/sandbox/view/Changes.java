@@ -6,12 +6,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds what processes have changed in a view, by comparing its layers with their first state. */
@@ -57,6 +57,13 @@ final class Changes {
 
   /** Returns what was created, changed or deleted. A folder stands for itself only if it must. */
   SortedSet<Path> files() throws IOException {
+    SortedSet<Path> changed = all();
+    changed.removeAll(
+        changed.stream().map(Path::getParent).filter(Objects::nonNull).collect(Collectors.toSet()));
+    return changed;
+  }
+
+  SortedSet<Path> all() throws IOException {
     Map<Path, Stored> now = now();
     SortedSet<Path> changed = new TreeSet<>();
     for (Path path : Stream.concat(first.keySet().stream(), now.keySet().stream()).toList()) {
@@ -67,9 +74,7 @@ final class Changes {
         changed.add(path);
       }
     }
-    Set<Path> parents = new HashSet<>();
-    changed.forEach(path -> parents.add(path.getParent()));
-    changed.removeAll(parents);
+
     return changed;
   }
 

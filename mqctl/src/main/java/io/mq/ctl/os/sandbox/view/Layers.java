@@ -27,7 +27,7 @@ final class Layers {
 
   private static final long MAX_COPIED_BYTES = 1L << 30;
   private static final int MAX_COPIED_ENTRIES = 50_000;
-  private static final int OWNER_ALL = 0700;
+  static final int OWNER_ALL = 0700;
   private static final int PERMISSIONS = 07777;
   private static final String ATTRIBUTES = "unix:uid,gid,mode,lastModifiedTime";
 
@@ -79,6 +79,10 @@ final class Layers {
   /** Starts to look out for changes. */
   Changes changes() throws IOException {
     return new Changes(uppers, plan.spec().own(), mode);
+  }
+
+  boolean holdsMount(Path path) {
+    return steps.stream().anyMatch(step -> step.target().startsWith(path));
   }
 
   private Kind kindAbove(Path path) {
@@ -268,7 +272,7 @@ final class Layers {
     }
   }
 
-  private static void delete(Path path) throws IOException {
+  static void delete(Path path) throws IOException {
     if (Files.isDirectory(path, NOFOLLOW_LINKS)) {
       Files.setAttribute(path, "unix:mode", OWNER_ALL);
       for (Path entry : list(path)) {

@@ -1,6 +1,7 @@
 package io.mq.ctl.os.sandbox.view;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,15 +17,27 @@ public final class View implements AutoCloseable {
   private final Changes changes;
   private final Optional<Handle> userNamespace;
   private final Handle namespace;
+  private final Handle root;
+  private final Path namespaceName;
+  private final ViewSpec spec;
   private final Map<Path, Handle> own = new HashMap<>();
   private boolean isLeft;
 
   /** Takes hold of the view of a thread, given its folder in {@code /proc}. */
-  View(Path thread, ViewSpec spec, Layers layers, Optional<Handle> userNamespace)
+  View(
+      Path thread,
+      ViewSpec spec,
+      Layers layers,
+      Optional<Handle> userNamespace,
+      Inheritance inheritance)
       throws IOException {
     this.layers = layers;
     this.userNamespace = userNamespace;
+    this.spec = spec;
+    root = Handle.open(thread.resolve("root"));
+    inheritance.passTo(root.folder());
     changes = layers.changes();
+    namespaceName = Files.readSymbolicLink(thread.resolve("ns/mnt"));
     namespace = Handle.open(thread.resolve("ns/mnt"));
     for (Path folder : spec.own()) {
       own.put(folder, Handle.open(Path.of(thread + "/root" + folder)));
@@ -58,6 +71,22 @@ public final class View implements AutoCloseable {
     return changes.files();
   }
 
+  /** Returns its changes outside the own folders; empty if they are too large to be passed on. */
+  public Optional<Inheritance> inheritance() throws IOException {
+    SortedSet<Path> changed = changes.all();
+    changed.removeIf(layers::holdsMount);
+    return Inheritance.of(root.folder(), changed, spec);
+  }
+
+  /** Returns true if a process runs in it, given its folder in {@code /proc}. */
+  public boolean holds(Path process) {
+    try {
+      return !isLeft && Files.readSymbolicLink(process.resolve("ns/mnt")).equals(namespaceName);
+    } catch (IOException e) {
+      return false; // It has ended, or belongs to another user.
+    }
+  }
+
   /** Returns true if no own folder has been renamed or replaced. */
   public boolean isIntact() throws IOException {
     return changes.intactFolders().size() == own.size();
@@ -74,6 +103,7 @@ public final class View implements AutoCloseable {
     if (!isLeft) {
       isLeft = true;
       own.values().forEach(Handle::close);
+      root.close();
       namespace.close();
     }
   }

@@ -105,12 +105,13 @@ public final class Views implements AutoCloseable {
   }
 
   /**
-   * Opens a view without any changes.
+   * Opens a view with no changes but those that it inherits.
    *
    * @param earlier a view that this call closes. Its own folders keep their contents if they can
    * @throws IOException with the reason, if Linux refuses a mount
    */
-  public View open(ViewSpec spec, Optional<View> earlier) throws IOException {
+  public View open(ViewSpec spec, Optional<View> earlier, Inheritance inheritance)
+      throws IOException {
     String name = Long.toString(opened.incrementAndGet());
     Path served = folder.resolve(ViewServer.LAYERS).resolve(name);
     Layers prepared;
@@ -127,7 +128,7 @@ public final class Views implements AutoCloseable {
       }
       requests.flush();
       try {
-        return new View(Path.of("/proc", answer()), spec, prepared, userNamespace);
+        return new View(Path.of("/proc", answer()), spec, prepared, userNamespace, inheritance);
       } finally {
         requests.write(0);
         requests.flush();

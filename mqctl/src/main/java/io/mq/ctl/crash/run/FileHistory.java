@@ -1,0 +1,132 @@
+package io.mq.ctl.crash.run;
+
+import io.mq.ctl.crash.model.Call;
+import io.mq.ctl.crash.model.CallLog;
+import io.mq.ctl.crash.model.Folder;
+import io.mq.ctl.crash.model.Trees;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** What one run does to each file, and what that says about the file. */
+final class FileHistory {
+  private static final Pattern JOURNAL =
+      Pattern.compile("(?is).*(^|[-._/])(journal|wal|shm|undo|redo|swp)(/[^/]*)?");
+
+  /** The folder before each call, and after the last. */
+  private final List<Folder> folders = new ArrayList<>();
+
+  private final List<Call> calls;
+  private final Map<Integer, Integer> reads;
+
+  /**
+   * The positions of the calls that change what a path holds, and of those on the bytes of an
+   * inode.
+   */
+  private final SortedMap<String, List<Integer>> byPath = new TreeMap<>();
+
+  private final Map<Integer, List<Integer>> byInode = new HashMap<>();
+
+  /** Takes a run, with the first call after each inode was opened for reading. */
+  FileHistory(CallLog log, Map<Integer, Integer> reads) {
+    this.calls = log.calls();
+    this.reads = reads;
+    folders.add(log.initial());
+    for (int i = 0; i < calls.size(); i++) {
+      folders.add(folders.get(i).after(calls.get(i)));
+      for (String path : Trees.differingPaths(folders.get(i), folders.get(i + 1))) {
+        byPath.computeIfAbsent(path, _ -> new ArrayList<>()).add(i);
+      }
+      int inode =
+          switch (calls.get(i)) {
+            case Call.OnBytes write -> write.inode();
+            case Call.Sync sync -> sync.inode();
+            default -> Folder.NONE;
+          };
+      byInode.computeIfAbsent(inode, _ -> new ArrayList<>()).add(i);
+    }
+  }
+
+  /** Returns the paths that change, if only for a while. */
+  Set<String> paths() {
+    return byPath.keySet();
+  }
+
+  List<Integer> changesOf(String path) {
+    return byPath.getOrDefault(path, List.of());
+  }
+
+  int end() {
+    return calls.size();
+  }
+
+  Folder at(int point) {
+    return folders.get(point);
+  }
+
+  /** Returns the calls that write or sync the file which has a path in the end. */
+  List<Integer> writesOf(String path) {
+    return Trees.find(folders.getLast(), path)
+        .map(it -> byInode.get(it.number()))
+        .orElse(List.of());
+  }
+
+  /** Returns when the file that has a path at the start is first opened for reading. */
+  Optional<Integer> readOf(String path) {
+    return Trees.find(folders.getFirst(), path).map(it -> reads.get(it.number()));
+  }
+
+  /** Returns the kinds of calls on a file, which are the same for all files of one loop. */
+  List<String> treatmentOf(String path) {
+    return Stream.concat(changesOf(path).stream(), writesOf(path).stream())
+        .sorted()
+        .map(i -> calls.get(i).text().split(" ", 2)[0])
+        .distinct()
+        .toList();
+  }
+
+  /**
+   * Returns true if the program overwrites a file without a look at it, as one does with scratch
+   * paper.
+   */
+  boolean isOverwrittenUnread(String path) {
+    return changesOf(path).stream()
+        .limit(1)
+        .anyMatch(
+            i ->
+                calls.get(i) instanceof Call.Resize
+                    && readOf(path).filter(read -> read <= i).isEmpty());
+  }
+
+  /** Returns the files that are named like a journal, or are synced although they do not last. */
+  List<String> journals() {
+    Stream<String> synced =
+        IntStream.range(0, end())
+            .boxed()
+            .flatMap(
+                i ->
+                    calls.get(i) instanceof Call.Sync sync
+                            && sync.inode() != Folder.NONE
+                            && folders.getLast().paths(sync.inode()).isEmpty()
+                        ? at(i).paths(sync.inode()).stream()
+                        : Stream.empty());
+    // A draft that was renamed into place, and replaced again, does not last either.
+    Stream<String> removed =
+        synced.filter(
+            path ->
+                changesOf(path).stream()
+                    .noneMatch(
+                        i -> calls.get(i) instanceof Call.Names it && it.changes().size() > 1));
+    return Stream.concat(paths().stream().filter(JOURNAL.asMatchPredicate()), removed)
+        .distinct()
+        .toList();
+  }
+}
