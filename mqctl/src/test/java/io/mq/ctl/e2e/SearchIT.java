@@ -96,12 +96,9 @@ class SearchIT {
     assertSays(5, "UNDECIDED .* Left: n1:kill, n1:pause", search(options + " --time 100ms"));
     assertSays(
         4,
-        "Continuing the search.*Confirmed VIOLATION.*\n"
-            + "kill +NOT BACK\n"
-            + "pause +back in \\d+ s\n"
-            + ".*VIOLATION After n1 was killed, [^\n"
-            + "]* within 5s: \"AssertionError: no fixture\". 1 of 1 new clusters.\n"
-            + "  .*test \\| AssertionError",
+        "Continuing the search.*Confirmed VIOLATION.*\\vkill +NOT BACK\\vpause +back in \\d+"
+            + " s\\v.*VIOLATION After n1 was killed, [^\\v]* within 5s: \"AssertionError: no"
+            + " fixture\". 1 of 1 new clusters.\\v  .*test \\| AssertionError",
         search(options));
 
     String junit = Files.readString(folder.resolve("junit.xml"));

@@ -89,9 +89,10 @@ public final class Course {
    *
    * @param connections the pairs of hosts that have connected since the cluster started
    * @param data the pairs of hosts that have sent data in this run
-   * @param http those that have sent a request in plain HTTP/1 since the cluster started
+   * @param http those that have sent a request in plain HTTP/1 since the cluster started; earlier
+   *     releases did not note that
    */
-  public record Talks(long time, List<Talk> connections, List<Talk> data, List<Talk> http)
+  public record Talks(long time, List<Talk> connections, List<Talk> data, Optional<List<Talk>> http)
       implements Observation {}
 
   public record Talk(String from, String to) {}

@@ -6,6 +6,7 @@ import io.mq.ctl.os.point.Point;
 import io.mq.ctl.os.point.Points;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** What became of the faults that wait for other faults or for points, and the points of a run. */
 public final class Cued {
@@ -28,7 +29,7 @@ public final class Cued {
       String name,
       List<String> nodes,
       String point,
-      List<String> near)
+      Optional<List<String>> near)
       implements Observation {}
 
   /**

@@ -420,7 +420,7 @@ public final class Nemesis {
                 plan.name(),
                 words(injected.victims()),
                 point,
-                point.isEmpty() ? near(injected.victims()) : List.of()));
+                point.isEmpty() ? near(injected.victims()) : Optional.empty()));
       }
       // Counts from now: on a busy machine, injecting can take as long as the fault should last.
       long endMillis = clock.millis() + plan.forMillis();
@@ -431,8 +431,8 @@ public final class Nemesis {
     }
   }
 
-  private List<String> near(List<NodeId> victims) {
-    return target.system().points().map(points -> points.latest(words(victims))).orElse(List.of());
+  private Optional<List<String>> near(List<NodeId> victims) {
+    return target.system().points().map(points -> points.latest(words(victims)));
   }
 
   private void fail(Item item, long beganNanos, String problem) {

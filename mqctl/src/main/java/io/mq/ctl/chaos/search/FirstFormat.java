@@ -166,8 +166,7 @@ final class FirstFormat {
           new Attempt(key, "", Share.TABLE, List.of(move), List.of(service.node()), "");
       long controlledMillis = 0;
       for (JsonObject control : table.objects("controls")) {
-        boolean fits =
-            control.truth("isSupervised", false) == (outage.has(Returns.WITH_ONLY_SYNCED));
+        boolean fits = control.truth("isSupervised", false) == outage.has(Returns.WITH_ONLY_SYNCED);
         controlledMillis = Math.max(controlledMillis, fits ? control.number("millis") : 0);
       }
       add(cell, outcome, attempt, Optional.empty(), controlledMillis);

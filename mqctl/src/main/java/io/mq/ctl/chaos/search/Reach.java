@@ -44,7 +44,8 @@ final class Reach {
             .filter(
                 node ->
                     talks
-                        .filter(it -> it.http().stream().noneMatch(talk -> talk.to().equals(node)))
+                        .flatMap(Course.Talks::http)
+                        .filter(it -> it.stream().noneMatch(talk -> talk.to().equals(node)))
                         .isPresent())
             .toList());
   }

@@ -476,6 +476,7 @@ final class Reading {
       FaultBegun last = faults.begun().getLast();
       for (String node : victims(last)) {
         last.near()
+            .orElse(List.of())
             .forEach(
                 point ->
                     leads.add(new Outcome.Lead(moves.get(last.index()).outage(), node, point)));

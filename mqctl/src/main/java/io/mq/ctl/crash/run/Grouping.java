@@ -251,7 +251,7 @@ final class Grouping {
             .thenComparing(it -> it.found().finding().isBeforeOutput())
             .thenComparing(it -> it.found().harm())
             // Lost bytes are beyond repair, unlike whole files that do not fit each other.
-            .thenComparing(it -> -it.loss())
+            .thenComparingInt(it -> -it.loss())
             .thenComparing(it -> it.found().needsSpaceBack())
             .thenComparing(it -> it.found().event()));
     Map<String, Found> byKey = new LinkedHashMap<>();
@@ -297,9 +297,7 @@ final class Grouping {
     return killed
         .on(kill)
         .reason()
-        .map(
-            reason ->
-                Findings.of(clean.log(), Map.of(kill, reason), killed::on).getFirst().cause());
+        .map(reason -> Findings.of(clean.log(), Map.of(kill, reason), killed).getFirst().cause());
   }
 
   /**

@@ -248,7 +248,8 @@ final class SimulatedCluster {
     private void strike(int index, Move move, List<String> nodes, Optional<Spot> spot) {
       String point = spot.map(it -> it.point().name()).orElse("");
       begun.add(
-          new FaultBegun(nanos(), nanos(), index, move.outage().word(), nodes, point, List.of()));
+          new FaultBegun(
+              nanos(), nanos(), index, move.outage().word(), nodes, point, Optional.empty()));
       if (spot.isPresent() || !move.nodes().equals(Move.OTHERS)) {
         same = nodes;
       }

@@ -192,7 +192,7 @@ class PacketSwitchIT {
         Socket peer = network.connect(N2, N1, 80);
         Socket client = network.connect(CLIENT, N1, 80)) {
       List<Socket> accepted = List.of(server.accept(), server.accept());
-      network.packetSwitch.unplug(N1, Set.of(CLIENT));
+      network.packetSwitch.unplug(N1, Set.of(CLIENT), false);
       for (Socket each : accepted) {
         each.close();
       }
