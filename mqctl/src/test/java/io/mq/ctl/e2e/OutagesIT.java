@@ -88,6 +88,14 @@ class OutagesIT {
                           pool.release()
               self.send_response(status)
               self.end_headers()
+      def shop_alone():  # On a busy machine, no run of the test may fall into a short fault.
+          while bug in ("waits", "leaks"):
+              time.sleep(0.2)
+              try:
+                  urllib.request.urlopen("http://127.0.0.1:7000/orders/0", b"")
+              except OSError:
+                  pass
+      threading.Thread(target=shop_alone, daemon=True).start()
       threading.Thread(target=listen, daemon=True).start()
       http.server.ThreadingHTTPServer(("", 7000), Shop).serve_forever()
       """;
@@ -208,7 +216,7 @@ class OutagesIT {
 
   @Test
   void a_reboot_a_hang_and_an_error_status_each_show_a_bug_that_a_kill_misses() throws Exception {
-    length = "2500ms";
+    length = "4s";
     assertStaysBroken("hates-silence", "reboot");
     assertStaysBroken("waits", "hang");
     assertStaysBroken("leaks", "overloaded");
@@ -216,7 +224,7 @@ class OutagesIT {
 
   @Test
   void an_error_status_does_not_apply_to_another_protocol() throws Exception {
-    length = "1s";
+    length = "3s";
     Files.writeString(folder.resolve("test.sh"), "sleep 0.2; curl -sS -m 5 http://shop:7000/");
 
     assertSays(5, "UNDECIDED [^\n]*does not apply", survive("none", "kind: overloaded"));
@@ -224,7 +232,7 @@ class OutagesIT {
 
   @Test
   void a_kill_before_a_reply_closes_the_connection_as_a_real_one_does() throws Exception {
-    LiveRun.ok(survive("none", "kind: kill, before: reply POST"), runs());
+    LiveRun.ok(survive("waits", "kind: kill, before: reply POST"), runs());
 
     String log = Files.readString(runs().resolve("latest/logs/n2.log"));
     assertTrue(log.contains("closed connection without response"), log);

@@ -114,7 +114,7 @@ class SearchIT {
     writeTest("redis ping || { echo 'AssertionError: expected 200, got 500'; exit 1; }");
 
     assertSays(0, "back in \\d+ s \\(\\d+\\).*OK The system came back", search("--only kill"));
-    assertSays(4, "n1 +UNAVAILABLE\n", search("--only kill --availability total"));
+    assertSays(4, "kill +UNAVAILABLE\n", search("--only kill --availability total"));
   }
 
   @Test

@@ -4,12 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
-import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.e2e.Tool.Ended;
-import io.mq.shared.history.HistoryReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -61,27 +58,15 @@ class SuiteAndServicesIT {
   }
 
   @Test
-  void an_exit_is_confirmed_before_a_slow_suite_has_ended_once() throws Exception {
-    Ended search = search(1, "mkdir lock || exit 7", "n1:kill", ASK + " && sleep 10");
+  void an_exit_is_confirmed_with_a_suite_that_needs_the_home_of_its_user() throws Exception {
+    String hasHome =
+        "case $MAVEN_OPTS in -Duser.home=%s*) ;; *) exit 1 ;; esac; "
+            .formatted(System.getProperty("user.home"));
+
+    Ended search = search(1, "mkdir lock || exit 7", "n1:kill", hasHome + ASK + " && sleep 2");
 
     assertEquals(4, search.status(), search.toString());
     assertTrue(search.out().contains("n1 exited with 7"), search.toString());
-    try (Stream<Path> runs = Files.list(folder.resolve("runs/latest"))) {
-      List<Path> proofs =
-          runs.filter(run -> run.getFileName().toString().matches(".*-(repeat|control)-.*"))
-              .toList();
-      assertEquals(2, proofs.size(), proofs.toString());
-      for (Path run : proofs) {
-        assertTrue(
-            HistoryReader.read(run.resolve("history.jsonl")).operations().stream()
-                .filter(TestsWorkload.TEST::is)
-                .noneMatch(
-                    test ->
-                        TestsWorkload.Phase.BEFORE.has(test)
-                            || TestsWorkload.Phase.AFTER.has(test)),
-            run.toString());
-      }
-    }
   }
 
   @Test

@@ -170,7 +170,10 @@ final class LostDisksTest {
     addresses = ALL.stream().map(new TestCluster(folder, 3)::address).toList();
     nodes = new Supervisor(folder, addresses, bootstrap);
     ALL.forEach(nodes::start);
-    await("a topic", () -> ask("PUT", "/v1/topics/t", null) != null);
+    // A PUT whose answer is lost to an election may have worked, and each later one then gets 409.
+    await(
+        "a topic",
+        () -> ask("PUT", "/v1/topics/t", null) != null || ask("GET", "/v1/topics/t", null) != null);
     for (int node : ALL) {
       await("n" + node, () -> isReady(node) && nodes.log(node).split("link to n\\d up").length > 2);
     }

@@ -63,7 +63,25 @@ final class ClusterTests implements TestHost, AutoCloseable {
       watchSwitch();
     }
     Map<NodeId, Integer> ports = taps.map(each -> each.ports(client)).orElse(Map.of());
-    return variables(node -> ports.getOrDefault(node.id(), node.port()));
+    Map<String, String> variables = variables(node -> ports.getOrDefault(node.id(), node.port()));
+    if (cluster.state().isSandboxed() && Containers.ofTests(cluster.state()).isEmpty()) {
+      keepHomeOfBuildTools(variables);
+    }
+    return variables;
+  }
+
+  /**
+   * In a sandbox, root appears as nobody. A JVM takes that user's home from /etc/passwd, whatever
+   * $HOME says, and so would not find the settings and the libraries of the build.
+   */
+  private static void keepHomeOfBuildTools(Map<String, String> variables) {
+    String home = System.getProperty("user.home");
+    if (home.matches("[\\w./-]+")) { // Their start scripts split the options at blanks.
+      for (String name : List.of("MAVEN_OPTS", "GRADLE_OPTS")) {
+        variables.put(
+            name, ("-Duser.home=" + home + " " + System.getenv().getOrDefault(name, "")).strip());
+      }
+    }
   }
 
   /** The switch records contacts once it has been asked for them. */

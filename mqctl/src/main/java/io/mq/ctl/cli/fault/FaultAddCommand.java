@@ -87,7 +87,11 @@ final class FaultAddCommand extends CommandGroup {
     spec.usageMessage()
         .description(description.toArray(String[]::new))
         .footer("  mqctl fault add " + kind + " " + escaped(kind.example()));
-    spec.aliases(FaultNames.others(kind).toArray(String[]::new));
+    // A name with a duration of its own would promise what this command does not do.
+    spec.aliases(
+        FaultNames.others(kind).stream()
+            .filter(name -> FaultNames.meaning(name).forMillis() == 0)
+            .toArray(String[]::new));
     kind.settings()
         .forEach(setting -> setting.option().ifPresent(own -> spec.addOption(option(own))));
     if (kind.name().equals(Effect.Type.CLOCK_JUMP.toString())) {

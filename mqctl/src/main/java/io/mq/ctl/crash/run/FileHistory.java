@@ -1,12 +1,12 @@
 package io.mq.ctl.crash.run;
 
-import java.util.HashSet;
 import io.mq.ctl.crash.model.Call;
 import io.mq.ctl.crash.model.CallLog;
 import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.model.Trees;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,9 +23,10 @@ final class FileHistory {
       Pattern.compile("(?is).*(^|[-._/])(journal|wal|shm|undo|redo|swp)(/[^/]*)?");
 
   /**
- * The folder before each call, and after the last. To keep each version of each page would take much
- * memory, so writes show only from the next change of a name or a size, the next read, or the end.
- */
+   * The folder before each call, and after the last. To keep each version of each page would take
+   * much memory, so writes show only from the next change of a name or a size, the next read, or
+   * the end.
+   */
   private final List<Folder> folders = new ArrayList<>();
 
   private final List<Call> calls;
@@ -44,13 +45,17 @@ final class FileHistory {
     this.calls = log.calls();
     this.reads = reads;
     folders.add(log.initial());
-Folder now = log.initial();
-Set<Integer> readPoints = new HashSet<>(reads.values());
+    Folder now = log.initial();
+    Set<Integer> readPoints = new HashSet<>(reads.values());
     for (int i = 0; i < calls.size(); i++) {
       Folder before = now;
-now = now.after(calls.get(i));
-boolean isKept = calls.get(i) instanceof Call.Names || calls.get(i) instanceof Call.Resize || readPoints.contains(i + 1) || i + 1 == calls.size();
-folders.add(isKept ? now : folders.get(i));
+      now = now.after(calls.get(i));
+      boolean isKept =
+          calls.get(i) instanceof Call.Names
+              || calls.get(i) instanceof Call.Resize
+              || readPoints.contains(i + 1)
+              || i + 1 == calls.size();
+      folders.add(isKept ? now : folders.get(i));
       for (String path : Trees.differingPaths(before, now)) {
         byPath.computeIfAbsent(path, _ -> new ArrayList<>()).add(i);
       }
