@@ -161,9 +161,11 @@ class CrashRulesIT {
     Ended ended = crash(": > lock && echo new > f && sync f && rm lock", "--check", check);
 
     assertSays(
-        4, "^VIOLATION after a kill[^\n]*destroyed.*locked.*passes once lock is removed", ended);
+        4,
+        "^VIOLATION after a kill[^\n]*destroyed.*failed sync.*locked.*passes once lock is removed",
+        ended);
     assertEquals(
-        List.of("damage", "leftover"),
+        List.of("damage", "damage", "leftover"),
         saved().objects("findings").stream().map(each -> each.text("harm", "")).toList());
   }
 
