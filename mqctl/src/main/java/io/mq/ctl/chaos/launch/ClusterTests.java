@@ -71,8 +71,9 @@ final class ClusterTests implements TestHost, AutoCloseable {
   }
 
   /**
-   * In a sandbox, root appears as nobody. A JVM takes that user's home from /etc/passwd, whatever
-   * $HOME says, and so would not find the settings and the libraries of the build.
+   * In a sandbox, root is mapped to the user "nobody". A JVM takes that user's home from
+   * /etc/passwd, whatever $HOME says, and so would not find the settings and the libraries of the
+   * build.
    */
   private static void keepHomeOfBuildTools(Map<String, String> variables) {
     String home = System.getProperty("user.home");

@@ -9,7 +9,7 @@ import java.util.Set;
 public final class CrashState {
 
   /** All that a check can see of a state. */
-  record Key(long identity, int promised) {}
+  public record Key(long identity, int promised) {}
 
   private final Replay replay;
   private final Crash crash;
@@ -97,7 +97,7 @@ public final class CrashState {
     return crash;
   }
 
-  Key key() {
+  public Key key() {
     return new Key(folder.identity(), promised());
   }
 

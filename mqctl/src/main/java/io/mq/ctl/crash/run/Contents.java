@@ -52,6 +52,10 @@ final class Contents {
         .filter(inode -> !(inode instanceof Inode.Directory));
   }
 
+  static boolean hasData(Folder folder, String path) {
+    return file(folder, path).filter(it -> size(it) > 0).isPresent();
+  }
+
   static long size(Inode inode) {
     return switch (inode) {
       case Inode.File file -> file.bytes().size();

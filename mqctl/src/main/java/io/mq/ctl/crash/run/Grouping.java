@@ -65,7 +65,7 @@ final class Grouping {
     /** The files with each kind of damage, by the event. */
     final Map<List<Object>, Set<String>> hit = new HashMap<>();
 
-    private final Map<List<Object>, Damage> damages = new HashMap<>();
+    private final Map<CrashState.Key, Damage> damages = new HashMap<>();
 
     private final Set<String> kinds = new HashSet<>();
 
@@ -76,19 +76,15 @@ final class Grouping {
 
     void add(CrashState state, Damage damage) {
       states.putIfAbsent(state, damage.sentence());
-      kinds.add(damage.kind());
-      damages.putIfAbsent(key(state), damage);
-      hit.computeIfAbsent(
-              List.of(Event.of(state, run.failure()), damage.kind()), _ -> new HashSet<>())
+      String kind = damage.kind();
+      kinds.add(kind);
+      damages.putIfAbsent(state.key(), damage);
+      hit.computeIfAbsent(List.of(Event.of(state, run.failure()), kind), _ -> new HashSet<>())
           .add(damage.file());
     }
 
-    private static List<Object> key(CrashState state) {
-      return List.of(state.folder().identity(), state.promised());
-    }
-
     Damage damage(CrashState state) {
-      return damages.get(key(state));
+      return damages.get(state.key());
     }
 
     @Override
@@ -98,7 +94,7 @@ final class Grouping {
           .flatMap(reason -> diagnosis.of(run, state, reason).stream())
           .filter(it -> subjectOf(it).equals(subject))
           .findFirst()
-          .ifPresent(it -> damages.putIfAbsent(key(state), it));
+          .ifPresent(it -> damages.putIfAbsent(state.key(), it));
       return damage(state) != null
           ? Answer.failed(damage(state).sentence())
           : answer.isKnown() ? Answer.PASSED : answer;

@@ -1,6 +1,7 @@
 package io.mq.ctl.crash.run;
 
 import static io.mq.ctl.crash.run.Contents.file;
+import static io.mq.ctl.crash.run.Contents.hasData;
 import static io.mq.ctl.crash.run.Contents.isSame;
 import static io.mq.ctl.crash.run.Contents.size;
 import static io.mq.ctl.crash.run.Contents.startsWith;
@@ -24,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -88,9 +88,7 @@ final class OldOrNew implements Rule {
         .filter(path -> !history.isOverwrittenUnread(path))
         .filter(
             path ->
-                file(state, path).filter(it -> size(it) > 0).isEmpty()
-                    && Stream.of(run.first(), clean.last())
-                        .allMatch(it -> file(it, path).filter(file -> size(file) > 0).isPresent()))
+                !hasData(state, path) && hasData(run.first(), path) && hasData(clean.last(), path))
         .findFirst();
   }
 
@@ -245,12 +243,12 @@ final class OldOrNew implements Rule {
 
   /** Between two commits, a database is neither old nor new, and its journal is gone. */
   private static boolean guards(String journal, String path, Folder state) {
-    Predicate<String> hasData = name -> file(state, name).filter(it -> size(it) > 0).isPresent();
+
     return journal.startsWith(path)
-        ? hasData.test(journal) || hasData.test(path)
+        ? hasData(state, journal) || hasData(state, path)
         : journal.startsWith(path.substring(0, path.lastIndexOf('/') + 1))
-            && hasData.test(journal)
-            && hasData.test(path);
+            && hasData(state, journal)
+            && hasData(state, path);
   }
 
   /** Returns the files of the start that differ in a state. */

@@ -1,6 +1,7 @@
 package io.mq.ctl.crash.run;
 
 import static io.mq.ctl.crash.run.Contents.file;
+import static io.mq.ctl.crash.run.Contents.hasData;
 import static io.mq.ctl.crash.run.Contents.isSame;
 import static io.mq.ctl.crash.run.Contents.size;
 
@@ -68,10 +69,6 @@ final class Replacements {
 
   boolean isEmpty() {
     return targets.values().stream().allMatch(List::isEmpty);
-  }
-
-  private static boolean hasData(Folder folder, String path) {
-    return file(folder, path).filter(it -> size(it) > 0).isPresent();
   }
 
   private boolean isVacated(String path) {
