@@ -124,6 +124,13 @@ class JunitIT {
         HttpRequest impatient = get.copy().timeout(Duration.ofMillis(500)).build();
         assertThrows(HttpTimeoutException.class, () -> http.send(impatient, discarding()));
       }
+      try (Fault _ = cluster.inject("overloaded", "n1", Map.of())) {
+        assertEquals(429, http.send(get.build(), discarding()).statusCode());
+      }
+      try (Fault _ = cluster.inject("reboot", "n1", Map.of())) {
+        HttpRequest impatient = get.copy().timeout(Duration.ofMillis(500)).build();
+        assertThrows(HttpTimeoutException.class, () -> http.send(impatient, discarding()));
+      }
 
       assertEquals(200, http.send(get.build(), discarding()).statusCode());
       assertFails("disk_faults: true", () -> cluster.powerLoss("n1"));

@@ -110,6 +110,20 @@ class SearchIT {
   }
 
   @Test
+  void a_nightly_job_stays_green_and_continues_in_a_new_checkout_unless_a_file_differs()
+      throws Exception {
+    writeTest("redis ping");
+    String night =
+        "mkdir %s && cp cluster.yaml test.sh %<s && cd %<s && echo %s > beans.xml && date >"
+            + " junit.xml && mqctl chaos search -f cluster.yaml --only kill,pause --skip points"
+            + " --for 500ms --time 100ms --allow-unfinished --runs ../runs -- sh ./test.sh";
+
+    assertSays(0, "UNDECIDED .* Left: n1:kill, n1:pause", shell(night.formatted("mon", "old")));
+    assertSays(0, "Continuing.* Left: n1:pause", shell(night.formatted("tue", "old")));
+    assertSays(0, "UNDECIDED .* Left: n1:kill, n1:pause", shell(night.formatted("wed", "new")));
+  }
+
+  @Test
   void failures_during_an_outage_convict_only_if_availability_is_demanded() throws Exception {
     writeTest("redis ping || { echo 'AssertionError: expected 200, got 500'; exit 1; }");
 

@@ -181,6 +181,11 @@ public enum Outage {
     return !has(AS_IT_WAS) && !has(REFUSAL);
   }
 
+  /** Returns true if the callers keep connections to a process that is gone. */
+  public boolean leavesDeadConnections() {
+    return endsInSilence() && !has(Open.CLOSED);
+  }
+
   /** Returns true if it needs data in a volume, and a cluster under supervisors. */
   public boolean needsDisk() {
     return has(WITH_ONLY_SYNCED) || error.isPresent();
@@ -196,7 +201,7 @@ public enum Outage {
    * forget an address, or to end the pause between two attempts.
    */
   public boolean isSlowToEnd() {
-    return (endsInSilence() && !has(Open.CLOSED)) || has(AT_NEW_ADDRESS) || has(OVER_A_MINUTE);
+    return leavesDeadConnections() || has(AT_NEW_ADDRESS) || has(OVER_A_MINUTE);
   }
 
   /** Returns the longest time that it may need to take effect. */

@@ -42,8 +42,10 @@ public record Inputs(String command, String files, Optional<String> contents) {
   private static final int MAX_VISITS = 100_000;
   private static final long MAX_BYTES = 1 << 30;
 
+  /** Logs and reports. Other XML files are often settings. */
   private static final Pattern OUTPUT =
-      Pattern.compile("(?!pom[.]xml).*[.](log|out|pyc|tap|xml|git)");
+      Pattern.compile(
+          ".*[.](log|out|pyc|tap|git)|(TEST-.*|.*(junit|report|results?|coverage))[.]xml");
 
   /** Tests write logs and reports beside the sources, and those must not start a search afresh. */
   private static final Pattern SOURCE =
@@ -171,13 +173,15 @@ public record Inputs(String command, String files, Optional<String> contents) {
 
     @Override
     public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-      if (file.equals(root)
-          || SOURCE.matcher(file.getFileName().toString()).matches()
-          || (attributes.isRegularFile() && Files.isExecutable(file))) {
+      boolean isSource =
+          file.equals(root)
+              || SOURCE.matcher(file.getFileName().toString()).matches()
+              || (attributes.isRegularFile() && Files.isExecutable(file));
+      if (isSource) {
         times.add(file + " " + attributes.size() + " " + attributes.lastModifiedTime());
       }
       if (Files.isRegularFile(file)
-          && (file.equals(root) || !OUTPUT.matcher(file.getFileName().toString()).matches())) {
+          && (isSource || !OUTPUT.matcher(file.getFileName().toString()).matches())) {
         sum(file, file.toFile().length());
       }
       return ++visits < MAX_VISITS ? FileVisitResult.CONTINUE : FileVisitResult.TERMINATE;

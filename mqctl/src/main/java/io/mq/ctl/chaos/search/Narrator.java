@@ -26,7 +26,7 @@ record Narrator(Consumer<String> out, List<Finding> announced) {
     this(out, new ArrayList<>());
   }
 
-  /** Tells of each bug once, as soon as it is confirmed. */
+  /** Reports each bug once, as soon as it is confirmed. */
   void announce(Progress progress) {
     for (Finding finding : progress.findings()) {
       if (finding.isProven()

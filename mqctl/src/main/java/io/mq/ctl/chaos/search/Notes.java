@@ -1,9 +1,13 @@
 package io.mq.ctl.chaos.search;
 
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
+import io.mq.ctl.chaos.search.loop.Cell;
 import io.mq.ctl.chaos.search.loop.Progress;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Service;
+import io.mq.ctl.chaos.verdict.Symptom;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -59,6 +63,12 @@ final class Notes {
           "The tests pass only once on a cluster, so each trial got a new one, and ran them only"
               + " after its outage.");
     }
+    if (onlyDeadConnectionsHurt(progress.cells())) {
+      notes.add(
+          "The system got over a kill, but not over an outage that closes no connection. A client"
+              + " notices such an outage only by a timeout or a heartbeat, after which it must"
+              + " connect again.");
+    }
     progress.cells().stream()
         .filter(
             cell ->
@@ -70,5 +80,16 @@ final class Notes {
         .distinct()
         .forEach(notes::add);
     return notes;
+  }
+
+  private static boolean onlyDeadConnectionsHurt(List<Cell> cells) {
+    List<Service> killed =
+        cells.stream()
+            .filter(it -> it.outage() == Outage.plainest(Open.CLOSED) && it.is(Outcome.Kind.BACK))
+            .map(Cell::service)
+            .toList();
+    return cells.stream()
+        .filter(it -> it.isViolation() && it.outcome().shows(Symptom.Kind::isLateness))
+        .anyMatch(it -> it.outage().leavesDeadConnections() && killed.contains(it.service()));
   }
 }

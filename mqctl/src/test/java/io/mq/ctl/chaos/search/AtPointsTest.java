@@ -14,6 +14,7 @@ import io.mq.ctl.chaos.search.Model.Effect;
 import io.mq.ctl.chaos.search.judge.Finding;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Move;
+import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.os.disk.DiskError;
@@ -183,6 +184,42 @@ class AtPointsTest {
     assertEquals(
         List.of(tried.place() + ": ok"),
         lines.stream().map(line -> line.replaceFirst("^\\[.*?] ", "")).toList());
+  }
+
+  @Test
+  void a_deep_search_also_finds_a_bug_in_the_files_of_a_dependency() {
+    Model model = Stories.shop(Model.Effect.EXITS, (hit, _, _) -> hit.crashesAt("write wal"));
+    Options usual = SimulatedSearch.options("", "");
+    Options deep =
+        new Options(
+            usual.selection(),
+            0,
+            usual.longMillis(),
+            1,
+            usual.backWithinMillis(),
+            usual.patientMillis(),
+            true);
+
+    assertEquals(Status.OK, new SimulatedSearch(model, 1, usual).call(HOURS).status());
+    assertEquals(
+        Status.VIOLATION, new SimulatedSearch(model, 1, deep).callUntilViolation(HOURS).status());
+  }
+
+  @Test
+  void a_lucky_power_loss_does_not_lead_to_damaging_the_files_of_a_dependency() {
+    Model model =
+        Stories.shop(
+                Model.Effect.WRONG_ONCE,
+                (hit, _, _) -> hit.spot().isEmpty() && hit.move().outage() == Outage.POWER_LOSS)
+            .with(it -> it.speaksHttp = true);
+
+    assertEquals(
+        List.of(Outage.KILL),
+        search(model, "", "").call(HOURS).progress().tallies().stream()
+            .filter(it -> it.point().contains("wal/"))
+            .map(it -> it.outage())
+            .distinct()
+            .toList());
   }
 
   @Test

@@ -183,10 +183,11 @@ class LoopTest {
   void an_outage_that_the_user_has_left_out_gets_no_finding_when_it_fails_once() {
     SimulatedSearch search =
         search(soundShop(), "kill before sync wal/*", "")
+            .withJobs(1)
             .distorting(failingOnce(Symptom.Kind.EXIT))
             .call(HOURS);
 
-    Task.Try first = (Task.Try) search.jobs.get(1).job().task();
+    Task.Try first = (Task.Try) trials(search).getFirst().job().task();
     assertEquals("db:kill", first.attempts().getFirst().key());
     assertEquals(Status.OK, search.status(), search.verdict());
   }
@@ -257,14 +258,53 @@ class LoopTest {
   @Test
   void clusters_work_side_by_side_only_while_the_machine_has_room() {
     assertTrue(search(soundShop(), "", "").call(HOURS).mostAtOnce() >= 4);
-    assertEquals(
-        1, search(Models.named("a busy machine").fixed(), "", "").call(HOURS).mostAtOnce());
+    List<SimulatedSearch.Running> trials =
+        trials(search(Models.named("a busy machine").fixed(), "", "").call(HOURS));
+    assertTrue(trials.stream().noneMatch(it -> hasCompany(it, trials)));
     assertEquals(
         2,
         search(Models.named("a busy machine").fixed(), "", "")
             .withJobs(2)
             .call(HOURS)
             .mostAtOnce());
+  }
+
+  @Test
+  void on_a_busy_machine_other_trials_still_run_beside_a_long_outage() {
+    List<SimulatedSearch.Running> trials =
+        trials(search(soundShop().with(it -> it.otherLoad = 2), "", "").call(HOURS));
+
+    assertTrue(
+        trials.stream().anyMatch(it -> it.millis() > Outage.LONG_MILLIS && hasCompany(it, trials)));
+  }
+
+  private static List<SimulatedSearch.Running> trials(SimulatedSearch search) {
+    return search.jobs.stream().filter(it -> it.job().task() instanceof Task.Try).toList();
+  }
+
+  private static boolean hasCompany(
+      SimulatedSearch.Running one, List<SimulatedSearch.Running> all) {
+    return all.stream()
+            .filter(it -> it.startMillis() < one.endMillis() && one.startMillis() < it.endMillis())
+            .count()
+        > 1;
+  }
+
+  @Test
+  void a_client_that_fails_a_failover_does_not_hide_the_bug_of_a_plainer_outage() {
+    Model model =
+        shop(
+            Effect.DAMAGE,
+            (hit, _, _) ->
+                List.of(Outage.FAILOVER, Outage.LONG_STOP).contains(hit.move().outage()));
+
+    SimulatedSearch search = search(model, "", "").call(500_000);
+
+    assertEquals(
+        List.of("db:long-stop", "db:failover"),
+        search.progress().cells().stream().filter(Cell::isViolation).map(Cell::name).toList());
+    assertEquals(
+        "shown by: db:long-stop", search.result().entries().getFirst().details().getFirst());
   }
 
   @Test
@@ -362,31 +402,6 @@ class LoopTest {
               .orElseThrow();
       assertEquals(seenMillis, repeat.startMillis(), "seed " + seed);
     }
-  }
-
-  @Test
-  void no_other_trial_begins_while_the_first_exit_is_confirmed() {
-    Model light = Models.named("crash while installing a snapshot").with(it -> it.processors = 0.3);
-    List<SimulatedSearch.Running> jobs = search(light, "", "").call(600_000).jobs;
-
-    SimulatedSearch.Running repeat =
-        jobs.stream()
-            .filter(it -> it.job().task() instanceof Task.Repeat)
-            .findFirst()
-            .orElseThrow();
-    SimulatedSearch.Running control =
-        jobs.stream()
-            .filter(it -> it.job().task() instanceof Task.Control)
-            .findFirst()
-            .orElseThrow();
-    assertEquals(
-        List.of(control),
-        jobs.stream()
-            .filter(
-                it ->
-                    it.startMillis() > repeat.startMillis()
-                        && it.startMillis() < control.endMillis())
-            .toList());
   }
 
   @Test

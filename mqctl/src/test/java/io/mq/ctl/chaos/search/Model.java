@@ -165,8 +165,10 @@ final class Model {
       String nodes, Occasion occasion, long periodMillis, long unsyncedBytes, List<String> names) {
     for (String each : names) {
       boolean isFile = Point.Kind.of(each).orElseThrow() == Point.Kind.FILE;
+      boolean syncs = each.startsWith("sync");
       boolean grows = each.startsWith("write") || each.startsWith("create");
-      Point point = new Point(each, each.startsWith("sync"), grows, isFile ? unsyncedBytes : 0);
+      Point point =
+          new Point(each, syncs, grows, isFile ? unsyncedBytes : 0, syncs ? unsyncedBytes : 0);
       spots.add(new Spot(List.of(nodes.split(" ")), point, occasion, periodMillis));
     }
     return this;

@@ -356,10 +356,16 @@ final class Models {
                     hit.move().outage() == Outage.CUT_OFF && hit.move().forMillis() > 10_000));
   }
 
+  /** Three nodes that catch up in about as many steps as etcd does. */
+  private static Model replicas(String name) {
+    return server(name, 3, 3_000)
+        .at(THREE, Occasion.CATCH_UP, 0, 1, numbered("write received/%s after start", 14));
+  }
+
   /** Clusters whose bug is in the code with which a node catches up. */
   private static List<Model> catchUps() {
     return List.of(
-        server("crash while installing a snapshot", 3, 3_000)
+        replicas("crash while installing a snapshot")
             .at(
                 THREE,
                 Occasion.CATCH_UP,
@@ -370,8 +376,7 @@ final class Models {
                     "rename received.tmp after sync",
                     "write state after rename"))
             .bug(Effect.EXITS, (hit, _, _) -> hit.crashesAt("write state")),
-        server("received snapshot has the name of a routine one", 3, 3_000)
-            .at(THREE, Occasion.CATCH_UP, 0, 1, numbered("write received/%s after start", 8))
+        replicas("received snapshot has the name of a routine one")
             .at(
                 THREE,
                 Occasion.CATCH_UP,
@@ -381,7 +386,7 @@ final class Models {
             .bug(
                 Effect.EXITS,
                 (hit, _, _) -> hit.crashesAt("create snap.tmp") && hit.isCatchingUp()),
-        server("catch-up without syncs", 3, 3_000)
+        replicas("catch-up without syncs")
             .at(THREE, Occasion.CATCH_UP, 0, 4 << 20, List.of("write wal/#.wal after sync"))
             .bug(
                 Effect.DAMAGE,

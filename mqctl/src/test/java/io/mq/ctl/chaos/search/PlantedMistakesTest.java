@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PlantedMistakesTest {
   private static final String SEARCH = DrawnSystems.class.getPackageName();
 
-  /** Loads the search anew, with one mistake. */
+  /** Loads a copy of the search that has one mistake. */
   private static final class Planter extends ClassLoader {
     private final String type;
     private final ClassTransform mistake;

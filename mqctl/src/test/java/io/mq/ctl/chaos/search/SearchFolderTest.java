@@ -129,4 +129,18 @@ class SearchFolderTest {
       }
     }
   }
+
+  @Test
+  void a_search_of_release_a59f34a1_keeps_its_cells_and_points_and_is_finished()
+      throws IOException {
+    SimulatedSearch search = ofRelease("a59f34a1-points.json", options("kill,pause", ""));
+
+    assertTrue(
+        search
+            .verdict()
+            .endsWith("1 of the 15 points that this load reached were tried, in 3 trials."),
+        search.verdict());
+    assertTrue(search.call(HOURS).progress().isFinished());
+    assertEquals(List.of("n1", "back in 1 s (12)", "back in 1 s"), Stories.column(search, 0));
+  }
 }

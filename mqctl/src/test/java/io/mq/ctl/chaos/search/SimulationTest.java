@@ -136,7 +136,7 @@ class SimulationTest {
 
   @Test
   @Tag("soak")
-  @Tag("long")
+  @Tag("share-8")
   void all_models_together_are_clearly_slower_without_any_one_heuristic() {
     List<Model> all = Stream.concat(models(false).stream(), models(true).stream()).toList();
     int seeds = Math.ceilDiv(SEEDS, 2);

@@ -137,6 +137,27 @@ class TableTest {
   }
 
   @Test
+  void a_wait_on_a_dead_connection_gets_advice_and_does_not_put_off_another_bug() {
+    Model model =
+        shop(
+            Effect.DAMAGE,
+            (hit, _, _) ->
+                hit.node().equals("n1")
+                    && List.of(Outage.VANISH, Outage.REBOOT).contains(hit.move().outage()));
+    SimulatedSearch search = search(model, "", "").withJobs(1).call(HOURS);
+    List<Outage> repeatedAmongTrials =
+        search.jobs.reversed().stream()
+            .map(it -> it.job().task())
+            .dropWhile(it -> !(it instanceof Task.Try))
+            .filter(Task.Repeat.class::isInstance)
+            .map(it -> it.run().orElseThrow().moves().getFirst().outage())
+            .toList();
+
+    assertEquals(List.of(Outage.VANISH, Outage.REBOOT), repeatedAmongTrials.reversed());
+    assertTrue(search.result().notes().getLast().contains("only by a timeout or a heartbeat"));
+  }
+
+  @Test
   void cells_that_fail_for_one_cause_are_one_entry_that_lists_them() {
     SimulatedSearch search =
         search(shop(Effect.EXITS, (hit, _, _) -> hit.stops()), "db,kill,restart", "points")

@@ -157,8 +157,6 @@ public record Finding(
     List<Recipe> guesses = new ArrayList<>();
     if (outcome.shows(Symptom.Kind::isWrongResult)) {
       guesses.addAll(recipe.halves());
-    } else if (endsRound()) {
-      guesses.add(recipe.with(List.of(subject())));
     }
     for (int i = 0; i < options.confirmations(); i++) {
       guesses.add(recipe);
@@ -169,17 +167,9 @@ public record Finding(
     return guesses;
   }
 
-  /** An exit ends a round at once, so its last trial is the likeliest cause. */
-  private boolean endsRound() {
-    return outcome.shows(Symptom.Kind.EXIT::equals)
-        && recipe.steps().size() > 1
-        && subject().aimed() >= 0
-        && !subject().isChained();
-  }
-
   /** Returns true if a new cluster has played all of it in vain. */
   public boolean hasMissed() {
-    return proof.repeats() == 0 ? cursor > (endsRound() ? 1 : 0) : proof.tries() > proof.repeats();
+    return proof.repeats() == 0 ? cursor > 0 : proof.tries() > proof.repeats();
   }
 
   /** Counts a run on a new cluster. */

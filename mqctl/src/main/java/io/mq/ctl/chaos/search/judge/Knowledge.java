@@ -40,7 +40,7 @@ public final class Knowledge {
 
     List<Finding> findings();
 
-    public long slowestMillis();
+    long slowestMillis();
   }
 
   public Knowledge(Layout layout, Options options, Saved saved) {

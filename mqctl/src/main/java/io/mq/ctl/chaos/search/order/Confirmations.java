@@ -7,7 +7,6 @@ import io.mq.ctl.chaos.search.model.Attempt.Share;
 import io.mq.ctl.chaos.search.model.Move;
 import io.mq.ctl.chaos.search.model.Recipe;
 import io.mq.ctl.chaos.search.model.Task;
-import io.mq.ctl.chaos.verdict.Symptom;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -35,10 +34,16 @@ final class Confirmations {
     this.findings = known.findings;
   }
 
-  /** Returns the job that is closest to a first verdict: of a finding that has not missed yet. */
-  Optional<Shares.Offer> urgent() {
+  /**
+   * Returns the job that is closest to a verdict on a new bug: of a finding that has not missed
+   * yet.
+   *
+   * @param hasTime if not, a search that has a violation only finishes what has been repeated
+   */
+  Optional<Shares.Offer> urgent(boolean hasTime) {
     return free().stream()
-        .filter(this::isUrgent)
+        .filter(it -> !it.isProven() && !it.hasMissed() && !isOldNews(it))
+        .filter(it -> hasTime || !findings.hasViolation() || it.proof().repeats() > 0)
         .findFirst()
         .filter(
             _ ->
@@ -47,20 +52,6 @@ final class Confirmations {
                         .allMatch(Finding::isLateByMinutes)
                     && running.size() < 2)
         .map(this::offer);
-  }
-
-  private boolean isUrgent(Finding finding) {
-    return !findings.hasViolation() && !finding.hasMissed();
-  }
-
-  /**
-   * Returns true while such a job runs for an exit. That needs no quiet machine, but new trials
-   * beside it would slow down the starts of its clusters, and so the first verdict.
-   */
-  boolean isConfirmingFirstExit() {
-    return running.stream()
-        .flatMap(id -> findings.get(id).stream())
-        .anyMatch(it -> isUrgent(it) && it.outcome().shows(Symptom.Kind.EXIT::equals));
   }
 
   /**
@@ -77,11 +68,19 @@ final class Confirmations {
         .map(this::offer);
   }
 
-  /** One bug often shows in many cells. Its first conviction tells the user what to fix. */
+  /**
+   * One bug often shows in many cells, and its first conviction tells the user what to fix. But a
+   * client that waits on a dead connection does not explain a failure after its connections were
+   * closed.
+   */
   private boolean isOldNews(Finding finding) {
     return finding.subject().isCell()
         && finding.recipe().steps().size() == 1
         && findings.all().stream()
+            .filter(
+                it ->
+                    !it.subject().outage().leavesDeadConnections()
+                        || finding.subject().outage().leavesDeadConnections())
             .anyMatch(it -> it.isProven() && it.proof().repeats() > 0 && it.hasCauseOf(finding));
   }
 

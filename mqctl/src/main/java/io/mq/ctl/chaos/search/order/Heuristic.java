@@ -18,6 +18,6 @@ public enum Heuristic {
   DEPENDENCIES_FIRST,
   /** The kinds of work get unequal shares of the time. */
   WEIGHTED_SHARES,
-  /** The first finding is confirmed before anything else is tried. */
+  /** A finding that looks like a new bug is confirmed before anything else is tried. */
   CONFIRM_FIRST
 }

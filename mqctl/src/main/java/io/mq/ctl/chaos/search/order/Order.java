@@ -31,9 +31,6 @@ public final class Order {
   private boolean isBaselineRunning;
   private boolean hasBegun;
 
-  /** What the first run without faults has cost in this call, or else a guess. */
-  private long baselineMillis;
-
   public Order(
       Knowledge known,
       Plan plan,
@@ -47,7 +44,6 @@ public final class Order {
     rounds = new Rounds(new Ranking(known, plan, heuristics));
     confirmations = new Confirmations(known);
     confirmsFirst = heuristics.contains(Heuristic.CONFIRM_FIRST);
-    baselineMillis = shares.spentMillis(Share.CALM);
   }
 
   public Map<String, Long> spentMillis() {
@@ -61,16 +57,16 @@ public final class Order {
   /**
    * Returns the jobs to begin now.
    *
-   * @param leftMillis of this call. When none are left, only a first violation is still worked for.
+   * @param leftMillis of this call. When none are left, only urgent findings are still confirmed.
    *     However short the time is, each call gets further than the one before
    */
   public List<Job> next(long leftMillis) {
     List<Job> jobs = new ArrayList<>();
     while (known.baseline.obstacle().isEmpty()) {
       List<Shares.Offer> chosen =
-          lanes.busy() == 0 || admitsMore()
+          lanes.busy() == 0 || (lanes.hasRoom() && known.safety.isAllowed())
               ? choose(hasBegun ? leftMillis : Math.max(1, leftMillis))
-              : beyondLimit();
+              : beyondLimit(leftMillis);
       if (chosen.isEmpty() || (lanes.busy() > 0 && chosen.getFirst().demand().get().isAlone())) {
         break;
       }
@@ -82,17 +78,11 @@ public final class Order {
     return jobs;
   }
 
-  private boolean admitsMore() {
-    return lanes.hasRoom()
-        && known.safety.isAllowed()
-        && !(confirmsFirst && confirmations.isConfirmingFirstExit());
-  }
-
   /** On a full machine, the first verdict would otherwise wait for a minute of other trials. */
-  private List<Shares.Offer> beyondLimit() {
+  private List<Shares.Offer> beyondLimit(long leftMillis) {
     boolean mayAdd =
         confirmsFirst && lanes.hasSpare() && known.safety.isAllowed() && !known.baseline.isUrgent();
-    return mayAdd ? confirmations.urgent().stream().toList() : List.of();
+    return mayAdd ? confirmations.urgent(leftMillis > 0).stream().toList() : List.of();
   }
 
   /** Returns one job, or several that must begin together, or none. */
@@ -103,7 +93,7 @@ public final class Order {
       return baseline.stream().toList();
     }
     Optional<Shares.Offer> urgent =
-        confirmations.urgent().filter(_ -> leftMillis <= 0 || confirmsFirst);
+        confirmations.urgent(leftMillis > 0).filter(_ -> leftMillis <= 0 || confirmsFirst);
     if (urgent.isPresent() || leftMillis <= 0) {
       return urgent.stream().toList();
     }
@@ -112,13 +102,7 @@ public final class Order {
     }
     List<Shares.Offer> offers = new ArrayList<>(rounds.offers(leftMillis));
     confirmations.offer(!offers.isEmpty()).ifPresent(offers::add);
-    // A long outage would hold up the pair of runs that lets it wait beside the other trials.
-    if (lanes.most() > 1
-        && known.safety.answer() == ParallelSafety.Answer.UNKNOWN
-        && offers.size() > 1
-        && lanes.limit() > 1) {
-      offers.removeIf(offer -> offer.share() == Share.LONG_CELLS);
-    }
+
     // A long run holds up the end of a call, and any job that must run alone. So it never fills a
     // gap in which other work is only waiting.
     baseline
@@ -142,20 +126,11 @@ public final class Order {
         () -> demand);
   }
 
-  /**
-   * A search that finds its bug at once should not wait for this, so by default it comes after half
-   * as much work as the first run took. With a slow suite, the pair costs half of one trial, and
-   * comes first.
-   */
+  /** Also on a busy machine, since the long outages can then wait beside the other trials. */
   private boolean isPairWorthIt(long leftMillis) {
-    boolean isSlow = known.pace().outlastsOutage() && !known.baseline.passesOnce();
-    // The start of the second cluster fills the machine for a moment, which must not undo the plan.
     return known.safety.answer() == ParallelSafety.Answer.UNKNOWN
-        && (lanes.limit() > 1 || lanes.up() > 1)
-        && (lanes.isFixed()
-            || isSlow
-            || shares.totalMillis() - shares.spentMillis(Share.CALM) >= baselineMillis / 2)
-        && leftMillis > (isSlow ? baselineMillis : 2 * baselineMillis)
+        && lanes.hasSpare()
+        && leftMillis > known.pace().usualMillis()
         && plan.attempts().filter(known::isOpen).limit(WORTH_A_PAIR).count() == WORTH_A_PAIR;
   }
 
@@ -189,7 +164,7 @@ public final class Order {
     // A job that runs alone takes the time of all lanes.
     shares.end(
         job, millis * (lanes.demandsQuiet(job) && known.safety.isAllowed() ? lanes.limit() : 1));
-    baselineMillis = known.baseline.pace().isEmpty() ? millis : baselineMillis;
+
     lanes.end(job, begun, millis, isKept);
     confirmations.end(job.task());
     if (job.task() instanceof Task.Try task) {

@@ -38,10 +38,15 @@ record Ranking(Knowledge known, Plan plan, Set<Heuristic> heuristics) {
       return List.of(attempt.share(), attempt.outage(), attempt.aim().manner(), addsLittle());
     }
 
-    /** Returns how many turns its kind of fault gets for one of an error of the disk. */
+    /** Returns how many turns its kind of fault gets, compared with the others. */
     double turns() {
       Outage outage = attempt.outage();
-      return outage.error().isPresent() ? 1 : addsLittle() ? 0.5 : outage.needsDisk() ? 2 : 4;
+      if (outage.error().isPresent()) {
+        // While a node catches up, each error needs a long outage of its own. Dozens of crashes
+        // share one.
+        return attempt.isLong() ? 0.1 : 1;
+      }
+      return addsLittle() ? 0.5 : outage.needsDisk() ? 2 : 4;
     }
   }
 

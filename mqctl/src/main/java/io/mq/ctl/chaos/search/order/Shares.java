@@ -47,14 +47,6 @@ final class Shares {
     return new TreeMap<>(spentMillis);
   }
 
-  long spentMillis(Share share) {
-    return spentMillis.getOrDefault(share.name(), 0L);
-  }
-
-  long totalMillis() {
-    return spentMillis.values().stream().mapToLong(Long::longValue).sum();
-  }
-
   /**
    * Counts the job that each is about to get. Otherwise each kind that has had no time yet would go
    * first, however light it is, and jobs of minutes would keep the weighty kinds waiting.
@@ -64,7 +56,7 @@ final class Shares {
   }
 
   private long due(Offer offer) {
-    long millis = spentMillis(offer.share()) + offer.millis();
+    long millis = spentMillis.getOrDefault(offer.share().name(), 0L) + offer.millis();
     for (Running other : running.values()) {
       millis += other.share() == offer.share() ? other.millis() : 0;
     }

@@ -102,13 +102,20 @@ record AtPoints(Knowledge known, Plan plan) {
   /** Returns the nodes on which an outage is wanted at a point, even if they cannot stand it. */
   List<String> chosen(KnownPoint point, Outage outage, boolean isLead) {
     return nodes(point).stream()
-        .filter(
-            node -> isLead || point.point().kind() != Point.Kind.FILE || !plan.sparesFiles(node))
+        .filter(node -> !isSpared(point, node) || (isLead && !outage.needsDisk()))
         .map(known.layout::service)
         .filter(service -> service.fits().contains(outage))
         .filter(service -> known.options.selection().includes(service, outage, point.point()))
         .map(Service::node)
         .toList();
+  }
+
+  /**
+   * Returns true for a call on a file of a dependency. A lead may use it to time a kill or a pause,
+   * but never to damage the file, since that would test the dependency.
+   */
+  private boolean isSpared(KnownPoint point, String node) {
+    return point.point().kind() == Point.Kind.FILE && plan.sparesFiles(node);
   }
 
   /** Only the leader may reach a point, and on the next cluster another node leads. */

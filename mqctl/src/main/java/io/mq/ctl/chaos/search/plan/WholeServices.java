@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.search.plan;
 
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Lasts;
+import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.chaos.search.judge.Knowledge;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Attempt.Share;
@@ -70,7 +71,10 @@ record WholeServices(Knowledge known, Plan plan) {
     boolean isLong = outage.has(Lasts.OVER_A_MINUTE);
     long forMillis = isLong ? known.options.longMillis() : pace.forMillis();
     Move move = Move.after(pace.atMillis(), outage, selector, forMillis).in(Move.Form.WHOLE);
-    Share share = isLong ? Share.LONG_CELLS : Share.TABLE;
+    // Nothing ever answers on such connections. Many clients then wait for minutes, and confirming
+    // that would hold up the search for the application's own bugs.
+    boolean mayWaitLong = outage.leavesDeadConnections() && outage.has(Returns.AT_NEW_ADDRESS);
+    Share share = isLong || mayWaitLong ? Share.LONG_CELLS : Share.TABLE;
     if (!known.layout.hasTests() && outage.needsCallers()) {
       share = Share.CELLS_OF_PEERS;
     }
