@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -220,6 +221,27 @@ class AtPointsTest {
             .map(it -> it.outage())
             .distinct()
             .toList());
+  }
+
+  @Test
+  void a_wrong_answer_that_one_new_cluster_misses_is_still_confirmed_before_other_trials() {
+    for (int missed : List.of(2, 3)) {
+      AtomicInteger strikes = new AtomicInteger();
+      Model model =
+          Stories.shop(
+                  Model.Effect.WRONG_ONCE,
+                  (hit, _, _) ->
+                      hit.crashesAt("reply INSERT") && strikes.incrementAndGet() != missed)
+              .with(it -> it.speaksHttp = true);
+      SimulatedSearch search = search(model, "", "").withJobs(1).callUntilViolation(HOURS);
+
+      assertEquals(Status.VIOLATION, search.status());
+      assertTrue(
+          search.jobs.stream()
+              .map(it -> it.job().task())
+              .dropWhile(it -> !(it instanceof Task.Repeat))
+              .noneMatch(Task.Try.class::isInstance));
+    }
   }
 
   @Test

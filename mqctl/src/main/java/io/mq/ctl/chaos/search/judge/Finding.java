@@ -158,18 +158,25 @@ public record Finding(
     if (outcome.shows(Symptom.Kind::isWrongResult)) {
       guesses.addAll(recipe.halves());
     }
-    for (int i = 0; i < options.confirmations(); i++) {
+    // A test that failed once has more likely won a race than met a late effect. And each run of
+    // the
+    // tests in a long history would have to be outweighed by several without faults.
+    int beforeHistory = mayBeChance ? options.confirmations() : 1;
+    for (int i = 1; i <= options.confirmations(); i++) {
       guesses.add(recipe);
-      if (i == 0 && !first.history().equals(recipe)) {
+      if (i == beforeHistory && !first.history().equals(recipe)) {
         guesses.add(first.history());
       }
     }
     return guesses;
   }
 
-  /** Returns true if a new cluster has played all of it in vain. */
-  public boolean hasMissed() {
-    return proof.repeats() == 0 ? cursor > 0 : proof.tries() > proof.repeats();
+  /**
+   * Returns true if most new clusters have not shown it. One miss says little about a race at a
+   * point.
+   */
+  public boolean isElusive() {
+    return proof.tries() > 2 * proof.repeats() + (isAtPoint() ? 1 : 0);
   }
 
   /** Counts a run on a new cluster. */
@@ -184,7 +191,7 @@ public record Finding(
             || (isLateByMinutes() && result.outcome().shows(Symptom.Kind::isLateness));
 
     boolean shows = result.accuses() && isAsBad && counts;
-    int runs = result.tests().runs();
+    int runs = Math.max(1, result.tests().runs());
     if (proof.repeats() == 0 && shows) {
       int tries = Collections.frequency(guesses(options).subList(0, cursor + 1), tried);
       return adopting(tried, result, proof.counting(tries, 1, runs));

@@ -35,14 +35,13 @@ final class Confirmations {
   }
 
   /**
-   * Returns the job that is closest to a verdict on a new bug: of a finding that has not missed
-   * yet.
+   * Returns the job that is closest to a verdict on a new bug.
    *
    * @param hasTime if not, a search that has a violation only finishes what has been repeated
    */
   Optional<Shares.Offer> urgent(boolean hasTime) {
     return free().stream()
-        .filter(it -> !it.isProven() && !it.hasMissed() && !isOldNews(it))
+        .filter(it -> !it.isProven() && !it.isElusive() && !isOldNews(it))
         .filter(it -> hasTime || !findings.hasViolation() || it.proof().repeats() > 0)
         .findFirst()
         .filter(
