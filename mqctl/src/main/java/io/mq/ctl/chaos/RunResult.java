@@ -13,8 +13,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A run that has been judged. */
-public record RunResult(RunFolder folder, RunVerdict verdict, Optional<MaelstromFigures> figures) {
+/**
+ * A run that has been judged.
+ *
+ * @param arguments those that repeat it; empty until it is saved
+ */
+public record RunResult(
+    RunFolder folder,
+    RunVerdict verdict,
+    Optional<MaelstromFigures> figures,
+    Map<String, Object> arguments) {
 
   /**
    * Judges a run from its folder alone, and changes nothing in it.
@@ -24,11 +32,11 @@ public record RunResult(RunFolder folder, RunVerdict verdict, Optional<Maelstrom
   public static RunResult judge(RunFolder folder) throws IOException {
     RunVerdict verdict = RunVerdict.judge(folder, Rules.ALL);
     return new RunResult(
-        folder, verdict, MaelstromFigures.read(folder, verdict.history().history()));
+        folder, verdict, MaelstromFigures.read(folder, verdict.history().history()), Map.of());
   }
 
   /** Writes the files that follow from the verdict, with the arguments that repeat the run. */
-  public void save(Map<String, Object> arguments) throws IOException {
+  public RunResult save(Map<String, Object> arguments) throws IOException {
     DiskFindings disks = verdict.facts().disks();
     if (!disks.records().isEmpty()) {
       Files.writeString(folder.syncs(), Json.write(disks.syncs()) + "\n");
@@ -36,6 +44,7 @@ public record RunResult(RunFolder folder, RunVerdict verdict, Optional<Maelstrom
     Map<String, Object> json = asMap();
     json.put("run", arguments);
     Files.writeString(folder.verdict(), Json.writePretty(json) + "\n");
+    return new RunResult(folder, verdict, figures, arguments);
   }
 
   /** Returns everything for programs. The names are stable. */

@@ -78,15 +78,6 @@ public final class Choices {
   /** Whether a built-in workload gets fewer clients and a lower rate by default. */
   public boolean isLight;
 
-  /** The time after which a test hangs, unless the options have one. */
-  public Optional<Long> testTimeoutMillis = Optional.empty();
-
-  /** The test cases that fail under any outage, unless the options name them. */
-  public Optional<String> fragile = Optional.empty();
-
-  /** Lets the tests run only once, so long after the faults, unless the options say when. */
-  public Optional<Long> onceAfterMillis = Optional.empty();
-
   public final List<WorkloadPlan.Option> options = new ArrayList<>();
 
   /** The driver's settings in an earlier run. They replace all of the above, except the tests. */
@@ -117,7 +108,18 @@ public final class Choices {
    * @throws ClusterException if the cluster is missing, or the workload is unknown
    */
   public Trial trial(Path runs, String name) {
-    WorkloadPlan plan = recorded.orElseGet(this::workloadPlan);
+    return trial(runs, name, backWithinMillis, List.of());
+  }
+
+  /**
+   * Returns one of the trials of a search, and leaves these choices as they are.
+   *
+   * @param limitMillis replaces the chosen limit for coming back
+   * @param defaults apply unless an option of the same name was chosen
+   */
+  public Trial trial(
+      Path runs, String name, Optional<Long> limitMillis, List<WorkloadPlan.Option> defaults) {
+    WorkloadPlan plan = recorded.orElseGet(() -> workloadPlan(limitMillis, defaults));
     Driver.Plan driver =
         tests.isPresent()
             ? new CommandDriver.Commands(plan, tests.get())
@@ -141,7 +143,8 @@ public final class Choices {
         .orElseGet(() -> Systems.defaultWorkload(program()));
   }
 
-  private WorkloadPlan workloadPlan() {
+  private WorkloadPlan workloadPlan(
+      Optional<Long> limitMillis, List<WorkloadPlan.Option> defaults) {
     Workload kind = workload();
     WorkloadPlan usual = WorkloadPlan.DEFAULT;
     boolean isSdk = kind.equals(QueueWorkload.SQS);
@@ -161,21 +164,15 @@ public final class Choices {
         // The idle time is the default, but not if it comes from the limit for coming back.
         .or(
             () ->
-                backWithinMillis
+                limitMillis
                     .filter(_ -> tests.isEmpty())
                     .map(_ -> Durations.format(PATIENCE.idleMillis())))
         .ifPresent(time -> all.add(new WorkloadPlan.Option(WorkloadPlan.CONVERGE, time)));
-    backWithinMillis.ifPresent(limit -> all.add(time(TestsWorkload.BACK_WITHIN, limit)));
-    testTimeoutMillis
-        .filter(_ -> all.stream().noneMatch(option -> option.name().equals(TestPlan.TIMEOUT)))
-        .ifPresent(limit -> all.add(time(TestPlan.TIMEOUT, limit)));
-    onceAfterMillis
-        .filter(
-            _ -> all.stream().noneMatch(option -> option.name().equals(TestsWorkload.ONCE_AFTER)))
-        .ifPresent(millis -> all.add(time(TestsWorkload.ONCE_AFTER, millis)));
-    fragile
-        .filter(_ -> all.stream().noneMatch(option -> option.name().equals(TestPlan.FRAGILE)))
-        .ifPresent(cases -> all.add(new WorkloadPlan.Option(TestPlan.FRAGILE, cases)));
+    limitMillis.ifPresent(
+        limit -> all.add(WorkloadPlan.Option.time(TestsWorkload.BACK_WITHIN, limit)));
+    defaults.stream()
+        .filter(it -> options.stream().noneMatch(own -> own.name().equals(it.name())))
+        .forEach(all::add);
     return new WorkloadPlan(
         kind.name(),
         // Each built-in client stays with one node, so there must be one for each.
@@ -188,10 +185,6 @@ public final class Choices {
         isSdk ? WorkloadPlan.Sessions.ALL : sessions.orElse(usual.sessions()),
         isSdk ? WorkloadPlan.SDK_TIMEOUT_MILLIS : usual.timeoutMillis(),
         all);
-  }
-
-  private static WorkloadPlan.Option time(String name, long millis) {
-    return new WorkloadPlan.Option(name, Durations.format(millis));
   }
 
   /** A recorded plan has the limit among its options. */

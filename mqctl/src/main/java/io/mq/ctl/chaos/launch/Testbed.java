@@ -34,18 +34,27 @@ import java.util.function.Consumer;
  */
 public final class Testbed implements AutoCloseable {
 
+  /**
+   * How a trial uses the system. {@link Site} explains the other fields.
+   *
+   * @param countsPoints whether the points that the nodes reach become evidence
+   * @param usualErrors may be shared with equal clusters
+   */
+  public record Use(
+      boolean countsPoints,
+      boolean hasJustPassed,
+      long startMillis,
+      boolean keepsData,
+      UsualErrors usualErrors) {}
+
   private final SystemUnderTest system;
   private final Optional<Cluster> cluster;
   private final Optional<ClusterTests> tests;
   private final List<String> texts;
   private final Runnable remove;
+  private final UsualErrors usualErrors = new UsualErrors();
   private boolean wasUsed;
   private boolean isUnharmed = true;
-  private UsualErrors usualErrors = new UsualErrors();
-  private boolean hasJustPassed;
-
-  private boolean keepsData;
-  private long startMillis;
 
   /**
    * Takes over a system.
@@ -68,19 +77,15 @@ public final class Testbed implements AutoCloseable {
    * @param log receives progress messages from several threads
    */
   public RunResult run(Trial trial, Consumer<String> log) throws IOException {
-    return run(trial, Witness.ALL, log);
+    return run(trial, new Use(false, false, 0, false, usualErrors), log);
   }
 
-  /** Does the same, and adds the points that the nodes have reached to the evidence. */
-  public RunResult runCountingPoints(Trial trial, Consumer<String> log) throws IOException {
-    system.points().ifPresent(NodePoints::count);
+  public RunResult run(Trial trial, Use use, Consumer<String> log) throws IOException {
     List<Witness> witnesses = new ArrayList<>(Witness.ALL);
-    witnesses.add(Cued::report);
-    return run(trial, witnesses, log);
-  }
-
-  private RunResult run(Trial trial, List<Witness> witnesses, Consumer<String> log)
-      throws IOException {
+    if (use.countsPoints()) {
+      system.points().ifPresent(NodePoints::count);
+      witnesses.add(Cued::report);
+    }
     Schedule schedule = draw(trial, system.traits());
     Optional<TestHost> testHost = tests.map(TestHost.class::cast);
     testHost.ifPresent(
@@ -90,19 +95,18 @@ public final class Testbed implements AutoCloseable {
             system,
             testHost,
             wasUsed || !trial.system().isTemporary(),
-            hasJustPassed,
-            startMillis,
-            keepsData,
-            usualErrors,
+            use.hasJustPassed(),
+            use.startMillis(),
+            use.keepsData(),
+            use.usualErrors(),
             isUnharmed);
     isUnharmed &= schedule.faults().isEmpty();
-    hasJustPassed = false;
     wasUsed = true;
     RunFolder folder = ChaosRun.record(trial, schedule, site, witnesses, log);
     RunSpec spec = RunSpec.of(trial, usedVariables(trial, texts));
     Map<String, Object> arguments = spec.asMap(folder.schedule().toString());
     RunResult result = RunResult.judge(folder);
-    if (keepsData) {
+    if (use.keepsData()) {
       KeptData.Kept kept = new KeptData(folder).keep(result.verdict().story());
       kept.folder()
           .flatMap(spec::commandOn)
@@ -121,26 +125,6 @@ public final class Testbed implements AutoCloseable {
       from.source().files().forEach(file -> all.add(file.toAbsolutePath().toString()));
     }
     return UsedVariables.find(all, System.getenv());
-  }
-
-  /** Says whether the next trial begins with its faults, because the last has ended with a pass. */
-  public void keepLastPass(boolean isKept) {
-    hasJustPassed = isKept;
-  }
-
-  /** Says whether the next violations keep a data folder as their fault has left it. */
-  public void keepData(boolean keeps) {
-    keepsData = keeps;
-  }
-
-  /** Gives the first pass of the tests at least so long, whatever the limit of its trial is. */
-  public void allowForStart(long millis) {
-    startMillis = millis;
-  }
-
-  /** Shares what the nodes log without faults with equal clusters. */
-  public void share(UsualErrors errors) {
-    usualErrors = errors;
   }
 
   /** Returns true if a trial has run here. */
@@ -167,9 +151,9 @@ public final class Testbed implements AutoCloseable {
 
   private static RunResult conclude(RunResult result, Map<String, Object> arguments)
       throws IOException {
-    result.save(arguments);
-    Report.write(result.folder());
-    return result;
+    RunResult saved = result.save(arguments);
+    Report.write(saved.folder());
+    return saved;
   }
 
   /**

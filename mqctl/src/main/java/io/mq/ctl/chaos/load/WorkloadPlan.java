@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.load;
 import io.mq.ctl.chaos.workload.QueueWorkload;
 import io.mq.ctl.chaos.workload.Workload;
 import io.mq.ctl.chaos.workload.Workloads;
+import io.mq.ctl.cluster.config.Durations;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,11 @@ public record WorkloadPlan(
   public static final int SDK_TIMEOUT_MILLIS = 20_000;
 
   /** An option of {@code chaos run}, named without its dashes. */
-  public record Option(String name, String value) {}
+  public record Option(String name, String value) {
+    public static Option time(String name, long millis) {
+      return new Option(name, Durations.format(millis));
+    }
+  }
 
   /** Creates a plan for queues. */
   public WorkloadPlan(

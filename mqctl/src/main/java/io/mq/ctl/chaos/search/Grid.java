@@ -59,23 +59,11 @@ record Grid(Layout layout, Traits traits) {
 
   static Grid of(Nodes nodes, Traits traits, Layout.Load load) {
     List<Service> services = new ArrayList<>();
-    for (Nodes.Node node : nodes.all()) {
-      Set<Outage> fits = EnumSet.noneOf(Outage.class);
-      Stream.of(Outage.values())
-          .filter(
-              outage ->
-                  services.size() < traits.nodes()
-                      && fits(outage, node, traits, nodes.all().size()))
-          .forEach(fits::add);
-      services.add(
-          new Service(
-              node.id(),
-              node.name(),
-              node.group(),
-              node.selector(),
-              node.isContainer(),
-              fits,
-              node.isStock()));
+    for (Service node : nodes.all()) {
+      boolean isSpared = services.size() >= traits.nodes();
+      Set<Outage> fits = EnumSet.copyOf(node.fits());
+      fits.removeIf(outage -> isSpared || !fits(outage, traits, nodes.all().size()));
+      services.add(node.with(node.name(), fits));
     }
     boolean hasPoints =
         !traits.isMqnode()
@@ -87,12 +75,11 @@ record Grid(Layout layout, Traits traits) {
         traits);
   }
 
-  private static boolean fits(Outage outage, Nodes.Node node, Traits system, int nodes) {
+  private static boolean fits(Outage outage, Traits system, int nodes) {
     // Without data on disk, only a minority may stop, and one or two nodes have none.
     boolean mayStop = system.keepsData() || system.nodes() >= 3;
     return (mayStop || !outage.stopsNodes())
         && (nodes > 1 || !outage.needsCallers())
-        && (node.hasVolumes() || !outage.needsDisk())
         && !faults(
                 outage.error().isPresent() ? Outage.plainest(Returns.WITH_ONLY_SYNCED) : outage,
                 system,

@@ -1,14 +1,18 @@
 package io.mq.ctl.chaos.search;
 
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.config.Container;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.shared.id.NodeId;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -17,11 +21,12 @@ import java.util.stream.Stream;
 /**
  * The nodes of a temporary cluster under the names that its user knows.
  *
- * @param all those on which faults act come first
+ * @param all those on which faults act come first. Each fits the outages that it could stand in a
+ *     system that offers all
  * @param hasOneProgram whether all are started with the same command
  * @param areIsolated whether two such clusters cannot meet on a port or in a file
  */
-record Nodes(List<Node> all, boolean hasOneProgram, boolean areIsolated) {
+record Nodes(List<Service> all, boolean hasOneProgram, boolean areIsolated) {
   /**
    * An interpreter, or a program beside the cluster file. Shell scripts mostly start a ready-made
    * one.
@@ -30,26 +35,6 @@ record Nodes(List<Node> all, boolean hasOneProgram, boolean areIsolated) {
       Pattern.compile(
           "(.*/)?(python[0-9.]*|node|npm|bun|deno|java|ruby|php|dotnet)|[{]folder[}]/[^.]*");
 
-  /**
-   * One of them; see {@code Service}.
-   *
-   * @param hasVolumes false for a container whose data a power loss cannot reach
-   */
-  record Node(
-      String id,
-      String name,
-      String group,
-      String selector,
-      boolean hasVolumes,
-      boolean isContainer,
-      boolean isStock) {
-
-    /** Tells nodes apart that share a host name. */
-    private Node numbered() {
-      return new Node(id, name + "." + id, group, selector, hasVolumes, isContainer, isStock);
-    }
-  }
-
   static Nodes of(Subject system) {
     if (system instanceof Subject.Mqnodes(int size)) {
       return new Nodes(
@@ -57,7 +42,7 @@ record Nodes(List<Node> all, boolean hasOneProgram, boolean areIsolated) {
     }
     ClusterFile file = ((Subject.FromFile) system).file();
     List<Container> containers = file.description().get(Fields.CONTAINERS);
-    List<Node> all =
+    List<Service> all =
         ids(file.nodes().size())
             .map(
                 id ->
@@ -68,14 +53,19 @@ record Nodes(List<Node> all, boolean hasOneProgram, boolean areIsolated) {
                             isStock(id, file))
                         : of(id, containers))
             .toList();
-    boolean areDistinct = all.stream().map(Node::name).distinct().count() == all.size();
+    boolean areDistinct = all.stream().map(Service::name).distinct().count() == all.size();
     return new Nodes(
-        areDistinct ? all : all.stream().map(Node::numbered).toList(),
+        areDistinct ? all : all.stream().map(Nodes::numbered).toList(),
         containers.isEmpty()
             && file.description().get(Fields.PER_NODE).values().stream()
                 .allMatch(it -> it.command().isEmpty()),
         file.program().filter(OtherProgram::isSandboxed).isPresent()
             && file.description().get(Fields.WRITABLE).isEmpty());
+  }
+
+  /** Tells nodes apart that share a host name. */
+  private static Service numbered(Service it) {
+    return it.with(it.name() + "." + it.node(), it.fits());
   }
 
   private static boolean runsOwnCode(List<String> command) {
@@ -104,12 +94,13 @@ record Nodes(List<Node> all, boolean hasOneProgram, boolean areIsolated) {
     return IntStream.rangeClosed(1, size).mapToObj(NodeId::new);
   }
 
-  private static Node named(NodeId id, Optional<String> hostName, boolean isStock) {
+  private static Service named(NodeId id, Optional<String> hostName, boolean isStock) {
     String name = hostName.orElse(id.toString());
-    return new Node(id.toString(), name, name, id.toString(), true, false, isStock);
+    return new Service(
+        id.toString(), name, name, id.toString(), false, EnumSet.allOf(Outage.class), isStock);
   }
 
-  private static Node of(NodeId id, List<Container> all) {
+  private static Service of(NodeId id, List<Container> all) {
     Container container = all.get(id.number() - 1);
     String service = container.service();
     long earlier = replicas(all.subList(0, id.number()), service);
@@ -118,13 +109,15 @@ record Nodes(List<Node> all, boolean hasOneProgram, boolean areIsolated) {
         container.names().contains(name)
             && all.stream().filter(each -> each.names().contains(name)).count() == 1
             && !name.matches("n[0-9]+");
-    return new Node(
+    Set<Outage> fits = EnumSet.allOf(Outage.class);
+    fits.removeIf(it -> it.needsDisk() && container.data() != Container.Data.IN_OWN_VOLUMES);
+    return new Service(
         id.toString(),
         name,
         service,
         isUnique ? name : id.toString(),
-        container.data() == Container.Data.IN_OWN_VOLUMES,
         true,
+        fits,
         container.image().context().isEmpty()
             && !runsOwnCode(container.program().command())
             && all.stream()

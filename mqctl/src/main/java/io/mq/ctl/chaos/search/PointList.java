@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.search;
 import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.Evidence;
+import io.mq.ctl.chaos.evidence.UsualErrors;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.launch.ChaosLauncher;
@@ -10,6 +11,7 @@ import io.mq.ctl.chaos.launch.Choices;
 import io.mq.ctl.chaos.launch.Testbed;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.search.model.Move;
+import io.mq.ctl.chaos.search.model.Pace;
 import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.os.point.Point;
@@ -29,8 +31,6 @@ import java.util.stream.Collectors;
  * @param isComplete false if there were more than can be counted
  */
 public record PointList(RunResult run, List<Row> rows, boolean isComplete) {
-
-  private static final long SETTLE_MILLIS = 500;
 
   /**
    * A point of one node.
@@ -65,7 +65,7 @@ public record PointList(RunResult run, List<Row> rows, boolean isComplete) {
       if (service.fits().contains(Outage.plainest(Open.CLOSED))) {
         kills.add(
             Move.after(
-                kills.isEmpty() ? millis : SETTLE_MILLIS,
+                kills.isEmpty() ? millis : Pace.SETTLE_MILLIS,
                 Outage.plainest(Open.CLOSED),
                 service.selector(),
                 0));
@@ -73,9 +73,10 @@ public record PointList(RunResult run, List<Row> rows, boolean isComplete) {
     }
     long comebackMillis = draft.limits().patience().recoveryMillis();
     Schedule schedule =
-        grid.plan(kills, comebackMillis, kills.isEmpty() ? millis : SETTLE_MILLIS).schedule();
+        grid.plan(kills, comebackMillis, kills.isEmpty() ? millis : Pace.SETTLE_MILLIS).schedule();
     try (Testbed testbed = launcher.open(draft.with(grid.equipment(true)), log)) {
-      return read(testbed.runCountingPoints(draft.with(schedule), log), grid);
+      Testbed.Use use = new Testbed.Use(true, false, 0, false, new UsualErrors());
+      return read(testbed.run(draft.with(schedule), use, log), grid);
     }
   }
 

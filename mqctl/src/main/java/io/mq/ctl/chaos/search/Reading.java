@@ -34,10 +34,8 @@ import io.mq.ctl.support.ErrorLine;
 import io.mq.ctl.support.Excerpt;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.history.Operation;
-import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,7 +61,6 @@ final class Reading {
   private final Facts facts;
   private final Layout layout;
   private final List<Move> moves;
-
   private final Optional<Pace> pace;
   private final List<Operation> tests;
   private final Result.Faults faults;
@@ -90,7 +87,6 @@ final class Reading {
     this.facts = verdict.facts();
     this.layout = layout;
     this.moves = script.moves();
-
     this.pace = pace;
     this.lostMillis = lostMillis;
     this.tests = operations().filter(TestsWorkload.TEST::is).toList();
@@ -450,8 +446,7 @@ final class Reading {
       throws IOException {
     List<String> victims = faults.begun().stream().flatMap(it -> victims(it).stream()).toList();
     boolean isGood = kind == Outcome.Kind.BACK || kind == Outcome.Kind.IDLE;
-
-    JsonObject commands = Json.parse(Files.readString(result.folder().verdict())).object("run");
+    JsonObject commands = new JsonObject(result.arguments());
     List<String> details = isGood ? new ArrayList<>() : details();
     verdict.story().ifPresent(story -> details.addAll(story.lines()));
     if (commands.has("data_command")) {

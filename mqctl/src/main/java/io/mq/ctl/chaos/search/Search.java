@@ -171,7 +171,12 @@ public final class Search implements AutoCloseable {
     running++;
     up.add(job.lane());
     narrator.begins(job, progress.layout());
-    workers.get(job.lane()).begin(job, Narrator.name(job.task()), Habits.of(progress));
+    workers
+        .get(job.lane())
+        .begin(
+            job,
+            Narrator.name(job.task()),
+            new Trials.Habits(progress.pace(), progress.passesOnce()));
   }
 
   /** Returns why the search cannot continue, if so. */

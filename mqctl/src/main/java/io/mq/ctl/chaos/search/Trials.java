@@ -5,6 +5,7 @@ import io.mq.ctl.chaos.evidence.UsualErrors;
 import io.mq.ctl.chaos.launch.ChaosLauncher;
 import io.mq.ctl.chaos.launch.Choices;
 import io.mq.ctl.chaos.launch.Testbed;
+import io.mq.ctl.chaos.load.WorkloadPlan.Option;
 import io.mq.ctl.chaos.nemesis.StarvationMeter;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.search.model.Layout;
@@ -13,12 +14,15 @@ import io.mq.ctl.chaos.search.model.Pace;
 import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.search.model.Task;
+import io.mq.ctl.chaos.tests.TestPlan;
 import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +47,14 @@ final class Trials {
   /** So many runs of one call keep a data folder. */
   private static final int MAX_KEPT_DATA = 12;
 
+  /**
+   * What a trial must know about the load.
+   *
+   * @param pace empty until the load has passed without faults
+   * @param passesOnce whether the tests can run only once on a cluster
+   */
+  record Habits(Optional<Pace> pace, boolean passesOnce) {}
+
   private final AtomicInteger keptData = new AtomicInteger();
   private final UsualErrors usualErrors = new UsualErrors();
   private final ChaosLauncher launcher;
@@ -52,7 +64,6 @@ final class Trials {
   private final Options options;
   private final Path folder;
   private final Search.Log log;
-  private final Optional<Long> backWithinMillis;
 
   Trials(
       ChaosLauncher launcher,
@@ -64,7 +75,6 @@ final class Trials {
     this.options = options;
     this.launcher = launcher;
     this.choices = choices;
-    this.backWithinMillis = choices.backWithinMillis;
     this.grid = grid;
     this.beginsEmpty = choices.trial(folder, "search").driver().workload().workload().beginsEmpty();
     this.folder = folder;
@@ -75,10 +85,7 @@ final class Trials {
     Task.Script none = Task.Script.withoutFaults(0, 0, false);
     Trial trial =
         trial(grid.equipment(isSupervised), "search", none, new Habits(Optional.empty(), false));
-    Testbed testbed = launcher.open(trial, log.details());
-    testbed.share(usualErrors);
-    testbed.allowForStart(options.backWithinMillis());
-    return testbed;
+    return launcher.open(trial, log.details());
   }
 
   /**
@@ -90,15 +97,16 @@ final class Trials {
   Optional<Result> run(Testbed testbed, Task task, String name, Habits habits)
       throws IOException, InterruptedException {
     Task.Script script = task.run().orElseThrow();
-    if (script.moves().isEmpty()) {
-      // Most such runs are there to show that the tests pass again and again. For a short pair, the
-      // pass at its end is enough.
-      testbed.keepLastPass(task instanceof Task.Pair && script.lingerMillis() == 0);
-    }
     boolean wasUsed = testbed.wasUsed();
+    // A cluster is used again only after a pass, which a slow suite need not repeat. But most runs
+    // without faults are there to show that the tests pass again and again.
+    boolean skipsFirstPass =
+        script.moves().isEmpty()
+            ? task instanceof Task.Pair && script.lingerMillis() == 0
+            : wasUsed && habits.pace().filter(Pace::isSlowSuite).isPresent();
     Reading reading;
     try {
-      reading = read(testbed, script, name, habits);
+      reading = read(testbed, script, skipsFirstPass, name, habits);
     } catch (ClusterException e) {
       if (!wasUsed
           || e.kind() != ClusterException.Kind.UNREACHABLE
@@ -115,7 +123,11 @@ final class Trials {
         reading.outcome().shows(Symptom.Kind.TEST_FAILS::equals)
             && (grid.layout().load() == Layout.Load.TEMPLATE
                 || !read(
-                        testbed, Task.Script.withoutFaults(0, AGAIN_MILLIS, false), "again", habits)
+                        testbed,
+                        Task.Script.withoutFaults(0, AGAIN_MILLIS, false),
+                        false,
+                        "again",
+                        habits)
                     .isWell());
     return Optional.of(
         reading.result(
@@ -134,8 +146,7 @@ final class Trials {
     if (grid.layout().load() == Layout.Load.TESTS
         && !habits.passesOnce()
         && habits.pace().filter(Pace::outlastsOutage).isEmpty()) {
-      testbed.keepLastPass(true); // That leaves only the pass at the end of the run.
-      var _ = read(testbed, Task.Script.withoutFaults(0, 0, false), "first", habits);
+      var _ = read(testbed, Task.Script.withoutFaults(0, 0, false), true, "first", habits);
     }
   }
 
@@ -146,20 +157,24 @@ final class Trials {
         .toList();
   }
 
-  private Reading read(Testbed testbed, Task.Script script, String name, Habits habits)
+  private Reading read(
+      Testbed testbed, Task.Script script, boolean skipsFirstPass, String name, Habits habits)
       throws IOException, InterruptedException {
     Grid.Plan plan = grid.plan(script.moves(), script.comebackMillis(), script.lingerMillis());
     Trial trial = trial(plan.schedule(), name.replaceAll("[^\\w.-]", "_"), script, habits);
     Thread reminder = Thread.ofVirtual().name("search").start(() -> remind(name));
     RunResult result;
     long lostMillis;
-
-    testbed.keepData(script.keepsData() && keptData.get() < MAX_KEPT_DATA);
+    boolean keepsData = script.keepsData() && keptData.get() < MAX_KEPT_DATA;
+    Testbed.Use use =
+        new Testbed.Use(
+            script.countsPoints(),
+            skipsFirstPass,
+            options.backWithinMillis(),
+            keepsData,
+            usualErrors);
     try (StarvationMeter meter = StarvationMeter.start()) {
-      result =
-          script.countsPoints()
-              ? testbed.runCountingPoints(trial, log.details())
-              : testbed.run(trial, log.details());
+      result = testbed.run(trial, use, log.details());
       lostMillis = meter.lostMillis();
     } finally {
       reminder.interrupt();
@@ -170,13 +185,7 @@ final class Trials {
     if (result.verdict().story().isPresent() && script.keepsData()) {
       keptData.incrementAndGet();
     }
-    Reading reading =
-        new Reading(result, grid.layout(), script, plan.moves(), habits.pace(), lostMillis);
-    testbed.keepLastPass(
-        grid.layout().load() == Layout.Load.TESTS
-            && reading.isWell()
-            && Pace.sharesPasses(reading.usualMillis()));
-    return reading;
+    return new Reading(result, grid.layout(), script, plan.moves(), habits.pace(), lostMillis);
   }
 
   /** Shows that the search is alive while it waits for a system that does not come back. */
@@ -191,25 +200,23 @@ final class Trials {
     }
   }
 
-  private synchronized Trial trial(
-      Schedule schedule, String name, Task.Script script, Habits habits) {
-    choices.schedule = Optional.of(schedule);
-    choices.fragile = script.fragile().map(Trials::pattern);
+  private Trial trial(Schedule schedule, String name, Task.Script script, Habits habits) {
     long fullMillis = options.limitMillis(script.moves());
     long limitMillis = script.limitMillis() > 0 ? script.limitMillis() : fullMillis;
-    choices.backWithinMillis = backWithinMillis.map(_ -> limitMillis);
-    choices.testTimeoutMillis =
-        Optional.of(
-                habits
-                    .pace()
-                    .map(pace -> pace.hangMillis(script.moves(), fullMillis))
-                    .orElse(FIRST_RUN_MILLIS))
-            .filter(_ -> grid.layout().load() == Layout.Load.TESTS);
-    // Tests that run once cannot ask whether the system is back, so they give it all its time.
-    choices.onceAfterMillis =
-        Optional.of(habits.pace().isPresent() ? limitMillis : AGAIN_MILLIS)
-            .filter(_ -> habits.passesOnce());
-    return choices.trial(folder, name);
+    List<Option> defaults = new ArrayList<>();
+    if (grid.layout().load() == Layout.Load.TESTS) {
+      Optional<Long> hangMillis =
+          habits.pace().map(it -> it.hangMillis(script.moves(), fullMillis));
+      defaults.add(Option.time(TestPlan.TIMEOUT, hangMillis.orElse(FIRST_RUN_MILLIS)));
+    }
+    if (habits.passesOnce()) {
+      // Tests that run once cannot ask whether the system is back, so they give it all its time.
+      long millis = habits.pace().isPresent() ? limitMillis : AGAIN_MILLIS;
+      defaults.add(Option.time(TestsWorkload.ONCE_AFTER, millis));
+    }
+    script.fragile().ifPresent(it -> defaults.add(new Option(TestPlan.FRAGILE, pattern(it))));
+    Optional<Long> limit = choices.backWithinMillis.map(_ -> limitMillis);
+    return choices.trial(folder, name, limit, defaults).with(schedule);
   }
 
   /** Returns the value of {@code --fragile} for some cases. */

@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.search;
 
 import io.mq.ctl.chaos.launch.Testbed;
+import io.mq.ctl.chaos.search.Trials.Habits;
 import io.mq.ctl.chaos.search.model.Job;
 import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.support.ClusterException;

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Which cells a search has. */
@@ -34,11 +35,13 @@ class GridTest {
 
   private static final Offers PLAIN = Offers.of(Need.PROCESSES, Need.PAUSE, Need.NETWORK);
   private static final Offers SANDBOX = PLAIN.with(Need.SANDBOX, Need.DISKS);
-  private static final List<Nodes.Node> NODES =
+  private static final Set<Outage> WITHOUT_DISK =
+      Stream.of(Outage.values()).filter(it -> !it.needsDisk()).collect(Collectors.toSet());
+  private static final List<Service> NODES =
       List.of(
-          new Nodes.Node("n1", "db", "db", "db", true, true, false),
-          new Nodes.Node("n2", "web-1", "web", "web-1", false, true, false),
-          new Nodes.Node("n3", "web-2", "web", "web-2", false, true, false));
+          new Service("n1", "db", "db", "db", true, Set.of(Outage.values()), false),
+          new Service("n2", "web-1", "web", "web-1", true, WITHOUT_DISK, false),
+          new Service("n3", "web-2", "web", "web-2", true, WITHOUT_DISK, false));
 
   private static Grid grid(int nodes, Offers offers, boolean keepsData) {
     return Grid.of(

@@ -65,7 +65,7 @@ final class SimulatedCluster {
     boolean keepsPass =
         task instanceof Task.Pair
             ? script.lingerMillis() == 0
-            : hasPassed && !script.moves().isEmpty() && Pace.sharesPasses(model.suiteMillis);
+            : hasPassed && !script.moves().isEmpty() && Pace.of(model.suiteMillis, 0).isSlowSuite();
     Result result = runsOnce ? run.playOnce() : run.play(keepsPass);
     hasPassed = result.isWell();
     return result;

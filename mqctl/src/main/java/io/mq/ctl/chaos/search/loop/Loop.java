@@ -142,13 +142,7 @@ public final class Loop {
     hasSupervised |= job.isSupervised();
     boolean wasAlone = lanes.wasAlone(job);
     List<Job.Step> past = lanes.past(job);
-    Round round =
-        switch (job.task()) {
-          case Task.Try task -> new Round(task.attempts(), result);
-          case Task.Repeat task -> new Round(task.recipe().steps(), result);
-          case Task.Start _, Task.Baseline _, Task.Pair _, Task.Control _ ->
-              new Round(List.of(), result);
-        };
+    Round round = new Round(job.task().attempts(), result);
     order.end(job, round.begun(), millis, isReusable(round));
     boolean hasPassed = result.outcome().kind() == Outcome.Kind.BACK;
     if (job.task() instanceof Task.Baseline && hasPassed) {

@@ -36,7 +36,7 @@ public record Pace(long usualMillis, long atMillis, long forMillis) {
    * Returns true if a pass of the tests is too costly to have one both after a trial and before the
    * next.
    */
-  public static boolean sharesPasses(long usualMillis) {
+  public boolean isSlowSuite() {
     return usualMillis >= SLOW_SUITE_MILLIS;
   }
 

@@ -26,6 +26,10 @@ public record Service(
     return fits.stream().anyMatch(Outage::needsDisk);
   }
 
+  public Service with(String otherName, Set<Outage> otherFits) {
+    return new Service(node, otherName, group, selector, isContainer, otherFits, isStock);
+  }
+
   /** Returns the name of one of its cells, as {@code --only} takes it. */
   public String cell(Outage outage) {
     return name + ":" + outage.word();

@@ -48,6 +48,16 @@ public sealed interface Task {
     }
   }
 
+  /** Returns the attempts that it plays. */
+  default List<Attempt> attempts() {
+    return this instanceof Repeat it ? it.recipe().steps() : List.of();
+  }
+
+  /** Returns the ids of the findings that it looks into. */
+  default List<Integer> findings() {
+    return this instanceof Repeat it ? List.of(it.finding()) : List.of();
+  }
+
   /** Returns what it runs, unless it only starts a cluster. */
   default Optional<Script> run() {
     return switch (this) {

@@ -8,10 +8,8 @@ import io.mq.ctl.chaos.search.model.Move;
 import io.mq.ctl.chaos.search.model.Recipe;
 import io.mq.ctl.chaos.search.model.Task;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** Makes the jobs that findings need. See {@link Finding} for the path. */
 final class Confirmations {
@@ -27,9 +25,10 @@ final class Confirmations {
 
   private final Knowledge known;
   private final Findings findings;
-  private final Set<Integer> running = new HashSet<>();
+  private final Lanes lanes;
 
-  Confirmations(Knowledge known) {
+  Confirmations(Knowledge known, Lanes lanes) {
+    this.lanes = lanes;
     this.known = known;
     this.findings = known.findings;
   }
@@ -40,16 +39,16 @@ final class Confirmations {
    * @param hasTime if not, a search that has a violation only finishes what has been repeated
    */
   Optional<Shares.Offer> urgent(boolean hasTime) {
+    List<Integer> running = running();
+    boolean hasRoom =
+        running.size() < 2
+            && running.stream()
+                .flatMap(id -> findings.get(id).stream())
+                .allMatch(Finding::isLateByMinutes);
     return free().stream()
-        .filter(it -> !it.isProven() && !it.isElusive() && !isOldNews(it))
+        .filter(it -> hasRoom && !it.isProven() && !it.isElusive() && !isOldNews(it))
         .filter(it -> hasTime || !findings.hasViolation() || it.proof().repeats() > 0)
         .findFirst()
-        .filter(
-            _ ->
-                running.stream()
-                        .flatMap(id -> findings.get(id).stream())
-                        .allMatch(Finding::isLateByMinutes)
-                    && running.size() < 2)
         .map(this::offer);
   }
 
@@ -84,7 +83,11 @@ final class Confirmations {
   }
 
   private List<Finding> free() {
-    return findings.due().stream().filter(it -> !running.contains(it.id())).toList();
+    return findings.due().stream().filter(it -> !running().contains(it.id())).toList();
+  }
+
+  private List<Integer> running() {
+    return lanes.tasks().flatMap(it -> it.findings().stream()).toList();
   }
 
   private Shares.Offer offer(Finding finding) {
@@ -124,7 +127,6 @@ final class Confirmations {
 
   /** One run serves all findings that have been repeated by now on that kind of cluster. */
   private Task control(Finding finding) {
-
     long runMillis = Math.max(TEST_INTERVAL_MILLIS, known.pace().usualMillis());
     long millis =
         finding.proof().controlMillis() < finding.controlMillis()
@@ -139,21 +141,5 @@ final class Confirmations {
             .map(Finding::id)
             .toList();
     return new Task.Control(served, Task.Script.withoutFaults(millis, 0, false));
-  }
-
-  private static List<Integer> about(Task task) {
-    return switch (task) {
-      case Task.Repeat repeat -> List.of(repeat.finding());
-      case Task.Control control -> control.findings();
-      case Task.Start _, Task.Baseline _, Task.Pair _, Task.Try _ -> List.of();
-    };
-  }
-
-  void begin(Task task) {
-    running.addAll(about(task));
-  }
-
-  void end(Task task) {
-    about(task).forEach(running::remove);
   }
 }

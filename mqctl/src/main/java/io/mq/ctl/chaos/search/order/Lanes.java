@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.search.order;
 
 import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.search.model.Attempt.Share;
 import io.mq.ctl.chaos.search.model.Job;
 import io.mq.ctl.chaos.search.model.Job.Step;
 import io.mq.ctl.chaos.search.model.Move;
@@ -52,13 +53,21 @@ public final class Lanes {
    */
   record Demand(Task task, Age age, Optional<Boolean> isSupervised, boolean isAlone) {}
 
+  /** A job that runs, the share that pays for it, and how long it is likely to take. */
+  record Work(Demand demand, Share share, long millis) {
+    /** Such a job takes memory, but must not keep a busy machine from all other trials. */
+    boolean mostlyWaits() {
+      return demand.task() instanceof Task.Repeat repeat
+          ? repeat.script().moves().stream().anyMatch(Move::isSlowToEnd)
+          : share == Share.LONG_CELLS;
+    }
+  }
+
   private static final class Lane {
     boolean isUp;
     boolean isSupervised;
-    boolean isBusy;
-    boolean demandsQuiet;
-    boolean mostlyWaits;
     boolean wasAlone;
+    Optional<Work> work = Optional.empty();
     final List<Step> past = new ArrayList<>();
   }
 
@@ -88,20 +97,21 @@ public final class Lanes {
     return isFixed;
   }
 
-  boolean demandsQuiet(Job job) {
-    return lanes.get(job.lane()).demandsQuiet;
+  /** Returns the jobs that run. Nothing else keeps a list of them. */
+  Stream<Work> running() {
+    return lanes.stream().flatMap(lane -> lane.work.stream());
+  }
+
+  Stream<Task> tasks() {
+    return running().map(it -> it.demand().task());
   }
 
   int busy() {
-    return count(lane -> lane.isBusy);
+    return (int) running().count();
   }
 
   public int up() {
-    return count(lane -> lane.isUp);
-  }
-
-  private int count(Predicate<Lane> test) {
-    return (int) lanes.stream().filter(test).count();
+    return (int) lanes.stream().filter(lane -> lane.isUp).count();
   }
 
   public boolean isUp(int lane) {
@@ -137,7 +147,7 @@ public final class Lanes {
   public void keepOne() {
     most = 1;
     limit = 1;
-    lanes.stream().filter(lane -> !lane.isBusy).forEach(lane -> lane.isUp = false);
+    lanes.stream().filter(lane -> lane.work.isEmpty()).forEach(lane -> lane.isUp = false);
   }
 
   /** From now on, each job gets a new cluster. */
@@ -149,11 +159,8 @@ public final class Lanes {
     return working() < limit && (hasSpare() || (busy() < limit && !isQuietDemanded()));
   }
 
-  /**
-   * A job that sits out minutes takes memory, but would keep a busy machine from all other trials.
-   */
   private int working() {
-    return count(lane -> lane.isBusy && !lane.mostlyWaits);
+    return (int) running().filter(it -> !it.mostlyWaits()).count();
   }
 
   /** Returns true if one more job could work, although that may slow the others down. */
@@ -162,11 +169,12 @@ public final class Lanes {
   }
 
   private boolean isQuietDemanded() {
-    return count(lane -> lane.isBusy && lane.demandsQuiet) > 0;
+    return running().anyMatch(it -> it.demand().isAlone());
   }
 
   /** Gives a job the idle cluster that suits it, or else a new one. */
-  Job begin(Demand demand, boolean prefersSupervisors) {
+  Job begin(Work work, boolean prefersSupervisors) {
+    Demand demand = work.demand();
     boolean adds = up() < limit || demand.task() instanceof Task.Start;
     Lane lane =
         idle(each -> suits(each, demand))
@@ -178,21 +186,15 @@ public final class Lanes {
       lane.isSupervised = demand.isSupervised().orElse(prefersSupervisors);
       lane.past.clear();
     }
-    lanes.forEach(other -> other.wasAlone &= !other.isBusy);
+    lanes.forEach(other -> other.wasAlone &= other.work.isEmpty());
     lane.wasAlone = busy() == 0;
     lane.isUp = true;
-    lane.isBusy = true;
-    lane.demandsQuiet = demand.isAlone();
-    lane.mostlyWaits =
-        demand.task() instanceof Task.Repeat repeat
-            ? repeat.script().moves().stream().anyMatch(Move::isSlowToEnd)
-            : demand.task() instanceof Task.Try trial
-                && trial.attempts().getFirst().share() == Attempt.Share.LONG_CELLS;
+    lane.work = Optional.of(work);
     return new Job(lanes.indexOf(lane), isFresh, lane.isSupervised, demand.task());
   }
 
   private Optional<Lane> idle(Predicate<Lane> test) {
-    return lanes.stream().filter(lane -> !lane.isBusy).filter(test).findFirst();
+    return lanes.stream().filter(lane -> lane.work.isEmpty()).filter(test).findFirst();
   }
 
   private boolean suits(Lane lane, Demand demand) {
@@ -207,9 +209,10 @@ public final class Lanes {
   }
 
   /** Ends a job. Its cluster is given up unless it can serve another. */
-  void end(Job job, List<Attempt> begun, long millis, boolean isKept) {
+  Work end(Job job, List<Attempt> begun, long millis, boolean isKept) {
     Lane lane = lanes.get(job.lane());
-    lane.isBusy = false;
+    Work work = lane.work.orElseThrow();
+    lane.work = Optional.empty();
     lane.isUp = isKept && (most > 1 || up() == 1);
     begun.forEach(attempt -> lane.past.add(new Step(attempt, millis / begun.size())));
     if (begun.isEmpty() && !lane.past.isEmpty()) {
@@ -217,5 +220,6 @@ public final class Lanes {
       lane.past.add(new Step(last.attempt(), last.millis() + millis));
     }
     lane.past.subList(0, Math.max(0, lane.past.size() - MAX_PAST)).clear();
+    return work;
   }
 }

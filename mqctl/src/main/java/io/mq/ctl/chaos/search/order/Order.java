@@ -28,7 +28,6 @@ public final class Order {
   private final Rounds rounds;
   private final Confirmations confirmations;
   private final boolean confirmsFirst;
-  private boolean isBaselineRunning;
   private boolean hasBegun;
 
   public Order(
@@ -40,9 +39,11 @@ public final class Order {
     this.known = known;
     this.plan = plan;
     this.lanes = lanes;
-    shares = new Shares(spentMillis, known.layout, heuristics.contains(Heuristic.WEIGHTED_SHARES));
-    rounds = new Rounds(new Ranking(known, plan, heuristics));
-    confirmations = new Confirmations(known);
+    shares =
+        new Shares(
+            spentMillis, lanes, known.layout, heuristics.contains(Heuristic.WEIGHTED_SHARES));
+    rounds = new Rounds(new Ranking(known, plan, heuristics), lanes);
+    confirmations = new Confirmations(known, lanes);
     confirmsFirst = heuristics.contains(Heuristic.CONFIRM_FIRST);
   }
 
@@ -88,7 +89,11 @@ public final class Order {
   /** Returns one job, or several that must begin together, or none. */
   private List<Shares.Offer> choose(long leftMillis) {
     Optional<Shares.Offer> baseline =
-        known.baseline.next().filter(_ -> !isBaselineRunning).map(this::baseline);
+        known
+            .baseline
+            .next()
+            .filter(_ -> lanes.tasks().noneMatch(Task.Baseline.class::isInstance))
+            .map(this::baseline);
     if (known.baseline.isUrgent()) {
       return baseline.stream().toList();
     }
@@ -147,29 +152,19 @@ public final class Order {
   }
 
   private Job begin(Shares.Offer offer, Lanes.Demand demand) {
-    Job job = lanes.begin(demand, known.baseline.prefersSupervisors());
-    shares.begin(
-        job, offer, job.task() instanceof Task.Try task ? rounds.millis(task.script().moves()) : 0);
-    confirmations.begin(job.task());
-    if (job.task() instanceof Task.Try task) {
-      rounds.begin(task);
-    }
-    isBaselineRunning |= job.task() instanceof Task.Baseline;
-    hasBegun |= job.task().run().isPresent();
-    return job;
+    // Only now that a round is packed is its length known.
+    long millis = demand.task() instanceof Task.Try task ? rounds.millis(task.script().moves()) : 0;
+    hasBegun |= demand.task().run().isPresent();
+    return lanes.begin(
+        new Lanes.Work(demand, offer.share(), Math.max(offer.millis(), millis)),
+        known.baseline.prefersSupervisors());
   }
 
   /** Ends a job. Its cluster is given up unless it is kept for another. */
   public void end(Job job, List<Attempt> begun, long millis, boolean isKept) {
+    Lanes.Work work = lanes.end(job, begun, millis, isKept);
     // A job that runs alone takes the time of all lanes.
-    shares.end(
-        job, millis * (lanes.demandsQuiet(job) && known.safety.isAllowed() ? lanes.limit() : 1));
-
-    lanes.end(job, begun, millis, isKept);
-    confirmations.end(job.task());
-    if (job.task() instanceof Task.Try task) {
-      rounds.end(task);
-    }
-    isBaselineRunning &= !(job.task() instanceof Task.Baseline);
+    boolean takesAll = work.demand().isAlone() && known.safety.isAllowed();
+    shares.charge(work.share(), millis * (takesAll ? lanes.limit() : 1));
   }
 }

@@ -6,18 +6,18 @@ import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Attempt.Share;
 import io.mq.ctl.chaos.search.model.KnownPoint;
 import io.mq.ctl.chaos.search.model.Move;
-import io.mq.ctl.chaos.search.model.Pace;
 import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.search.plan.Plan;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Packs the attempts that are open into runs. With the user's tests, a run has one attempt, and
@@ -35,13 +35,13 @@ final class Rounds {
   private static final long RESTART_MILLIS = 1_000;
 
   private final Knowledge known;
-  private final Set<String> running = new HashSet<>();
-
+  private final Lanes lanes;
   private final Plan plan;
   private final Ranking ranking;
   private List<Attempt> ranked;
 
-  Rounds(Ranking ranking) {
+  Rounds(Ranking ranking, Lanes lanes) {
+    this.lanes = lanes;
     this.ranking = ranking;
     known = ranking.known();
     plan = ranking.plan();
@@ -52,23 +52,20 @@ final class Rounds {
     ranked = ranking.attempts();
   }
 
-  void begin(Task.Try task) {
-    task.attempts().forEach(attempt -> running.add(attempt.key()));
-  }
-
-  void end(Task.Try task) {
-    task.attempts().forEach(attempt -> running.remove(attempt.key()));
-  }
-
-  private boolean isFree(Attempt attempt) {
-    return !running.contains(attempt.key()) && !known.findings.suspects(attempt.key());
-  }
-
   /** Returns the next run of each share that has one. */
   List<Shares.Offer> offers(long leftMillis) {
+    Set<String> running =
+        lanes
+            .tasks()
+            .filter(Task.Try.class::isInstance)
+            .flatMap(it -> it.attempts().stream())
+            .map(Attempt::key)
+            .collect(Collectors.toSet());
+    Predicate<Attempt> isFree =
+        it -> !running.contains(it.key()) && !known.findings.suspects(it.key());
     Map<Share, List<Attempt>> ready = new EnumMap<>(Share.class);
     for (Attempt attempt : ranked) {
-      if (known.isOpen(attempt) && known.isDue(attempt) && isFree(attempt)) {
+      if (known.isOpen(attempt) && known.isDue(attempt) && isFree.test(attempt)) {
         ready.computeIfAbsent(attempt.share(), _ -> new ArrayList<>()).add(attempt);
       }
     }
@@ -81,7 +78,7 @@ final class Rounds {
           // What has missed its point once is likely to miss it again.
           attempts.sort(Comparator.comparing(it -> known.ledger.is(it.key(), State.MISSED)));
           attempts.stream()
-              .map(this::orWhatItNeeds)
+              .map(it -> orWhatItNeeds(it, isFree))
               .flatMap(Optional::stream)
               .findFirst()
               .ifPresent(first -> offers.add(offer(share, first, attempts, leftMillis)));
@@ -93,11 +90,11 @@ final class Rounds {
    * Returns an attempt, or the cell that must first show whether the tests can be believed during
    * it. Empty while that cell is being tried.
    */
-  private Optional<Attempt> orWhatItNeeds(Attempt attempt) {
+  private Optional<Attempt> orWhatItNeeds(Attempt attempt, Predicate<Attempt> isFree) {
     List<Attempt> unsettled = plan.prerequisites(attempt);
     return unsettled.isEmpty()
         ? Optional.of(attempt)
-        : unsettled.stream().filter(this::isFree).findFirst();
+        : unsettled.stream().filter(isFree).findFirst();
   }
 
   /**
@@ -105,7 +102,7 @@ final class Rounds {
    * than an outage of a service on which others depend.
    */
   private boolean goesFirst(Attempt attempt) {
-    return ranking.hitsDependency(attempt) && Pace.sharesPasses(known.pace().usualMillis());
+    return ranking.hitsDependency(attempt) && known.pace().isSlowSuite();
   }
 
   private Shares.Offer offer(Share share, Attempt first, List<Attempt> ready, long leftMillis) {
@@ -172,7 +169,6 @@ final class Rounds {
     List<Move> moves = new ArrayList<>(last.moves());
     if (isShared) {
       // The shared check must not depend on whether the last point has come.
-
       moves.add(moves.removeLast().on(known.selectors(last.nodes())));
     }
     round.add(last.with(List.copyOf(moves)));

@@ -1,10 +1,8 @@
 package io.mq.ctl.chaos.search.order;
 
 import io.mq.ctl.chaos.search.model.Attempt.Share;
-import io.mq.ctl.chaos.search.model.Job;
 import io.mq.ctl.chaos.search.model.Layout;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,21 +21,13 @@ final class Shares {
    */
   record Offer(Share share, long millis, Supplier<Lanes.Demand> demand) {}
 
-  /**
-   * A job that runs.
-   *
-   * @param millis how long it is likely to take
-   */
-  private record Running(Share share, long millis) {}
-
+  private final Lanes lanes;
   private final Layout layout;
   private final boolean isWeighted;
   private final Map<String, Long> spentMillis;
 
-  /** The jobs that run, by their lanes. */
-  private final Map<Integer, Running> running = new HashMap<>();
-
-  Shares(Map<String, Long> saved, Layout layout, boolean isWeighted) {
+  Shares(Map<String, Long> saved, Lanes lanes, Layout layout, boolean isWeighted) {
+    this.lanes = lanes;
     this.layout = layout;
     this.isWeighted = isWeighted;
     spentMillis = new TreeMap<>(saved);
@@ -57,18 +47,16 @@ final class Shares {
 
   private long due(Offer offer) {
     long millis = spentMillis.getOrDefault(offer.share().name(), 0L) + offer.millis();
-    for (Running other : running.values()) {
-      millis += other.share() == offer.share() ? other.millis() : 0;
-    }
+    millis +=
+        lanes
+            .running()
+            .filter(it -> it.share() == offer.share())
+            .mapToLong(Lanes.Work::millis)
+            .sum();
     return millis / (isWeighted ? offer.share().weight(layout) : 1);
   }
 
-  /** Takes a job, and how long it is likely to take now that its round is packed. */
-  void begin(Job job, Offer offer, long millis) {
-    running.put(job.lane(), new Running(offer.share(), Math.max(offer.millis(), millis)));
-  }
-
-  void end(Job job, long millis) {
-    spentMillis.merge(running.remove(job.lane()).share().name(), millis, Long::sum);
+  void charge(Share share, long millis) {
+    spentMillis.merge(share.name(), millis, Long::sum);
   }
 }
