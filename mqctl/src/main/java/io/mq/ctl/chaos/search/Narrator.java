@@ -1,7 +1,9 @@
 package io.mq.ctl.chaos.search;
 
+import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.search.judge.Finding;
 import io.mq.ctl.chaos.search.judge.Ledger.Tally;
+import io.mq.ctl.chaos.search.judge.Round;
 import io.mq.ctl.chaos.search.loop.Cell;
 import io.mq.ctl.chaos.search.loop.Progress;
 import io.mq.ctl.chaos.search.model.Attempt;
@@ -43,12 +45,19 @@ record Narrator(Consumer<String> out, List<Finding> announced) {
     }
   }
 
-  /** Returns the place of an attempt, with the names of the services. */
-  private static String place(Attempt attempt, Layout layout) {
+  /** Returns the place of one attempt of a run, with the names of the services. */
+  private static String place(Round round, int index, Layout layout) {
+    Attempt attempt = round.attempts().get(index);
     String place = attempt.place();
     if (attempt.aimed() >= 0) {
-      return String.join(
-              " or ", attempt.nodes().stream().map(it -> layout.service(it).name()).toList())
+      // It may have waited for whichever node came to the point.
+      List<String> nodes =
+          round.result().faults().begun().stream()
+              .filter(it -> it.index() == round.first(index) + attempt.aimed())
+              .findFirst()
+              .map(Cued.FaultBegun::nodes)
+              .orElse(attempt.nodes());
+      return String.join(" or ", nodes.stream().map(it -> layout.service(it).name()).toList())
           + ": "
           + place.replace(" to n*", "");
     }
@@ -103,11 +112,12 @@ record Narrator(Consumer<String> out, List<Finding> announced) {
 
   void ended(Job job, Result result, List<Attempt> tried, Progress progress) {
     Outcome outcome = result.outcome();
+    Round round = new Round(tried, result);
     if (job.task() instanceof Task.Baseline && progress.tallies().isEmpty()) {
       Notes.blindSpots(progress).forEach(out);
     } else if (job.task() instanceof Task.Repeat) {
       String what =
-          tried.size() == 1 ? place(tried.getFirst(), progress.layout()) : tried.size() + " trials";
+          tried.size() == 1 ? place(round, 0, progress.layout()) : tried.size() + " trials";
       out.accept(
           what
               + " on a new cluster: "
@@ -130,12 +140,9 @@ record Narrator(Consumer<String> out, List<Finding> announced) {
                   progress.catalog().points().size(),
                   progress.open().stream().filter(it -> !it.isCell()).count());
       // What a chain of faults did not get to has no tally, and is simply tried later.
-      for (Attempt it : tried) {
-        progress
-            .tally(it.key())
-            .ifPresent(
-                tally ->
-                    out.accept(count + place(it, progress.layout()) + ": " + text(tally, outcome)));
+      for (int i = 0; i < tried.size(); i++) {
+        String line = count + place(round, i, progress.layout()) + ": ";
+        progress.tally(tried.get(i).key()).ifPresent(it -> out.accept(line + text(it, outcome)));
       }
     }
   }

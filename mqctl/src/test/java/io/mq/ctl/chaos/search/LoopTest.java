@@ -20,12 +20,14 @@ import io.mq.ctl.chaos.search.Model.Effect;
 import io.mq.ctl.chaos.search.judge.Finding;
 import io.mq.ctl.chaos.search.judge.Proof;
 import io.mq.ctl.chaos.search.loop.Cell;
+import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.chaos.verdict.Symptom;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -308,6 +310,51 @@ class LoopTest {
   }
 
   @Test
+  void a_finding_that_has_been_repeated_does_not_wait_for_the_repeats_of_others() {
+    Model model = shop(Effect.DAMAGE, (hit, _, _) -> hit.move().forMillis() >= Outage.LONG_MILLIS);
+    for (int seed = 1; seed <= 5; seed++) {
+      List<SimulatedSearch.Running> jobs =
+          new SimulatedSearch(model.with(it -> it.otherLoad = 2), seed, options("", ""))
+              .call(HOURS)
+              .jobs;
+
+      assertEquals(
+          first(jobs, Task.Repeat.class).endMillis(),
+          first(jobs, Task.Control.class).startMillis(),
+          "seed " + seed);
+    }
+  }
+
+  private static SimulatedSearch.Running first(
+      List<SimulatedSearch.Running> jobs, Class<? extends Task> kind) {
+    return jobs.stream()
+        .filter(it -> kind.isInstance(it.job().task()))
+        .min(Comparator.comparingLong(SimulatedSearch.Running::startMillis))
+        .orElseThrow();
+  }
+
+  @Test
+  void progress_names_the_service_that_a_fault_at_a_point_has_struck() {
+    SimulatedSearch search = search(soundShop(), "kill before reply INSERT", "").call(HOURS);
+    SimulatedSearch.Running trial =
+        trials(search).stream()
+            .filter(it -> it.job().task().attempts().getFirst().aimed() >= 0)
+            .findFirst()
+            .orElseThrow();
+    Attempt aimed = trial.job().task().attempts().getFirst();
+    Attempt onAny =
+        new Attempt(
+            aimed.key(), aimed.point(), aimed.share(), aimed.moves(), List.of("n1", "n2"), "");
+    List<String> lines = new ArrayList<>();
+
+    new Narrator(lines::add)
+        .ended(trial.job(), trial.result().orElseThrow(), List.of(onAny), search.progress());
+
+    assertTrue(
+        lines.getFirst().endsWith("] db: kill before reply INSERT on 5432: ok"), lines.toString());
+  }
+
+  @Test
   void a_bug_that_shows_in_many_cells_is_confirmed_once_before_the_table_is_full() {
     Model model = shop(Effect.EXITS, (hit, _, _) -> hit.stops() && hit.node().equals("n1"));
     SimulatedSearch search = search(model, "", "points").withJobs(1).call(HOURS);
@@ -395,12 +442,7 @@ class LoopTest {
               .findFirst()
               .orElseThrow()
               .endMillis();
-      SimulatedSearch.Running repeat =
-          jobs.stream()
-              .filter(it -> it.job().task() instanceof Task.Repeat)
-              .findFirst()
-              .orElseThrow();
-      assertEquals(seenMillis, repeat.startMillis(), "seed " + seed);
+      assertEquals(seenMillis, first(jobs, Task.Repeat.class).startMillis(), "seed " + seed);
     }
   }
 

@@ -40,13 +40,14 @@ final class Confirmations {
    */
   Optional<Shares.Offer> urgent(boolean hasTime) {
     List<Integer> running = running();
-    boolean hasRoom =
-        running.size() < 2
-            && running.stream()
-                .flatMap(id -> findings.get(id).stream())
-                .allMatch(Finding::isLateByMinutes);
+    boolean mayBegin =
+        running.stream()
+            .flatMap(id -> findings.get(id).stream())
+            .allMatch(Finding::isLateByMinutes);
     return free().stream()
-        .filter(it -> hasRoom && !it.isProven() && !it.isElusive() && !isOldNews(it))
+        .filter(it -> mayBegin && !it.isProven() && !it.isElusive() && !isOldNews(it))
+        // One bug may show in many cells, and they need not all wait for minutes at once.
+        .filter(it -> running.size() < 2 || it.proof().repeats() > 0)
         .filter(it -> hasTime || !findings.hasViolation() || it.proof().repeats() > 0)
         .findFirst()
         .map(this::offer);
