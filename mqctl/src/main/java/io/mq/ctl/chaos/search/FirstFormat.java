@@ -154,14 +154,8 @@ final class FirstFormat {
     } else if (!isFinal) {
       Pace times = pace.orElseThrow(() -> table.wrong("pace", "an object"));
       Move move =
-          new Move(
-              outage,
-              service.selector(),
-              false,
-              times.atMillis(),
-              Optional.empty(),
-              times.forMillis(),
-              Move.Form.WHOLE);
+          Move.after(times.atMillis(), outage, service.selector(), times.forMillis())
+              .in(Move.Form.WHOLE);
       Attempt attempt =
           new Attempt(key, "", Share.TABLE, List.of(move), List.of(service.node()), "");
       long controlledMillis = 0;

@@ -158,9 +158,8 @@ public record Finding(
     if (outcome.shows(Symptom.Kind::isWrongResult)) {
       guesses.addAll(recipe.halves());
     }
-    // A test that failed once has more likely won a race than met a late effect. And each run of
-    // the
-    // tests in a long history would have to be outweighed by several without faults.
+    // A test that failed once has more likely won a race than met a late effect. Also, each run of
+    // the tests in a long history would have to be outweighed by several without faults.
     int beforeHistory = mayBeChance ? options.confirmations() : 1;
     for (int i = 1; i <= options.confirmations(); i++) {
       guesses.add(recipe);

@@ -143,11 +143,9 @@ public final class Judge {
       // An error of the disk may fail a request. From now on, only what stays broken counts.
       known.trust.tolerateDiskErrors();
       count(round, false);
-
     } else if (hasCause && (accusesWhatWasAsked(task, result) || brokeBeforeItsFault(result))) {
       count(round, false);
       suspect(task, round, past, wasAlone);
-
     } else {
       count(round, round.attempts().size() == 1 && (wasAlone || !result.isStarved()));
     }

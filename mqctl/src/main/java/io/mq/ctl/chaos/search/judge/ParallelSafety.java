@@ -50,7 +50,6 @@ public final class ParallelSafety {
 
   /** Returns what each run of the next pair does. */
   public Task pair(Pace pace) {
-
     long firstMillis = pace.outlastsOutage() ? 0 : FIRST_MILLIS;
     return new Task.Pair(
         Task.Script.withoutFaults(

@@ -48,7 +48,6 @@ public final class Trust {
   private boolean toleratesDiskErrors;
 
   Trust(Saved saved) {
-
     cells = new TreeMap<>(saved.cells());
     flaky = new TreeSet<>(saved.flaky());
     toleratesDiskErrors = saved.toleratesDiskErrors();
@@ -100,7 +99,6 @@ public final class Trust {
 
   /** Returns the cases that are not believed during some moves; empty if none is. */
   public Optional<List<String>> fragile(List<Move> moves, Collection<Attempt> plain, Pace pace) {
-
     SortedSet<String> names = new TreeSet<>(flaky);
     for (Attempt cell : plain) {
       runs(cell).failedCases().entrySet().stream()

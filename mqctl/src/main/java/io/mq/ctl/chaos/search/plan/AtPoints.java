@@ -39,13 +39,13 @@ record AtPoints(Knowledge known, Plan plan) {
   private static final long FINISH_MILLIS = 1_000;
 
   private record Slot(
-      KnownPoint point, Outage outage, FaultVariant manner, List<String> victims, boolean isLead) {
+      KnownPoint point, Outage outage, FaultVariant variant, List<String> victims, boolean isLead) {
     String key() {
-      boolean isFirstForm = FaultVariant.of(outage).getFirst() == manner;
+      boolean isFirstForm = FaultVariant.of(outage).getFirst() == variant;
       return point.key()
           + "|"
           + outage.word()
-          + (isFirstForm ? "" : "|" + manner.error().orElseThrow());
+          + (isFirstForm ? "" : "|" + variant.error().orElseThrow());
     }
 
     /** At a point that has no later occurrence, only a power loss can be harsher. */
@@ -71,7 +71,7 @@ record AtPoints(Knowledge known, Plan plan) {
                 .toList();
         if (!victims.isEmpty()) {
           FaultVariant.of(outage)
-              .forEach(manner -> slots.add(new Slot(point, outage, manner, victims, isLead)));
+              .forEach(variant -> slots.add(new Slot(point, outage, variant, victims, isLead)));
         }
       }
     }
@@ -172,7 +172,7 @@ record AtPoints(Knowledge known, Plan plan) {
     // The first sync after a start often saves what the start has left, and not what the load
     // wrote.
     boolean isRetried =
-        slot.manner() == FaultVariant.DROPS_BYTES_AND_RUNS_ON
+        slot.variant() == FaultVariant.DROPS_BYTES_AND_RUNS_ON
             && point.origin() == Origin.WORK
             && point.waitMillis() < LATER_MILLIS;
     int times = (isSecond || isRetried) && !point.comesOnce() ? 2 : 1;
@@ -185,8 +185,8 @@ record AtPoints(Knowledge known, Plan plan) {
               : List.of(victims.get(Math.floorMod(slot.key().hashCode(), victims.size())));
       times = Math.clamp(2 * LATER_MILLIS / point.waitMillis(), 2, MAX_TIMES);
     }
-    FaultVariant manner = isSecond ? secondVariant(slot) : slot.manner();
-    long forMillis = forMillis(slot, manner, isSecond);
+    FaultVariant variant = isSecond ? secondVariant(slot) : slot.variant();
+    long forMillis = forMillis(slot, variant, isSecond);
     Move move =
         point.prefix().isEmpty()
             ? Move.after(
@@ -197,13 +197,13 @@ record AtPoints(Knowledge known, Plan plan) {
         slot.outage().has(Returns.WITH_ONLY_SYNCED) && isSecond == (point.stakeBytes() == 0);
     long waitMillis = point.waitMillis() * (times + 1) / 2;
     return move.before(
-            new Move.Aim(point.point().name(), times, point.stakeBytes(), waitMillis, manner))
+            new Move.Aim(point.point().name(), times, point.stakeBytes(), waitMillis, variant))
         .in(isPartial ? Move.Form.PARTIAL : Move.Form.PLAIN);
   }
 
   private static FaultVariant secondVariant(Slot slot) {
-    if (slot.manner().error().isPresent()) {
-      return slot.manner().flipped();
+    if (slot.variant().error().isPresent()) {
+      return slot.variant().flipped();
     }
     // Replicas that lose their power together must not pass on what the first of them loses.
     return slot.outage().has(Returns.WITH_ONLY_SYNCED) && slot.point().nodes().size() > 1
@@ -211,16 +211,16 @@ record AtPoints(Knowledge known, Plan plan) {
         : FaultVariant.THREADS_RUN;
   }
 
-  private long forMillis(Slot slot, FaultVariant manner, boolean isSecond) {
+  private long forMillis(Slot slot, FaultVariant variant, boolean isSecond) {
     if (slot.outage().has(Open.FROZEN)) {
       long chosen = known.options.outageMillis();
       return (chosen > 0 ? chosen : PAUSE_MILLIS) * (isSecond ? 2 : 1);
     }
-    if (manner.runsOn()) {
+    if (variant.runsOn()) {
       return (slot.point().comesOnce() ? known.pace().usualMillis() : slot.point().waitMillis())
           + FINISH_MILLIS;
     }
-    return manner.error().isPresent() ? AT_ONCE_MILLIS : 0;
+    return variant.error().isPresent() ? AT_ONCE_MILLIS : 0;
   }
 
   private static Share share(Slot slot) {

@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 record WholeServices(Knowledge known, Plan plan) {
 
   List<Attempt> attempts() {
-
     Set<Attempt> attempts = new LinkedHashSet<>();
     for (Outage outage : Outage.likeliestFirst()) {
       for (Service service : known.layout.targets()) {
