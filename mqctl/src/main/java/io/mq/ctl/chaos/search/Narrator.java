@@ -15,6 +15,7 @@ import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.search.model.Task;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 
@@ -117,7 +118,9 @@ record Narrator(Consumer<String> out, List<Finding> announced) {
       Notes.blindSpots(progress).forEach(out);
     } else if (job.task() instanceof Task.Repeat) {
       String what =
-          tried.size() == 1 ? place(round, 0, progress.layout()) : tried.size() + " trials";
+          Set.copyOf(tried).size() == 1
+              ? place(round, 0, progress.layout())
+              : tried.size() + " trials";
       out.accept(
           what
               + " on a new cluster: "

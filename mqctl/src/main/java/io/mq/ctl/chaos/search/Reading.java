@@ -354,10 +354,12 @@ final class Reading {
     if (begun.isEmpty()) {
       return "Before a fault";
     }
+    List<String> clauses = begun.stream().map(this::clause).toList();
+    if (begun.size() > 1 && Set.copyOf(clauses).size() == 1) {
+      return "After " + clauses.getFirst() + " " + begun.size() + " times";
+    }
     if (begun.size() <= MAX_NAMED) {
-      return begun.stream()
-          .map(this::clause)
-          .collect(Collectors.joining(", and then ", "After ", ""));
+      return "After " + String.join(", and then ", clauses);
     }
     long aimed = begun.stream().filter(fault -> !fault.point().isEmpty()).count();
     return "After %d faults, %d of them at points".formatted(begun.size(), aimed)

@@ -115,6 +115,32 @@ class LoopTest {
     assertEquals(List.of("db", "FAILS?"), column(search, 0));
   }
 
+  /** The first kill breaks it by luck. From then on, only the third on one cluster does. */
+  private static Model losesOneRaceOfThree() {
+    Set<String> isLuckSpent = new HashSet<>();
+    return shop(
+        Effect.DAMAGE,
+        (hit, earlier, _) -> killsDb(hit) && (isLuckSpent.add("") || earlier.size() == 2));
+  }
+
+  @Test
+  void a_race_that_one_outage_seldom_loses_is_repeated_with_several_in_a_row() {
+    SimulatedSearch search = search(losesOneRaceOfThree(), "db:kill", "").call(HOURS);
+
+    assertEquals("VIOLATION KEEPS_FAILING of bug. 3 of 3 new clusters.", search.verdict());
+    assertEquals(List.of("db", "KEEPS_FAILING"), column(search, 0));
+    assertTrue(search.progress().findings().getFirst().recipe().isSeries());
+  }
+
+  @Test
+  void a_cluster_that_serves_only_one_trial_never_gets_a_series() {
+    Model model = losesOneRaceOfThree().with(it -> it.passesOnce = true);
+
+    SimulatedSearch search = search(model, "db:kill", "").call(HOURS);
+
+    assertEquals("UNDECIDED KEEPS_FAILING of bug. 0 of 3 new clusters.", search.verdict());
+  }
+
   @Test
   void a_wrong_result_convicts_even_if_it_does_not_come_again() {
     SimulatedSearch search =

@@ -193,7 +193,7 @@ final class Models {
             .bug(
                 Effect.DAMAGE,
                 (hit, _, random) ->
-                    hit.stops() && hit.node().equals("n1") && random.nextDouble() < 0.6),
+                    hit.stops() && hit.node().equals("n1") && random.nextDouble() < 0.25),
         application("exits 15 s after a cut", 1_000, 1)
             .with(it -> it.effectMillis = 15_000)
             .bug(

@@ -59,9 +59,14 @@ public record Finding(
    * @param wasAlone whether no other trial ran meanwhile
    * @param limitMillis the shortened limit for coming back, or 0
    * @param failedCases those of the user's tests that were believed
+   * @param series its trial several times in a row, if that is likely to help
    */
   public record Sighting(
-      Recipe history, boolean wasAlone, long limitMillis, List<String> failedCases) {}
+      Recipe history,
+      boolean wasAlone,
+      long limitMillis,
+      List<String> failedCases,
+      Optional<Recipe> series) {}
 
   /** What a finding needs next. */
   public sealed interface Need {
@@ -160,9 +165,10 @@ public record Finding(
     }
     // A test that failed once has more likely won a race than met a late effect. Also, each run of
     // the tests in a long history would have to be outweighed by several without faults.
-    int beforeHistory = mayBeChance ? options.confirmations() : 1;
+    int early = Math.min(options.confirmations(), first.series().isPresent() ? 2 : 1);
+    int beforeHistory = mayBeChance ? options.confirmations() : early;
     for (int i = 1; i <= options.confirmations(); i++) {
-      guesses.add(recipe);
+      guesses.add(i == 1 ? recipe : first.series().orElse(recipe));
       if (i == beforeHistory && !first.history().equals(recipe)) {
         guesses.add(first.history());
       }
@@ -170,12 +176,10 @@ public record Finding(
     return guesses;
   }
 
-  /**
-   * Returns true if most new clusters have not shown it. One miss says little about a race at a
-   * point.
-   */
+  /** Returns true if most new clusters have not shown it. One miss says little about a race. */
   public boolean isElusive() {
-    return proof.tries() > 2 * proof.repeats() + (isAtPoint() ? 1 : 0);
+    return proof.tries()
+        > 2 * proof.repeats() + (isAtPoint() || first.series().isPresent() ? 1 : 0);
   }
 
   /** Counts a run on a new cluster. */

@@ -138,14 +138,12 @@ public final class Findings {
   }
 
   private static boolean isPinned(Finding finding) {
-    return finding.isProven()
-        && finding.proof().repeats() > 0
-        && finding.recipe().steps().size() == 1;
+    return finding.isProven() && finding.proof().repeats() > 0 && finding.recipe().hasOneAttempt();
   }
 
   /** The attempts of a round run again in smaller ones, which shows those that have failed. */
   private void join(Finding best, Finding other) {
-    if (other.recipe().steps().size() == 1) {
+    if (other.recipe().hasOneAttempt()) {
       ledger.record(other.subject(), State.FAILED, other.outcome(), true, 0);
       all.put(best.id(), best.joining(other));
     }
@@ -167,8 +165,7 @@ public final class Findings {
       if (need.isPresent()) {
         finding.recipe().steps().forEach(step -> suspects.add(step.key()));
       }
-      if (finding.recipe().steps().size() == 1
-          || (need.isEmpty() && finding.proof().repeats() > 0)) {
+      if (finding.recipe().hasOneAttempt() || (need.isEmpty() && finding.proof().repeats() > 0)) {
         blamed.add(finding.subject().key());
       }
     }

@@ -10,6 +10,7 @@ import io.mq.ctl.chaos.search.model.Recipe;
 import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.verdict.Symptom;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -25,6 +26,8 @@ public final class Judge {
     /** Returns the test cases that are not believed during some attempts; empty if none is. */
     Optional<List<String>> fragile(List<Attempt> attempts);
   }
+
+  private static final int SERIES = 8;
 
   private final Knowledge known;
   private final Intent intent;
@@ -262,9 +265,27 @@ public final class Judge {
             result.tests().failedCases().keySet().stream()
                 .filter(name -> !own.fragile().orElse(List.of()).contains(name))
                 .sorted()
-                .toList());
+                .toList(),
+            series(own, result));
     known.findings.add(outcome, result.mayBeChance(), begun.isEmpty() ? history : own, sighting);
     dismissFlakes();
+  }
+
+  /**
+   * Many clients lose a race in only one outage of three, and stay broken. Another outage costs far
+   * less than another cluster, unless it takes minutes.
+   */
+  private Optional<Recipe> series(Recipe own, Result result) {
+    boolean helps =
+        known.layout.hasTests()
+            && own.steps().size() == 1
+            && !result.mayBeChance()
+            && !result.outcome().shows(Symptom.Kind::isWrongResult)
+            && known.mayReuseAfter(own.moves())
+            && own.moves().stream().noneMatch(Move::isSlowToEnd);
+    return Optional.of(own)
+        .filter(_ -> helps)
+        .map(it -> it.with(Collections.nCopies(SERIES, it.steps().getFirst())));
   }
 
   /** Takes a run without faults in which some cases may have failed, but passed in the end. */

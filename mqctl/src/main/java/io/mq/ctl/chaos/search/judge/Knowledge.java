@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.search.judge;
 import io.mq.ctl.chaos.search.judge.Ledger.State;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Layout;
+import io.mq.ctl.chaos.search.model.Move;
 import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Pace;
@@ -111,6 +112,14 @@ public final class Knowledge {
   /** Returns how long a run continues after an attempt. */
   public long lingerMillis(boolean isLong) {
     return isLong ? CATCH_UP_MILLIS : pace().settleMillis();
+  }
+
+  /** Returns true if a cluster that has survived some moves can take further ones. */
+  public boolean mayReuseAfter(List<Move> moves) {
+    // A node that has lost its data may not have caught up, and the next kill would take the rest.
+    boolean losesData =
+        !layout.keepsData() && moves.stream().anyMatch(it -> it.outage().stopsNodes());
+    return !losesData && !baseline.passesOnce() && layout.load() != Layout.Load.TEMPLATE;
   }
 
   /** Returns the ids of the nodes on which faults act. */

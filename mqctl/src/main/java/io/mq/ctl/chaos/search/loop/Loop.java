@@ -143,7 +143,11 @@ public final class Loop {
     boolean wasAlone = lanes.wasAlone(job);
     List<Job.Step> past = lanes.past(job);
     Round round = new Round(job.task().attempts(), result);
-    order.end(job, round.begun(), millis, isReusable(round));
+    order.end(
+        job,
+        round.begun(),
+        millis,
+        result.isWell() && known.mayReuseAfter(Attempt.moves(round.attempts())));
     boolean hasPassed = result.outcome().kind() == Outcome.Kind.BACK;
     if (job.task() instanceof Task.Baseline && hasPassed) {
       plan.catalog.addBaseline(result, judge::forgetMisses);
@@ -166,17 +170,6 @@ public final class Loop {
       replan();
     }
     return round.attempts().subList(0, round.reached());
-  }
-
-  private boolean isReusable(Round round) {
-    // A node that has lost its data may not have caught up, and the next kill would take the rest.
-    boolean hasLostData =
-        !known.layout.keepsData()
-            && Attempt.moves(round.attempts()).stream().anyMatch(it -> it.outage().stopsNodes());
-    return round.result().isWell()
-        && !hasLostData
-        && !known.baseline.passesOnce()
-        && known.layout.load() != Layout.Load.TEMPLATE;
   }
 
   private void replan() {

@@ -74,7 +74,7 @@ final class Confirmations {
    */
   private boolean isOldNews(Finding finding) {
     return finding.subject().isCell()
-        && finding.recipe().steps().size() == 1
+        && finding.recipe().hasOneAttempt()
         && findings.all().stream()
             .filter(
                 it ->
@@ -116,14 +116,12 @@ final class Confirmations {
     boolean keepsData =
         moves.size() <= MAX_KEPT_MOVES
             && (finding.proof().repeats() == 0 || !recipe.equals(finding.recipe()));
+    // A run waits out all this time if the system stays broken, so a series gets only as far as
+    // twice the usual time allows.
+    long comebackMillis =
+        known.comebackMillis() * 2 / (recipe.isSeries() ? recipe.steps().size() : 2);
     return new Task.Script(
-        moves,
-        recipe.lingerMillis(),
-        known.comebackMillis(),
-        recipe.fragile(),
-        0,
-        false,
-        keepsData);
+        moves, recipe.lingerMillis(), comebackMillis, recipe.fragile(), 0, false, keepsData);
   }
 
   /** One run serves all findings that have been repeated by now on that kind of cluster. */
