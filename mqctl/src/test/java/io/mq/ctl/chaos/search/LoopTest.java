@@ -133,6 +133,22 @@ class LoopTest {
   }
 
   @Test
+  void
+      a_series_leaves_a_fixed_system_the_time_for_all_its_outages_and_is_shorter_for_a_slow_suite() {
+    Model slow = losesOneRaceOfThree().with(it -> it.suiteMillis = 20_000);
+
+    Task.Script series =
+        search(slow, "db:kill", "").call(HOURS).jobs.stream()
+            .flatMap(it -> it.job().task().run().stream())
+            .filter(it -> it.moves().size() > 1)
+            .findFirst()
+            .orElseThrow();
+
+    assertTrue(series.comebackMillis() > slow.restartMillis + slow.suiteMillis, series.toString());
+    assertEquals(2, series.moves().size());
+  }
+
+  @Test
   void a_cluster_that_serves_only_one_trial_never_gets_a_series() {
     Model model = losesOneRaceOfThree().with(it -> it.passesOnce = true);
 

@@ -27,7 +27,7 @@ public final class Judge {
     Optional<List<String>> fragile(List<Attempt> attempts);
   }
 
-  private static final int SERIES = 8;
+  private static final long SERIES_MILLIS = 120_000;
 
   private final Knowledge known;
   private final Intent intent;
@@ -283,9 +283,13 @@ public final class Judge {
             && !result.outcome().shows(Symptom.Kind::isWrongResult)
             && known.mayReuseAfter(own.moves())
             && own.moves().stream().noneMatch(Move::isSlowToEnd);
-    return Optional.of(own)
-        .filter(_ -> helps)
-        .map(it -> it.with(Collections.nCopies(SERIES, it.steps().getFirst())));
+    if (!helps) {
+      return Optional.empty();
+    }
+    long millis =
+        own.moves().stream().mapToLong(it -> it.millis() + known.usualComebackMillis()).sum();
+    int times = (int) Math.max(2, SERIES_MILLIS / millis);
+    return Optional.of(own.with(Collections.nCopies(times, own.steps().getFirst())));
   }
 
   /** Takes a run without faults in which some cases may have failed, but passed in the end. */

@@ -104,6 +104,11 @@ public final class Knowledge {
         + 3 * pace().usualMillis();
   }
 
+  /** Returns a time for coming back that is enough on average. */
+  public long usualComebackMillis() {
+    return comebackMillis() / 2;
+  }
+
   /** The tests also run once before the time of a run begins, and once after it has ended. */
   public long aroundMillis() {
     return layout.load() == Layout.Load.TESTS ? 2 * pace().usualMillis() : 0;

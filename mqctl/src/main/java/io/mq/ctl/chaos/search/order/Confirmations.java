@@ -116,10 +116,8 @@ final class Confirmations {
     boolean keepsData =
         moves.size() <= MAX_KEPT_MOVES
             && (finding.proof().repeats() == 0 || !recipe.equals(finding.recipe()));
-    // A run waits out all this time if the system stays broken, so a series gets only as far as
-    // twice the usual time allows.
-    long comebackMillis =
-        known.comebackMillis() * 2 / (recipe.isSeries() ? recipe.steps().size() : 2);
+    // If the system stays broken, the run waits out this time for each move that is left.
+    long comebackMillis = recipe.isSeries() ? known.usualComebackMillis() : known.comebackMillis();
     return new Task.Script(
         moves, recipe.lingerMillis(), comebackMillis, recipe.fragile(), 0, false, keepsData);
   }
