@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 /**
  * The nodes of a temporary cluster under the names that its user knows.
  *
- * @param all those on which faults act come first. Each fits the outages that it could stand in a
- *     system that offers all
+ * @param all those on which faults act come first. {@link Grid} removes the outages that the system
+ *     does not support
  * @param hasOneProgram whether all are started with the same command
  * @param areIsolated whether two such clusters cannot meet on a port or in a file
  */

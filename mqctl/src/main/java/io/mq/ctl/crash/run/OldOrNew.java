@@ -243,7 +243,6 @@ final class OldOrNew implements Rule {
 
   /** Between two commits, a database is neither old nor new, and its journal is gone. */
   private static boolean guards(String journal, String path, Folder state) {
-
     return journal.startsWith(path)
         ? hasData(state, journal) || hasData(state, path)
         : journal.startsWith(path.substring(0, path.lastIndexOf('/') + 1))

@@ -272,8 +272,8 @@ public final class Judge {
   }
 
   /**
-   * Many clients lose a race in only one outage of three, and stay broken. Another outage costs far
-   * less than another cluster, unless it takes minutes.
+   * Some clients lose a race in only one outage of several, and stay broken. Another outage costs
+   * far less than another cluster, unless it takes minutes.
    */
   private Optional<Recipe> series(Recipe own, Result result) {
     boolean helps =

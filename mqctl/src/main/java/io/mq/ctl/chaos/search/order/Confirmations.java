@@ -40,12 +40,13 @@ final class Confirmations {
    */
   Optional<Shares.Offer> urgent(boolean hasTime) {
     List<Integer> running = running();
-    boolean mayBegin =
-        running.stream()
-            .flatMap(id -> findings.get(id).stream())
-            .allMatch(Finding::isLateByMinutes);
+    if (!running.stream()
+        .flatMap(id -> findings.get(id).stream())
+        .allMatch(Finding::isLateByMinutes)) {
+      return Optional.empty();
+    }
     return free().stream()
-        .filter(it -> mayBegin && !it.isProven() && !it.isElusive() && !isOldNews(it))
+        .filter(it -> !it.isProven() && !it.isElusive() && !isOldNews(it))
         // One bug may show in many cells, and they need not all wait for minutes at once.
         .filter(it -> running.size() < 2 || it.proof().repeats() > 0)
         .filter(it -> hasTime || !findings.hasViolation() || it.proof().repeats() > 0)
@@ -84,7 +85,8 @@ final class Confirmations {
   }
 
   private List<Finding> free() {
-    return findings.due().stream().filter(it -> !running().contains(it.id())).toList();
+    List<Integer> running = running();
+    return findings.due().stream().filter(it -> !running.contains(it.id())).toList();
   }
 
   private List<Integer> running() {
