@@ -6,7 +6,7 @@
 
   <groupId>io.mq</groupId>
   <artifactId>mq</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.8.0</version>
   <packaging>pom</packaging>
   <name>mq</name>
   <description>A durable FIFO message queue replicated by Raft, and the tool that runs and tests it.</description>
@@ -67,6 +67,8 @@
     <exec-maven-plugin.version>3.6.4</exec-maven-plugin.version>
 
     <output.directory>target</output.directory>
+    <!-- Where a module's jar and its libraries go: the same place with and without -Dquick. -->
+    <product.directory>${project.basedir}/target</product.directory>
 
     <!-- Which files scripts/lint checks: "changed" or "all". "format" rewrites them (see .ci/format). -->
     <lint>changed</lint>
@@ -323,6 +325,30 @@
         <plugin>
           <artifactId>maven-clean-plugin</artifactId>
           <version>${maven-clean-plugin.version}</version>
+          <executions>
+            <execution>
+              <!-- After an update, a class path such as lib/* must not find the jars of the version before. -->
+              <id>other-versions</id>
+              <phase>none</phase>
+              <goals>
+                <goal>clean</goal>
+              </goals>
+              <configuration>
+                <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                <filesets>
+                  <fileset>
+                    <directory>${product.directory}/lib</directory>
+                    <includes>
+                      <include>mq-*.jar</include>
+                    </includes>
+                    <excludes>
+                      <exclude>*-${project.version}.jar</exclude>
+                    </excludes>
+                  </fileset>
+                </filesets>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
@@ -346,18 +372,27 @@
           <configuration>
             <parameters>true</parameters>
             <proc>none</proc>
-            <!-- Forked, so that the profiles can give flags to the JVM that runs javac. -->
+            <!-- Forked, so that the JVM that runs javac takes these flags. They halve its time. -->
             <fork>true</fork>
+            <compilerArgs>
+              <arg>-J-XX:+UseSerialGC</arg>
+              <!-- The second compiler would cost more processor time than it saves. -->
+              <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <!-- javac starts with 8 MiB, and would spend a sixth of its time growing its heap. -->
+              <arg>-J-Xms768m</arg>
+            </compilerArgs>
           </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
           <version>${maven-jar-plugin.version}</version>
           <configuration>
-            <!-- The same place with and without -Dquick. -->
-            <outputDirectory>${project.basedir}/target</outputDirectory>
+            <outputDirectory>${product.directory}</outputDirectory>
             <archive>
               <addMavenDescriptor>false</addMavenDescriptor>
+              <manifest>
+                <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+              </manifest>
             </archive>
           </configuration>
         </plugin>
@@ -397,7 +432,7 @@
               </goals>
               <configuration>
                 <includeScope>runtime</includeScope>
-                <outputDirectory>${project.basedir}/target/lib</outputDirectory>
+                <outputDirectory>${product.directory}/lib</outputDirectory>
                 <overWriteReleases>true</overWriteReleases>
                 <overWriteSnapshots>true</overWriteSnapshots>
               </configuration>
@@ -408,6 +443,22 @@
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
           <version>${exec-maven-plugin.version}</version>
+          <executions>
+            <execution>
+              <!-- Both programs run it. In shared, each commit would make Maven compile all modules again. -->
+              <id>commit</id>
+              <phase>none</phase>
+              <goals>
+                <goal>exec</goal>
+              </goals>
+              <configuration>
+                <executable>${maven.multiModuleProjectDirectory}/scripts/record-commit</executable>
+                <arguments>
+                  <argument>${project.build.outputDirectory}/io/mq/commit.txt</argument>
+                </arguments>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-toolchains-plugin</artifactId>
@@ -509,19 +560,8 @@
       </properties>
     </profile>
     <profile>
-      <!-- The playground takes 20 seconds to build. -Dquick leaves it out, unless -Dpage or a profile above asks for it. -->
+      <!-- The playground takes 20 seconds to build, so only -Dpage and the profiles above include it. -->
       <id>page</id>
-      <activation>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
-      <modules>
-        <module>mqnode/page</module>
-      </modules>
-    </profile>
-    <profile>
-      <id>page-wanted</id>
       <activation>
         <property>
           <name>page</name>
@@ -548,16 +588,11 @@
             <plugin>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
-                <compilerArgs>
+                <compilerArgs combine.children="append">
                   <!-- processing: no annotation processor runs, so it would warn of every annotation.
                        serial: nothing here is ever serialized by Java, exceptions included. -->
                   <arg>-Xlint:all,-processing,-serial</arg>
                   <arg>-Werror</arg>
-                  <!-- The second compiler would cost more processor time than it saves. -->
-                  <arg>-J-XX:+UseSerialGC</arg>
-                  <arg>-J-XX:TieredStopAtLevel=1</arg>
-                  <!-- javac starts with 8 MiB, and would spend a sixth of its time growing its heap. -->
-                  <arg>-J-Xms768m</arg>
                 </compilerArgs>
               </configuration>
             </plugin>

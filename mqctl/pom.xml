@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.mq</groupId>
     <artifactId>mq</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.8.0</version>
   </parent>
 
   <artifactId>mqctl</artifactId>
@@ -54,43 +54,10 @@
       <groupId>io.javalin</groupId>
       <artifactId>javalin</artifactId>
     </dependency>
-
-    <dependency>
-      <!-- The training run and the end-to-end tests start mqnode as a process. -->
-      <groupId>io.mq</groupId>
-      <artifactId>mqnode</artifactId>
-      <type>pom</type>
-    </dependency>
-    <dependency>
-      <!-- For end-to-end tests. It also has the jar built before the archive is made. -->
-      <groupId>io.mq</groupId>
-      <artifactId>mq-junit</artifactId>
-    </dependency>
-    <dependency>
-      <!-- The archive and an end-to-end test need its jar. -->
-      <groupId>io.mq</groupId>
-      <artifactId>mq-client</artifactId>
-      <type>pom</type>
-    </dependency>
-    <dependency>
-      <groupId>org.jetbrains.pty4j</groupId>
-      <artifactId>pty4j</artifactId>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
       <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>sqs</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>url-connection-client</artifactId>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 
@@ -129,6 +96,15 @@
         </configuration>
       </plugin>
       <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>other-versions</id>
+            <phase>prepare-package</phase>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
@@ -156,7 +132,7 @@
             <junit.jupiter.tempdir.cleanup.mode.default>ON_SUCCESS</junit.jupiter.tempdir.cleanup.mode.default>
           </systemPropertyVariables>
           <environmentVariables>
-            <!-- A launcher that saw a source newer than the jars would delete and rebuild them under the tests. -->
+            <!-- A launcher that saw a source newer than the jars would replace them under the tests. -->
             <MQ_BUILT>${maven.multiModuleProjectDirectory}</MQ_BUILT>
           </environmentVariables>
         </configuration>
@@ -187,6 +163,10 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
+          <execution>
+            <id>commit</id>
+            <phase>prepare-package</phase>
+          </execution>
           <execution>
             <id>train</id>
             <phase>package</phase>
@@ -225,8 +205,63 @@
     </plugins>
   </build>
 
-  <!-- Only these profiles wait for the playground. In any other build, it compiles while this module does. -->
   <profiles>
+    <profile>
+      <!-- -Dstage=FOLDER writes the program there, and leaves the one that is in use alone. The launchers build so. -->
+      <id>staged</id>
+      <activation>
+        <property>
+          <name>stage</name>
+        </property>
+      </activation>
+      <properties>
+        <product.directory>${stage}/mqctl/target</product.directory>
+        <train.skip>true</train.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A staged build has no tests, and its launcher does the training. So it compiles both programs side by side. -->
+      <id>in-place</id>
+      <activation>
+        <property>
+          <name>!stage</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <!-- The training run and the end-to-end tests start mqnode as a process. -->
+          <groupId>io.mq</groupId>
+          <artifactId>mqnode</artifactId>
+          <type>pom</type>
+        </dependency>
+        <dependency>
+          <!-- For end-to-end tests. It also has the jar built before the archive is made. -->
+          <groupId>io.mq</groupId>
+          <artifactId>mq-junit</artifactId>
+        </dependency>
+        <dependency>
+          <!-- The archive and an end-to-end test need its jar. -->
+          <groupId>io.mq</groupId>
+          <artifactId>mq-client</artifactId>
+          <type>pom</type>
+        </dependency>
+        <dependency>
+          <groupId>org.jetbrains.pty4j</groupId>
+          <artifactId>pty4j</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>sqs</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>url-connection-client</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <profile>
       <id>e2e</id>
       <dependencies>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.mq</groupId>
     <artifactId>mq</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.8.0</version>
   </parent>
 
   <artifactId>mqnode</artifactId>
@@ -113,10 +113,29 @@
         </configuration>
       </plugin>
       <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>other-versions</id>
+            <phase>prepare-package</phase>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
             <id>libraries</id>
+            <phase>prepare-package</phase>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>commit</id>
             <phase>prepare-package</phase>
           </execution>
         </executions>
@@ -148,6 +167,18 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- -Dstage=FOLDER writes the program there, and leaves the one that is in use alone. The launchers build so. -->
+      <id>staged</id>
+      <activation>
+        <property>
+          <name>stage</name>
+        </property>
+      </activation>
+      <properties>
+        <product.directory>${stage}/mqnode/target</product.directory>
+      </properties>
+    </profile>
     <profile>
       <!-- The simulation tests need a JVM with other flags. Tests that -Dtest names run with the rest, and only once. -->
       <id>simulations</id>

@@ -15,7 +15,7 @@
     <dependency>
       <groupId>io.mq</groupId>
       <artifactId>mq-junit</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>0.8.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

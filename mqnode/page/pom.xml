@@ -7,18 +7,13 @@
   <parent>
     <groupId>io.mq</groupId>
     <artifactId>mq</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.8.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>mq-page</artifactId>
   <name>page</name>
   <description>The playground: the simulator in a web page.</description>
-
-  <properties>
-    <!-- -Dpage.skip keeps the playground of the last build. -->
-    <page.skip>false</page.skip>
-  </properties>
 
   <dependencies>
     <dependency>
@@ -85,7 +80,6 @@
             </goals>
             <configuration>
               <executable>java</executable>
-              <skip>${page.skip}</skip>
               <!-- With TeaVM, which is only there to compile. -->
               <classpathScope>compile</classpathScope>
               <arguments>

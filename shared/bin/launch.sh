@@ -56,10 +56,25 @@ find_java() {
   for candidate in /usr/lib/jvm/* /usr/lib64/jvm/* /usr/java/* /usr/local/java/* /opt/java/* \
     /opt/jdk* /opt/*/jdk* /Library/Java/JavaVirtualMachines/*/Contents/Home \
     /opt/homebrew/opt/openjdk*/libexec/openjdk.jdk/Contents/Home \
-    "${HOME-}"/.sdkman/candidates/java/* "${HOME-}"/.jdks/* "${HOME-}"/.asdf/installs/java/*; do
+    "${HOME-}"/.sdkman/candidates/java/* "${HOME-}"/.jdks/* "${HOME-}"/.asdf/installs/java/* \
+    "${HOME-}"/.local/share/mise/installs/java/* "${HOME-}"/.jenv/versions/*; do
     try_jdk "$candidate" && return
   done
+  # The java on the PATH may be the shim of a version manager, which only the JVM behind it can see through. This comes
+  # last, because it starts a JVM.
+  if [ -n "$on_path" ] &&
+    try_jdk "$("$on_path" -XshowSettings:properties -version 2>&1 < /dev/null | sed -n 's/^ *java\.home = //p')"; then
+    # A shim may choose by the current folder, and nodes run in other folders.
+    export MQ_JAVA_HOME="$java_home"
+    return
+  fi
   fail 127 "needs a JDK 25 or later and found none; install one, or name its folder in MQ_JAVA_HOME."
+}
+
+# Succeeds if a source of the two programs is newer than the file $1.
+changed_since() {
+  [ -n "$(find "$root/pom.xml" "$root/scripts/picocli/pom.xml" "$root/shared/pom.xml" "$root/shared/src/main" \
+    "$root/mqnode/pom.xml" "$root/mqnode/src/main" "$root/mqctl/pom.xml" "$root/mqctl/src/main" -newer "$1" 2> /dev/null)" ]
 }
 
 # Succeeds if a source file has changed since the last build, as after git pull. An installed archive has no sources.
@@ -67,69 +82,106 @@ outdated() {
   [ -f "$root/pom.xml" ] && [ "${MQ_BUILT-}" != "$root" ] || return 1
   # Maven writes only the jars whose modules have changed, so the newest one says when it last ran.
   newest=$jar
-  for product in "$stamp" "$root"/mqctl/target/mqctl.jar "$root"/mqnode/target/mqnode.jar "$root"/shared/target/*.jar \
-    "$root"/junit/target/mq-junit.jar "$root"/client/target/mq-client.jar; do
+  for product in "$root"/mqctl/target/mqctl.jar "$root"/mqnode/target/mqnode.jar "$root"/mqctl/target/lib/mq-shared-*.jar; do
     # shellcheck disable=SC3013 # every sh in use has -nt, and POSIX since 2024
     [ "$product" -nt "$newest" ] && newest=$product
   done
-  [ -n "$(find "$root/pom.xml" "$root"/*/pom.xml "$root"/scripts/picocli/pom.xml "$root"/*/src/main -newer "$newest" 2> /dev/null)" ]
+  changed_since "$newest"
 }
 
-# The jar is written last, and is incomplete during a build.
+# While $whole exists, a new build is being moved into its place.
 built() {
-  [ -f "$jar" ] && [ ! -d "$lock" ] && ! outdated
+  [ -f "$jar" ] && [ ! -d "$whole" ] && ! outdated
 }
 
-build() {
-  [ -f "$root/pom.xml" ] || fail 1 "$jar is missing."
-  mkdir -p "$root/target" 2> /dev/null
-  if [ -f "$jar" ] && [ ! -d "$lock" ] && ! { [ -w "$root/target" ] && command -v mvn > /dev/null; }; then
-    echo "$name: running an outdated build; to update it, run mvn -Dquick package in $root" >&2
-    return
-  fi
+# Takes the lock of the checkout, until this process ends or calls unlock.
+lock() {
+  lock=$root/target/build.lock
   waited=0
   until mkdir "$lock" 2> /dev/null; do
-    [ -d "$lock" ] || fail 1 "cannot write to $root/target."
+    [ -d "$lock" ] || [ -w "$root/target" ] || fail 1 "cannot write to $root/target."
+    builder=
+    [ -r "$lock/pid" ] && read -r builder < "$lock/pid"
+    # A lock without a pid stays so if its maker was killed before writing one.
+    if { [ -n "$builder" ] && ! kill -0 "$builder" 2> /dev/null; } || { [ -z "$builder" ] && [ "$waited" -ge 10 ]; }; then
+      rm -rf "$lock" || fail 1 "cannot write to $root/target."
+      continue
+    fi
     if [ "$waited" -eq 0 ]; then
       echo "$name: waiting for another build to end" >&2
     fi
     sleep 1
     waited=$((waited + 1))
-    builder=
-    [ -r "$lock/pid" ] && read -r builder < "$lock/pid"
-    if [ -n "$builder" ]; then
-      kill -0 "$builder" 2> /dev/null || rm -rf "$lock"
-    elif [ "$waited" -ge 10 ]; then
-      # Killed between making the lock and writing its pid.
-      rm -rf "$lock"
-    fi
   done
   trap 'rm -rf "$lock"' EXIT
   trap 'exit 130' INT
   trap 'exit 143' TERM HUP PIPE
   echo $$ > "$lock/pid"
-  if [ ! -f "$jar" ] || outdated; then
-    command -v mvn > /dev/null ||
-      fail 127 "is not built yet, which takes Maven (mvn), and none is on the PATH."
-    if [ -f "$jar" ]; then
-      echo "$name: the sources have changed, building the project again" >&2
-    else
-      echo "$name: first use, building the project (later starts do not wait for this)" >&2
-    fi
-    # Maven would overwrite the jars in place, and running nodes still read them.
-    rm -rf "$root"/mqctl/target/mqctl.jar "$root"/mqnode/target/mqnode.jar "$root"/mqctl/target/lib "$root"/mqnode/target/lib \
-      "$root"/mqnode/page/target/playground.html
-    log=$root/target/build.log
-    (cd "$root" && JAVA_HOME=$java_home exec mvn -B -ntp -q -Dquick package) \
-      < /dev/null > "$log" 2>&1 || {
-      cat "$log" >&2
-      fail 1 "the build failed; the reason is above."
-    }
-    : > "$stamp"
-  fi
+}
+
+unlock() {
   rm -rf "$lock"
   trap - EXIT INT TERM HUP PIPE
-  [ -f "$jar" ] || fail 1 "the build made no $jar."
+}
+
+# Builds both programs and their start-up caches in a folder of their own, which becomes $whole when nothing is missing.
+# The build that is in use stays as it is: running nodes read its jars, and it must still stop them if this one fails.
+build_aside() {
+  next=$root/target/next
+  rm -rf "$next" "$failure"
+  mkdir -p "$next/mqctl" "$next/mqnode" "$next/shared" || fail 1 "cannot write to $root/target."
+  if ! (cd "$root" && JAVA_HOME=$java_home exec mvn -B -ntp -q -Dquick "-Dstage=$next" -pl mqctl,mqnode -am package) \
+    < /dev/null > "$next/build.log" 2>&1; then
+    cat "$next/build.log" >&2
+    mv "$next/build.log" "$failure"
+    rm -rf "$next"
+    return
+  fi
+  for module in mqctl mqnode shared; do
+    cp -R "$root/$module/bin" "$next/$module/"
+  done
+  MQ_JAVA_HOME=$java_home "$root/scripts/train" "$next" < /dev/null >&2
+  mv "$next" "$whole"
+}
+
+# Moves the build in $whole into its place. If that is interrupted, the next start moves the rest.
+install_build() {
+  for program in mqnode mqctl; do
+    mkdir -p "$root/$program/target"
+    for part in lib "$program.jar" "$program.aot"; do
+      part=$program/target/$part
+      [ ! -e "$whole/$part" ] || { rm -rf "${root:?}/$part" && mv "$whole/$part" "$root/$part"; } ||
+        fail 1 "cannot replace $root/$part; make its folder writable, and try again."
+    done
+  done
+  rm -rf "$whole"
+}
+
+build() {
+  [ -f "$root/pom.xml" ] || fail 1 "$jar is missing."
+  mkdir -p "$root/target" 2> /dev/null
+  if [ -f "$jar" ] && [ ! -d "$whole" ] && ! { [ -w "$root/target" ] && command -v mvn > /dev/null; }; then
+    echo "$name: running an outdated build; to update it, run mvn -Dquick package in $root" >&2
+    return
+  fi
+  failure=$root/target/failed-build.log
+  lock
+  [ ! -d "$whole" ] || install_build
+  if [ ! -f "$jar" ]; then
+    command -v mvn > /dev/null || fail 127 "is not built yet, which takes Maven (mvn), and none is on the PATH."
+    echo "$name: first use, building the project (later starts do not wait for this)" >&2
+    build_aside
+  elif outdated && { [ ! -f "$failure" ] || changed_since "$failure"; }; then
+    # Sources that have failed to build are not tried again, or each command of a script would wait for that.
+    echo "$name: the sources have changed, building the project again" >&2
+    build_aside
+  fi
+  [ ! -d "$whole" ] || install_build
+  unlock
+  [ -f "$jar" ] || fail 1 "the build failed; the reason is above."
+  if [ -f "$failure" ] && outdated; then
+    echo "$name: running the previous build, because the new one failed; read $failure, and delete it to try again" >&2
+  fi
 }
 
 # Succeeds if the cache is newer than its sources. Up to 25.0.3, the JVM does not check this itself
@@ -158,8 +210,7 @@ launch() {
   jar=$root/$name/target/$name.jar
   lib=$root/$name/target/lib
   aot=$root/$name/target/$name.aot
-  lock=$root/target/build.lock
-  stamp=$root/target/built
+  whole=$root/target/whole
   find_java
   leave_ascii
   # MQ_BUILDING: a training run, which is part of the build.

@@ -3,9 +3,9 @@ package io.mq.ctl.main;
 import io.mq.ctl.cli.CommandTree;
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.base.ExitCode;
-import io.mq.ctl.cli.help.Version;
 import io.mq.ctl.cli.output.StandardStream;
 import io.mq.ctl.cli.output.Terminals;
+import io.mq.shared.wire.Version;
 import java.io.FileDescriptor;
 import java.net.ProxySelector;
 import java.nio.charset.CharacterCodingException;
@@ -19,7 +19,7 @@ public final class MqCtl {
   public static void main(String[] args) {
     if (args.length == 1 && (args[0].equals("version") || args[0].equals("--version"))) {
       // Answers quickly, without building the command line.
-      System.out.println(Version.text());
+      System.out.println(Version.of("mqctl"));
       return;
     }
     List<String> words;

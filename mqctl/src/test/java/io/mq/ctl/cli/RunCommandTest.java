@@ -19,7 +19,7 @@ class RunCommandTest extends CommandLineFixture {
 
   @Test
   void failed_expectation_reports_file_line_expected_and_actual() throws Exception {
-    Path story = script("say Once upon a time.", "", "expect contains 9999 version");
+    Path story = script("say Once upon a time.", "", "expect contains nonsense version");
 
     assertEquals(1, mqctl("run", story.toString()));
 
@@ -27,7 +27,7 @@ class RunCommandTest extends CommandLineFixture {
     assertTrue(
         err.toString()
             .contains(
-                "mqctl: " + story + ":3: expected output that contains \"9999\", got \"mqctl "),
+                "mqctl: " + story + ":3: expected output that contains \"nonsense\", got \"mqctl "),
         err.toString());
   }
 

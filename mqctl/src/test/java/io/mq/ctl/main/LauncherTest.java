@@ -40,18 +40,24 @@ class LauncherTest {
         """
         #!/bin/sh
         echo "$*"
+        [ "$1" != -XshowSettings:properties ] || exec echo "    java.home = ${0%/bin/java}" >&2
+        echo "for nodes: $MQ_JAVA_HOME"
         until [ "$1" = -jar ]; do shift; done
-        cat "$2"
+        cat "$2" "${2%/*}/lib/library.jar"
         """);
     write(
         "tools/mvn",
         """
         #!/bin/sh
-        for name in mqctl mqnode; do
-          mkdir -p $name/target && cat %s > $name/target/$name.jar
+        for word; do case $word in -Dstage=*) stage=${word#*=} ;; esac; done
+        for name in mqnode mqctl; do
+          mkdir -p "$stage/$name/target/lib"
+          tee "$stage/$name/target/$name.jar" < %1$s > "$stage/$name/target/lib/library.jar"
+          ! grep broken %1$s || exit 1
         done
         """
             .formatted(SOURCE));
+    write("scripts/train", "#!/bin/sh\n");
   }
 
   @Test
@@ -65,6 +71,76 @@ class LauncherTest {
 
     assertFalse(launch("mqctl", Map.of()).contains("building"));
     assertFalse(launch("mqnode", Map.of()).contains("building"));
+  }
+
+  @Test
+  void a_build_that_fails_leaves_the_previous_one_in_use_until_the_sources_are_mended()
+      throws Exception {
+    launch("mqctl", Map.of());
+
+    pull("broken version\n");
+    String first = launch("mqctl", Map.of());
+    assertTrue(first.contains("broken version"), "shows what Maven printed: " + first);
+    for (String name : List.of("mqctl", "mqnode")) {
+      String later = launch(name, Map.of());
+      assertTrue(later.contains("running the previous build"), later);
+      assertFalse(later.contains("building"), later);
+      assertTrue(later.endsWith("first version\nfirst version\n"), later);
+    }
+
+    pull("third version\n");
+    String mended = launch("mqctl", Map.of());
+    assertTrue(mended.endsWith("third version\nthird version\n"), mended);
+    assertFalse(mended.contains("previous"), mended);
+  }
+
+  @Test
+  void wherever_an_update_is_killed_the_next_start_runs_one_whole_build() throws Exception {
+    launch("mqctl", Map.of());
+    // Each of these kills the launcher when it is the last of $STEPS steps that change files.
+    for (String program : List.of("mv", "rm", "cp")) {
+      write(
+          "tools/" + program,
+          """
+          #!/bin/sh
+          PATH=${PATH#*:} %s "$@" || exit
+          [ -n "$STEPS" ] || exit 0
+          echo >> "${0%%/*}/steps"
+          [ "$(wc -l < "${0%%/*}/steps")" -lt "$STEPS" ] || kill -9 $PPID
+          """
+              .formatted(program));
+    }
+    String old = "first version\n";
+    boolean wasKilled = true;
+    int steps = 0;
+    while (wasKilled) {
+      String next = "version " + ++steps + "\n";
+      pull(next);
+      Files.deleteIfExists(checkout.resolve("tools/steps"));
+      wasKilled = start("mqctl", Map.of("STEPS", "" + steps)).waitFor() != 0;
+
+      // A further build would hide what the kill has left.
+      Map<String, String> noBuild = Map.of("MQ_BUILT", checkout.toRealPath().toString());
+      String version = launch("mqctl", noBuild).endsWith(next + next) ? next : old;
+      for (String name : List.of("mqctl", "mqnode")) {
+        String output = launch(name, noBuild);
+        assertTrue(output.endsWith(version + version), "after " + steps + " steps: " + output);
+      }
+      old = version;
+    }
+    assertTrue(steps > 10, "an update has only " + steps + " steps");
+  }
+
+  @Test
+  void it_finds_the_jdk_behind_a_shim_and_names_it_for_the_nodes() throws Exception {
+    write("tools/java", "#!/bin/sh\nexec '%s/jdk/bin/java' \"$@\"\n".formatted(checkout));
+    // Hides the JDKs of this machine.
+    String script = Files.readString(checkout.resolve("shared/bin/launch.sh"));
+    write("shared/bin/launch.sh", script.replace("try_jdk \"$candidate\"", "false"));
+
+    String output = launch("mqctl", Map.of("MQ_JAVA_HOME", ""));
+
+    assertTrue(output.contains("for nodes: " + checkout.resolve("jdk") + "\n"), output);
   }
 
   @Test
@@ -112,16 +188,21 @@ class LauncherTest {
 
   private String launch(String name, Map<String, String> variables, String... arguments)
       throws Exception {
-    ProcessBuilder builder = new ProcessBuilder(checkout.resolve(name + "/bin/" + name).toString());
-    builder.command().addAll(List.of(arguments));
-    builder.environment().clear();
-    builder.environment().putAll(variables);
-    builder.environment().put("PATH", checkout.resolve("tools") + ":" + System.getenv("PATH"));
-    builder.environment().put("MQ_JAVA_HOME", checkout.resolve("jdk").toString());
-    Process process = builder.redirectErrorStream(true).start();
+    Process process = start(name, variables, arguments);
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertEquals(0, process.waitFor(), output);
     return output;
+  }
+
+  private Process start(String name, Map<String, String> variables, String... arguments)
+      throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(checkout.resolve(name + "/bin/" + name).toString());
+    builder.command().addAll(List.of(arguments));
+    builder.environment().clear();
+    builder.environment().put("PATH", checkout.resolve("tools") + ":" + System.getenv("PATH"));
+    builder.environment().put("MQ_JAVA_HOME", checkout.resolve("jdk").toString());
+    builder.environment().putAll(variables);
+    return builder.redirectErrorStream(true).start();
   }
 
   private void write(String name, String text) throws IOException {

@@ -44,7 +44,7 @@ final class NodeUsage {
   /** Returns the specification; {@code command} reads the arguments from the parse result. */
   static CommandSpec of(Object command) {
     CommandSpec spec = CommandSpec.wrapWithoutInspection(command).name("mqnode");
-    spec.versionProvider(() -> new String[] {"mqnode " + Version.current()});
+    spec.versionProvider(() -> new String[] {Version.of("mqnode")});
     addParameters(spec);
     addOptions(spec);
     spec.usageMessage()

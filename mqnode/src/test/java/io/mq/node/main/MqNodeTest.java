@@ -94,7 +94,9 @@ final class MqNodeTest {
   @Test
   void version_and_help_are_printed() {
     assertEquals(ExitCode.OK, run("--version"));
-    assertTrue(out.toString().matches("mqnode \\d+\\.\\d+\\.\\S+\\R"), out.toString());
+    assertTrue(
+        out.toString().matches("mqnode \\d+\\.\\d+\\.\\S+( \\(commit \\S+\\))?\\R"),
+        out.toString());
     assertEquals(ExitCode.OK, run("--help"));
     assertTrue(out.toString().contains(MqNode.SECRET_VARIABLE), out.toString());
     assertTrue(out.toString().contains(MqNode.TOKEN_VARIABLE), out.toString());

@@ -2,6 +2,7 @@ package io.mq.ctl.cli.help;
 
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
+import io.mq.shared.wire.Version;
 import picocli.CommandLine.Command;
 
 /** {@code mqctl man}. */
@@ -12,7 +13,7 @@ import picocli.CommandLine.Command;
 public final class ManCommand extends BaseCommand {
   @Override
   protected ExitCode run() {
-    out().print(ManPage.of(commands(context()).model(), Version.text()));
+    out().print(ManPage.of(commands(context()).model(), "mqctl " + Version.current()));
     return ExitCode.OK;
   }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code mqctl values}, which the completion scripts that release 00dd57ab printed still call. */
+/** {@code mqctl values}, which the completion scripts that release 0.1 printed still call. */
 @Command(
     name = "values",
     hidden = true,

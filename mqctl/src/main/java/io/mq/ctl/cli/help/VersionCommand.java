@@ -2,21 +2,26 @@ package io.mq.ctl.cli.help;
 
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
+import io.mq.shared.wire.Version;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
 /** {@code mqctl version}. */
 @Command(
     name = "version",
-    description = "Print the version",
+    description = "Print the version and its commit",
     footer = {"  mqctl version", "  mqctl version -o json"})
 public final class VersionCommand extends BaseCommand {
   @Override
   protected ExitCode run() {
     if (isTable()) {
-      out().println(Version.text());
+      out().println(Version.of("mqctl"));
     } else {
-      printer().record(Map.of("version", Version.number()));
+      Map<String, Object> fields = new LinkedHashMap<>();
+      fields.put("version", Version.current());
+      fields.put("commit", Version.commit().orElse(null));
+      printer().record(fields);
     }
     return ExitCode.OK;
   }

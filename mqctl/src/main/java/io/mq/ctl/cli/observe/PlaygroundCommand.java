@@ -6,6 +6,8 @@ import io.mq.ctl.support.ClusterException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
 
 /** {@code mqctl playground}. */
@@ -21,28 +23,31 @@ import picocli.CommandLine.Command;
     footer = {"  mqctl playground", "  mqctl playground | xargs xdg-open"})
 public final class PlaygroundCommand extends BaseCommand {
 
-  private static final String BUILD =
-      "mvn -B -ntp -q package -Dquick -Dpage -Dtrain.skip -pl mqnode/page -am";
+  private static final String BUILD = "mvn -B -ntp -q package -Dquick -Dpage -pl mqnode/page -am";
 
   @Override
   protected ExitCode run() throws IOException, InterruptedException {
     Path home = Path.of(System.getProperty("mq.home", ""));
     Path page = home.resolve("mqnode/page/target/playground.html");
-    if (!Files.exists(page)) {
-      build(home, page);
+    boolean hasSources = Files.exists(home.resolve("pom.xml"));
+    long nodeBuilt = home.resolve("mqnode/target/mqnode.jar").toFile().lastModified();
+    if (hasSources && page.toFile().lastModified() <= nodeBuilt) {
+      build(home);
+    } else if (!Files.exists(page)) {
+      throw ClusterException.failed(
+          page + " does not exist, and there are no sources to build it.");
     }
     out().println(page.toUri());
     return ExitCode.OK;
   }
 
-  private void build(Path home, Path page) throws IOException, InterruptedException {
-    if (!Files.exists(home.resolve("pom.xml"))) {
-      throw ClusterException.failed(
-          page + " does not exist, and there are no sources to build it.");
-    }
+  private void build(Path home) throws IOException, InterruptedException {
     note("Building the playground.");
+    List<String> command = new ArrayList<>(List.of(BUILD.split(" ")));
+    // The page needs mqnode compiled, but running nodes read the jars in its usual place.
+    command.add("-Dstage=" + home.resolve("mqnode/page/target/stage"));
     int exitCode =
-        new ProcessBuilder(BUILD.split(" "))
+        new ProcessBuilder(command)
             .directory(home.toFile())
             .redirectOutput(ProcessBuilder.Redirect.to(Path.of("/dev/stderr").toFile()))
             .redirectError(ProcessBuilder.Redirect.INHERIT)
