@@ -11,18 +11,15 @@ permissions:
 jobs:
   linux:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90
     container:
       # The example systems are tested in the versions that Debian ships.
       image: debian:12
       # --init reaps the nodes that tests kill. --privileged lifts Docker's profiles, which forbid
       # the namespaces of the sandbox, and lets a step change the setting of the runner.
       options: --init --privileged
-      volumes:
-        # Debian 12 has only version 1 of Docker Compose. The runner's is a static program.
-        - /usr/libexec/docker/cli-plugins/docker-compose:/usr/local/bin/docker-compose:ro
     steps:
-      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git maven npm pipx procps
+      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git maven procps
       - name: Allow the user namespaces of the sandbox
         run: sysctl --ignore -w kernel.apparmor_restrict_unprivileged_userns=0
       - uses: actions/checkout@v4
@@ -31,11 +28,21 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      # The AWS SDK for JavaScript needs a later Node.js than Debian has.
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      # .ci/run installs helm, Kubernetes, Docker Compose and the linters with it.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: git config --global --add safe.directory "$PWD" && .ci/run
 
   macos:
     runs-on: macos-latest
     timeout-minutes: 30
+    # mq does not claim to work on macOS. The job shows how far it gets, and blocks no change.
+    continue-on-error: true
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-java@v4
