@@ -149,7 +149,7 @@ public record RunSpec(
     }
     map.put("environment", environment.stream().map(Json::fields).toList());
     map.put("workload", Json.fields(workload));
-    // Release 00dd57ab had these outside of the workload, where its users still look for them.
+    // Release 0.1 had these outside of the workload, where its users still look for them.
     map.put("clients", workload.clients());
     map.put("rate", workload.ratePerSecond());
     map.put("topics", workload.topics());
@@ -197,7 +197,7 @@ public record RunSpec(
     if (run.has("workload")) {
       return run.object("workload").as(WorkloadPlan.class);
     }
-    // Release 00dd57ab had only queues, and kept these fields beside the others.
+    // Release 0.1 had only queues, and kept these fields beside the others.
     try {
       return new WorkloadPlan(
           (int) run.number("clients"),

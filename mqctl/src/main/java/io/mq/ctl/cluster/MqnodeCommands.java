@@ -48,8 +48,8 @@ public final class MqnodeCommands {
   }
 
   /**
-   * Returns the formats that the program supports; empty for releases 00dd57ab and 60fc8571, which
-   * do not say.
+   * Returns the formats that the program supports; empty for releases 0.1 and 0.2, which do not
+   * say.
    *
    * @throws ClusterException if the program does not run at all
    */

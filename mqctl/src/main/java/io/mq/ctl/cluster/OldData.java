@@ -16,9 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * Has {@code mqnode convert} convert the data of release 00dd57ab. Callers hold the cluster's lock.
- */
+/** Has {@code mqnode convert} convert the data of release 0.1. Callers hold the cluster's lock. */
 public final class OldData {
 
   /** How a user gets the data converted. */
@@ -59,11 +57,11 @@ public final class OldData {
     }
     if (Host.isRunning(state)) {
       throw ClusterException.failed(
-          "the data of release 00dd57ab can be converted only while all nodes are stopped; "
+          "the data of release 0.1 can be converted only while all nodes are stopped; "
               + ADVICE
               + ".");
     }
-    progress.note("Converting the data of release 00dd57ab.");
+    progress.note("Converting the data of release 0.1.");
     List<String> arguments = new ArrayList<>(List.of("convert"));
     arguments.addAll(mqnode.dataFolders());
     MqnodeCommands.Ended ended = mqnode.run(arguments, MqnodeCommands.UNLIMITED);

@@ -67,7 +67,7 @@ final class SettingsJson {
 
   /**
    * Returns the settings of a new topic from the body of a request, which may have other fields.
-   * Release 00dd57ab ignored the body, so one that mentions no setting need not be a JSON object.
+   * Release 0.1 ignored the body, so one that mentions no setting need not be a JSON object.
    */
   static TopicSettings create(HttpRequest request) throws ApiException, JsonException {
     JsonObject json;

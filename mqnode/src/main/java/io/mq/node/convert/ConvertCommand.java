@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
     name = "mqnode convert",
     mixinStandardHelpOptions = true,
     description = {
-      "Convert the data directories of a stopped cluster of release 00dd57ab.",
+      "Convert the data directories of a stopped cluster of release 0.1.",
       "Name those of all nodes. If it is interrupted, run it again. The old files stay",
       "in DIR/" + DataLayout.OLD_FILES + "; delete them when the cluster serves."
     },

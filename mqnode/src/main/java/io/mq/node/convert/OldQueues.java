@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The state machine of release 00dd57ab. Its rules must never change, because its log is replayed
- * with them.
+ * The state machine of release 0.1. Its rules must never change, because its log is replayed with
+ * them.
  */
 final class OldQueues {
 

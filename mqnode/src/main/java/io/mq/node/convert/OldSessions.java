@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * The sessions as release 00dd57ab kept them. Unlike later ones, it closed sessions to make room,
- * and then refused their commands, so its log gives the right queues only by these rules.
+ * The sessions as release 0.1 kept them. Unlike later ones, it closed sessions to make room, and
+ * then refused their commands, so its log gives the right queues only by these rules.
  */
 final class OldSessions {
 

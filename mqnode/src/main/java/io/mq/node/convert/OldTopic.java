@@ -16,7 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** A topic as release 00dd57ab kept it, with its messages in memory. */
+/** A topic as release 0.1 kept it, with its messages in memory. */
 final class OldTopic {
 
   private static final int MAX_DELIVERED_BYTES = 1 << 20;

@@ -1,6 +1,6 @@
 /**
- * Job: converts the data directories of a stopped cluster of release 00dd57ab (layout 1). All
- * knowledge of that release's files and commands is here.
+ * Job: converts the data directories of a stopped cluster of release 0.1 (layout 1). All knowledge
+ * of that release's files and commands is here.
  *
  * <p>Import rule: {@code node.offline}, storage and the queues. Only {@code mqnode} itself imports
  * this package, to offer the command.

@@ -46,9 +46,7 @@ public final class MqNode implements Callable<Integer> {
   static final String SQS_VARIABLE = "MQ_SQS_CREDENTIALS";
   static final String BOOTSTRAP_VARIABLE = "MQ_BOOTSTRAP";
 
-  /**
-   * Not a value of {@link #BOOTSTRAP_VARIABLE}, because cc8a53cf must start with the same files.
-   */
+  /** Not a value of {@link #BOOTSTRAP_VARIABLE}, because 0.4 must start with the same files. */
   static final String WAIT_VARIABLE = "MQ_WAIT_FOR_INIT";
 
   /**

@@ -31,7 +31,7 @@ import javax.crypto.spec.SecretKeySpec;
  * </ol>
  *
  * <p>A dialer that has moved also sends its new URLs. They have an HMAC of their own, because
- * release 60fc8571 does not know them and must still accept the first one.
+ * release 0.2 does not know them and must still accept the first one.
  *
  * <p>A dialer with several secrets, as during a rotation, sends the HMACs for all but the first in
  * one more header. The server picks a secret that both have, and the dialer sees from the answer

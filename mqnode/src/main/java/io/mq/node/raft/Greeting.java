@@ -17,7 +17,7 @@ public record Greeting(Storage storage, Optional<Testimony> testimony, Optional<
 
   private static final int TESTIMONY_FIELDS = 6;
 
-  /** Must stay below {@link #TESTIMONY_FIELDS}, or release cc8a53cf takes them for a testimony. */
+  /** Must stay below {@link #TESTIMONY_FIELDS}, or release 0.4 takes them for a testimony. */
   private static final int STATUS_FIELDS = 5;
 
   private static final long JOINED = 1;

@@ -8,9 +8,9 @@ import io.mq.shared.wire.Formats;
  * newest format and files, which is what an upgrade finds; its other rules are not simulated.
  */
 enum Release {
-  /** Like cc8a53cf, which erases the founding from a directory when it starts there. */
+  /** Like 0.4, which erases the founding from a directory when it starts there. */
   WITHOUT_FOUNDING,
-  /** Like ce6a9a7c, whose queues have no identity. */
+  /** Like 0.5, whose queues have no identity. */
   WITHOUT_IDENTITY,
   CURRENT;
 

@@ -60,7 +60,7 @@ final class Forwarder implements AutoCloseable {
 
   /**
    * Returns how long a request has waited before it was forwarded to this node: the value of {@link
-   * Authenticator#FORWARDED}. Nodes of release 60fc8571 send {@code true} instead.
+   * Authenticator#FORWARDED}. Nodes of release 0.2 send {@code true} instead.
    */
   static long waitedMillis(HttpRequest http) {
     String value = http.header(FORWARDED);

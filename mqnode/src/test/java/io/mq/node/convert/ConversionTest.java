@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Converts directories that release 00dd57ab wrote. {@code ReleasesIT} checks what clients see. */
+/** Converts directories that release 0.1 wrote. {@code ReleasesIT} checks what clients see. */
 final class ConversionTest {
 
   private static final class Crash extends RuntimeException {}
@@ -44,7 +44,7 @@ final class ConversionTest {
   }
 
   private void unpack() throws IOException {
-    nodes = ReleaseFiles.unpack("00dd57ab", folder.resolve("copy" + copies++));
+    nodes = ReleaseFiles.unpack("0.1", folder.resolve("copy" + copies++));
   }
 
   private static void convert(List<Path> directories) throws IOException {
@@ -160,7 +160,7 @@ final class ConversionTest {
   @Test
   void a_directory_of_today_whose_identity_is_lost_is_not_taken_for_an_old_one()
       throws IOException {
-    Path newer = ReleaseFiles.unpack("60fc8571", folder.resolve("newer")).getFirst();
+    Path newer = ReleaseFiles.unpack("0.2", folder.resolve("newer")).getFirst();
     Files.delete(newer.resolve("identity"));
     Map<String, Integer> before = checksums(folder);
 

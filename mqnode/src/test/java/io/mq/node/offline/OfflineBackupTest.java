@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Makes backups from directories of release 60fc8571, and compares them with its own backup. */
+/** Makes backups from directories of release 0.2, and compares them with its own backup. */
 final class OfflineBackupTest {
 
   @TempDir private Path folder;
@@ -47,7 +47,7 @@ final class OfflineBackupTest {
 
   @BeforeEach
   void unpack() throws IOException {
-    List<Path> nodes = ReleaseFiles.unpack("60fc8571", folder);
+    List<Path> nodes = ReleaseFiles.unpack("0.2", folder);
     n1 = nodes.get(0);
     n2 = nodes.get(1);
     n3 = nodes.get(2);
@@ -235,7 +235,7 @@ final class OfflineBackupTest {
   @Test
   void directories_of_another_release_and_files_inside_a_directory_are_refused()
       throws IOException {
-    assertEquals(1, backUp(n1, ReleaseFiles.unpack("00dd57ab", folder.resolve("old")).getFirst()));
+    assertEquals(1, backUp(n1, ReleaseFiles.unpack("0.1", folder.resolve("old")).getFirst()));
     assertSays("mqnode convert");
     assertEquals(2, backUp(n1, folder));
     assertFalse(Files.exists(folder.resolve("saved")));

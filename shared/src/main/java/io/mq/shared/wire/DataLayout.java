@@ -10,7 +10,7 @@ import java.util.OptionalInt;
 /** The layout of the files in a data directory, as far as both programs need to know it. */
 public final class DataLayout {
 
-  /** The layout of release 00dd57ab, which nodes read only after {@code mqnode convert}. */
+  /** The layout of release 0.1, which nodes read only after {@code mqnode convert}. */
   public static final int FIRST = 1;
 
   /** Where the conversion keeps the old files of a data directory. */

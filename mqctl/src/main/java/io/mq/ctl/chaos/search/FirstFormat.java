@@ -36,7 +36,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Reads a search that release ce6a9a7c has saved. Its cells, points and results are kept. A finding
+ * Reads a search that release 0.5 has saved. Its cells, points and results are kept. A finding
  * keeps its runs and its verdict; one that was not yet a violation needs a run without faults
  * again.
  */

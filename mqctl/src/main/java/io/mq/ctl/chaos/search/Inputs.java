@@ -74,7 +74,7 @@ public record Inputs(String command, String files, Optional<String> contents) {
     trial.driver().tests().map(TestPlan::directory).ifPresent(roots::add);
     if (trial.system() instanceof Subject.FromFile from) {
       String cluster = from.file().description().fields().toString();
-      // Without the fields that release a59f34a1 lacked, its searches are still continued.
+      // Without the fields that release 0.6 lacked, its searches are still continued.
       sources.times.add(
           cluster.replaceAll(", (stopMillis|changesHostName|isOptional|context)=[^,}]*", ""));
       for (Container each : from.file().description().get(Fields.CONTAINERS)) {

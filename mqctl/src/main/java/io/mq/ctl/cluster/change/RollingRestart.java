@@ -112,7 +112,7 @@ public final class RollingRestart {
       }
       if (DataLayout.needsConversion(data)) {
         throw refusal(
-            node + " has data of release 00dd57ab, which cannot be upgraded node by node",
+            node + " has data of release 0.1, which cannot be upgraded node by node",
             OldData.ADVICE);
       }
       if (attempt == INSPECT_ATTEMPTS) {
