@@ -10,8 +10,10 @@ import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Scripts that need no cluster. */
@@ -84,22 +86,66 @@ class RunCommandTest extends CommandLineFixture {
   }
 
   @Test
-  void a_script_shows_its_variables_what_it_has_checked_and_a_verdict() throws Exception {
-    Files.writeString(temporary.resolve("word.mq"), "echo 1ms");
+  void a_script_shows_its_commands_what_it_has_checked_and_a_verdict() throws Exception {
+    Files.writeString(temporary.resolve("word.mq"), "echo 1 2");
+    Path story =
+        script(
+            "repeat 2 expect contains {i} run {here}/word.mq",
+            "expect \"1 2\" run {here}/word.mq",
+            "expect fail staus");
+
+    assertEquals(0, mqctl("run", story.toString()), err.toString());
+
     assertEquals(
-        0,
-        mqctl(
-            "run",
-            script(
-                    "let t run {here}/word.mq",
-                    "sleep {t}",
-                    "repeat 2 expect {t} run {here}/word.mq",
-                    "expect fail staus")
-                .toString()),
+        """
+        > repeat 2 expect contains {i} run %1$s/word.mq
+        ok: contains 1, contains 2
+        > expect "1 2" run %1$s/word.mq
+        ok: 1 2
+        > expect fail staus
+        ok: failed as expected: exit code 2
+        PASSED: 4 of 4 expectations met.
+        """
+            .formatted(temporary),
         err.toString());
-    assertTrue(err.toString().contains("> sleep 1ms\n"), err.toString());
-    assertTrue(err.toString().contains("\nok: 1ms, 1ms\n"), err.toString());
-    assertTrue(err.toString().endsWith("PASSED: 3 of 3 expectations met.\n"), err.toString());
+  }
+
+  @Test
+  void no_line_that_succeeds_shows_what_a_command_has_printed() throws Exception {
+    Files.writeString(temporary.resolve("pin.mq"), "echo canary");
+    Files.writeString(temporary.resolve("fails.mq"), "expect other run {here}/pin.mq");
+    List<String> lines =
+        new ArrayList<>(List.of("let s run {here}/pin.mq", "let i run {here}/pin.mq"));
+    for (String keyword : List.of("", "repeat 2 ", "within 1h ", "timeout 1h ", "background ")) {
+      Stream.of(
+              "let copy run {here}/pin.mq",
+              "expect {s} run {here}/pin.mq",
+              "expect contains {s} run {here}/pin.mq",
+              "expect contains nar run {here}/pin.mq",
+              "expect exit 0 run {here}/pin.mq",
+              "expect fail {s}",
+              "expect fail {i}",
+              "expect fail get t --wait {s}",
+              "expect exit 1 run {here}/fails.mq")
+          .forEach(line -> lines.add(keyword + line));
+    }
+    Path cast = temporary.resolve("story.cast");
+    Path story = script(lines.toArray(String[]::new));
+
+    assertEquals(0, mqctl("run", "--record", cast.toString(), story.toString()), err.toString());
+
+    String all = out.toString() + err + Files.readString(cast);
+    assertTrue(all.contains("\nok: {s}\n") && !all.contains("canary"), all);
+  }
+
+  @Test
+  void a_warning_names_a_variable_instead_of_its_value() throws Exception {
+    Files.writeString(temporary.resolve("pin.mq"), "echo 4711");
+
+    assertEquals(
+        0, mqctl("run", script("let n run {here}/pin.mq", "repeat {n}..1 version").toString()));
+
+    assertTrue(err.toString().contains("repeat {n}..1 runs nothing"), err.toString());
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.mq.ctl.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -80,6 +81,7 @@ class ExamplesIT {
             ended.out());
         assertTrue(
             ended.err().contains("\nok: ") && ended.err().contains("\nPASSED: "), ended.err());
+        assertFalse(ended.err().contains("{old}"), "it names the nodes: " + ended.err());
       }
       assertEquals(1, mqctl.run("cluster list").done().lines().count(), "no cluster is left");
     }

@@ -1,15 +1,13 @@
 package io.mq.ctl.cluster.script;
 
 import io.mq.ctl.cluster.config.Durations;
+import io.mq.ctl.cluster.script.Variables.Value;
 import io.mq.ctl.cluster.script.Words.Word;
 import io.mq.shared.config.ConfigException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +40,6 @@ import java.util.regex.Pattern;
  */
 public final class Interpreter implements AutoCloseable {
 
-  private static final Pattern VARIABLE = Pattern.compile("\\{([A-Za-z][A-Za-z0-9_]*)\\}");
   private static final Pattern RANGE = Pattern.compile("([0-9]{1,9})(?:\\.\\.([0-9]{1,9}))?");
   private static final String COUNTER = "i";
   private static final String SAY = "say ";
@@ -55,8 +52,12 @@ public final class Interpreter implements AutoCloseable {
   private static final Set<String> ONLY_PRINT =
       Set.of("echo", "say", "status", "peek", "select", "events", "logs", "explain", "version");
 
-  /** A longer output may be a token, which must not end up in the log of a CI job. */
-  private static final int MAX_SHOWN_VALUE = 24;
+  /**
+   * The commands whose errors tell only of their arguments and the cluster. Others may quote a
+   * file, a log or the output of a program.
+   */
+  private static final Set<String> WITH_PUBLIC_ERRORS =
+      Set.of("put", "get", "peek", "topic", "select", "status");
 
   private static final long RETRY_MILLIS = 50;
   private static final long BACKGROUND_MILLIS = 60_000;
@@ -75,7 +76,7 @@ public final class Interpreter implements AutoCloseable {
   private boolean isDryRun;
   private Consumer<String> onExpected = _ -> {};
   private final UnaryOperator<String> narration;
-  private final Map<String, String> variables = new LinkedHashMap<>();
+  private final Variables variables = new Variables();
   private final Background background = new Background();
 
   public Interpreter(CommandRunner runner, PrintWriter out, PrintWriter err) {
@@ -104,23 +105,14 @@ public final class Interpreter implements AutoCloseable {
     return dry;
   }
 
-  /** Reports what each command has answered that met an expectation. */
+  /** Reports each expectation that is met, in words that contain no secret. */
   void onExpected(Consumer<String> listener) {
     onExpected = listener;
   }
 
-  /** Returns a line with the values of its variables, for people. */
+  /** Returns a line with the values of those variables that cannot be secret. */
   String expanded(String line) {
-    return VARIABLE
-        .matcher(line)
-        .replaceAll(
-            found -> {
-              String value = variables.getOrDefault(found.group(1), found.group());
-              boolean isShown =
-                  (value.length() <= MAX_SHOWN_VALUE || found.group(1).equals("here"))
-                      && !line.startsWith("\\", found.start() - 1);
-              return Matcher.quoteReplacement(isShown ? value : found.group());
-            });
+    return variables.shown(line);
   }
 
   boolean isUnread() {
@@ -133,9 +125,9 @@ public final class Interpreter implements AutoCloseable {
     err.flush();
   }
 
-  /** Sets a variable, like {@code let}. */
+  /** Sets a variable whose value a transcript may show. */
   public void set(String name, String value) {
-    variables.put(name, value);
+    variables.put(name, new Value(value, true));
   }
 
   /**
@@ -147,7 +139,7 @@ public final class Interpreter implements AutoCloseable {
     if (line.strip().startsWith(SAY)) {
       // Not split into words, so that an apostrophe does not start a quote.
       return print(
-          narration.apply(substitute(line.strip().substring(SAY.length()).strip(), Set.of())));
+          narration.apply(variables.substitute(line.strip().substring(SAY.length()).strip())));
     }
     return run(Words.of(line));
   }
@@ -171,8 +163,8 @@ public final class Interpreter implements AutoCloseable {
       return command(words);
     }
     return switch (first.text()) {
-      case "echo" -> print(String.join(" ", substitute(rest)));
-      case "say" -> print(narration.apply(String.join(" ", substitute(rest))));
+      case "echo" -> print(String.join(" ", variables.substitute(rest)));
+      case "say" -> print(narration.apply(String.join(" ", variables.substitute(rest))));
       case "sleep" -> sleep(rest);
       case "let" -> let(rest);
       case "repeat" -> repeat(rest);
@@ -192,7 +184,9 @@ public final class Interpreter implements AutoCloseable {
   }
 
   private int command(List<Word> words) {
-    return isDryRun ? checkCommand(substitute(words)) : runner.run(substitute(words), out, err);
+    return isDryRun
+        ? checkCommand(variables.substitute(words))
+        : runner.run(variables.substitute(words), out, err);
   }
 
   private int checkCommand(List<String> words) {
@@ -208,7 +202,7 @@ public final class Interpreter implements AutoCloseable {
    * Returns the argument of a keyword. A dry run takes {@code example} for one that it cannot know.
    */
   private String argument(List<Word> words, String example) {
-    String text = words.isEmpty() ? "" : substitute(words.subList(0, 1)).getFirst();
+    String text = words.isEmpty() ? "" : variables.substitute(words.subList(0, 1)).getFirst();
     return isDryRun && text.contains(UNKNOWN) ? example : text;
   }
 
@@ -257,12 +251,18 @@ public final class Interpreter implements AutoCloseable {
     if (words.size() < 2 || !words.getFirst().text().matches("[A-Za-z][A-Za-z0-9_]*")) {
       throw new ScriptException("usage: let NAME COMMAND, such as: let old select leader");
     }
-    Result result = capture(words.subList(1, words.size()));
+    List<Word> command = words.subList(1, words.size());
+    Result result = capture(command);
     if (result.exitCode() != 0) {
       throw new ScriptException("let: the command failed: " + result.err());
     }
-    variables.put(words.getFirst().text(), result.out());
+    variables.put(words.getFirst().text(), new Value(result.out(), printsOnlyNodes(command)));
     return 0;
+  }
+
+  /** Any other output may be a secret, such as a token or a message, however short it is. */
+  private static boolean printsOnlyNodes(List<Word> command) {
+    return command.getFirst().text().equals("select");
   }
 
   private int repeat(List<Word> words) {
@@ -273,12 +273,16 @@ public final class Interpreter implements AutoCloseable {
     long first = range.group(2) == null ? 1 : Long.parseLong(range.group(1));
     long last = Long.parseLong(range.group(range.group(2) == null ? 1 : 2));
     if (range.group(2) != null && first > last) {
-      warn("repeat " + range.group() + " runs nothing, because it only counts upwards.");
+      warn(
+          "repeat "
+              + variables.shown(words.getFirst())
+              + " runs nothing, because it only counts upwards.");
     }
-    String outerCounter = variables.get(COUNTER);
+    boolean isPublic = range.group(2) == null || variables.arePublic(words.subList(0, 1));
+    Optional<Value> outerCounter = variables.get(COUNTER);
     try {
       for (long i = first; i <= last; i++) {
-        variables.put(COUNTER, Long.toString(i));
+        variables.put(COUNTER, new Value(Long.toString(i), isPublic));
         StringWriter messages = new StringWriter();
         int exitCode = run(words.subList(1, words.size()), messages);
         if (exitCode != 0) {
@@ -294,11 +298,8 @@ public final class Interpreter implements AutoCloseable {
       }
       return 0;
     } finally {
-      if (outerCounter == null) {
-        variables.remove(COUNTER);
-      } else {
-        variables.put(COUNTER, outerCounter);
-      }
+      outerCounter.ifPresentOrElse(
+          value -> variables.put(COUNTER, value), () -> variables.remove(COUNTER));
     }
   }
 
@@ -324,34 +325,25 @@ public final class Interpreter implements AutoCloseable {
             || (kind.equals("exit") && !words.get(1).text().matches("[01345]")))) {
       return 0; // A mistake may be just what it expects.
     }
+    int start = kind.equals("exit") || kind.equals("contains") ? 2 : 1;
+    Word operand = words.get(start - 1);
+    String text = variables.substitute(List.of(operand)).getFirst();
+    List<Word> command = words.subList(start, words.size());
+    Result result = capture(command);
+    boolean succeeded = result.exitCode() == 0;
     switch (kind) {
-      case "fail" -> {
-        Result result = capture(words.subList(1, words.size()));
-        check(result.exitCode() != 0, "a failure", result);
-      }
-      case "exit" -> {
-        String code = substitute(words).get(1);
-        Result result = capture(words.subList(2, words.size()));
-        check(Integer.toString(result.exitCode()).equals(code), "exit code " + code, result);
-      }
-      case "contains" -> {
-        String text = substitute(words).get(1);
-        Result result = capture(words.subList(2, words.size()));
-        boolean met = result.exitCode() == 0 && result.out().contains(text);
-        check(
-            met,
-            "output that contains \"" + text + "\"",
-            met && result.out().length() > MAX_SHOWN_VALUE
-                ? new Result(0, "contains " + words.get(1).text(), "")
-                : result);
-      }
-      default -> {
-        String text = substitute(words).getFirst();
-        Result result = capture(words.subList(1, words.size()));
-        boolean met = result.exitCode() == 0 && result.out().strip().equals(text.strip());
-        check(met, "\"" + text + "\"", result);
-      }
+      case "fail" -> check(!succeeded, "a failure", result);
+      case "exit" ->
+          check(Integer.toString(result.exitCode()).equals(text), "exit code " + text, result);
+      case "contains" ->
+          check(
+              succeeded && result.out().contains(text),
+              "output that contains \"" + text + "\"",
+              result);
+      default ->
+          check(succeeded && result.out().strip().equals(text.strip()), "\"" + text + "\"", result);
     }
+    onExpected.accept(answer(kind, operand, command, result));
     return 0;
   }
 
@@ -359,10 +351,26 @@ public final class Interpreter implements AutoCloseable {
     if (!met && !isDryRun) {
       throw new ScriptException("expected " + expected + ", got " + actual.describe());
     }
-    onExpected.accept(
-        actual.exitCode() == 0
-            ? actual.out()
-            : "failed as expected: " + actual.err().replaceFirst("^mqctl: ", ""));
+  }
+
+  /** Describes a result that met an expectation, mostly in the words of the script itself. */
+  private String answer(String kind, Word operand, List<Word> command, Result result) {
+    if (result.exitCode() != 0) {
+      boolean isPublic =
+          WITH_PUBLIC_ERRORS.contains(command.getFirst().text()) && variables.arePublic(command);
+      return "failed as expected: "
+          + (isPublic
+              ? result.err().replaceFirst("^mqctl: ", "")
+              : "exit code " + result.exitCode());
+    }
+    if (printsOnlyNodes(command)) {
+      return result.out();
+    }
+    return switch (kind) {
+      case "exit" -> "exit code 0";
+      case "contains" -> "contains " + variables.shown(operand);
+      default -> variables.shown(operand);
+    };
   }
 
   private record Result(int exitCode, String out, String err) {
@@ -387,7 +395,7 @@ public final class Interpreter implements AutoCloseable {
     int exitCode;
     try (PrintWriter toPrinted = new CapturedOutput(printed);
         PrintWriter toMessages = new PrintWriter(messages)) {
-      exitCode = runner.run(substitute(words), toPrinted, toMessages);
+      exitCode = runner.run(variables.substitute(words), toPrinted, toMessages);
     }
     return new Result(
         exitCode, printed.toString().replaceFirst("\n\\z", ""), messages.toString().strip());
@@ -454,7 +462,8 @@ public final class Interpreter implements AutoCloseable {
         runner
             .forBackground()
             .orElseThrow(() -> new ScriptException("background only works in a script"));
-    Map<String, String> known = new LinkedHashMap<>(variables);
+    Variables known = new Variables();
+    known.putAll(variables);
     int outerDepth = depth;
     background.start(
         text(words),
@@ -497,30 +506,5 @@ public final class Interpreter implements AutoCloseable {
 
   private static String text(List<Word> words) {
     return String.join(" ", words.stream().map(Word::text).toList());
-  }
-
-  /** Replaces variables such as {name}. Unknown names are left unchanged. */
-  private List<String> substitute(List<Word> words) {
-    List<String> texts = new ArrayList<>();
-    words.forEach(word -> texts.add(substitute(word.text(), word.escapedBraces())));
-    return texts;
-  }
-
-  private String substitute(String text, Set<Integer> escapedBraces) {
-    StringBuilder result = new StringBuilder();
-    int copied = 0;
-    for (Matcher found = VARIABLE.matcher(text); found.find(); ) {
-      if (variables.containsKey(found.group(1)) && !escapedBraces.contains(found.start())) {
-        result.append(text, copied, found.start()).append(variables.get(found.group(1)));
-        copied = found.end();
-      }
-      if (result.length() > Utf8Lines.MAX_LINE_BYTES) {
-        throw new ScriptException(
-            "with its variables, a word is longer than "
-                + (Utf8Lines.MAX_LINE_BYTES >> 20)
-                + " MiB");
-      }
-    }
-    return result.append(text, copied, text.length()).toString();
   }
 }
