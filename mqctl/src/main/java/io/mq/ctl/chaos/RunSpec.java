@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -29,7 +30,8 @@ import java.util.stream.Stream;
  * @param maelstrom command that starts a node written for Maelstrom, if the run tests such nodes
  * @param tests the user's own tests, if they are the workload
  * @param isOfJunit whether a JUnit test has asked for the run
- * @param environment the variables that the nodes and clients use
+ * @param variables the names of the environment variables that the nodes and clients use. Any value
+ *     may be a secret, so none is known here
  */
 public record RunSpec(
     Optional<Integer> nodes,
@@ -38,23 +40,18 @@ public record RunSpec(
     WorkloadPlan workload,
     Optional<TestPlan> tests,
     boolean isOfJunit,
-    List<Variable> environment) {
+    List<String> variables) {
 
   /**
-   * An environment variable.
-   *
-   * @param value null for a secret, which is never recorded
+   * Returns the start of a command that a shell refuses to run while one of these variables is not
+   * set.
    */
-  public record Variable(String name, String value) {
-
-    /** Returns it for a shell, which refuses to run the command while a secret is not set. */
-    String assignment() {
-      return name + "=" + (value == null ? "\"${" + name + ":?}\"" : quoted(value));
-    }
+  public static String demands(Collection<String> variables) {
+    return variables.stream().map("%1$s=\"${%1$s?}\" "::formatted).collect(Collectors.joining());
   }
 
   /** Returns the arguments of a trial. */
-  public static RunSpec of(Trial trial, List<Variable> environment) {
+  public static RunSpec of(Trial trial, List<String> variables) {
     Subject system = trial.system();
     return new RunSpec(
         switch (system) {
@@ -69,7 +66,7 @@ public record RunSpec(
         trial.driver().workload(),
         trial.driver().tests(),
         system instanceof Subject.OfJunit,
-        environment);
+        variables);
   }
 
   /** Returns the command that repeats the run with a schedule file. */
@@ -78,9 +75,7 @@ public record RunSpec(
       return "// In the JUnit test, instead of faults() and seed(): .options(\"--schedule\", %s)"
           .formatted(Json.write(schedule));
     }
-    StringBuilder command = new StringBuilder();
-    environment.forEach(variable -> command.append(variable.assignment()).append(' '));
-    command.append("mqctl chaos run");
+    StringBuilder command = new StringBuilder(demands(variables)).append("mqctl chaos run");
     nodes.ifPresent(number -> command.append(" -n ").append(number));
     file.ifPresent(
         source -> source.words().forEach(word -> command.append(' ').append(quoted(word))));
@@ -124,8 +119,7 @@ public record RunSpec(
     return file.map(
         source ->
             Stream.of(
-                    environment.stream().map(Variable::assignment),
-                    Stream.of("mqctl cluster up --name finding"),
+                    Stream.of(demands(variables) + "mqctl cluster up --name finding"),
                     source.words().stream().map(RunSpec::quoted),
                     Stream.of("--from", quoted(data.toString())))
                 .flatMap(words -> words)
@@ -147,7 +141,10 @@ public record RunSpec(
     if (isOfJunit) {
       map.put("junit", true);
     }
-    map.put("environment", environment.stream().map(Json::fields).toList());
+    // Releases up to 0.7 recorded some values, and their users still look for the field.
+    map.put(
+        "environment",
+        variables.stream().map(name -> Json.object("name", name, "value", null)).toList());
     map.put("workload", Json.fields(workload));
     // Release 0.1 had these outside of the workload, where its users still look for them.
     map.put("clients", workload.clients());
@@ -176,12 +173,12 @@ public record RunSpec(
               + " is the run of a JUnit test, and only that test can repeat it; pass it an edited"
               + " schedule.yaml with the option --schedule.");
     }
-    List<Variable> environment = new ArrayList<>();
+    List<String> variables = new ArrayList<>();
     for (JsonObject variable : run.objects("environment")) {
       if (!variable.text("name").matches("\\w+")) {
         throw variable.wrong("name", "the name of an environment variable");
       }
-      environment.add(new Variable(variable.text("name"), variable.text("value", null)));
+      variables.add(variable.text("name"));
     }
     return new RunSpec(
         run.has("nodes") ? Optional.of((int) run.number("nodes")) : Optional.empty(),
@@ -190,7 +187,7 @@ public record RunSpec(
         workload(run),
         run.has("tests") ? Optional.of(TestPlan.read(run.object("tests"))) : Optional.empty(),
         false,
-        environment);
+        variables);
   }
 
   private static WorkloadPlan workload(JsonObject run) throws IOException {

@@ -336,6 +336,36 @@ class ComposeIT {
   }
 
   @Test
+  void results_have_no_value_that_compose_has_filled_in() throws Exception {
+    shell("\"$0/image.sh\" " + IMAGE + " && mkdir project");
+    Path project = folder.resolve("project");
+    Files.writeString(project.resolve(".env"), "SIZE=" + PrivateValuesIT.CANARY);
+    Files.writeString(project.resolve("db.env"), "SHAPE=" + PrivateValuesIT.CANARY);
+    Files.writeString(
+        project.resolve("compose.yaml"),
+        """
+        services:
+          db:
+            image: redis:7
+            command: [sh, -c, "exec redis-server --protected-mode no", sh, "${COLOR}", "${SIZE}"]
+            environment: [COLOR, "OTHER=${SIZE}"]
+            env_file: db.env
+            healthcheck: {test: [CMD, redis-cli, echo, "${COLOR}"]}
+        x-mq: {setup: [test, "${COLOR}"], version: ["false", "${SIZE}"]}
+        """);
+
+    Ended run =
+        mqctl.shell(
+            project,
+            "COLOR=%s mqctl chaos search -f compose.yaml --only kill --skip points --for 500ms --junit runs/junit.xml -- redis-cli -h db ping"
+                .formatted(PrivateValuesIT.CANARY));
+
+    assertSays(0, "OK The system came back", run);
+    Files.writeString(project.resolve("runs/printed"), run.toString());
+    PrivateValuesIT.assertNoValueIn(project.resolve("runs"));
+  }
+
+  @Test
   void a_power_loss_is_refused_if_it_would_miss_the_data() throws Exception {
     shell("tar -c -T /dev/null | podman import - empty");
     Path file =

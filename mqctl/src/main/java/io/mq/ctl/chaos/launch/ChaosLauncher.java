@@ -1,7 +1,6 @@
 package io.mq.ctl.chaos.launch;
 
 import io.mq.ctl.chaos.RunResult;
-import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.evidence.EvidenceLog;
 import io.mq.ctl.chaos.evidence.LogWatch;
 import io.mq.ctl.chaos.faults.Cue;
@@ -164,8 +163,8 @@ public final class ChaosLauncher {
                 : List.of());
   }
 
-  /** Returns the environment variables on which a trial on a temporary cluster depends. */
-  public static List<RunSpec.Variable> usedVariables(Trial trial) {
+  /** Returns the names of the variables on which a trial on a temporary cluster depends. */
+  public static List<String> usedVariables(Trial trial) {
     return Testbed.usedVariables(trial, texts(trial, fileOf(trial).program()));
   }
 

@@ -116,7 +116,7 @@ public final class Testbed implements AutoCloseable {
     return conclude(result, arguments);
   }
 
-  static List<RunSpec.Variable> usedVariables(Trial trial, List<String> textsOfNodes) {
+  static List<String> usedVariables(Trial trial, List<String> textsOfNodes) {
     List<String> all = new ArrayList<>(textsOfNodes);
     trial.driver().tests().ifPresent(tests -> all.addAll(tests.texts()));
     if (trial.system() instanceof Subject.FromFile from
@@ -124,7 +124,7 @@ public final class Testbed implements AutoCloseable {
       // Compose has filled in the variables that these files mention.
       from.source().files().forEach(file -> all.add(file.toAbsolutePath().toString()));
     }
-    return UsedVariables.find(all, System.getenv());
+    return UsedVariables.find(all, System.getenv().keySet());
   }
 
   /** Returns true if a trial has run here. */

@@ -1,6 +1,5 @@
 package io.mq.ctl.chaos.launch;
 
-import io.mq.ctl.chaos.RunSpec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,9 +10,8 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -37,26 +35,16 @@ final class UsedVariables {
               + "|HOSTNAME|DISPLAY|EDITOR|PAGER|TMPDIR|LANG|LANGUAGE|(LC|XDG|SSH)_.*"
               + "|(?i:.*_proxy)");
 
-  private static final Pattern SECRET_NAME =
-      Pattern.compile(
-          "(?i)pass|pwd|(^|_)(pw|pat|pin|sk)($|_)|secret|token|key|cred|auth|cookie|private|cert"
-              + "|salt|sign|session|dsn|licen[cs]e|webhook");
-
-  /** A URL with a user, a setting such as {@code password=}, a PEM block, or a random string. */
-  private static final Pattern SECRET_VALUE =
-      Pattern.compile(
-          "(?i)[:/][^\\s]*@|(pass|pwd|secret|token|key|auth|sig)\\w*\"?\\s*[=: ]|-----BEGIN"
-              + "|bearer |(?=[a-z+=]*[0-9])[a-z0-9+=]{20}");
-
   private UsedVariables() {}
 
   /**
-   * Returns the variables by name. Secrets have no value.
+   * Returns their names, sorted.
    *
    * @param texts the words of commands, and the texts of files
+   * @param environment the names of all variables that are set
    */
-  static List<RunSpec.Variable> find(Collection<String> texts, Map<String, String> environment) {
-    Map<String, String> used = new TreeMap<>();
+  static List<String> find(Collection<String> texts, Set<String> environment) {
+    Set<String> used = new TreeSet<>();
     Deque<Path> waiting = new ArrayDeque<>();
     Set<Path> known = new HashSet<>();
     for (String text : texts) {
@@ -73,27 +61,13 @@ final class UsedVariables {
         waiting.addAll(modules(file, names));
       }
     }
-    return used.entrySet().stream()
-        .map(
-            each ->
-                new RunSpec.Variable(
-                    each.getKey(),
-                    isSecret(each.getKey(), each.getValue()) ? null : each.getValue()))
-        .toList();
+    return List.copyOf(used);
   }
 
-  private static boolean isSecret(String name, String value) {
-    return SECRET_NAME.matcher(name).find() || SECRET_VALUE.matcher(value).find();
-  }
-
-  private static void addMentioned(
-      Set<String> names, Map<String, String> environment, Map<String, String> used) {
-    environment.forEach(
-        (name, value) -> {
-          if (names.contains(name) && !AMBIENT.matcher(name).matches()) {
-            used.put(name, value);
-          }
-        });
+  private static void addMentioned(Set<String> names, Set<String> environment, Set<String> used) {
+    environment.stream()
+        .filter(name -> names.contains(name) && !AMBIENT.matcher(name).matches())
+        .forEach(used::add);
   }
 
   private static Set<String> names(String text) {

@@ -19,9 +19,11 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -30,7 +32,8 @@ import java.util.zip.CheckedInputStream;
 
 /**
  * Digests of what a search depends on. Cells of an earlier call count only while it {@link
- * #matches}, since the user may have mended or broken the application in between.
+ * #matches}, since the user may have mended or broken the application in between. Only a {@link
+ * Fingerprint} of them is saved.
  *
  * @param command of the options, and of the environment variables that the programs mention
  * @param files of the cluster with its images, and of the sizes and times of programs and settings
@@ -56,11 +59,11 @@ public record Inputs(String command, String files, Optional<String> contents) {
   private static final Set<String> GENERATED =
       Set.of("node_modules", "__pycache__", "target", "build", "venv");
 
-  static Inputs of(Trial trial, Options options, Path runsFolder) throws IOException {
+  static Fingerprint of(Trial trial, Options options, Path runsFolder) throws IOException {
     List<Object> command =
         new ArrayList<>(
             List.of(
-                RunSpec.of(trial, ChaosLauncher.usedVariables(trial)).command(""),
+                RunSpec.of(trial, List.of()).command(""),
                 Path.of("").toAbsolutePath(),
                 options.selection(),
                 options.outageMillis(),
@@ -97,6 +100,14 @@ public record Inputs(String command, String files, Optional<String> contents) {
     for (Path root : roots.stream().map(Path::normalize).distinct().toList()) {
       sources.read(root);
     }
+    Map<String, String> variables = new TreeMap<>();
+    ChaosLauncher.usedVariables(trial).forEach(name -> variables.put(name, System.getenv(name)));
+    return new Fingerprint(variables, assignments -> of(assignments, command, sources));
+  }
+
+  private static Inputs of(String assignments, List<Object> words, Sources sources) {
+    List<Object> command = new ArrayList<>(words);
+    command.set(0, assignments + words.getFirst());
     return new Inputs(
         digest(command),
         digest(sources.times),

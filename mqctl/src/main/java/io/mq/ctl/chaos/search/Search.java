@@ -106,7 +106,7 @@ public final class Search implements AutoCloseable {
     int most = Nodes.of(trial.system()).areIsolated() ? Machine.mostClusters() : 1;
     Lanes.Capacity capacity =
         new Lanes.Capacity(settings.jobs().orElse(most), settings.jobs().isPresent());
-    Inputs inputs = Inputs.of(trial, options, settings.runs());
+    Fingerprint inputs = Inputs.of(trial, options, settings.runs());
     // This default is no part of the inputs, so that a search from before it can be continued.
     choices.isLight = true;
     try (SearchFolder folder =

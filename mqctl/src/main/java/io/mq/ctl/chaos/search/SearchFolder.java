@@ -8,7 +8,6 @@ import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.search.order.Lanes;
 import io.mq.shared.files.AtomicFile;
 import io.mq.shared.json.Json;
-import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
 import java.io.Closeable;
 import java.io.IOException;
@@ -23,6 +22,7 @@ import java.time.ZoneId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -45,33 +45,62 @@ final class SearchFolder implements Closeable {
   /** The files of format 1 have no number, and no release has written format 2. */
   private static final int FORMAT = 3;
 
-  /** The contents of {@link #STATE}. */
-  public record State(int format, Inputs inputs, Saved search) {}
+  /**
+   * The contents of {@link #STATE}.
+   *
+   * @param salt of the inputs; absent up to release 0.7
+   * @param withoutValues see {@link Fingerprint#withoutValues}; absent up to release 0.7
+   */
+  public record State(
+      int format,
+      Inputs inputs,
+      Optional<String> salt,
+      Optional<String> withoutValues,
+      Saved search) {}
 
-  private final Path path;
+  /** What says whether a search can be continued. */
+  private record Head(
+      Path path, Inputs inputs, Optional<String> salt, Optional<String> withoutValues) {}
+
   private final FileChannel lock;
-  private final Inputs inputs;
+  private final Head head;
   private final Saved saved;
 
-  private SearchFolder(Path path, FileChannel lock, Inputs inputs, Saved saved) {
-    this.path = path;
+  private SearchFolder(Head head, FileChannel lock, Saved saved) {
     this.lock = lock;
-    this.inputs = inputs;
+    this.head = head;
     this.saved = saved;
   }
 
   /** Opens the latest search of the same command if it can be continued, or else a new one. */
   static SearchFolder open(
-      Search.Settings settings, Inputs inputs, Layout layout, Options options, Consumer<String> log)
+      Search.Settings settings,
+      Fingerprint fingerprint,
+      Layout layout,
+      Options options,
+      Consumer<String> log)
       throws IOException {
     Files.createDirectories(settings.runs());
-    for (Path earlier : settings.isFresh() ? List.<Path>of() : searches(settings.runs())) {
-      Optional<Inputs> its = read(earlier, json -> json.object("inputs").as(Inputs.class));
-      if (its.filter(each -> inputs.command().equals(each.command()) || inputs.matches(each))
-          .isEmpty()) {
-        continue;
-      }
-      if (!its.get().matches(inputs)) {
+    List<Head> searches = searches(settings.runs());
+    // With one salt for the folder, the slow hash is computed once.
+    String salt =
+        searches.stream()
+            .flatMap(each -> each.salt().stream())
+            .findFirst()
+            .orElseGet(() -> UUID.randomUUID().toString());
+    Optional<String> withoutValues = Optional.of(fingerprint.withoutValues());
+    Optional<Path> withOtherValues = Optional.empty();
+    for (Head its : settings.isFresh() ? List.<Head>of() : searches) {
+      Path earlier = its.path();
+      Inputs inputs =
+          its.salt().map(fingerprint::salted).orElseGet(() -> fingerprint.unsalted(earlier));
+      if (!inputs.matches(its.inputs())) {
+        if (!inputs.command().equals(its.inputs().command())) {
+          if (withOtherValues.isEmpty() && its.withoutValues().equals(withoutValues)) {
+            withOtherValues = Optional.of(earlier);
+          }
+          continue;
+        }
         log.accept("Files have changed since " + earlier + ", so the search starts again.");
         break;
       }
@@ -80,7 +109,7 @@ final class SearchFolder implements Closeable {
         continue;
       }
       Optional<Saved> saved =
-          read(earlier, json -> saved(json, layout))
+          saved(its, layout)
               .filter(
                   it ->
                       !new Loop(layout, options, new Lanes.Capacity(1, true), it)
@@ -92,40 +121,61 @@ final class SearchFolder implements Closeable {
       }
       log.accept("Continuing the search in " + earlier + ".");
       new RunFolder(earlier).linkAsLatest();
-      return new SearchFolder(earlier, lock.get(), inputs, saved.get());
+      return new SearchFolder(
+          new Head(earlier, fingerprint.salted(salt), Optional.of(salt), withoutValues),
+          lock.get(),
+          saved.get());
     }
+    withOtherValues.ifPresent(
+        earlier ->
+            log.accept(
+                "A variable that the programs mention had another value in "
+                    + earlier
+                    + ", so that search is not continued."));
     LocalDateTime now = LocalDateTime.now(ZoneId.systemDefault());
     Path path = RunFolder.create(settings.runs(), "search", 1, now).path();
-    return new SearchFolder(path, lock(path).orElseThrow(), inputs, Saved.START);
+    return new SearchFolder(
+        new Head(path, fingerprint.salted(salt), Optional.of(salt), withoutValues),
+        lock(path).orElseThrow(),
+        Saved.START);
   }
 
-  private static Saved saved(JsonObject json, Layout layout) throws JsonException {
-    if (!json.has("format")) {
-      return FirstFormat.read(json, layout);
+  private static Optional<Saved> saved(Head head, Layout layout) {
+    try {
+      String text = Files.readString(head.path().resolve(STATE));
+      JsonObject json =
+          Json.parse(head.salt().isPresent() ? text : Fingerprint.removeValues(text, head.path()));
+      if (!json.has("format")) {
+        return Optional.of(FirstFormat.read(json, layout));
+      }
+      return json.number("format") == FORMAT
+          ? Optional.of(json.as(State.class).search())
+          : Optional.empty();
+    } catch (IOException e) {
+      return Optional.empty(); // It is damaged, and stays as it is.
     }
-    if (json.number("format") != FORMAT) {
-      throw json.wrong("format", Integer.toString(FORMAT));
-    }
-    return json.as(State.class).search();
   }
 
-  /** Returns the folders of earlier searches, the latest first. */
-  private static List<Path> searches(Path runs) throws IOException {
+  /** Returns the earlier searches, the latest first. */
+  private static List<Head> searches(Path runs) throws IOException {
     try (Stream<Path> all = Files.list(runs)) {
       return all.filter(each -> Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS))
           .filter(each -> Files.isRegularFile(each.resolve(STATE)))
           .sorted(Comparator.reverseOrder())
+          .flatMap(each -> head(each).stream())
           .toList();
     }
   }
 
-  private interface Part<T> {
-    T of(JsonObject json) throws JsonException;
-  }
-
-  private static <T> Optional<T> read(Path folder, Part<T> part) {
+  private static Optional<Head> head(Path folder) {
     try {
-      return Optional.of(part.of(Json.parse(Files.readString(folder.resolve(STATE)))));
+      JsonObject json = Json.parse(Files.readString(folder.resolve(STATE)));
+      return Optional.of(
+          new Head(
+              folder,
+              json.object("inputs").as(Inputs.class),
+              Optional.ofNullable(json.text("salt", null)),
+              Optional.ofNullable(json.text("withoutValues", null))));
     } catch (IOException e) {
       return Optional.empty(); // It is damaged or from a later release, and stays as it is.
     }
@@ -150,7 +200,7 @@ final class SearchFolder implements Closeable {
   }
 
   Path path() {
-    return path;
+    return head.path();
   }
 
   /** Returns what was known when the folder was opened. */
@@ -159,22 +209,23 @@ final class SearchFolder implements Closeable {
   }
 
   void save(Saved search) throws IOException {
-    try (AtomicFile file = AtomicFile.replacing(path.resolve(STATE))) {
-      Files.writeString(file.draft(), Json.write(Json.fields(new State(FORMAT, inputs, search))));
+    State state = new State(FORMAT, head.inputs(), head.salt(), head.withoutValues(), search);
+    try (AtomicFile file = AtomicFile.replacing(path().resolve(STATE))) {
+      Files.writeString(file.draft(), Json.write(Json.fields(state)));
       file.commitWithoutSync();
     }
   }
 
   void write(SearchResult result) throws IOException {
-    RunFolder.write(path.resolve("search.json"), Json.writePretty(result.asMap()) + "\n");
+    RunFolder.write(path().resolve("search.json"), Json.writePretty(result.asMap()) + "\n");
     if (!result.points().isEmpty()) {
       RunFolder.write(
-          path.resolve("points.tsv"),
+          path().resolve("points.tsv"),
           result.points().stream()
               .map(row -> String.join("\t", row) + "\n")
               .collect(Collectors.joining()));
     }
-    result.page().write(new RunFolder(path).report());
+    result.page().write(new RunFolder(path()).report());
   }
 
   @Override

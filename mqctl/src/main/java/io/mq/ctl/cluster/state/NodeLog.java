@@ -3,22 +3,28 @@ package io.mq.ctl.cluster.state;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.RandomAccessFile;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
-/** The output of a node. */
+/**
+ * The output of a node. Readers do not get the values of the variables that a JVM announces at its
+ * start: they may hold a password, and no flag of mqnode or the supervisor can turn that line off.
+ */
 public final class NodeLog {
 
   private static final int MAX_TAIL_BYTES = 256 * 1024;
   private static final int MAX_COPY = 8 << 20;
   private static final long POLL_MILLIS = 100;
+
+  private static final Pattern JVM_OPTIONS =
+      Pattern.compile("(Picked up (?:JAVA_TOOL|JDK_JAVA|_JAVA)_OPTIONS: )([^\\n]*)");
 
   private final Path file;
   private final Runnable update;
@@ -61,7 +67,7 @@ public final class NodeLog {
       in.seek(start);
       byte[] bytes = new byte[(int) Math.max(0, end - start)];
       in.readFully(bytes);
-      List<String> lines = new String(bytes, StandardCharsets.UTF_8).lines().toList();
+      List<String> lines = new String(masked(bytes), StandardCharsets.UTF_8).lines().toList();
       return lines.subList(Math.max(0, lines.size() - count), lines.size());
     } catch (IOException e) {
       throw ClusterException.failed("cannot read " + file + ": " + e.getMessage() + ".");
@@ -74,13 +80,20 @@ public final class NodeLog {
   public void copy(long offset, Path target) throws IOException {
     update.run();
     if (Files.exists(file)) {
-      try (FileChannel in = FileChannel.open(file);
-          FileChannel out =
-              FileChannel.open(target, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-        long start = Math.max(Math.min(offset, in.size()), in.size() - MAX_COPY);
-        in.transferTo(start, MAX_COPY, out);
+      try (InputStream in = Files.newInputStream(file)) {
+        long size = Files.size(file);
+        in.skipNBytes(Math.max(Math.min(offset, size), size - MAX_COPY));
+        Files.write(target, masked(in.readNBytes(MAX_COPY)));
       }
     }
+  }
+
+  /** Keeps the length, so that offsets stay valid. */
+  private static byte[] masked(byte[] bytes) {
+    return JVM_OPTIONS
+        .matcher(new String(bytes, StandardCharsets.ISO_8859_1))
+        .replaceAll(found -> "$1" + "*".repeat(found.group(2).length()))
+        .getBytes(StandardCharsets.ISO_8859_1);
   }
 
   /** Follows the output from {@code offset} on, in whole lines, until {@code stop}. */
@@ -115,7 +128,7 @@ public final class NodeLog {
       byte[] bytes = new byte[Math.clamp(in.length() - offset, 0, MAX_TAIL_BYTES)];
       in.readFully(bytes);
       int whole = wholeLines(bytes);
-      return new Lines(new String(bytes, 0, whole, StandardCharsets.UTF_8), offset + whole);
+      return new Lines(new String(masked(bytes), 0, whole, StandardCharsets.UTF_8), offset + whole);
     } catch (IOException e) {
       throw ClusterException.failed("cannot read " + file + ": " + e.getMessage() + ".");
     }

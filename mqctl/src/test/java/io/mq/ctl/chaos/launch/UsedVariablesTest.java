@@ -1,25 +1,25 @@
 package io.mq.ctl.chaos.launch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.load.WorkloadPlan;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class UsedVariablesTest {
 
   @TempDir Path folder;
 
-  private static String assignments(Map<String, String> environment, String... texts) {
+  private static String assignments(Set<String> environment, String... texts) {
     String command =
         new RunSpec(
                 Optional.empty(),
@@ -38,23 +38,25 @@ class UsedVariablesTest {
     Path client = Files.writeString(folder.resolve("client.py"), "import db\nos.getenv('LEVEL')");
     Files.writeString(folder.resolve("db.py"), "os.environ['ACKS']; os.environ['HOME']");
     Files.writeString(folder.resolve("other.py"), "os.environ['OTHER']");
-    Map<String, String> environment =
-        Map.of("LEVEL", "read committed", "ACKS", "1", "SYNC", "no", "HOME", "/h", "OTHER", "x");
+    Set<String> environment = Set.of("LEVEL", "ACKS", "SYNC", "HOME", "OTHER");
 
     assertEquals(
-        "ACKS=1 LEVEL='read committed' SYNC=no",
+        "ACKS=\"${ACKS?}\" LEVEL=\"${LEVEL?}\" SYNC=\"${SYNC?}\"",
         assignments(environment, "exec db --sync ${SYNC:-yes} $UNSET", client.toString()));
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "PGPASSWORD, hunter",
-    "api_key, hunter",
-    "DATABASE_URL, postgres://me:hunter@localhost/db",
-    "CONNECTION, host=localhost password=hunter",
-    "HANDLE, 9f86d081884c7d659a2feaa0c55ad015"
-  })
-  void a_secret_is_demanded_but_not_shown(String name, String value) {
-    assertEquals(name + "=\"${" + name + ":?}\"", assignments(Map.of(name, value), "$" + name));
+  @Test
+  void a_shell_names_a_missing_variable_and_passes_on_an_empty_one() throws Exception {
+    String line = assignments(Set.of("MODE"), "$MODE") + " sh -c 'echo \"got <$MODE>\"'";
+
+    assertEquals("got <>", shell("MODE=; " + line));
+    assertEquals("got <a b>", shell("MODE='a b'; " + line));
+    String refusal = shell("unset MODE; " + line);
+    assertTrue(refusal.contains("MODE") && !refusal.contains("got"), refusal);
+  }
+
+  private static String shell(String line) throws IOException {
+    Process shell = new ProcessBuilder("sh", "-c", line).redirectErrorStream(true).start();
+    return new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
   }
 }

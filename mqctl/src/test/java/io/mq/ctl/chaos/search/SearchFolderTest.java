@@ -13,11 +13,15 @@ import io.mq.ctl.chaos.search.model.Task;
 import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,11 +34,17 @@ class SearchFolderTest {
 
   @TempDir Path runs;
 
+  private final List<String> said = new ArrayList<>();
+
   private SearchFolder open(Model model, Options options, Inputs inputs) throws IOException {
+    return open(model, options, new Fingerprint(Map.of(), _ -> inputs));
+  }
+
+  private SearchFolder open(Model model, Options options, Fingerprint inputs) throws IOException {
     Search.Settings settings =
         new Search.Settings(
             options.selection(), 1, 0, 0, 0, 3, Optional.empty(), false, false, false, runs);
-    return SearchFolder.open(settings, inputs, model.layout(), options, _ -> {});
+    return SearchFolder.open(settings, inputs, model.layout(), options, said::add);
   }
 
   private Saved saved(Model model, Options options, Inputs inputs) throws IOException {
@@ -65,6 +75,67 @@ class SearchFolderTest {
       folder.save(search.call(HOURS).saved());
     }
     assertEquals(Saved.START, saved(model, options, INPUTS));
+  }
+
+  /** Its digest of the command is the text itself, so that a test sees where that is saved. */
+  private static Fingerprint with(String mode, String pin) {
+    return new Fingerprint(
+        new TreeMap<>(Map.of("MODE", mode, "PIN", pin)),
+        assignments -> new Inputs(assignments, "files", Optional.of(assignments)));
+  }
+
+  @Test
+  void a_search_notices_another_value_of_a_variable_without_saving_its_digest() throws IOException {
+    Model model = Models.named("crash in recovery");
+    Options options = options("", "");
+    Saved half = new SimulatedSearch(model, 1, options).callUntilViolation(HOURS).saved();
+    try (SearchFolder folder = open(model, options, with("canary-1", "canary-2"))) {
+      folder.save(half);
+      assertFalse(Files.readString(folder.path().resolve(SearchFolder.STATE)).contains("canary"));
+    }
+
+    try (SearchFolder folder = open(model, options, with("canary-1", "other"))) {
+      assertEquals(Saved.START, folder.saved());
+      assertTrue(said.getLast().contains("had another value"), said.toString());
+    }
+    try (SearchFolder folder = open(model, options, with("canary-1", "canary-2"))) {
+      assertEquals(half, folder.saved());
+    }
+  }
+
+  @Test
+  void a_search_that_recorded_values_is_continued_with_the_same_ones_and_then_has_none()
+      throws IOException {
+    String start = "MODE='a \"canary\"' PIN=\"${PIN:?}\" ";
+    Path trial = Files.createDirectories(runs.resolve("earlier/trial"));
+    Files.writeString(
+        trial.resolve("verdict.json"),
+        """
+        {"run": {"environment": [{"name": "MODE", "value": "a \\"canary\\""}, {"name": "PIN", "value": null}]}}
+        """);
+    Path state = trial.resolveSibling(SearchFolder.STATE);
+    try (InputStream in = SearchFolderTest.class.getResourceAsStream("a59f34a1-points.json")) {
+      String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+      String digest = Json.parse(text).object("inputs").text("command");
+      Files.writeString(
+          state,
+          text.replace(Json.write(digest), Json.write(start))
+              .replace(Json.parse(text).object("inputs").text("files"), "files")
+              .replace(
+                  "\"mqctl chaos run", Json.write(start).replaceFirst("\"$", "mqctl chaos run")));
+    }
+    Model model = new Model("bank", 150).nodes(1);
+    Options options = options("kill,pause", "");
+
+    try (SearchFolder folder = open(model, options, with("other", "1"))) {
+      assertEquals(Saved.START, folder.saved());
+    }
+    try (SearchFolder folder = open(model, options, with("a \"canary\"", "1"))) {
+      assertEquals(state.getParent(), folder.path());
+      folder.save(folder.saved());
+    }
+    String saved = Files.readString(state);
+    assertTrue(saved.contains("${PIN?}\\\" mqctl chaos run") && !saved.contains("canary"), saved);
   }
 
   @Test
