@@ -5,6 +5,8 @@ import io.mq.node.http.HttpRequest;
 import io.mq.node.http.HttpResponse;
 import io.mq.node.loop.ReplicaPort;
 import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.Result.Refusal;
 import io.mq.node.replica.Answer;
 import io.mq.shared.wire.ErrorCode;
 import java.util.Optional;
@@ -28,6 +30,8 @@ public final class LongPolling {
 
   private static final Answer NO_ANSWER =
       new Answer.Failed(ErrorCode.OUTCOME_UNKNOWN, Optional.empty());
+
+  private static final Answer EMPTY = new Answer.Done(new Result.Refused(Refusal.QUEUE_EMPTY));
 
   /** How many responses may be ahead of the selector, for each responder. */
   private static final int AHEAD = 4;
@@ -72,7 +76,8 @@ public final class LongPolling {
 
   /**
    * Executes a command that receives messages, and responds when there are some or the time is up.
-   * The command takes no message once the client has disconnected.
+   * The command takes no message once the client has disconnected. If the port has no room for a
+   * wait, the request gets the messages that are ready, or else is refused.
    *
    * @param respond called on a thread that may block; the request's body is gone by then
    */
@@ -83,16 +88,22 @@ public final class LongPolling {
       Function<Answer, HttpResponse> respond) {
     unanswered.acquireUninterruptibly();
     request.whenEnded(unanswered::release);
+    boolean mayWait = request.tryWait();
+    // Not 0, or the request's session would remember the empty result for its retry.
+    long millis = mayWait ? waitMillis : 1;
     CompletableFuture<Void> disconnected = request.startWaiting();
     CompletableFuture<Answer> answer =
         replica
-            .execute(command, ReplicaClient.memory(request), waitMillis)
-            .completeOnTimeout(NO_ANSWER, waitMillis + timeoutMillis, TimeUnit.MILLISECONDS);
+            .execute(command, ReplicaClient.memory(request), millis)
+            .completeOnTimeout(NO_ANSWER, millis + timeoutMillis, TimeUnit.MILLISECONDS);
     var _ = disconnected.thenRun(() -> answer.complete(NO_ANSWER));
     return answer.thenApplyAsync(
         received -> {
           if (disconnected.isDone()) {
             throw new ApiException(ErrorCode.OUTCOME_UNKNOWN, "the client has disconnected");
+          }
+          if (!mayWait && received.equals(EMPTY)) {
+            throw request.noRoomToWait();
           }
           keepPaceWith(request.selector());
           return respond.apply(received);

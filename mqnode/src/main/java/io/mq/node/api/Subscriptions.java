@@ -65,6 +65,9 @@ final class Subscriptions {
       throw new ApiException(
           ErrorCode.BUSY, "too many subscriptions; the limit is " + MAX_SUBSCRIBERS);
     }
+    if (!request.tryWait()) {
+      throw request.noRoomToWait();
+    }
     subscribers.add(subscriber);
     request.whenEnded(() -> subscribers.remove(subscriber));
     var _ = request.startWaiting().thenRun(subscriber::disconnect);

@@ -5,17 +5,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Divides the file descriptors of a process, so that no port can take those of the log or of
- * another port.
+ * The sizes of the {@link ConnectionPool} and its reserves, from the limits of the process.
  *
- * @param clients connections to the client port and the shared port together
- * @param peers connections to the peer port; the port for metrics gets as many
- * @param forwarded connections on which a follower passes requests on to the leader
+ * @param files for all connections together
+ * @param maxLasting how many connections the heap allows to stay open
+ * @param clientReserve connections that only the client port and the shared port can use
+ * @param peerReserve the same for operators at the peer port, and for the port for metrics
+ * @param forwarded the most connections on which a follower passes requests on to the leader
  */
-public record ConnectionBudget(int clients, int peers, int forwarded) {
+public record ConnectionBudget(
+    int files, int maxLasting, int clientReserve, int peerReserve, int forwarded) {
 
-  /** For the JVM, its jars, the data directory and the links to 30 peers. */
-  private static final int OWN_FILES = 192;
+  /**
+   * An idle node has about 55: the JVM, its jars, the ports and the log. The data directory needs a
+   * few more at a time.
+   */
+  private static final int OWN_FILES = 80;
 
   /** The most that the JVM asks for on macOS. */
   private static final int USUAL_LIMIT = 10_240;
@@ -24,19 +29,24 @@ public record ConnectionBudget(int clients, int peers, int forwarded) {
   private static final int HEAP_BYTES_PER_CONNECTION = 16 << 10;
 
   private static final int MIN_CONNECTIONS = 16;
-  private static final int MAX_PEER_CONNECTIONS = 1024;
+  private static final int MIN_PEER_RESERVE = 4;
+  private static final int MAX_PEER_RESERVE = 1024;
 
   /** The budget of this process. */
   public static final ConnectionBudget OF_PROCESS =
       of(maxOpenFiles(), Runtime.getRuntime().maxMemory());
 
   static ConnectionBudget of(long maxOpenFiles, long heapBytes) {
-    long free = maxOpenFiles - OWN_FILES;
-    int peers = Math.clamp(free / 12, MIN_CONNECTIONS, MAX_PEER_CONNECTIONS);
-    int forwarded = Math.clamp(free / 12, MIN_CONNECTIONS, Integer.MAX_VALUE);
-    long clients = Math.min(free - 2L * peers - forwarded, heapBytes / HEAP_BYTES_PER_CONNECTION);
+    int files = Math.clamp(maxOpenFiles - OWN_FILES, MIN_CONNECTIONS, Integer.MAX_VALUE);
+    int byHeap =
+        Math.clamp(heapBytes / HEAP_BYTES_PER_CONNECTION, 2 * MIN_CONNECTIONS, Integer.MAX_VALUE);
+    int clientReserve = Math.max(MIN_CONNECTIONS, Math.min(files, byHeap) / 48);
     return new ConnectionBudget(
-        Math.clamp(clients, MIN_CONNECTIONS, Integer.MAX_VALUE), peers, forwarded);
+        files,
+        byHeap - clientReserve,
+        clientReserve,
+        Math.clamp(files / 160, MIN_PEER_RESERVE, MAX_PEER_RESERVE),
+        Math.max(MIN_CONNECTIONS, files / 12));
   }
 
   /** JMX knows the limit too, but loading it would add a tenth to the start of a node. */

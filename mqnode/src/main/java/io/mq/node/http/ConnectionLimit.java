@@ -2,68 +2,129 @@ package io.mq.node.http;
 
 import java.nio.channels.SelectableChannel;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.eclipse.jetty.io.Connection;
-import org.eclipse.jetty.io.EndPoint;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 import org.eclipse.jetty.io.SelectorManager;
-import org.eclipse.jetty.websocket.core.WebSocketConnection;
+import org.eclipse.jetty.server.Server;
 
 /**
- * Limits the connections of a port. The last eighth is for <em>overflow</em> connections, which
- * serve one request that does not wait, and are then closed. Beyond that, new connections stay in
- * the backlog of the port.
+ * Limits the connections of a port to what the {@link ConnectionPool} leaves it, and its reserve.
+ * Requests that wait cannot use the reserve, and while it is in use, each response closes its
+ * connection. Beyond the reserve, new connections stay in the backlog of the port.
  *
  * <p>Jetty's own limit only stops accepting. Consumers that wait would then lock out the producer
  * that they wait for, and {@code /livez}, whose silence gets a node killed. Thread-safe.
  */
-final class ConnectionLimit implements SelectorManager.AcceptListener, Connection.Listener {
+final class ConnectionLimit implements SelectorManager.AcceptListener {
 
-  private static final long OVERFLOW_IDLE_MILLIS = 2_000;
   private static final long RECHECK_MILLIS = 5;
 
-  private final int max;
-  private final Set<SelectableChannel> lasting = new HashSet<>();
-  private final Set<Object> overflow = ConcurrentHashMap.newKeySet();
+  private final ConnectionPool pool;
+  private final IntSupplier reserve;
+  private final Set<SelectableChannel> open = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger waits = new AtomicInteger();
 
   /** A closed channel keeps its descriptor until the selector has noticed. */
   private final List<SelectableChannel> closing = new ArrayList<>();
 
-  ConnectionLimit(int max) {
-    this.max = max;
+  private volatile IntSupplier otherFiles = () -> 0;
+  private volatile Server server;
+
+  ConnectionLimit(ConnectionPool pool, IntSupplier reserve) {
+    this.pool = pool;
+    this.reserve = reserve;
+  }
+
+  /** Joins the pool, until {@link #stop}. */
+  void start(Server owner) {
+    server = owner;
+    pool.add(this);
+  }
+
+  void stop() {
+    pool.remove(this);
+  }
+
+  /** Takes files that are no connections to this port from the pool, such as outgoing ones. */
+  void countOtherFiles(IntSupplier count) {
+    otherFiles = count;
+  }
+
+  int otherFiles() {
+    return otherFiles.getAsInt();
+  }
+
+  int reserve() {
+    return reserve.getAsInt();
   }
 
   /** Returns how many connections may stay open. */
   int maxLasting() {
-    return max - max / 8;
+    return pool.shared();
   }
 
-  synchronized int open() {
-    return lasting.size() + overflow.size();
+  int open() {
+    return open.size();
+  }
+
+  /** The caller must hold the monitor of the pool. */
+  int descriptors() {
+    closing.removeIf(channel -> !channel.isRegistered());
+    return open.size() + closing.size();
+  }
+
+  Stream<EvictableEndPoint> endPoints() {
+    return Stream.of(server.getConnectors())
+        .flatMap(connector -> connector.getConnectedEndPoints().stream())
+        .map(EvictableEndPoint.class::cast);
+  }
+
+  /** Returns true if more connections are open than may stay open. */
+  boolean isCrowded() {
+    return open() > pool.leftFor(this);
+  }
+
+  /** Closes idle connections while the port is crowded. */
+  void makeRoom() {
+    if (isCrowded()) {
+      pool.makeRoom(this, 0);
+    }
+  }
+
+  /** Counts a request as waiting until {@link #endWait}, or returns false if there is no room. */
+  boolean tryWait() {
+    int count = waits.incrementAndGet();
+    if (count > pool.leftFor(this) && count <= pool.shared()) {
+      makeRoom(); // Connections of other ports are in the way.
+    }
+    if (count <= pool.leftFor(this)) {
+      return true;
+    }
+    endWait();
+    return false;
+  }
+
+  void endWait() {
+    waits.decrementAndGet();
   }
 
   /** Blocks the thread that accepts connections while there is no room. */
   @Override
-  public synchronized void onAccepting(SelectableChannel channel) {
-    try {
-      while (descriptors() >= max) {
-        wait(RECHECK_MILLIS);
+  public void onAccepting(SelectableChannel channel) {
+    synchronized (pool) {
+      try {
+        for (pool.makeRoom(this, 1); !pool.hasFileFor(this); pool.makeRoom(this, 1)) {
+          pool.wait(RECHECK_MILLIS);
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt(); // The port is closing.
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // The port is closing.
+      open.add(channel);
     }
-    if (lasting.size() < maxLasting()) {
-      lasting.add(channel);
-    } else {
-      overflow.add(channel);
-    }
-  }
-
-  private int descriptors() {
-    closing.removeIf(channel -> !channel.isRegistered());
-    return open() + closing.size();
   }
 
   @Override
@@ -72,28 +133,11 @@ final class ConnectionLimit implements SelectorManager.AcceptListener, Connectio
   }
 
   @Override
-  public synchronized void onClosed(SelectableChannel channel) {
-    if (lasting.remove(channel) || overflow.remove(channel)) {
-      closing.add(channel);
+  public void onClosed(SelectableChannel channel) {
+    synchronized (pool) {
+      if (open.remove(channel)) {
+        closing.add(channel);
+      }
     }
-  }
-
-  @Override
-  public void onOpened(Connection connection) {
-    // The WebSocket of a peer has a timeout of its own.
-    if (!(connection instanceof WebSocketConnection) && isOverflow(connection)) {
-      connection.getEndPoint().setIdleTimeout(OVERFLOW_IDLE_MILLIS);
-    }
-  }
-
-  boolean isOverflow(Connection connection) {
-    if (overflow.isEmpty()) {
-      return false;
-    }
-    EndPoint end = connection.getEndPoint();
-    while (end instanceof EndPoint.Wrapper tls) {
-      end = tls.unwrap();
-    }
-    return overflow.contains(end.getTransport());
   }
 }

@@ -49,6 +49,7 @@ final class Exchange {
   private byte[] body = EMPTY;
   private int inFlight;
   private boolean reportsOperations;
+  private boolean countsAsWaiting;
   private DisconnectWatch watch;
   private FairQueue.Ticket bodyTicket;
   private FairQueue.Ticket threadTicket;
@@ -212,7 +213,8 @@ final class Exchange {
     if (!jetty.consumeAvailable()) {
       // The rest of a rejected body is still on its way, and will not be read.
       out.getHeaders().put(HttpHeader.CONNECTION, "close");
-    } else if (isOverflow() && response.status() != HttpStatus.SWITCHING_PROTOCOLS_101) {
+    } else if (port.limits().connections().isCrowded()
+        && response.status() != HttpStatus.SWITCHING_PROTOCOLS_101) {
       whenEnded(this::disconnect); // Jetty would wait for the client to close its half.
       out.getHeaders().put(HttpHeader.CONNECTION, "close");
     }
@@ -266,6 +268,7 @@ final class Exchange {
 
   private void end(Throwable failure) {
     transfer.close();
+    endWait();
     whenEnded.run();
     if (failure == null) {
       done.succeeded();
@@ -290,21 +293,27 @@ final class Exchange {
     }
   }
 
-  private boolean isOverflow() {
-    return port.limits().connections().isOverflow(jetty.getConnectionMetaData().getConnection());
+  boolean tryWait() {
+    endWait();
+    countsAsWaiting = port.limits().connections().tryWait();
+    return countsAsWaiting;
   }
 
-  void checkMayWait() throws ApiException {
-    if (isOverflow()) {
-      throw ApiException.throttled(
-          "this node has reached its limit of "
-              + port.limits().maxConnections()
-              + " connections; use fewer, or raise its limit of open files or its heap");
+  private void endWait() {
+    if (countsAsWaiting) {
+      countsAsWaiting = false;
+      port.limits().connections().endWait();
     }
   }
 
-  CompletableFuture<Void> startWaiting() throws ApiException {
-    checkMayWait();
+  ApiException noRoomToWait() {
+    return ApiException.throttled(
+        "this node has reached its limit of "
+            + port.limits().maxConnections()
+            + " connections; use fewer, or raise its limit of open files or its heap");
+  }
+
+  CompletableFuture<Void> startWaiting() {
     endTurn();
     leaveFlight();
     body = EMPTY;

@@ -1,6 +1,5 @@
 package io.mq.node.http;
 
-import java.io.IOException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayDeque;
@@ -46,7 +45,7 @@ final class FairConnector extends ServerConnector {
   protected SocketChannelEndPoint newEndPoint(
       SocketChannel channel, ManagedSelector selector, SelectionKey key) {
     SocketChannelEndPoint end =
-        new SocketChannelEndPoint(channel, selector, key, getScheduler()) {
+        new EvictableEndPoint(channel, selector, key, getScheduler()) {
           @Override
           public Runnable onSelected() {
             return nowOrLater(super.onSelected(), this, selector);
@@ -57,7 +56,7 @@ final class FairConnector extends ServerConnector {
   }
 
   /** Returns the task if Jetty is to run it now, or else null. */
-  private Runnable nowOrLater(Runnable task, SocketChannelEndPoint end, ManagedSelector selector) {
+  private Runnable nowOrLater(Runnable task, EvictableEndPoint end, ManagedSelector selector) {
     if (task == null
         || Invocable.getInvocationType(task) != Invocable.InvocationType.NON_BLOCKING) {
       return task; // It does not run on the selector's thread.
@@ -97,16 +96,10 @@ final class FairConnector extends ServerConnector {
     }
   }
 
-  private static Group groupOf(SocketChannelEndPoint end) {
-    int bytes;
-    try {
-      bytes = end.getChannel().socket().getInputStream().available();
-    } catch (IOException e) {
-      bytes = 0; // Jetty will find the connection closed.
-    }
+  private static Group groupOf(EvictableEndPoint end) {
     return new Group(
         end.getChannel().socket().getInetAddress(),
         end.getConnection().getBytesOut() <= 0,
-        Math.min(bytes, Limits.SMALL_BODY_BYTES) / SIZE_STEP);
+        Math.min(end.unreadBytes(), Limits.SMALL_BODY_BYTES) / SIZE_STEP);
   }
 }

@@ -299,14 +299,26 @@ public final class HttpRequest implements ReceivedRequest {
         .whenCompleteAsync((_, _) -> {}, selector());
   }
 
-  /**
-   * Gives up the turn before a wait that keeps the request's body.
-   *
-   * @throws ApiException BUSY if the port has no connection to spare for a wait
-   */
-  public void endTurn() throws ApiException {
-    exchange.checkMayWait();
+  ConnectionLimit connections() {
+    return exchange.port().limits().connections();
+  }
+
+  /** Gives up the turn before a wait that keeps the request's body. */
+  public void endTurn() {
     exchange.endTurn();
+  }
+
+  /**
+   * Asks whether the request may keep its connection for a long wait. If not, it should be served
+   * if that is possible at once, and otherwise fail with {@link #noRoomToWait}.
+   */
+  public boolean tryWait() {
+    return exchange.tryWait();
+  }
+
+  /** Returns the refusal of a request that would have to wait, but may not. */
+  public ApiException noRoomToWait() {
+    return exchange.noRoomToWait();
   }
 
   /**
@@ -315,9 +327,8 @@ public final class HttpRequest implements ReceivedRequest {
    *
    * @return completes if the client disconnects or loses its rights, on a thread that must not
    *     block
-   * @throws ApiException BUSY if the port has no connection to spare for a wait
    */
-  public CompletableFuture<Void> startWaiting() throws ApiException {
+  public CompletableFuture<Void> startWaiting() {
     return exchange.startWaiting();
   }
 

@@ -101,6 +101,7 @@ public final class HttpServer implements AutoCloseable {
     LazyFields.initialize(javalin.unsafe.servlet.getValue().getServlet());
     javalin.start();
     Server server = javalin.jettyServer().server();
+    limits.connections().start(server);
     threads.useSelectorOf((ServerConnector) server.getConnectors()[0]);
     port.tls().ifPresent(tls -> tls.node().afterGrace(() -> tls.closeUntrusted(server)));
     return new HttpServer(javalin, virtualThreads, port, limits);
@@ -189,6 +190,7 @@ public final class HttpServer implements AutoCloseable {
   @Override
   public void close() {
     javalin.stop();
+    limits.connections().stop();
     virtualThreads.stop();
   }
 }

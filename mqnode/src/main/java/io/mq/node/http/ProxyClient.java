@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import org.eclipse.jetty.client.BytesRequestContent;
 import org.eclipse.jetty.client.CompletableResponseListener;
@@ -58,6 +59,8 @@ public final class ProxyClient implements AutoCloseable {
   private final HttpClient client = new HttpClient(new HttpClientTransportOverHTTP(1));
 
   private final Map<Connection, NodePool> connections = new ConcurrentHashMap<>();
+  private final AtomicInteger requests = new AtomicInteger();
+  private final ConnectionLimit port;
 
   /** Makes the limit hold for all nodes together, by closing idle connections to former leaders. */
   private final class NodePool extends DuplexConnectionPool {
@@ -87,9 +90,13 @@ public final class ProxyClient implements AutoCloseable {
   /**
    * Starts a client. Requests beyond {@code maxConnections} to one node wait for a free one.
    *
-   * @param first any request of the port, whose certificates the client uses
+   * @param first any request of the port, whose certificates and files the client uses
    */
   public ProxyClient(int maxConnections, HttpRequest first) {
+    port = first.connections();
+    // A request counts before it has a connection, so that there is a file for that.
+    port.countOtherFiles(
+        () -> Math.max(connections.size(), Math.min(requests.get(), maxConnections)));
     first.portTls().map(tls -> contexts(tls.node())).ifPresent(client::setSslContextFactory);
     QueuedThreadPool threads = new QueuedThreadPool(THREADS, 2);
     threads.setName("proxy");
@@ -156,6 +163,8 @@ public final class ProxyClient implements AutoCloseable {
     if (request.body().length > 0) {
       call.body(new BytesRequestContent(request.header("Content-Type"), request.body()));
     }
+    requests.incrementAndGet();
+    port.makeRoom();
     CompletableFuture<Reply> reply =
         new CompletableResponseListener(call, MAX_RESPONSE_BYTES)
             .send()
@@ -163,6 +172,7 @@ public final class ProxyClient implements AutoCloseable {
     var _ =
         reply.whenComplete(
             (_, failure) -> {
+              requests.decrementAndGet();
               if (failure != null) {
                 var _ = call.abort(failure);
               }

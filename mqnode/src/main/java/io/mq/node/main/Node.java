@@ -183,7 +183,7 @@ final class Node {
         ports.peers(),
         config.hostNames(),
         Stream.concat(connections.routes().stream(), admin.routes().stream()).toList(),
-        Limits.ofPeerPort(),
+        Limits.ofPeerPort(connections::peers),
         log);
   }
 

@@ -83,6 +83,11 @@ final class PeerConnections implements AdminApi.Links, AutoCloseable {
     return endpoint.routes();
   }
 
+  /** Returns how many peers this node keeps links to. */
+  int peers() {
+    return links.count();
+  }
+
   /** Starts connecting to the members. */
   void start(PeerLinks.RefusalListener refusals) {
     links.start(identity, endpoint::send, incoming, incomingAnswers, refusals, log);

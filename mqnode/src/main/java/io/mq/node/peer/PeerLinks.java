@@ -226,6 +226,11 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
     later(this::closeUnused);
   }
 
+  /** Returns how many peers this node keeps links to. */
+  public int count() {
+    return peers.size();
+  }
+
   /** Sets who greets the peers that this node dials. Call it before {@link #start}. */
   public synchronized void setGreeter(Greeter greeter) {
     this.greeter = greeter;

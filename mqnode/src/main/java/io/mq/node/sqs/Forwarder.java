@@ -9,6 +9,7 @@ import io.mq.node.http.HttpResponse;
 import io.mq.node.http.ProxyClient;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Headers;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,6 +31,9 @@ final class Forwarder implements AutoCloseable {
 
   /** Longer than a receive may wait. */
   private static final long MAX_WAIT_MILLIS = 25_000;
+
+  /** The wait of a receive that names none, which only the leader knows. */
+  private static final int OF_QUEUE = -1;
 
   private static final int CONNECTIONS_OF_OTHERS = 256;
   private static final Executor AFTER_A_SECOND =
@@ -89,21 +93,58 @@ final class Forwarder implements AutoCloseable {
    */
   CompletableFuture<Optional<HttpResponse>> forward(
       Request request, String leaderUrl, long seenChanges) {
-    if (!request.isReceive()) {
-      return send(request, leaderUrl, seenChanges);
-    }
-    request.http().endTurn();
-    if (receives.tryAcquire()) {
+    return (request.isReceive()
+            ? receive(request, leaderUrl, seenChanges)
+            : send(request, leaderUrl, seenChanges))
+        .thenApply(reply -> reply.flatMap(Forwarder::relay));
+  }
+
+  private CompletableFuture<Optional<ProxyClient.Reply>> receive(
+      Request request, String leaderUrl, long seenChanges) {
+    HttpRequest http = request.http();
+    boolean mayWait = http.tryWait();
+    if (mayWait && receives.tryAcquire()) {
+      http.endTurn();
       return send(request, leaderUrl, seenChanges).whenComplete((_, _) -> receives.release());
     }
     // No connection is left to wait on. A receive may always return early and empty, so this
     // consumer polls once a second instead.
-    return CompletableFuture.supplyAsync(() -> request.after(MAX_WAIT_MILLIS), AFTER_A_SECOND)
-        .thenCompose(impatient -> impatient.inTurn(() -> send(impatient, leaderUrl, seenChanges)));
+    return send(request.after(MAX_WAIT_MILLIS), leaderUrl, seenChanges)
+        .thenCompose(
+            reply -> {
+              int waitSeconds = waitSeconds(request);
+              if (waitSeconds == 0 || reply.filter(Forwarder::hasNoMessages).isEmpty()) {
+                return CompletableFuture.completedFuture(reply);
+              }
+              if (mayWait) {
+                http.endTurn();
+                return CompletableFuture.supplyAsync(() -> reply, AFTER_A_SECOND);
+              }
+              return waitSeconds == OF_QUEUE
+                  ? CompletableFuture.completedFuture(reply)
+                  : CompletableFuture.failedFuture(http.noRoomToWait());
+            });
+  }
+
+  private static int waitSeconds(Request receive) {
+    try {
+      return receive
+          .parameters()
+          .number("WaitTimeSeconds", 0, ReceiveOperations.MAX_WAIT_SECONDS)
+          .orElse(OF_QUEUE);
+    } catch (SqsException e) {
+      return 0; // The leader reports that.
+    }
+  }
+
+  /** Each message has a receipt handle, in JSON as in XML. */
+  private static boolean hasNoMessages(ProxyClient.Reply reply) {
+    return reply.status() == 200
+        && !new String(reply.body(), StandardCharsets.ISO_8859_1).contains("ReceiptHandle");
   }
 
   @SuppressWarnings("UndefinedEquals") // Futures are compared by identity, as intended.
-  private CompletableFuture<Optional<HttpResponse>> send(
+  private CompletableFuture<Optional<ProxyClient.Reply>> send(
       Request request, String leaderUrl, long seenChanges) {
     HttpRequest http = request.http();
     CompletableFuture<Void> left =
@@ -130,7 +171,7 @@ final class Forwarder implements AutoCloseable {
     return reply.handle(
         (received, failure) -> {
           pending.remove(reply);
-          return failure == null ? relay(received) : Optional.empty();
+          return failure == null ? Optional.of(received) : Optional.empty();
         });
   }
 

@@ -9,7 +9,6 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +30,8 @@ final class FloodTest {
   private HttpServer server;
 
   private void start(int maxConnections, Route.Handler flooded) throws IOException {
-    limits = new Limits(1024, 64 << 20, maxConnections, 20);
+    ConnectionPool pool = new ConnectionPool(10_000, maxConnections);
+    limits = new Limits(1024, 64 << 20, new ConnectionLimit(pool, () -> 2), 20);
     Route.Handler other =
         request -> {
           started.add("other");
@@ -161,38 +161,5 @@ final class FloodTest {
 
     waitFor("all requests").until(() -> started.size() == 41);
     assertTrue(started.indexOf("other") < 20, started.toString());
-  }
-
-  @Test
-  void a_full_port_refuses_to_wait_and_still_answers_short_requests() throws IOException {
-    start(
-        16,
-        request -> {
-          var _ = request.startWaiting();
-          return hold();
-        });
-    List<Socket> waiting = flood(14, 0);
-    waitFor("all to wait").until(() -> started.size() == 14);
-
-    for (int i = 0; i < 5; i++) {
-      try (Socket consumer = send(connect(), "/flood", 0);
-          Socket probe = send(connect(), "/other", 0)) {
-        assertTrue(response(consumer).getContent().contains("its limit of 14 connections"));
-        assertEquals(200, response(probe).getStatus());
-        assertEquals(-1, probe.getInputStream().read());
-      }
-    }
-
-    waiting.getFirst().close();
-    waitFor("room").until(() -> limits.openConnections() == 13);
-    flood(1, 0);
-    waitFor("the next to wait").until(() -> Collections.frequency(started, "flood") == 15);
-  }
-
-  @Test
-  void connections_leave_files_and_memory_to_the_node() {
-    ConnectionBudget small = ConnectionBudget.of(1024, 768 << 20);
-    assertEquals(1024 - 192, small.clients() + 2 * small.peers() + small.forwarded());
-    assertEquals(4096, ConnectionBudget.of(1 << 20, 64 << 20).clients());
   }
 }

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.spi.ToolProvider;
@@ -182,10 +183,40 @@ final class HostLimitsTest {
     fillSomeSegments();
 
     assertFalse(log().contains("Too many open files"), log());
-    String refusal =
-        HttpTester.parseResponse(HttpTester.from(consumers.getLast().getInputStream()))
-            .getContent();
+    String refusal = response(consumers.getLast()).getContent();
     assertTrue(refusal.contains("<Code>RequestThrottled</Code>"), refusal);
+  }
+
+  @Test
+  void under_the_usual_limit_only_a_request_that_must_wait_and_finds_no_room_is_refused()
+      throws Exception {
+    start("ulimit -n 1024 && exec \"$@\"");
+    client.call("PUT", "/v1/topics/idle", "{}");
+    for (int i = 0; i < 900; i++) {
+      opened.add(new Socket(InetAddress.getLoopbackAddress(), i % 2 == 0 ? port : peerPort));
+    }
+    String take = "POST /v1/topics/%s/messages/take?waitMillis=30000";
+    List<Socket> consumers = new ArrayList<>();
+    for (int i = 0; i < 1000; i++) {
+      consumers.add(send("GET /v1/topics/idle/subscribe"));
+    }
+    List<Integer> statuses = new ArrayList<>();
+    for (Socket consumer : consumers) {
+      byte[] line = consumer.getInputStream().readNBytes("HTTP/1.1 200".length());
+      statuses.add(Integer.valueOf(new String(line, 9, 3, StandardCharsets.US_ASCII)));
+    }
+    assertTrue(Collections.frequency(statuses, 200) >= 900, statuses.toString());
+
+    fillSomeSegments();
+
+    assertEquals(200, response(send("GET /livez")).getStatus());
+    assertEquals(200, response(send(take.formatted("t"))).getStatus());
+    assertEquals("BUSY", response(send(take.formatted("idle"))).get("Mq-Error"));
+    assertFalse(log().contains("Too many open files"), log());
+  }
+
+  private static HttpTester.Response response(Socket socket) throws IOException {
+    return HttpTester.parseResponse(HttpTester.from(socket.getInputStream()));
   }
 
   @Test
