@@ -49,7 +49,7 @@ public final class Suggestions {
   }
 
   /** Returns the Damerau-Levenshtein distance (optimal string alignment). */
-  static int distance(String a, String b) {
+  public static int distance(String a, String b) {
     int[][] distances = new int[a.length() + 1][b.length() + 1];
     for (int i = 0; i <= a.length(); i++) {
       for (int j = 0; j <= b.length(); j++) {

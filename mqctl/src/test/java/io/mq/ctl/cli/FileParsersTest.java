@@ -209,6 +209,18 @@ class FileParsersTest {
   }
 
   @Test
+  void a_second_document_is_refused_only_if_it_would_change_the_cluster() throws ConfigException {
+    List<String> warnings = new ArrayList<>();
+    ClusterFileReader reader = new ClusterFileReader(warnings::add);
+    for (String rest :
+        List.of("nodes: 3", "{kind: Pod, spec: {command: [a]}}", "{version: 2, by: me}")) {
+      var _ = reader.parse("nodes: 3\n---\n" + rest, false);
+    }
+    assertEquals(3, warnings.size(), warnings.toString());
+    assertThrows(ConfigException.class, () -> reader.parse("nodes: 3\n---\nnodes: 5", false));
+  }
+
+  @Test
   void files_from_windows_are_read() throws Exception {
     Path file = folder.resolve("c.json");
     for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {

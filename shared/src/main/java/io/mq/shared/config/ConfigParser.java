@@ -121,25 +121,70 @@ final class ConfigParser {
   static void checkRest(
       String written, boolean json, Collection<String> known, Consumer<String> warnings)
       throws ConfigException {
-    String found = "";
+    List<ConfigValue> documents = new ArrayList<>();
     try (JsonParser in = parser(withoutByteOrderMark(written), json)) {
-      in.nextToken();
-      in.skipChildren();
-      for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
-        if (found.isEmpty() && token != JsonToken.VALUE_NULL && !in.getText().isEmpty()) {
-          found =
-              "line " + in.currentTokenLocation().getLineNr() + ": the file has a second document";
-        }
-        if (token == JsonToken.FIELD_NAME && known.contains(in.currentName())) {
-          throw new ConfigException(found + "; move its content into the first");
+      ConfigParser parser = new ConfigParser(in);
+      while (in.nextToken() != null) {
+        documents.add(parser.value(""));
+      }
+    } catch (IOException | ConfigException e) {
+      warnings.accept("the file has invalid text after its first document, ignored.");
+    }
+    List<ConfigValue> rest =
+        documents.stream()
+            .skip(1)
+            .filter(each -> each.value() != null && !"".equals(each.value()))
+            .toList();
+    for (ConfigValue document : rest) {
+      if (continues(document, documents.getFirst(), known)) {
+        throw new ConfigException(
+            document.place() + "the file has a second document; move its content into the first");
+      }
+    }
+    if (!rest.isEmpty()) {
+      warnings.accept(rest.getFirst().place() + "the file has a second document, ignored.");
+    }
+  }
+
+  /**
+   * Returns true if a later document would change the first. Notes, or the manifest of another
+   * program, may share a plain field such as name with it, but have others too.
+   */
+  private static boolean continues(ConfigValue later, ConfigValue first, Collection<String> known)
+      throws ConfigException {
+    if (later.value() instanceof List) {
+      for (ConfigValue element : later.elements()) {
+        if (element.value() instanceof Map && continues(element, first, known)) {
+          return true;
         }
       }
-    } catch (IOException e) {
-      found = "the file has invalid text after its first document";
     }
-    if (!found.isEmpty()) {
-      warnings.accept(found + ", ignored.");
+    if (!(later.value() instanceof Map)) {
+      return false;
     }
+    boolean isAllKnown = known.containsAll(later.fields().keySet());
+    for (Map.Entry<String, ConfigValue> field : later.fields().entrySet()) {
+      Object value = plain(field.getValue());
+      if (known.contains(field.getKey())
+          && (isAllKnown || value instanceof List || value instanceof Map)
+          && !value.equals(plain(first.fields().get(field.getKey())))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns a value without the places of its parts, to compare it. */
+  private static Object plain(Object value) {
+    return switch (value) {
+      case null -> "";
+      case ConfigValue placed -> plain(placed.value());
+      case List<?> list -> list.stream().map(ConfigParser::plain).toList();
+      case Map<?, ?> map ->
+          map.entrySet().stream()
+              .collect(Collectors.toMap(Map.Entry::getKey, each -> plain(each.getValue())));
+      default -> value.toString();
+    };
   }
 
   private static String withoutByteOrderMark(String text) {

@@ -42,7 +42,7 @@ public record ConfigValue(String path, int line, Object value, String written) {
   /**
    * Warns of anything after the first document of a file, which {@link #parse} does not read.
    *
-   * @throws ConfigException if it has one of the {@code known} fields, and so was meant to count
+   * @throws ConfigException if it would change one of the {@code known} fields
    */
   public static void checkRest(
       String text, boolean json, Collection<String> known, Consumer<String> warnings)

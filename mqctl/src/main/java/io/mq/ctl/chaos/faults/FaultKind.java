@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -116,18 +115,17 @@ public record FaultKind(
     return impacts.contains(impact);
   }
 
-  /** Reads settings whose names do not come from a user. */
-  public Settings read(Map<String, String> written) {
-    return read(written, _ -> {});
+  /** Returns its setting of that name. */
+  public Optional<Setting<?>> setting(String field) {
+    return settings.stream().filter(each -> each.name().equals(field)).findFirst();
   }
 
   /**
-   * Reads the settings that a user has given.
+   * Reads its settings. {@link UnknownFields} checks the names that a user has given.
    *
    * @throws IllegalArgumentException if they are invalid
    */
-  public Settings read(Map<String, String> written, Consumer<String> warnings) {
-    UnknownSettings.check(this, written.keySet(), warnings);
+  public Settings read(Map<String, String> written) {
     Settings values = new Settings(written);
     settings.forEach(values::get);
     if (effect.isPresent()) {

@@ -8,7 +8,7 @@ import java.util.List;
 /** Faults of processes. Stopped nodes start again when the fault ends. */
 final class ProcessFaults {
 
-  private static final int CRASHES = 3;
+  static final int CRASHES = 3;
 
   static final FaultKind KILL =
       stopping("kill", "Kill nodes with SIGKILL")

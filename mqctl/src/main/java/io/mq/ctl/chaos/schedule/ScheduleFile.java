@@ -7,6 +7,7 @@ import io.mq.ctl.chaos.faults.FaultNames;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.PlannedFault.Trigger;
 import io.mq.ctl.chaos.faults.Settings;
+import io.mq.ctl.chaos.faults.UnknownFields;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.os.point.Point;
 import io.mq.ctl.os.point.PointPattern;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,8 +68,19 @@ public final class ScheduleFile {
    * @throws ConfigException if it cannot be read or is invalid
    */
   public static Schedule read(Path file, Consumer<String> warnings) throws ConfigException {
+    return read(file, false, warnings);
+  }
+
+  /** Reads the schedule of a saved run, without the fields that the run has ignored. */
+  public static Schedule readSaved(Path file) throws ConfigException {
+    return read(file, true, _ -> {});
+  }
+
+  private static Schedule read(Path file, boolean isSaved, Consumer<String> warnings)
+      throws ConfigException {
     try {
-      return parse(ConfigValue.read(file), warning -> warnings.accept(file + ", " + warning));
+      return parse(
+          ConfigValue.read(file), isSaved, warning -> warnings.accept(file + ", " + warning));
     } catch (NoSuchFileException e) {
       throw new ConfigException("schedule " + file + " does not exist");
     } catch (IOException e) {
@@ -83,9 +96,17 @@ public final class ScheduleFile {
    * @throws ConfigException if it is invalid
    */
   public static Schedule parse(String text, Consumer<String> warnings) throws ConfigException {
+    return parse(text, false, warnings);
+  }
+
+  private static Schedule parse(String text, boolean isSaved, Consumer<String> warnings)
+      throws ConfigException {
     ConfigValue root = ConfigValue.parse(text, false, "the field duration is required");
     ConfigValue.checkRest(
-        text, false, Stream.concat(KNOWN.stream(), Stream.of("kind")).toList(), warnings);
+        text,
+        false,
+        Stream.concat(KNOWN.stream(), PlannedFault.FIELDS.stream()).toList(),
+        warnings);
     for (Map.Entry<String, ConfigValue> field : root.fields().entrySet()) {
       if (!KNOWN.contains(field.getKey())) {
         throw field.getValue().wrong("unknown field; expected seed, duration, linger or faults");
@@ -102,7 +123,7 @@ public final class ScheduleFile {
     Optional<ConfigValue> list = root.field("faults");
     if (list.isPresent()) {
       for (ConfigValue each : list.get().elements()) {
-        faults.add(fault(each, warnings));
+        faults.add(fault(each, isSaved, warnings));
         String remark = FaultNames.meaning(each.fields().get("kind").text()).remark();
         if (!remark.isEmpty() && remarks.add(remark)) {
           warnings.accept(each.place() + remark);
@@ -118,7 +139,7 @@ public final class ScheduleFile {
         optionalMillis(root, "linger"));
   }
 
-  private static PlannedFault fault(ConfigValue fault, Consumer<String> warnings)
+  private static PlannedFault fault(ConfigValue fault, boolean isSaved, Consumer<String> warnings)
       throws ConfigException {
     ConfigValue name =
         fault.field("kind").orElseThrow(() -> fault.wrong("the field kind is required"));
@@ -127,13 +148,24 @@ public final class ScheduleFile {
     Optional<ConfigValue> when = fault.field("when");
     FaultNames.Meaning meaning = FaultNames.meaning(name.text());
     Map<String, String> settings = new LinkedHashMap<>(meaning.settings());
+    Map<String, String> common = new HashMap<>();
+    if (meaning.forMillis() > 0) {
+      common.put("for", Durations.format(meaning.forMillis()));
+    }
     for (Map.Entry<String, ConfigValue> field : fault.fields().entrySet()) {
-      rejectStray(field.getKey(), field.getValue(), nodes.map(ConfigValue::line).orElse(0));
+      String key = field.getKey();
+      // Without a point, times is one more field that the fault does not have.
+      boolean isCommon =
+          PlannedFault.FIELDS.contains(key)
+              && (!key.equals("times") || fault.field("before").isPresent());
       if (field.getValue().value() == null) {
         warnings.accept(field.getValue().place() + "no value, ignored.");
-      } else if (!PlannedFault.FIELDS.contains(field.getKey())) {
-        settings.put(field.getKey(), text(field.getValue()));
+      } else if (isCommon || !isSaved || kind.setting(key).isPresent()) {
+        (isCommon ? common : settings).put(key, text(field.getValue()));
       }
+    }
+    if (!isSaved) {
+      rejectStrays(fault, kind, common);
     }
     return new PlannedFault(
         millis(fault, "at"),
@@ -141,27 +173,42 @@ public final class ScheduleFile {
         kind,
         meaning.name(),
         nodes.isPresent() ? selectors(nodes.get()) : anyNode(fault),
-        settings(fault, kind, settings, warnings),
+        settings(fault, kind, settings, common, warnings),
         optionalMillis(fault, "for").orElse(meaning.forMillis()),
-        cue(fault, warnings));
+        cue(fault));
   }
 
   /**
    * Within braces, YAML reads {@code nodes: n1, n2} and {@code for:1s} as fields without a value.
    */
-  private static void rejectStray(String field, ConfigValue value, int nodesLine)
+  private static void rejectStrays(ConfigValue fault, FaultKind kind, Map<String, String> common)
       throws ConfigException {
-    if (!"".equals(value.value())) {
-      return;
+    Map.Entry<String, ConfigValue> last = null;
+    for (Map.Entry<String, ConfigValue> field : fault.fields().entrySet()) {
+      ConfigValue value = field.getValue();
+      if (!"".equals(value.value()) || PlannedFault.FIELDS.contains(field.getKey())) {
+        last = value.value() == null ? null : field;
+      } else if (lacksSpace(field.getKey(), kind, common)) {
+        throw new ConfigException(value.place() + "a space must follow the colon");
+      } else if (last != null
+          && last.getValue().line() == value.line()
+          && UnknownFields.continues(kind, last.getKey(), text(last.getValue()), field.getKey())) {
+        throw new ConfigException(
+            value.place()
+                + "this is a field without a value; give it one, or write a list in brackets, as in"
+                + " [n1, n2]");
+      }
     }
-    if (field.contains(":")) {
-      throw new ConfigException(value.place() + "a space must follow the colon");
-    }
-    if (value.line() == nodesLine && !PlannedFault.FIELDS.contains(field)) {
-      throw new ConfigException(
-          value.place()
-              + "this is a field without a value; give it one, or write a list in brackets, as in"
-              + " [n1, n2]");
+  }
+
+  /** A remark may have a colon too, as in a time of day or a URL. */
+  private static boolean lacksSpace(String stray, FaultKind kind, Map<String, String> common) {
+    String[] parts = stray.split(":", 2);
+    try {
+      return parts.length == 2
+          && !UnknownFields.remove(kind, Map.of(parts[0], parts[1]), common, _ -> {}).isEmpty();
+    } catch (IllegalArgumentException e) {
+      return true;
     }
   }
 
@@ -187,7 +234,7 @@ public final class ScheduleFile {
     return fault.field("before").isPresent() ? "all" : "random";
   }
 
-  private static Cue cue(ConfigValue fault, Consumer<String> warnings) throws ConfigException {
+  private static Cue cue(ConfigValue fault) throws ConfigException {
     OptionalLong after = optionalMillis(fault, "after");
     OptionalLong during = optionalMillis(fault, "during");
     OptionalLong within = optionalMillis(fault, "within");
@@ -201,13 +248,6 @@ public final class ScheduleFile {
         if (fault.field(field).isPresent()) {
           throw new ConfigException(fault.place() + field + " requires the field before");
         }
-      }
-      if (times.isPresent()) {
-        if (!times.get().wholeNumber().equals(Optional.of(1L))) {
-          throw new ConfigException(
-              fault.place() + "times requires the field before; to repeat a fault, list it again");
-        }
-        warnings.accept(fault.place() + "times has no effect without the field before.");
       }
       var _ = unsyncedBytes(fault, false);
       return new Cue(after, during, Optional.empty());
@@ -278,10 +318,16 @@ public final class ScheduleFile {
   }
 
   private static Settings settings(
-      ConfigValue fault, FaultKind kind, Map<String, String> written, Consumer<String> warnings)
+      ConfigValue fault,
+      FaultKind kind,
+      Map<String, String> written,
+      Map<String, String> common,
+      Consumer<String> warnings)
       throws ConfigException {
     try {
-      return kind.read(written, warning -> warnings.accept(fault.place() + warning));
+      return kind.read(
+          UnknownFields.remove(
+              kind, written, common, warning -> warnings.accept(fault.place() + warning)));
     } catch (IllegalArgumentException e) {
       throw new ConfigException(fault.place() + e.getMessage());
     }

@@ -10,6 +10,7 @@ import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.Settings;
 import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.faults.Target;
+import io.mq.ctl.chaos.faults.UnknownFields;
 import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.cluster.fault.Link;
@@ -179,7 +180,11 @@ final class StepFaults {
     all.putAll(settings);
     PlannedFault fault;
     try {
-      Settings values = kind.read(all, warning -> System.err.println("mqctl: " + warning));
+      Map<String, String> common = Map.of("nodes", selectors, "for", "0");
+      Settings values =
+          kind.read(
+              UnknownFields.remove(
+                  kind, all, common, warning -> System.err.println("mqctl: " + warning)));
       fault = new PlannedFault(0, Optional.empty(), kind, meaning.name(), resolved, values, 0, cue);
     } catch (IllegalArgumentException e) {
       throw ClusterException.usage(name + ": " + e.getMessage() + ".");

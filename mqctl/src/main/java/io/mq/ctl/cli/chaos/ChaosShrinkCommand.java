@@ -94,7 +94,7 @@ final class ChaosShrinkCommand extends BaseCommand {
             .filter(_ -> spec.tests().isPresent())
             .map(violation -> violation.text("topic", ""))
             .findFirst();
-    Schedule failing = ScheduleFile.read(folder.schedule(), _ -> {});
+    Schedule failing = ScheduleFile.readSaved(folder.schedule());
     Trial trial = repeat(spec, failing, Files.createDirectories(folder.path().resolve("shrink")));
     ChaosLauncher launcher = ChaosCommand.launcher(this, trial);
     ScheduleShrinker shrinker =

@@ -1,16 +1,22 @@
 package io.mq.ctl.chaos.faults;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.schedule.ScheduleFile;
 import io.mq.shared.config.ConfigException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Schedules as people write them. */
 class TypedScheduleTest {
@@ -33,6 +39,11 @@ class TypedScheduleTest {
           {kind: delay, delay: 200ms}            | write delayMillis instead
           {kind: pause, Nodes: n1}               | write nodes instead
           {kind: isolate, direction: in}         | its settings are port
+          {kind: kill, server: n1}               | write nodes instead
+          {kind: kill, signal: TERM}             | terminate for SIGTERM
+          {kind: drop, messages: append, vote}   | write a list in brackets
+          {kind: kill, nodes: db, cache}         | write a list in brackets
+          {kind: kill}/---/- kind: pause         | the file has a second document
           {kind: kill, nodes: n1, n2}            | write a list in brackets
           {kind: kill, for:1s}                   | a space must follow the colon
           {kind: kill, nodes: []}                | name at least one node
@@ -51,6 +62,33 @@ class TypedScheduleTest {
   void what_changes_nothing_gets_a_warning() throws ConfigException {
     assertEquals("n1", fault("{kind: kill, nodes: n1, note: hi, times: 1}/---/author: me").nodes());
     assertEquals(3, warnings.size(), warnings.toString());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{kind: kill, nodes: n1, note: it dies, then returns}",
+        "{kind: kill, nodes: n1, note: at noon, 12:30}",
+        "{kind: kill, nodes: n1, comment: ''}",
+        "{kind: kill, nodes: n1, successor: n2, for: 1s, previous_duration: 5s}",
+        "{kind: crash-loop, nodes: n1, times: 3}",
+        "{kind: kill, nodes: n1}/---/duration: 1m30s",
+        "{kind: kill, nodes: n1}/---/results: {seed: 7}",
+        "{kind: kill, nodes: n1}/---/{apiVersion: v1, kind: Pod}"
+      })
+  void what_only_looks_like_a_mistake_is_accepted(String text) throws ConfigException {
+    assertEquals("n1", fault(text).nodes());
+    assertFalse(warnings.isEmpty());
+  }
+
+  @Test
+  void a_saved_run_keeps_opening_with_the_fields_that_it_ignored(@TempDir Path folder)
+      throws IOException, ConfigException {
+    Path saved =
+        Files.writeString(
+            folder.resolve("schedule.yaml"),
+            "{duration: 1s, faults: [{kind: kill, nodes: random, n2: '', server: n1}]}");
+    assertEquals("kill random", ScheduleFile.readSaved(saved).faults().getFirst().describe());
   }
 
   @Test
