@@ -408,6 +408,8 @@
             <!-- Most tests end before the second compiler pays. -->
             <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <!-- Many tests provoke errors, whose stack traces would hide a real failure. -->
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <systemPropertyVariables>
               <cases.stride>${cases.stride}</cases.stride>
             </systemPropertyVariables>

@@ -10,7 +10,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * The file descriptors that the ports of a process share. Each port has a small reserve that no
  * other can take, and any port may use the rest. When that is used up, the connections that have
- * been idle for longest are closed, whichever port they belong to.
+ * been idle for longest are closed, whichever port they belong to, and after them those whose
+ * request has stalled.
  *
  * <p>Thread-safe. Its monitor also guards the connections of the ports.
  */
@@ -20,15 +21,13 @@ final class ConnectionPool {
       new ConnectionPool(
           ConnectionBudget.OF_PROCESS.files(), ConnectionBudget.OF_PROCESS.maxLasting());
 
-  /** The request of a client that has only just connected or been answered is likely on its way. */
-  private static final long MIN_IDLE_MILLIS = 250;
-
   /** A search visits all connections, so it must not happen for each new one. */
   private static final long SEARCH_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private static final int MIN_SHARED = 16;
 
-  private record Candidate(ConnectionLimit port, EvictableEndPoint end, long idleMillis) {}
+  private record Candidate(
+      ConnectionLimit port, EvictableEndPoint end, boolean isIdle, long idleMillis) {}
 
   private final int files;
   private final int maxShared;
@@ -83,7 +82,7 @@ final class ConnectionPool {
     while (port.open() + more > leftFor(port) && hasCandidate()) {
       Candidate next = candidates.remove();
       boolean makesRoom = next.port() == port || next.port().open() > next.port().reserve();
-      if (makesRoom && next.end().closeIfIdle(MIN_IDLE_MILLIS)) {
+      if (makesRoom && next.end().evict()) {
         next.port().onClosed(next.end().getChannel());
       }
     }
@@ -94,10 +93,13 @@ final class ConnectionPool {
       List<Candidate> found = new ArrayList<>();
       for (ConnectionLimit port : ports) {
         port.endPoints()
-            .filter(end -> end.isIdle(MIN_IDLE_MILLIS))
-            .forEach(end -> found.add(new Candidate(port, end, end.getIdleFor())));
+            .filter(EvictableEndPoint::isEvictable)
+            .forEach(end -> found.add(new Candidate(port, end, end.isIdle(), end.getIdleFor())));
       }
-      found.sort(Comparator.comparingLong(Candidate::idleMillis).reversed());
+      found.sort(
+          Comparator.comparing(Candidate::isIdle)
+              .thenComparingLong(Candidate::idleMillis)
+              .reversed());
       candidates.addAll(found);
       nextSearch = System.nanoTime() + SEARCH_NANOS;
     }

@@ -155,9 +155,6 @@ final class ConnectionPoolTest {
   @Test
   void idle_connections_of_any_port_make_room_and_requests_under_way_do_not() throws IOException {
     Socket consumer = consumers(1).getFirst();
-    Socket inHead = send(connect(clients), "POST /now");
-    String head = "POST /now HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n";
-    Socket inBody = send(connect(clients), head + "x");
     Socket keptAlive = post(clients, "/now");
     assertEquals(200, response(keptAlive).getStatus());
     Socket mute = silent(peers);
@@ -171,8 +168,25 @@ final class ConnectionPoolTest {
 
     assertEquals(-1, keptAlive.getInputStream().read());
     assertEquals(-1, mute.getInputStream().read());
-    assertEquals(200, response(send(inHead, END_OF_HEAD)).getStatus());
-    assertEquals(200, response(send(inBody, "x")).getStatus());
+    answer.complete(HttpResponse.empty(200));
+    assertEquals(200, response(consumer).getStatus());
+  }
+
+  @Test
+  void requests_that_stall_halfway_make_room_too_and_those_that_have_arrived_do_not()
+      throws IOException {
+    String head = "POST /wait HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n";
+    Socket consumer = send(connect(clients), head + "xx");
+    waitFor("it to wait").until(() -> waiting.get() == 1);
+    List<Socket> stalled = new ArrayList<>();
+    for (int i = 0; i < SHARED + RESERVE; i++) {
+      stalled.add(send(connect(clients), i % 2 == 0 ? "POST /now" : head + "x"));
+    }
+
+    assertEquals(200, response(post(clients, "/now")).getStatus());
+
+    // Without eviction, the idle timeout would have made room, by closing all of them.
+    assertEquals(200, response(send(stalled.get(SHARED), END_OF_HEAD)).getStatus());
     answer.complete(HttpResponse.empty(200));
     assertEquals(200, response(consumer).getStatus());
   }
