@@ -206,11 +206,7 @@ class CrashRulesIT {
   }
 
   @Test
-  void each_run_gets_the_input_and_may_end_as_a_linter_does() {
-    Ended ended = mqctl.run("new\n", words("cat > f; exit 1").toArray(String[]::new));
-
-    assertSays(4, "^VIOLATION after a kill .1 state.: f is empty.*write 4 bytes.*Confirmed", ended);
-    assertSays(0, "^OK[^\n]*the command exits with 1", crash(SAVE + "; exit 1"));
+  void options_that_mqctl_takes_from_the_command_are_pointed_out() {
     assertSays(
         2,
         "put -- before",

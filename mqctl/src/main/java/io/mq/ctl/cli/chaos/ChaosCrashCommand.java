@@ -9,7 +9,7 @@ import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
-import io.mq.ctl.crash.model.Bytes;
+import io.mq.ctl.crash.run.CommandInput;
 import io.mq.ctl.crash.run.CrashPlan;
 import io.mq.ctl.crash.run.CrashPlan.Criterion;
 import io.mq.ctl.crash.run.CrashPlan.Events;
@@ -21,14 +21,12 @@ import io.mq.ctl.crash.run.CrashRun;
 import io.mq.ctl.crash.run.CrashText;
 import io.mq.ctl.crash.run.Event;
 import io.mq.ctl.crash.run.Ignored;
-import io.mq.ctl.crash.run.PipedInput;
 import io.mq.ctl.crash.run.Places;
 import io.mq.ctl.crash.run.SavedStates;
 import io.mq.ctl.os.disk.FileSystemKind;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.json.Json;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,6 +39,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.PatternSyntaxException;
@@ -228,18 +227,16 @@ final class ChaosCrashCommand extends BaseCommand {
   private CrashResult runWithInput(Places places, Path parent)
       throws IOException, InterruptedException {
     // The input of a script or a shell is its further commands.
-    boolean isOwn = !context().terminals().in() && !context().isShared();
-    PipedInput input = PipedInput.of(isOwn ? context().in() : InputStream.nullInputStream());
-    long deadline = System.nanoTime() + duration("--time", time).toNanos();
+    boolean isOwn =
+        !context().terminals().in() && !context().isShared() && context().in().equals(System.in);
+    CommandInput input =
+        new CommandInput(
+            isOwn ? OptionalInt.of(0) : OptionalInt.empty(),
+            duration("--time", time),
+            warning -> warn("warning: " + warning + "."));
     while (true) {
-      Bytes given = input.await(deadline);
-      if (!input.hasEnded()) {
-        warn(
-            "warning: the standard input is open but silent, so the command gets the %d bytes that have come; < /dev/null saves this wait."
-                .formatted(given.size()));
-      }
-      CrashResult result = CrashRun.run(plan(places, parent, given), progress());
-      if (input.size() == given.size() || result.wasInterrupted()) {
+      CrashResult result = CrashRun.run(plan(places, parent, input), progress());
+      if (result.wasInterrupted() || !input.hasResumed()) {
         return result;
       }
       note("More standard input has come, so the test starts again.");
@@ -296,7 +293,7 @@ final class ChaosCrashCommand extends BaseCommand {
         isDurable);
   }
 
-  private CrashPlan plan(Places places, Path parent, Bytes input) {
+  private CrashPlan plan(Places places, Path parent, CommandInput input) {
     Events events = new Events(new TreeSet<>(only), new TreeSet<>(skip));
     if (Stream.of(Event.values()).noneMatch(events::isChosen)) {
       throw ClusterException.usage("--skip leaves no event to test; take one out of it.");

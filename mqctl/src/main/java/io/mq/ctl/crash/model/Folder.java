@@ -203,7 +203,7 @@ public final class Folder {
     return child == null ? null : new Entry(path, child.number(), child.inode());
   }
 
-  int mode(int number) {
+  public int mode(int number) {
     return switch (inode(number)) {
       case Inode.File file -> file.mode();
       case Directory directory -> directory.mode();

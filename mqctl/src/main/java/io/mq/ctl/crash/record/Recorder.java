@@ -4,6 +4,7 @@ import io.mq.ctl.crash.model.Failure;
 import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.record.Recording.End;
 import io.mq.ctl.os.disk.PinnedFile;
+import io.mq.ctl.os.linux.Linux;
 import io.mq.ctl.os.trace.Architecture;
 import io.mq.ctl.os.trace.Caller;
 import io.mq.ctl.os.trace.Syscall;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -43,6 +45,7 @@ public final class Recorder implements Tracer.Handler {
   private final int killAt;
   private final Reports reports;
   private final Map<Integer, Integer> reads = new HashMap<>();
+  private final Set<Integer> loaded = new HashSet<>();
   private Tracer tracer;
   private volatile boolean isKillDue;
   private volatile String gap;
@@ -149,6 +152,7 @@ public final class Recorder implements Tracer.Handler {
         follower.refused(),
         folder.journalsOverlap(),
         Map.copyOf(reads),
+        Set.copyOf(loaded),
         outside);
   }
 
@@ -178,7 +182,10 @@ public final class Recorder implements Tracer.Handler {
     }
   }
 
-  private void noteRead(Path file) {
+  private void noteRead(Path file, long flags) {
+    if ((flags & Linux.O_PATH) == 0) {
+      folder.numberAt(file).ifPresent(loaded::add);
+    }
     folder.numberAt(file).ifPresent(number -> reads.putIfAbsent(number, folder.callCount()));
   }
 

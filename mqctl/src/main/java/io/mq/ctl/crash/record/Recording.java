@@ -4,6 +4,7 @@ import io.mq.ctl.crash.model.CallLog;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * One run of a command.
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param journalsOverlap whether it changed folders on two file systems with no sync in between
  * @param reads for each inode that it opened for reading, how many calls came before; if that was
  *     asked for
+ * @param loaded those of them that it did not just look up, as mv does with its target
  */
 public record Recording(
     CallLog log,
@@ -25,6 +27,7 @@ public record Recording(
     List<String> refused,
     boolean journalsOverlap,
     Map<Integer, Integer> reads,
+    Set<Integer> loaded,
     Outside outside) {
 
   public enum End {

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Watches what a command does outside the tested folders.
@@ -148,9 +148,10 @@ final class Surroundings {
   /**
    * Notes which file a call opens in a way that lets it read the old contents.
    *
+   * @param opened takes the file and the flags of the call
    * @return true if the call does nothing else
    */
-  boolean noteIfRead(Held held, Consumer<Path> opened) {
+  boolean noteIfRead(Held held, ObjLongConsumer<Path> opened) {
     Syscall call = held.call().orElse(null);
     int name = call == Syscall.OPEN ? 0 : 1;
     if (call != Syscall.OPEN && call != Syscall.OPENAT) {
@@ -163,7 +164,7 @@ final class Surroundings {
       Path file =
           caller.path(name == 0 ? Caller.AT_FDCWD : held.argument(0), held.argument(name), false);
       if ((flags & (O_WRONLY | Linux.O_TRUNC)) == 0) {
-        opened.accept(file);
+        opened.accept(file, flags);
       }
       caller
           .ownName(file)

@@ -1,5 +1,6 @@
 package io.mq.ctl.crash.run;
 
+import io.mq.ctl.crash.model.Bytes;
 import io.mq.ctl.crash.model.Folder;
 import java.io.File;
 import java.io.IOException;
@@ -34,12 +35,28 @@ public record Checkpoint(String test, long start, long recording, Set<Long> pass
   private static final int FORMAT = 1;
 
   /**
-   * Returns the digest for a plan.
+   * The digests of a test, with and without its input. An input that no run reads is no part of it.
+   */
+  record Digests(String withInput, String withoutInput) {
+
+    /** Returns those under which the test may have been saved. */
+    List<String> toFind(CommandInput input) throws IOException {
+      return input.mayBeRead() ? List.of(withInput) : List.of(withInput, withoutInput);
+    }
+
+    /** Only a run with a failed call may read the input, and that may have passed earlier. */
+    String toSave(CommandInput input, Optional<Checkpoint> earlier) throws IOException {
+      return input.mayBeRead() ? withInput : earlier.map(Checkpoint::test).orElse(withoutInput);
+    }
+  }
+
+  /**
+   * Returns the digests for a plan.
    *
    * @param folder the tested folders as they are before the setup
    * @param read what the command has read outside them
    */
-  static String digest(CrashPlan plan, Folder folder, Set<Path> read, Rule rule)
+  static Digests digests(CrashPlan plan, Folder folder, Set<Path> read, Rule rule)
       throws IOException {
     List<Object> parts =
         List.of(
@@ -57,14 +74,17 @@ public record Checkpoint(String test, long start, long recording, Set<Long> pass
             NamedFiles.stamps(plan, read));
     // Where these play no part, the tests of earlier releases are still continued.
     String more =
-        (plan.input().size() == 0 ? "" : plan.input().hash())
-            + String.join("\0", plan.ignored().globs())
+        String.join("\0", plan.ignored().globs())
             + (rule instanceof OldOrNew files && files.hasSources() ? "sources" : "");
-    return Outcome.digest((parts + more).getBytes(StandardCharsets.UTF_8));
+    Bytes bytes = plan.input().bytes();
+    String input = bytes.size() == 0 ? "" : Long.toString(bytes.hash());
+    return new Digests(
+        Outcome.digest((parts + input + more).getBytes(StandardCharsets.UTF_8)),
+        Outcome.digest((parts + more).getBytes(StandardCharsets.UTF_8)));
   }
 
   /** Returns the checkpoint of the latest run of a test, if that left something to do. */
-  static Optional<Checkpoint> find(Path runs, String test) throws IOException {
+  static Optional<Checkpoint> find(Path runs, List<String> digests) throws IOException {
     if (!Files.isDirectory(runs)) {
       return Optional.empty();
     }
@@ -81,7 +101,8 @@ public record Checkpoint(String test, long start, long recording, Set<Long> pass
     for (File file : files) {
       try (Stream<String> lines = Files.lines(file.toPath(), StandardCharsets.ISO_8859_1)) {
         Iterator<String> each = lines.iterator();
-        if (each.hasNext() && each.next().equals(test)) {
+        String test = each.hasNext() ? each.next() : "";
+        if (digests.contains(test)) {
           long start = Long.parseLong(each.next());
           long recording = Long.parseLong(each.next());
           Set<Long> passed = new HashSet<>();

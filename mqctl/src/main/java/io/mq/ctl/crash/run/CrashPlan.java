@@ -1,6 +1,5 @@
 package io.mq.ctl.crash.run;
 
-import io.mq.ctl.crash.model.Bytes;
 import io.mq.ctl.os.disk.FileSystemKind;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +14,6 @@ import java.util.stream.Stream;
  * What to test.
  *
  * @param setup a line for the shell
- * @param input the standard input of each run of the command
  * @param checkTimeout empty to derive it from how long the check takes without a crash
  * @param isPosixBinding whether states that only POSIX allows are violations, and not notes
  * @param jobs how many checks and commands run at once
@@ -25,7 +23,7 @@ public record CrashPlan(
     Places places,
     Optional<String> setup,
     List<String> command,
-    Bytes input,
+    CommandInput input,
     Ignored ignored,
     Criterion criterion,
     Optional<Duration> checkTimeout,

@@ -53,9 +53,10 @@ public final class CrashRun {
   private final List<String> doubts = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
   private final long began = System.nanoTime();
-  private final long deadline;
+  private long deadline;
   private OldOrNew files;
   private int exitCode;
+  private String ending;
   private long commandNanos;
   private long recordedAt;
   private boolean wasInterrupted;
@@ -107,15 +108,21 @@ public final class CrashRun {
           "the command changes folders on two file systems with no sync of the first in between,"
               + " and not all that they can lose independently was tried; put them on one");
     }
+    doubtFailure(answers.get(), clean, recording.loaded());
     boolean isInDoubt = !doubts.isEmpty();
-    String test = Checkpoint.digest(plan, real, recording.outside().read(), answers.get().rule());
+    Set<Path> read = stage.withoutOwn(recording.outside().read());
+    Checkpoint.Digests test = Checkpoint.digests(plan, real, read, answers.get().rule());
+    Optional<Checkpoint> earlier =
+        plan.earlierRuns().isPresent()
+            ? Checkpoint.find(plan.earlierRuns().get(), test.toFind(plan.input()))
+            : Optional.empty();
     long fingerprint = Agenda.fingerprint(clean.log());
     Search search =
         new Search(
             plan,
             answers.get(),
             clean,
-            passedEarlier(test, fingerprint, clean),
+            passedEarlier(earlier, fingerprint, clean),
             commandNanos,
             deadline);
     List<Found> findings;
@@ -138,7 +145,7 @@ public final class CrashRun {
     checkpoint =
         Optional.of(
             new Checkpoint(
-                test,
+                test.toSave(plan.input(), earlier),
                 clean.first().identity(),
                 fingerprint,
                 coverage.isComplete() ? Set.of() : search.passed()));
@@ -166,12 +173,8 @@ public final class CrashRun {
   }
 
   /** Returns the keys of what has passed in an unfinished run of this test. */
-  private Set<Long> passedEarlier(String test, long fingerprint, Recorded clean)
+  private Set<Long> passedEarlier(Optional<Checkpoint> earlier, long fingerprint, Recorded clean)
       throws IOException, InterruptedException {
-    Optional<Checkpoint> earlier =
-        plan.earlierRuns().isPresent()
-            ? Checkpoint.find(plan.earlierRuns().get(), test)
-            : Optional.empty();
     if (earlier.isPresent()
         && earlier.get().start() == clean.first().identity()
         && earlier.get().recording() != fingerprint) {
@@ -274,19 +277,58 @@ public final class CrashRun {
     return reason.isPresent();
   }
 
-  /** Runs the command without a fault, until the stage suits what it does outside the folders. */
+  /** Runs the command without a fault, and settles its input. */
   private Recording record(Stage stage, Folder start) throws IOException, InterruptedException {
+    CommandInput input = plan.input();
+    if (input.needsTrial()) {
+      long trialBegan = System.nanoTime();
+      Recording trial = record(stage, start, input::trial, deadline + InputRelay.SILENCE.toNanos());
+      if (trial.gap().isPresent() || trial.end() == Recording.End.TIMED_OUT) {
+        return trial; // It may have read only a part of what it needs.
+      }
+      deadline += System.nanoTime() - trialBegan;
+    }
+    Path file = stage.scratch().resolve("input");
+    input.saveAs(file);
+    Recording recording = record(stage, start, input::follow, deadline);
+    if (input.needsAll()) {
+      input.takeAll(deadline);
+      input.saveAs(file);
+      recording = record(stage, start, input::follow, deadline);
+    }
+    input.commit();
+    return recording;
+  }
+
+  /** Repeats a run until the stage suits what the command does outside the folders. */
+  private Recording record(Stage stage, Folder start, CommandInput.Feed feed, long until)
+      throws IOException, InterruptedException {
     Worker first = workers.getFirst();
     Recording recording;
     int attempts = 0;
     do {
       long recordingBegan = System.nanoTime();
-      recording = first.record(start, new Intervention.NoteReads(), deadline);
+      recording = feed.to(input -> first.record(start, new Intervention.NoteReads(), input, until));
       recordedAt = System.nanoTime();
       commandNanos = recordedAt - recordingBegan;
     } while (++attempts < MAX_ATTEMPTS && stage.adapt(recording.outside()));
     ofCommand = first.changedOutside(recording.outside().writtenThrough());
+    ending = Job.exit(recording.exitCode(), first.lastWords());
     return recording;
+  }
+
+  /** The states are still searched, because a violation among them is real. */
+  private void doubtFailure(Answers answers, Recorded clean, Set<Integer> loaded)
+      throws IOException, InterruptedException {
+    if (exitCode != 0) {
+      FailedCommand command =
+          new FailedCommand(plan, workers.getFirst(), answers, clean, loaded, deadline);
+      if (command.hasDoneItsWork(recordedAt)) {
+        warnings.add("without any crash, the command " + ending);
+      } else {
+        doubts.addFirst(FailedCommand.doubt(ending));
+      }
+    }
   }
 
   /** Returns false, after noting the doubt, if no state can be made from a recording. */
@@ -314,9 +356,7 @@ public final class CrashRun {
       doubts.add("the command did not end within %s; raise --time".formatted(time()));
     } else if (hasFailed && recording.refused().isEmpty()) {
       throw ClusterException.usage(
-          "the command must succeed without a crash, but it "
-              + Job.exit(recording.exitCode(), workers.getFirst().lastWords())
-              + hint("setup", ofSetup));
+          "the command must succeed without a crash, but it " + ending + hint("setup", ofSetup));
     } else if (mount.isPresent()) {
       doubts.add(
           "the command changes %s, a mount of its own, which the copy lacks; give --data for folders with no mount inside"
@@ -324,10 +364,6 @@ public final class CrashRun {
     } else if (isIdle) {
       doubts.add("the command changed nothing in " + plan.places().text());
     } else {
-      if (exitCode != 0) {
-        warnings.add(
-            "without any crash, the command " + Job.exit(exitCode, workers.getFirst().lastWords()));
-      }
       return exitCode == 0 || recording.refused().isEmpty();
     }
     return false;
@@ -373,6 +409,9 @@ public final class CrashRun {
     if (answers.rule() instanceof OldOrNew rule
         && rule.isVacuous()
         && !plan.criterion().isDurable()) {
+      if (exitCode != 0) {
+        doubts.add(FailedCommand.doubt(ending));
+      }
       doubts.add(
           "the command changes no file that exists before and after it, so the rule that such a"
               + " file is old or new tests nothing; add --read, --check or --durable");

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -143,6 +144,11 @@ final class Stage implements AutoCloseable {
   /** Returns where processes find the files that mqctl gives them. They see no others there. */
   Path scratch() {
     return folder.path();
+  }
+
+  /** Leaves out the files of this test, such as the input, whose names differ each time. */
+  Set<Path> withoutOwn(Set<Path> files) {
+    return files.stream().filter(file -> !file.startsWith(scratch())).collect(Collectors.toSet());
   }
 
   ViewSpec spec() {

@@ -140,11 +140,16 @@ final class Worker implements AutoCloseable {
   /** Runs the command on a copy of a folder. */
   Recording record(Folder start, Intervention intervention, long deadline)
       throws IOException, InterruptedException {
+    return record(start, intervention, plan.input().file(), deadline);
+  }
+
+  Recording record(Folder start, Intervention intervention, File input, long deadline)
+      throws IOException, InterruptedException {
     prepare(start);
     ProcessBuilder builder =
         ofCommand
             .process(plan.command())
-            .redirectInput(input())
+            .redirectInput(input)
             .redirectOutput(Redirect.appendTo(emptyFile("command.out")))
             .redirectError(Redirect.appendTo(emptyFile("command.err")));
     Recording run =
@@ -158,11 +163,6 @@ final class Worker implements AutoCloseable {
   String lastWords() throws IOException {
     String error = Job.lastLine(home.resolve("command.err").toFile());
     return error.isEmpty() ? Job.lastLine(home.resolve("command.out").toFile()) : error;
-  }
-
-  private File input() throws IOException {
-    Path file = plan.input().size() == 0 ? Path.of("/dev/null") : home.resolve("command.in");
-    return (Files.exists(file) ? file : Files.write(file, plan.input().toArray())).toFile();
   }
 
   private File emptyFile(String name) throws IOException {

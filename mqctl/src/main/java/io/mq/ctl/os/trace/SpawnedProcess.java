@@ -126,7 +126,11 @@ final class SpawnedProcess extends Process {
 
   private void redirect(Arena arena, long actions, int stream, Redirect redirect)
       throws IOException {
-    if (redirect.file() != null) {
+    if (stream == 0 && redirect.file() != null && "/dev/fd".equals(redirect.file().getParent())) {
+      // As in bash, this duplicates the descriptor, so that both processes share its offset.
+      int descriptor = Integer.parseInt(redirect.file().getName());
+      Linux.call("posix_spawn_file_actions_adddup2", actions, descriptor, stream);
+    } else if (redirect.file() != null) {
       int mode = redirect.type() == Redirect.Type.APPEND ? Linux.O_APPEND : Linux.O_TRUNC;
       int flags = stream == 0 ? 0 : Linux.O_WRONLY | Linux.O_CREAT | mode;
       long name = arena.allocateFrom(redirect.file().getPath()).address();
