@@ -24,7 +24,7 @@ record Fixture(Tool mqctl, Path folder) {
 
   private static final Path ARCHIVES = Tool.root().resolve("mqctl/src/test/releases");
 
-  /** Returns the commits of all releases. */
+  /** Returns the numbers of all releases. */
   static List<String> releases() throws IOException {
     try (Stream<Path> files = Files.list(ARCHIVES)) {
       return files

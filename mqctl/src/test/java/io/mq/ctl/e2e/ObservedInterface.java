@@ -117,7 +117,7 @@ final class ObservedInterface {
 
   /** Starts a cluster, and uses it. */
   void add(Commands mqctl, Path mqnode) throws Exception {
-    Fixture.unpackFiles("60fc8571", tool);
+    Fixture.unpackFiles("0.2", tool);
     Files.writeString(
         tool.state().resolve("schedule.yaml"),
         "duration: 1s\nfaults: [{kind: pause, nodes: n1, for: 50ms}]\n");

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Upgrades real clusters of earlier releases. {@code $MQ_RELEASES} names a folder with built
- * checkouts of them, {@code mq-release-COMMIT}.
+ * checkouts of them, {@code mq-release-NUMBER}.
  */
 @Tag("soak")
 @Tag("extras")
@@ -55,7 +55,7 @@ class ReleaseUpgradeIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"60fc8571, 8", "712cce9b, 9", "cc8a53cf, 9", "ce6a9a7c, 9", "a59f34a1, 10"})
+  @CsvSource({"0.2, 8", "0.3, 9", "0.4, 9", "0.5, 9", "0.6, 10", "0.7, 10"})
   void a_cluster_of_a_release_is_upgraded_under_load_and_its_mqctl_keeps_working(
       String release, int format) throws Exception {
     Path old = mqctlOf(release);
@@ -95,9 +95,8 @@ class ReleaseUpgradeIT {
   }
 
   @Test
-  void a_program_that_was_compiled_for_the_client_of_cc8a53cf_runs_with_this_one()
-      throws Exception {
-    Path release = mqctlOf("cc8a53cf").getParent().getParent().getParent();
+  void a_program_that_was_compiled_for_the_client_of_0_4_runs_with_this_one() throws Exception {
+    Path release = mqctlOf("0.4").getParent().getParent().getParent();
     String page = Files.readString(release.resolve("docs/queue/java-client.md"));
     Path jdk = Path.of(System.getProperty("java.home"), "bin");
     try (Tool mqctl = new Tool()) {
@@ -120,7 +119,7 @@ class ReleaseUpgradeIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"712cce9b, false", "a59f34a1, false", "a59f34a1, true"})
+  @CsvSource({"0.3, false", "0.6, false", "0.6, true"})
   void the_sidecar_of_a_release_still_answers_and_ends_with_its_cluster(
       String release, boolean isSandboxed, @TempDir Path project) throws Exception {
     Path old = mqctlOf(release);
@@ -228,8 +227,8 @@ class ReleaseUpgradeIT {
   }
 
   @Test
-  void a_running_cluster_of_00dd57ab_is_left_alone_and_the_advice_works() throws Exception {
-    Path old = mqctlOf("00dd57ab");
+  void a_running_cluster_of_0_1_is_left_alone_and_the_advice_works() throws Exception {
+    Path old = mqctlOf("0.1");
     try (Tool mqctl = new Tool()) {
       run(mqctl, old, "cluster up -n 3");
       run(mqctl, old, "topic create t");

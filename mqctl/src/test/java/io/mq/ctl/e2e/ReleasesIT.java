@@ -88,7 +88,7 @@ class ReleasesIT {
   @Test
   void an_offline_backup_restores_a_cluster_that_has_lost_its_majority() throws Exception {
     try (Tool mqctl = new Tool()) {
-      Fixture fixture = Fixture.unpack("60fc8571", mqctl);
+      Fixture fixture = Fixture.unpack("0.2", mqctl);
       Path file = mqctl.state().resolve("saved");
       mqctl.run("cluster backup --offline " + file).done();
       mqctl.run("wipe n2 n3").done();
@@ -139,7 +139,7 @@ class ReleasesIT {
     Random random = new Random(31);
     for (int round = 0; round < 10; round++) {
       try (Tool mqctl = new Tool()) {
-        Fixture fixture = Fixture.unpack("00dd57ab", mqctl);
+        Fixture fixture = Fixture.unpack("0.1", mqctl);
         List<String> command =
             new ArrayList<>(List.of(Tool.root() + "/mqnode/bin/mqnode", "convert"));
         Stream.of("n1", "n2", "n3").forEach(node -> command.add(fixture.data(node).toString()));

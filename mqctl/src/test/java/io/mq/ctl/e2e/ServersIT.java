@@ -114,9 +114,8 @@ class ServersIT {
   }
 
   @Test
-  void the_files_of_cc8a53cf_keep_working_and_once_rewritten_found_no_second_cluster()
-      throws Exception {
-    Path servers = startServerOf("cc8a53cf");
+  void the_files_of_0_4_keep_working_and_once_rewritten_found_no_second_cluster() throws Exception {
+    Path servers = startServerOf("0.4");
     Path prod = servers.resolve("prod");
     Path disk = servers.resolve("disks/n1");
     assertTrue(mqctl.run("status").err().contains("run mqctl cluster configure again"));
@@ -144,9 +143,9 @@ class ServersIT {
   }
 
   @Test
-  void the_files_of_ce6a9a7c_keep_working_and_init_records_a_founding_that_it_has_missed()
+  void the_files_of_0_5_keep_working_and_init_records_a_founding_that_it_has_missed()
       throws Exception {
-    Path prod = startServerOf("ce6a9a7c").resolve("prod");
+    Path prod = startServerOf("0.5").resolve("prod");
     assertEquals("hello", mqctl.run("get orders --timeout 60s").done());
     Files.delete(prod.resolve("founded"));
 

@@ -161,8 +161,8 @@ class SearchFolderTest {
   }
 
   @Test
-  void a_table_of_release_ce6a9a7c_keeps_its_finding_and_is_completed() throws IOException {
-    SimulatedSearch search = ofRelease("ce6a9a7c-table.json", options("kill,pause,slow", "points"));
+  void a_table_of_release_0_5_keeps_its_finding_and_is_completed() throws IOException {
+    SimulatedSearch search = ofRelease("0.5-table.json", options("kill,pause,slow", "points"));
 
     assertTrue(
         search.verdict().matches("VIOLATION After n1 was killed, .* 1 of 1 new clusters."),
@@ -174,8 +174,8 @@ class SearchFolderTest {
   }
 
   @Test
-  void points_of_release_ce6a9a7c_keep_their_results_and_are_not_tried_again() throws IOException {
-    SimulatedSearch search = ofRelease("ce6a9a7c-points.json", options("kill,pause", ""));
+  void points_of_release_0_5_keep_their_results_and_are_not_tried_again() throws IOException {
+    SimulatedSearch search = ofRelease("0.5-points.json", options("kill,pause", ""));
     Set<String> done =
         search.progress().tallies().stream()
             .filter(Tally::isFinal)
@@ -202,9 +202,8 @@ class SearchFolderTest {
   }
 
   @Test
-  void a_search_of_release_a59f34a1_keeps_its_cells_and_points_and_is_finished()
-      throws IOException {
-    SimulatedSearch search = ofRelease("a59f34a1-points.json", options("kill,pause", ""));
+  void a_search_of_release_0_6_keeps_its_cells_and_points_and_is_finished() throws IOException {
+    SimulatedSearch search = ofRelease("0.6-points.json", options("kill,pause", ""));
 
     assertTrue(
         search

@@ -127,7 +127,7 @@ class SavedDescriptionTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"00dd57ab", "60fc8571", "712cce9b", "cc8a53cf", "ce6a9a7c", "a59f34a1"})
+  @ValueSource(strings = {"0.1", "0.2", "0.3", "0.4", "0.5", "0.6", "0.7"})
   void the_state_of_each_release_opens_and_keeps_all_its_fields(String release) throws Exception {
     String saved;
     try (FileSystem zip =

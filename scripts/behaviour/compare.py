@@ -1,0 +1,106 @@
+"""Compares what a checkout does with the recordings."""
+
+import collections
+import json
+import re
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from pathlib import Path
+
+from behaviour import facts, observe, recording
+from behaviour.story import Facts, Story
+
+CORRECTIONS = recording.RECORDINGS / "corrections.txt"
+KEYS = ("release", "story", "use", "fact", "was", "now")
+MAX_SHOWN_FACTS = 5
+MAX_SHOWN_CHARACTERS = 1_500
+SKIPPED = 3
+
+# Differences and corrections have the same keys. A correction also has a reason, and * for any text.
+Entry = dict[str, str]
+
+
+@dataclass
+class Changed:
+    """A use that differs from its recording."""
+
+    differences: list[Entry]
+    output: str
+
+
+def read_corrections(text: str) -> list[Entry]:
+    entries = []
+    for paragraph in re.split(r"\n\s*\n", re.sub(r"(?m)^#.*\n", "", text)):
+        entry = dict(re.findall(r"(?m)^(\w+): +(.*\S)", paragraph))
+        if paragraph.strip() and set(entry) != {*KEYS, "reason"}:
+            sys.exit(f"Each entry of {CORRECTIONS.name} needs {', '.join(KEYS)} and reason; got:\n{paragraph}")
+        entries += [entry] if entry else []
+    return entries
+
+
+def matches(correction: Entry, difference: Entry) -> bool:
+    return all(re.fullmatch(".*".join(map(re.escape, correction[key].split("*"))), difference[key]) for key in KEYS)
+
+
+def changes(release: str, story: Story, observed: list[Facts]) -> list[Changed]:
+    found = []
+    seen: collections.Counter[str] = collections.Counter()
+    for use, present in zip(story.uses, observed):
+        seen[use.command] += 1
+        name = use.command + (f" (use {seen[use.command]})" if seen[use.command] > 1 else "")
+        differences = [
+            dict(zip(KEYS, (release, story.name, name, fact, json.dumps(value), shown(present, fact))))
+            for fact, value in use.facts.items()
+            if fact not in present or not facts.holds(value, present[fact])
+        ]
+        found += [Changed(differences, present["output"])] if differences else []
+    return found
+
+
+def shown(present: Facts, fact: str) -> str:
+    return json.dumps(present[fact]) if fact in present else "missing"
+
+
+def paragraph(entry: Entry) -> str:
+    return "".join(f"{key}: {value}\n" for key, value in entry.items())
+
+
+def report(changed: list[Changed], corrections: list[Entry]) -> list[str]:
+    """Describes each difference that no correction names, and each correction that names no difference."""
+    problems = []
+    for use in changed:
+        left = [each for each in use.differences if not any(matches(entry, each) for entry in corrections)]
+        if left:
+            more = f"# and {len(left) - MAX_SHOWN_FACTS} more facts\n" if len(left) > MAX_SHOWN_FACTS else ""
+            output = "".join(f"# | {line}\n" for line in use.output[:MAX_SHOWN_CHARACTERS].splitlines())
+            problems.append("\n".join(map(paragraph, left[:MAX_SHOWN_FACTS])) + more + output)
+    for entry in corrections:
+        if not any(matches(entry, each) for use in changed for each in use.differences):
+            problems.append(f"# This entry of {CORRECTIONS.name} matches no difference; remove it.\n{paragraph(entry)}")
+    return problems
+
+
+def compare(root: Path, names: list[str]) -> int:
+    """Prints the problems of the named stories, or else of all, and returns the exit code."""
+    corrections = read_corrections(CORRECTIONS.read_text(encoding="utf-8"))
+    recorded = [(file.stem, story) for file in recording.RECORDINGS.glob("*.zip") for story in recording.load(file)]
+    if unknown := set(names) - {story.name for _, story in recorded}:
+        sys.exit(f"No recording has the story {', '.join(unknown)}.")
+    chosen = [(release, story) for release, story in recorded if story.name in names or not names]
+    runnable = [(release, story) for release, story in chosen if not observe.lacks(story)]
+    with ThreadPoolExecutor(observe.AT_ONCE) as pool:
+        results = pool.map(lambda each: changes(each[0], each[1], observe.observe(root, each[1])), runnable)
+        changed = [use for result in results for use in result]
+
+    left_out = {story.name for _, story in recorded} - {story.name for _, story in runnable}
+    problems = report(changed, [entry for entry in corrections if entry["story"] not in left_out])
+    print(*problems, sep="\n", end="\n" if problems else "")
+    for _, story in chosen:
+        if missing := observe.lacks(story):
+            print(f"Skipped the story {story.name}, which needs {' and '.join(missing)}.")
+    uses = [use for _, story in runnable for use in story.uses]
+    print(f"Compared {sum(len(use.facts) for use in uses)} facts of {len(uses)} uses; problems: {len(problems)}.")
+    if problems:
+        print(f"Restore what the release did. If that was wrong, copy the entry to {CORRECTIONS.name} with a reason.")
+    return 1 if problems else SKIPPED if len(runnable) < len(chosen) else 0
