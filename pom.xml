@@ -72,9 +72,9 @@
 
     <!-- Which files scripts/lint checks: "changed" or "all". "format" rewrites them (see .ci/format). -->
     <lint>changed</lint>
-    <!-- mvn verify runs the end-to-end tests of the README's tour and of the interface. -Pe2e runs all of them and
+    <!-- mvn verify runs the end-to-end test of the README's tour. -Pe2e runs all of them and
          the tests tagged e2e, -Psoak also those that are long or limit the wall time. -->
-    <e2e.tests>**/ReadmeTourIT.java,**/InterfaceIT.java</e2e.tests>
+    <e2e.tests>**/ReadmeTourIT.java</e2e.tests>
     <tests.left.out>e2e,soak</tests.left.out>
     <!-- With -Dshare=N, -Pe2e also runs the soak tests tagged share-N. -->
     <share>none</share>

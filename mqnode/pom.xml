@@ -152,8 +152,8 @@
               </excludes>
               <!-- Many tests wait for timers. -->
               <forkCount>4</forkCount>
-              <!-- Where a package is closed, JOL gets an exception for each field that it reads. -->
-              <argLine>${test.jvm} -XX:TieredStopAtLevel=1 --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED</argLine>
+              <!-- Where a package is closed, JOL gets an exception for each field that it reads. It needs Unsafe, too. -->
+              <argLine>${test.jvm} -XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED</argLine>
               <!-- The longest are not the last. -->
               <runOrder>reversealphabetical</runOrder>
               <properties>

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The deprecated commands do what they did in release 00dd57ab. */
+/** The deprecated commands do what they did in release 0.1. */
 class DeprecatedIT {
 
   @Test

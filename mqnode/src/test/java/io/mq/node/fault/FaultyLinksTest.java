@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class FaultyLinksTest {
@@ -235,6 +236,7 @@ final class FaultyLinksTest {
   }
 
   @Test
+  @Tag("e2e")
   void messages_beyond_the_buffer_limit_are_dropped() {
     add(FaultSpec.network(new Delay(200, 0), LEASE));
     ByteBuffer large = ByteBuffer.allocate(FaultyLink.MAX_DELAYED_BYTES / 4);

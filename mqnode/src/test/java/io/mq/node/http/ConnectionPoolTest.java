@@ -23,6 +23,7 @@ import org.eclipse.jetty.http.HttpTester;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -173,6 +174,7 @@ final class ConnectionPoolTest {
   }
 
   @Test
+  @Tag("e2e")
   void requests_that_stall_halfway_make_room_too_and_those_that_have_arrived_do_not()
       throws IOException {
     String head = "POST /wait HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n";

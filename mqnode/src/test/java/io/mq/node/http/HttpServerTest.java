@@ -26,6 +26,7 @@ import kotlin.Lazy;
 import org.eclipse.jetty.http.HttpTester;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -299,6 +300,7 @@ final class HttpServerTest {
   }
 
   @Test
+  @Tag("e2e")
   void given_requests_split_and_pipelined_at_random_then_responses_come_in_order()
       throws IOException {
     List<String> paths = List.of("/hot", "/hot/later", "/hot/waiting", "/javalin");

@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -177,16 +178,28 @@ final class WaitingClientsTest {
   void a_wait_outlasts_the_idle_timeout_which_then_closes_the_connection() throws Exception {
     Call call = calls.take();
     CompletableFuture<Void> disconnected = call.request().startWaiting();
-    endPoint().setIdleTimeout(10);
+    setIdleTimeout(10);
     Thread.sleep(100);
-    endPoint().setIdleTimeout(60_000);
+    setIdleTimeout(60_000);
     assertFalse(disconnected.isDone());
 
     call.response().complete(HttpResponse.empty(201));
 
     assertEquals(201, HttpTester.parseResponse(responses).getStatus());
-    endPoint().setIdleTimeout(10);
+    setIdleTimeout(10);
     assertEquals(-1, socket.getInputStream().read());
+  }
+
+  /**
+   * Changes the timeout on the thread of Jetty's timer. From another thread, a short timer could
+   * fire before Jetty has stored it, and Jetty would then cancel its successor and never look
+   * again.
+   */
+  private void setIdleTimeout(long millis) throws Exception {
+    CompletableFuture.runAsync(
+            () -> endPoint().setIdleTimeout(millis),
+            task -> connector.getScheduler().schedule(task, Duration.ZERO))
+        .get();
   }
 
   private EndPoint endPoint() {

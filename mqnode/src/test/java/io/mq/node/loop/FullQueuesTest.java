@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas with 512 KiB of memory for queues. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("e2e")
 class FullQueuesTest {
 
   private static final int MAX_QUEUE_BYTES = 512 << 10;
@@ -47,7 +48,6 @@ class FullQueuesTest {
   }
 
   @Test
-  @Tag("e2e")
   void given_full_queues_then_puts_fail_until_gets_make_room() throws Exception {
     int put = putUntilFull();
 
@@ -81,7 +81,6 @@ class FullQueuesTest {
   }
 
   @Test
-  @Tag("e2e")
   void given_full_queues_then_they_survive_a_restart() throws Exception {
     int put = putUntilFull();
 

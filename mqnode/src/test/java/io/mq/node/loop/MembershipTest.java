@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ class MembershipTest {
   }
 
   @Test
+  @Tag("e2e")
   void given_a_compacted_log_then_a_new_node_gets_everything_from_the_snapshot() throws Exception {
     put(0, 450);
     cluster.await(() -> status(leader()).firstIndex().value() > 200, "the log is compacted");

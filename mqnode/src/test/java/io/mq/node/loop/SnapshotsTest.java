@@ -34,6 +34,7 @@ import org.junit.jupiter.api.parallel.Execution;
 /** Replicas that compact their logs after a hundred entries. */
 @Execution(CONCURRENT)
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("e2e")
 class SnapshotsTest {
 
   private LocalCluster cluster;
@@ -72,7 +73,6 @@ class SnapshotsTest {
   }
 
   @Test
-  @Tag("e2e")
   void given_a_follower_that_needs_compacted_entries_then_it_gets_the_snapshot() throws Exception {
     done(new Command.CreateTopic("t"));
     NodeId behind = cluster.anyFollower().status().raft().self();
@@ -150,7 +150,6 @@ class SnapshotsTest {
   }
 
   @Test
-  @Tag("e2e")
   void given_a_restart_and_a_snapshot_then_all_checkpoints_agree() throws Exception {
     done(new Command.CreateTopic("t"));
     NodeId behind = cluster.anyFollower().status().raft().self();

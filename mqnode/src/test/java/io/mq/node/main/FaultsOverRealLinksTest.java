@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Injects faults into running nodes. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("e2e")
 final class FaultsOverRealLinksTest {
 
   private static final String[] TOKEN = {"Authorization", "Bearer token"};

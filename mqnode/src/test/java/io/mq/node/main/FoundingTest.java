@@ -26,11 +26,13 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Real nodes start on the wrong disks, and the operator does what their messages advise. */
+@Tag("e2e")
 final class FoundingTest {
 
   private static final String[] TOKEN = {"Authorization", "Bearer token"};

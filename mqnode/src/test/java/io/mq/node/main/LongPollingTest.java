@@ -203,6 +203,7 @@ final class LongPollingTest {
   }
 
   @Test
+  @Tag("e2e")
   void given_more_waiting_clients_than_requests_in_flight_then_others_are_served()
       throws Exception {
     for (int i = 0; i < NodeLimits.DEFAULT.maxInFlightRequests() + 100; i++) {

@@ -28,6 +28,7 @@ final class MonitoringTest {
   @TempDir private Path folder;
 
   @Test
+  @Tag("e2e")
   void the_probes_follow_a_cluster_from_its_start_through_a_restart() throws Exception {
     try (TestCluster cluster = new TestCluster(folder, 3)) {
       cluster.start(1);

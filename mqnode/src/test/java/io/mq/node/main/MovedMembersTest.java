@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that start at another address than before. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("e2e")
 final class MovedMembersTest {
 
   private static final String[] TOKEN = {"Authorization", "Bearer token"};
@@ -94,7 +95,6 @@ final class MovedMembersTest {
   }
 
   @Test
-  @Tag("e2e")
   void a_node_that_cannot_find_a_peer_says_where_it_has_looked() throws Exception {
     try (TestCluster cluster = new TestCluster(folder, 2)) {
       cluster.start(1);

@@ -16,10 +16,12 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Three nodes with the default timing (election timeout 300 to 600 ms), whose forces take long. */
+@Tag("e2e")
 class SlowDisksTest {
 
   private static final int SEEDS = Cases.of(20);

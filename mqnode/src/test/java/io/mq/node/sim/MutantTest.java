@@ -17,6 +17,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
  * <p>{@link LessonsTest} holds the list of lessons against the bugs, and says why lesson 4 has
  * none: there are no read leases to be revoked.
  */
+@Tag("e2e")
 class MutantTest {
 
   private static final int SEEDS = 60;

@@ -12,8 +12,7 @@ import java.util.List;
  * passed, and the versions of google-java-format and Error Prone. The modes are:
  *
  * <ul>
- *   <li>{@code changed}: checks the format of all Java files. Error Prone and the linters of
- *       scripts would take minutes for all files, so they get those that this checkout has changed.
+ *   <li>{@code changed}: checks the files that this checkout has changed. All would take minutes.
  *   <li>{@code all}: gives all files to all checks.
  *   <li>{@code format}: rewrites the Java files that are not well formatted.
  * </ul>
@@ -37,11 +36,10 @@ final class Lint {
           case "changed" -> {
             List<Path> changed = checkout.changedFiles();
             List<Path> others = changed.stream().filter(it -> !java.contains(it)).toList();
-            List<Path> unchecked =
-                analyzed.without(java.stream().filter(changed::contains).toList());
-            yield Format.run(java, formatted, false)
+            List<Path> changedJava = java.stream().filter(changed::contains).toList();
+            yield Format.run(changedJava, formatted, false)
                 && (others.isEmpty() || lintScripts(checkout, others))
-                && ErrorProne.run(checkout, unchecked, analyzed);
+                && ErrorProne.run(checkout, analyzed.without(changedJava), analyzed);
           }
           default -> {
             System.err.println("-Dlint is changed, all or format, not " + args[0]);

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,6 +55,7 @@ class SearchFolderTest {
   }
 
   @Test
+  @Tag("e2e")
   void only_an_unfinished_search_of_the_same_inputs_is_continued() throws IOException {
     Model model = Models.named("crash in recovery");
     Options options = options("", "");
@@ -114,7 +116,7 @@ class SearchFolderTest {
         {"run": {"environment": [{"name": "MODE", "value": "a \\"canary\\""}, {"name": "PIN", "value": null}]}}
         """);
     Path state = trial.resolveSibling(SearchFolder.STATE);
-    try (InputStream in = SearchFolderTest.class.getResourceAsStream("a59f34a1-points.json")) {
+    try (InputStream in = SearchFolderTest.class.getResourceAsStream("0.6-points.json")) {
       String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
       String digest = Json.parse(text).object("inputs").text("command");
       Files.writeString(

@@ -113,6 +113,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("e2e")
   void no_fixed_system_is_accused() {
     Map<Status, Integer> verdicts = new EnumMap<>(Status.class);
     for (Model model : Models.all()) {

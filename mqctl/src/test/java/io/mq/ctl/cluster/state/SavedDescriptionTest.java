@@ -38,7 +38,7 @@ class SavedDescriptionTest {
       users: /etc/users.yaml
       """;
 
-  /** How release 712cce9b saves that file. */
+  /** How release 0.3 saves that file. */
   private static final String SAVED_MQNODE =
       """
       {"version": 2, "name": "demo", "clusterId": "c", "secret": "s", "adminToken": "t",
