@@ -51,12 +51,13 @@ public final class UnknownFields {
   private UnknownFields() {}
 
   /**
-   * Returns those of the written fields that are settings of the kind, and warns of the others.
+   * Warns of the written fields that are no settings of the kind. Returns the settings together
+   * with the remarks, which a saved schedule repeats.
    *
    * @param common the fields in {@link PlannedFault#FIELDS} that the fault has, as they are written
    * @throws IllegalArgumentException if a field says something that the fault would not do
    */
-  public static Map<String, String> remove(
+  public static Map<String, String> check(
       FaultKind kind,
       Map<String, String> written,
       Map<String, String> common,
@@ -88,7 +89,15 @@ public final class UnknownFields {
           "%s has no field %s; write %s instead"
               .formatted(kind, String.join(", ", refused), String.join(", ", meant)));
     }
-    return own;
+    Map<String, String> kept = new LinkedHashMap<>(written);
+    kept.keySet().removeIf(field -> !own.containsKey(field) && isFieldElsewhere(field));
+    return kept;
+  }
+
+  /** Code that several kinds share would take such a field for a setting. */
+  private static boolean isFieldElsewhere(String field) {
+    return PlannedFault.FIELDS.contains(field)
+        || FaultCatalog.all().stream().anyMatch(other -> other.setting(field).isPresent());
   }
 
   private static String advice(FaultKind kind, Aspect aspect) {

@@ -205,8 +205,10 @@ public final class ScheduleFile {
   private static boolean lacksSpace(String stray, FaultKind kind, Map<String, String> common) {
     String[] parts = stray.split(":", 2);
     try {
-      return parts.length == 2
-          && !UnknownFields.remove(kind, Map.of(parts[0], parts[1]), common, _ -> {}).isEmpty();
+      if (parts.length == 2) {
+        UnknownFields.check(kind, Map.of(parts[0], parts[1]), common, _ -> {});
+      }
+      return parts.length == 2 && kind.setting(parts[0]).isPresent();
     } catch (IllegalArgumentException e) {
       return true;
     }
@@ -326,7 +328,7 @@ public final class ScheduleFile {
       throws ConfigException {
     try {
       return kind.read(
-          UnknownFields.remove(
+          UnknownFields.check(
               kind, written, common, warning -> warnings.accept(fault.place() + warning)));
     } catch (IllegalArgumentException e) {
       throw new ConfigException(fault.place() + e.getMessage());

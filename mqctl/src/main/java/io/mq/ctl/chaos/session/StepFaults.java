@@ -183,7 +183,7 @@ final class StepFaults {
       Map<String, String> common = Map.of("nodes", selectors, "for", "0");
       Settings values =
           kind.read(
-              UnknownFields.remove(
+              UnknownFields.check(
                   kind, all, common, warning -> System.err.println("mqctl: " + warning)));
       fault = new PlannedFault(0, Optional.empty(), kind, meaning.name(), resolved, values, 0, cue);
     } catch (IllegalArgumentException e) {

@@ -82,6 +82,13 @@ class TypedScheduleTest {
   }
 
   @Test
+  void a_saved_schedule_repeats_the_remarks() throws ConfigException {
+    String text = "{duration: 1s, faults: [{kind: kill, comment: the first outage}]}";
+    String saved = ScheduleFile.write(ScheduleFile.parse(text, _ -> {}));
+    assertTrue(saved.contains("comment: the first outage"), saved);
+  }
+
+  @Test
   void a_saved_run_keeps_opening_with_the_fields_that_it_ignored(@TempDir Path folder)
       throws IOException, ConfigException {
     Path saved =

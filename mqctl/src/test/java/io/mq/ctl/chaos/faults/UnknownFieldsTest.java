@@ -74,7 +74,15 @@ class UnknownFieldsTest {
   private void assertIgnored(PlannedFault plain, String... fields) throws ConfigException {
     String story = plain.name() + List.of(fields);
     PlannedFault read = fault(plain.kind(), fields);
-    assertEquals(plain.describe(), read.describe(), story);
+    assertEquals(plain.nodes(), read.nodes(), story);
+    for (FaultKind any : FaultCatalog.all()) {
+      for (Setting<?> setting : any.settings()) {
+        assertEquals(
+            plain.settings().written().get(setting.name()),
+            read.settings().written().get(setting.name()),
+            story);
+      }
+    }
     assertEquals(
         List.of(plain.atMillis(), plain.forMillis(), plain.cue()),
         List.of(read.atMillis(), read.forMillis(), read.cue()),
