@@ -1,10 +1,12 @@
 package io.mq.node.http;
 
+import io.mq.node.http.EvictableEndPoint.Risk;
 import java.nio.channels.SelectableChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
@@ -22,6 +24,9 @@ import org.eclipse.jetty.server.Server;
 final class ConnectionLimit implements SelectorManager.AcceptListener {
 
   private static final long RECHECK_MILLIS = 5;
+
+  /** Responses make room without any risk, so a new connection first waits that long for one. */
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final ConnectionPool pool;
   private final IntSupplier reserve;
@@ -88,10 +93,10 @@ final class ConnectionLimit implements SelectorManager.AcceptListener {
     return open() > pool.leftFor(this);
   }
 
-  /** Closes idle connections while the port is crowded. */
-  void makeRoom() {
+  /** Closes connections if the {@link #countOtherFiles other files} have left too few for them. */
+  void makeRoomForOtherFiles() {
     if (isCrowded()) {
-      pool.makeRoom(this, 0);
+      pool.makeRoom(this, reserve(), Risk.IN_USE);
     }
   }
 
@@ -99,7 +104,7 @@ final class ConnectionLimit implements SelectorManager.AcceptListener {
   boolean tryWait() {
     int count = waits.incrementAndGet();
     if (count > pool.leftFor(this) && count <= pool.shared()) {
-      makeRoom(); // Connections of other ports are in the way.
+      pool.makeRoom(this, 0, Risk.IN_USE); // Connections of other ports are in the way.
     }
     if (count <= pool.leftFor(this)) {
       return true;
@@ -117,7 +122,11 @@ final class ConnectionLimit implements SelectorManager.AcceptListener {
   public void onAccepting(SelectableChannel channel) {
     synchronized (pool) {
       try {
-        for (pool.makeRoom(this, 1); !pool.hasFileFor(this); pool.makeRoom(this, 1)) {
+        long began = System.nanoTime();
+        while (!pool.hasFileFor(this)) {
+          // Freeing the whole reserve lets the connections behind this one follow at once.
+          pool.makeRoom(
+              this, 0, System.nanoTime() - began < PATIENCE_NANOS ? Risk.STALLED : Risk.IN_USE);
           pool.wait(RECHECK_MILLIS);
         }
       } catch (InterruptedException e) {

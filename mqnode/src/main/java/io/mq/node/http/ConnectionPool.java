@@ -1,7 +1,7 @@
 package io.mq.node.http;
 
+import io.mq.node.http.EvictableEndPoint.Risk;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -9,9 +9,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The file descriptors that the ports of a process share. Each port has a small reserve that no
- * other can take, and any port may use the rest. When that is used up, the connections that have
- * been idle for longest are closed, whichever port they belong to, and after them those whose
- * request has stalled.
+ * other can take, and any port may use the rest. If a file is needed and none is left, the
+ * connection that is least likely to be missed is closed, whichever port it belongs to.
  *
  * <p>Thread-safe. Its monitor also guards the connections of the ports.
  */
@@ -27,7 +26,7 @@ final class ConnectionPool {
   private static final int MIN_SHARED = 16;
 
   private record Candidate(
-      ConnectionLimit port, EvictableEndPoint end, boolean isIdle, long idleMillis) {}
+      ConnectionLimit port, EvictableEndPoint end, Risk risk, long idleMillis) {}
 
   private final int files;
   private final int maxShared;
@@ -77,32 +76,38 @@ final class ConnectionPool {
     return used < shared() || port.descriptors() < port.reserve();
   }
 
-  /** Closes idle connections until those of the port and {@code more} fit, or none is left. */
-  synchronized void makeRoom(ConnectionLimit port, int more) {
-    while (port.open() + more > leftFor(port) && hasCandidate()) {
+  /**
+   * Closes connections, at no higher risk than this, until the port needs at most {@code ofReserve}
+   * files of its reserve.
+   */
+  synchronized void makeRoom(ConnectionLimit port, int ofReserve, Risk accepted) {
+    while (port.open() > leftFor(port) + ofReserve && findCandidate(accepted)) {
       Candidate next = candidates.remove();
       boolean makesRoom = next.port() == port || next.port().open() > next.port().reserve();
-      if (makesRoom && next.end().evict()) {
+      if (makesRoom && next.end().evict(accepted)) {
         next.port().onClosed(next.end().getChannel());
       }
     }
   }
 
-  private boolean hasCandidate() {
-    if (candidates.isEmpty() && System.nanoTime() - nextSearch >= 0) {
-      List<Candidate> found = new ArrayList<>();
-      for (ConnectionLimit port : ports) {
-        port.endPoints()
-            .filter(EvictableEndPoint::isEvictable)
-            .forEach(end -> found.add(new Candidate(port, end, end.isIdle(), end.getIdleFor())));
-      }
-      found.sort(
-          Comparator.comparing(Candidate::isIdle)
-              .thenComparingLong(Candidate::idleMillis)
-              .reversed());
-      candidates.addAll(found);
+  private boolean findCandidate(Risk accepted) {
+    if (!hasCandidate(accepted) && System.nanoTime() - nextSearch >= 0) {
+      candidates.clear();
+      ports.stream()
+          .flatMap(
+              port ->
+                  port.endPoints()
+                      .map(end -> new Candidate(port, end, end.risk(), end.getIdleFor())))
+          .filter(candidate -> candidate.risk() != Risk.BUSY)
+          .sorted(
+              Comparator.comparing(Candidate::risk).thenComparingLong(each -> -each.idleMillis()))
+          .forEach(candidates::add);
       nextSearch = System.nanoTime() + SEARCH_NANOS;
     }
-    return !candidates.isEmpty();
+    return hasCandidate(accepted);
+  }
+
+  private boolean hasCandidate(Risk accepted) {
+    return !candidates.isEmpty() && candidates.element().risk().compareTo(accepted) <= 0;
   }
 }

@@ -21,10 +21,25 @@ import org.eclipse.jetty.websocket.core.WebSocketConnection;
  */
 class EvictableEndPoint extends SocketChannelEndPoint {
 
-  /** The request of a client that has only just connected or been answered is likely on its way. */
-  private static final long MIN_IDLE_MILLIS = 250;
+  /**
+   * What closing a connection would risk, the least first. A client may send a request just as its
+   * connection is closed, and then cannot tell whether that took effect.
+   */
+  enum Risk {
+    /** It has never had a request, or has had none for seconds. */
+    UNUSED,
+    /** Its client has stopped in the middle of a request or a handshake. */
+    STALLED,
+    /** It is between requests, but the next is likely to come soon. */
+    IN_USE,
+    /** It must stay open. */
+    BUSY
+  }
 
-  private static final long MIN_STALL_MILLIS = 2_000;
+  private static final long MIN_IDLE_MILLIS = 250;
+  private static final long SILENT_MILLIS = 1_000;
+  private static final long STALLED_MILLIS = 2_000;
+  private static final long UNUSED_MILLIS = 5_000;
 
   /** Keeps Jetty from reading a request between the check and the close. */
   private final Object reading = new Object();
@@ -45,19 +60,18 @@ class EvictableEndPoint extends SocketChannelEndPoint {
     }
   }
 
-  /** Returns true if Jetty has waited a while for the next request. */
-  boolean isIdle() {
-    return hasWaited(MIN_IDLE_MILLIS) && isBetweenRequests(getConnection());
-  }
-
-  /** Returns true if it is idle, or has waited long for the rest of a request or a handshake. */
-  boolean isEvictable() {
-    return isIdle() || (hasWaited(MIN_STALL_MILLIS) && isIncomplete(getConnection()));
-  }
-
-  private boolean hasWaited(long millis) {
+  Risk risk() {
+    long waited = getIdleFor();
     // Jetty asks for more input only when it has parsed all that it has read.
-    return isFillInterested() && getIdleFor() >= millis;
+    if (!isFillInterested() || waited < MIN_IDLE_MILLIS) {
+      return Risk.BUSY;
+    }
+    Connection connection = getConnection();
+    if (!isBetweenRequests(connection)) {
+      return waited >= STALLED_MILLIS && isIncomplete(connection) ? Risk.STALLED : Risk.BUSY;
+    }
+    boolean isSilent = connection.getBytesOut() <= 0;
+    return waited >= (isSilent ? SILENT_MILLIS : UNUSED_MILLIS) ? Risk.UNUSED : Risk.IN_USE;
   }
 
   private static boolean isIncomplete(Connection connection) {
@@ -86,12 +100,12 @@ class EvictableEndPoint extends SocketChannelEndPoint {
     };
   }
 
-  /** Returns true if the connection was evictable, and is now closed. */
-  boolean evict() {
+  /** Returns true if it has closed the connection, which it does at no higher risk than this. */
+  boolean evict(Risk accepted) {
     // TLS has a lock of its own, which Jetty holds while it reads. So check first, and then only
     // that nothing was read since.
     long seen = fills.get();
-    if (!isEvictable()) {
+    if (risk().compareTo(accepted) > 0) {
       return false;
     }
     synchronized (reading) {

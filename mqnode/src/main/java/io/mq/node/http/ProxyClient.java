@@ -164,7 +164,7 @@ public final class ProxyClient implements AutoCloseable {
       call.body(new BytesRequestContent(request.header("Content-Type"), request.body()));
     }
     requests.incrementAndGet();
-    port.makeRoom();
+    port.makeRoomForOtherFiles();
     CompletableFuture<Reply> reply =
         new CompletableResponseListener(call, MAX_RESPONSE_BYTES)
             .send()

@@ -156,9 +156,7 @@ final class ConnectionPoolTest {
   @Test
   void idle_connections_of_any_port_make_room_and_requests_under_way_do_not() throws IOException {
     Socket consumer = consumers(1).getFirst();
-    Socket keptAlive = post(clients, "/now");
-    assertEquals(200, response(keptAlive).getStatus());
-    Socket mute = silent(peers);
+    Socket mute = silent(clients);
 
     for (HttpServer server : List.of(clients, peers)) {
       for (int i = 0; i < 2 * SHARED; i++) {
@@ -167,10 +165,44 @@ final class ConnectionPoolTest {
       assertEquals(200, response(post(server, "/now")).getStatus());
     }
 
-    assertEquals(-1, keptAlive.getInputStream().read());
     assertEquals(-1, mute.getInputStream().read());
     answer.complete(HttpResponse.empty(200));
     assertEquals(200, response(consumer).getStatus());
+  }
+
+  private List<Socket> keptAlive() throws IOException {
+    List<Socket> kept = new ArrayList<>();
+    while (kept.size() < SHARED) {
+      kept.add(post(clients, "/now"));
+      assertEquals(200, response(kept.getLast()).getStatus());
+    }
+    waitFor("all to be idle")
+        .until(() -> limit.endPoints().noneMatch(end -> end.risk() == EvictableEndPoint.Risk.BUSY));
+    return kept;
+  }
+
+  @Test
+  void while_the_reserve_serves_new_clients_no_other_loses_its_connection() throws IOException {
+    List<Socket> kept = keptAlive();
+
+    for (int i = 0; i < 3 * RESERVE; i++) {
+      assertEquals("close", response(post(clients, "/now")).get("Connection"));
+      waitFor("its file to be free").until(() -> limit.open() == SHARED && pool.hasFileFor(limit));
+    }
+
+    for (Socket socket : kept) {
+      assertEquals(200, response(send(socket, "POST /now" + END_OF_HEAD)).getStatus());
+    }
+  }
+
+  @Test
+  void connections_that_are_kept_alive_make_room_if_nothing_else_does() throws IOException {
+    List<Socket> kept = keptAlive();
+    consumers(RESERVE);
+
+    assertEquals(200, response(post(clients, "/now")).getStatus());
+
+    assertEquals(200, response(send(kept.getLast(), "POST /now" + END_OF_HEAD)).getStatus());
   }
 
   @Test
