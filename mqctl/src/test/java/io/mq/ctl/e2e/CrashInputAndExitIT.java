@@ -96,7 +96,16 @@ class CrashInputAndExitIT {
 
     assertSays(5, DOUBT + "[^\n]*exited with 1: no such module[^\n]*--read", ended);
     assertEquals(-1, ended.out().indexOf(" OK "), ended.out());
+    assertSays(5, DOUBT, crash(litter + "; exit 1"));
     assertSays(5, DOUBT, crash("rm pid; exit 1"));
+  }
+
+  @Test
+  void a_program_that_dies_after_a_first_step_is_not_ok() {
+    String script = "cat f f > t; mv t pid; echo no such module >&2; exit 1";
+
+    assertSays(5, DOUBT, crash(script));
+    assertSays(5, DOUBT, crash(script, "--check", "test -s $MQ_DATA/pid"));
   }
 
   @Test
@@ -115,6 +124,7 @@ class CrashInputAndExitIT {
     assertSays(0, ok, crash(MEND + "; exit 1"));
     assertSays(0, ok, crash("echo new > t; mv t f; exit 1", "--check", "test -s $MQ_DATA/f"));
     assertSays(0, ok, crash("grep -q new f && exit; echo new > t; mv t f; exit 1"));
+    assertSays(0, ok, crash("test -s f || exit 0; : > f; echo Fixing f >&2; exit 1"));
     assertSays(4, "^VIOLATION[^\n]*f is empty", crash("echo new > f; exit 1"));
   }
 

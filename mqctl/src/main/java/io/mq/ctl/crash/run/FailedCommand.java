@@ -102,9 +102,14 @@ final class FailedCommand {
     TimeUnit.NANOSECONDS.sleep(recordedAt + TimeUnit.SECONDS.toNanos(1) - System.nanoTime());
     Optional<Recorded> again = runOn(start);
     List<String> stable = rewritten.stream().filter(path -> endsAlike(again, path)).toList();
-    return again.filter(run -> run.exit().orElseThrow() == 0).isPresent()
-        ? stable
-        : withoutCaches(stable);
+    if (again.filter(run -> run.exit().orElseThrow() == 0).isPresent()) {
+      return stable;
+    }
+    // It fails even with nothing left to mend. A linter then lists what remains, as its output. An
+    // error may have stopped the program halfway, and so may have left a file empty.
+    return worker.hasPrintedAnError()
+        ? List.of()
+        : withoutCaches(stable.stream().filter(path -> hasData(clean.last(), path)).toList());
   }
 
   /** A cache is read and refreshed as a mended file is, but comes back if it is removed. */
@@ -134,13 +139,14 @@ final class FailedCommand {
 
   private boolean isRewritten(String path) {
     return !plan.ignored().has(path)
-        && hasBytes(clean.first(), path)
-        && hasBytes(clean.last(), path)
+        && hasData(clean.first(), path)
+        && isRegular(clean.first(), path)
+        && isRegular(clean.last(), path)
         && !isSame(file(clean.first(), path), file(clean.last(), path));
   }
 
-  private static boolean hasBytes(Folder folder, String path) {
-    return hasData(folder, path) && !(file(folder, path).orElseThrow() instanceof Inode.Symlink);
+  private static boolean isRegular(Folder folder, String path) {
+    return file(folder, path).filter(it -> !(it instanceof Inode.Symlink)).isPresent();
   }
 
   private static int numberOf(Folder folder, String path) {

@@ -165,6 +165,11 @@ final class Worker implements AutoCloseable {
     return error.isEmpty() ? Job.lastLine(home.resolve("command.out").toFile()) : error;
   }
 
+  /** Returns true if the command has written to its standard error in its last run. */
+  boolean hasPrintedAnError() {
+    return home.resolve("command.err").toFile().length() > 0;
+  }
+
   private File emptyFile(String name) throws IOException {
     Files.deleteIfExists(home.resolve(name));
     return Files.createFile(home.resolve(name)).toFile();
