@@ -88,6 +88,9 @@ class PrivateValuesIT {
               .text("command");
       assertTrue(repeat.startsWith("COLOR=\"${COLOR?}\" LEVEL=\"${LEVEL?}\" mqctl "), repeat);
       shell(mqctl, 4, repeat);
+      String shrunk =
+          shell(mqctl, 0, "unset LEVEL; mqctl chaos shrink --time 1ms --repeat 1 runs/latest");
+      assertTrue(shrunk.contains("the run had values for LEVEL;"), shrunk);
     }
     assertNoValueIn(folder.resolve("runs"));
   }

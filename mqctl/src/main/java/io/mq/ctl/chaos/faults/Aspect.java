@@ -99,6 +99,15 @@ record Aspect(
           plain(
               time, true, Aspect::millis, given.getOrDefault(time, time.equals("at") ? "0" : "")));
     }
+    long end =
+        Stream.of("at", "for")
+            .mapToLong(
+                field ->
+                    (Long)
+                        millis(given.getOrDefault(field, "0")).map(Object.class::cast).orElse(0L))
+            .sum();
+    all.add(plain("end", false, Aspect::millis, end + "ms"));
+    all.add(plain("except", false, value -> words(value).filter(_ -> selects(value)), ""));
     String repeats = kind.equals(ProcessFaults.CRASH_LOOP) ? "" + ProcessFaults.CRASHES : "1";
     boolean isAimed = given.containsKey("before");
     all.add(
@@ -149,9 +158,7 @@ record Aspect(
         true,
         // Any word may be the name of a service, but beside the real field it only describes that.
         value ->
-            words(value)
-                .filter(
-                    _ -> selects(value) || value.matches("\\d") || (isOpen && value.matches(WORD))),
+            words(value).filter(_ -> selects(value) || (isOpen && value.matches(WORD + "|\\d"))),
         given.getOrDefault("nodes", given.containsKey("before") ? "all" : "random"),
         value -> isOpen && selects(value));
   }
@@ -185,7 +192,7 @@ record Aspect(
         value ->
             !given.containsKey(name)
                 && switch (name) {
-                  case "rate" -> isOwn && value.endsWith("%");
+                  case "rate" -> isOwn && value.matches(".*%|0?\\.\\d+");
                   case "direction" -> kind.has(Impact.LINKS) && value.matches("(in|out)(bound)?");
                   default -> false;
                 });

@@ -33,7 +33,8 @@ public final class UnknownFields {
           Map.entry(
               "nodes",
               "(node|target|service|server|host|victim|instance|container|group|selector)s?"),
-          Map.entry("for", "duration|length|lasts|lease|timeout|end"),
+          Map.entry("for", "duration|length|lasts|lease|timeout"),
+          Map.entry("except", "exclude|without"),
           Map.entry("at", "start|time|begin|offset|delay|wait"),
           Map.entry("when", "if|condition|trigger"),
           Map.entry("times", "count|repeat|every|interval"),
@@ -41,7 +42,7 @@ public final class UnknownFields {
           Map.entry("disabled", "skip"),
           Map.entry("direction", "dir|way"),
           Map.entry("rate", "probability|percent|loss"),
-          Map.entry("peers", "to"),
+          Map.entry("peers", "to|from|between"),
           Map.entry("messages", "types"),
           Map.entry("delayMillis", "latency"));
 
@@ -106,6 +107,8 @@ public final class UnknownFields {
       case "times" -> "times requires the field before, so list the fault again to repeat it";
       case "signal", "graceful" ->
           "use kill for SIGKILL, terminate for SIGTERM or pause for SIGSTOP";
+      case "end" -> "say with for how long the fault lasts";
+      case "except" -> "list the others in nodes";
       case "enabled", "disabled" -> "to skip the fault, comment it out";
       default ->
           own.isEmpty() ? "it has no settings" : "its settings are " + String.join(", ", own);

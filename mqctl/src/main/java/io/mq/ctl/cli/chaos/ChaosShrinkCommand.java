@@ -88,6 +88,14 @@ final class ChaosShrinkCommand extends BaseCommand {
     if (kinds.isEmpty()) {
       throw ClusterException.usage(run + " has no violation; there is nothing to shrink.");
     }
+    List<String> unset =
+        spec.variables().stream().filter(name -> System.getenv(name) == null).toList();
+    if (!unset.isEmpty()) {
+      warn(
+          "warning: the run had values for "
+              + String.join(", ", unset)
+              + "; set them again, or the violation may not repeat.");
+    }
     // All of the user's tests fail with the same kind, so the one that failed has to fail again.
     Optional<String> test =
         verdict.objects("violations").stream()

@@ -40,6 +40,10 @@ class TypedScheduleTest {
           {kind: pause, Nodes: n1}               | write nodes instead
           {kind: isolate, direction: in}         | its settings are port
           {kind: kill, server: n1}               | write nodes instead
+          {kind: drop, chance: 0.9}              | write rate instead
+          {kind: isolate, nodes: n1, from: n2}   | would ignore "from: n2"
+          {kind: kill, nodes: all, except: n1}   | list the others in nodes
+          {kind: kill, at: 1s, for: 1s, end: 3s} | how long the fault lasts
           {kind: kill, signal: TERM}             | terminate for SIGTERM
           {kind: drop, messages: append, vote}   | write a list in brackets
           {kind: kill, nodes: db, cache}         | write a list in brackets
@@ -71,6 +75,8 @@ class TypedScheduleTest {
         "{kind: kill, nodes: n1, note: at noon, 12:30}",
         "{kind: kill, nodes: n1, comment: ''}",
         "{kind: kill, nodes: n1, successor: n2, for: 1s, previous_duration: 5s}",
+        "{kind: kill, nodes: n1, at: 1s, for: 2s, end: 3s}",
+        "{kind: kill, nodes: n1, group: 1}",
         "{kind: crash-loop, nodes: n1, times: 3}",
         "{kind: kill, nodes: n1}/---/duration: 1m30s",
         "{kind: kill, nodes: n1}/---/results: {seed: 7}",
