@@ -143,7 +143,7 @@ class OutputFormatsIT {
     DATA.put("get t", List.of("messages"));
     DATA.put("peek t", List.of("messages"));
     DATA.put("values nodes", List.of("values"));
-    DATA.put("version", List.of("version"));
+    DATA.put("version", List.of("version", "commit"));
   }
 
   @TempDir private Path temporary;

@@ -216,7 +216,7 @@ class CrashRulesIT {
   @Test
   void a_pipe_that_stays_open_and_silent_holds_no_test_up() throws Exception {
     List<String> command = new ArrayList<>(List.of(mqctl.launcher().toString()));
-    command.addAll(words(SAVE, "--only=kill"));
+    command.addAll(words("cat; " + SAVE, "--only=kill"));
     Process test = new ProcessBuilder(command).redirectErrorStream(true).start();
 
     String output = new String(test.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -224,8 +224,11 @@ class DiskErrorsIT {
     assertTrue(page.contains("n1 exited with 1."));
     assertFalse(Files.exists(data.resolveSibling("data-drafts")));
 
-    assertSays(1, "has no header", shell(command));
-    assertSays(2, "cluster finding exists", shell(command));
+    // The command names the variable, and leaves its value to the user.
+    assertTrue(shell(command).err().contains("MISTAKE"), command);
+    String withValue = "export MISTAKE=indexes-unsaved; " + command;
+    assertSays(1, "has no header", shell(withValue));
+    assertSays(2, "cluster finding exists", shell(withValue));
     assertEquals(0, shell("mqctl --no-input cluster down --purge --cluster finding").status());
     assertEquals(index, Files.readString(data.resolve("n1/index")));
     assertSays(
