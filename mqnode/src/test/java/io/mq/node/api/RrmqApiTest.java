@@ -20,6 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -279,6 +280,7 @@ final class RrmqApiTest {
   }
 
   @Test
+  @Tag("e2e")
   void requests_above_the_limit_are_busy() throws Exception {
     silenceFor(3_000);
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -299,6 +301,7 @@ final class RrmqApiTest {
   }
 
   @Test
+  @Tag("e2e")
   void a_stopping_node_finishes_requests_in_flight_and_rejects_new_ones() throws Exception {
     silenceFor(3_000);
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {

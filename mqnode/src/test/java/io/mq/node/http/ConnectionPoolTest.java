@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ParameterizedClass
 @ValueSource(booleans = {false, true})
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("e2e")
 final class ConnectionPoolTest {
 
   private static final int SHARED = 16;
@@ -206,7 +207,6 @@ final class ConnectionPoolTest {
   }
 
   @Test
-  @Tag("e2e")
   void requests_that_stall_halfway_make_room_too_and_those_that_have_arrived_do_not()
       throws IOException {
     String head = "POST /wait HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n";

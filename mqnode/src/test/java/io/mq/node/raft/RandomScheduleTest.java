@@ -3,8 +3,10 @@ package io.mq.node.raft;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.Cases;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("e2e")
 class RandomScheduleTest {
 
   /** More with {@code -Dschedule.seeds=10000}. */

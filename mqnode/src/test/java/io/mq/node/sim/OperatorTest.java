@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
  * Each promise of {@link OperatorInvariants} is broken by a planted bug, and the simulated operator
  * finds it. {@link SimulationTest} runs the operator without one.
  */
+@Tag("e2e")
 class OperatorTest {
 
   private static final int SEEDS = 400;

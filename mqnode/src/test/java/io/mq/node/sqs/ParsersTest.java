@@ -23,6 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever a client sends, the answer is a result or a refusal, and the node keeps serving. */
@@ -157,6 +158,7 @@ final class ParsersTest {
   }
 
   @Test
+  @Tag("e2e")
   void damaged_requests_get_a_result_or_a_refusal() throws Exception {
     start(64 << 20);
     for (Sample sample : VALID) {

@@ -99,14 +99,7 @@ record Aspect(
           plain(
               time, true, Aspect::millis, given.getOrDefault(time, time.equals("at") ? "0" : "")));
     }
-    long end =
-        Stream.of("at", "for")
-            .mapToLong(
-                field ->
-                    (Long)
-                        millis(given.getOrDefault(field, "0")).map(Object.class::cast).orElse(0L))
-            .sum();
-    all.add(plain("end", false, Aspect::millis, end + "ms"));
+    all.add(end(given));
     all.add(plain("except", false, value -> words(value).filter(_ -> selects(value)), ""));
     String repeats = kind.equals(ProcessFaults.CRASH_LOOP) ? "" + ProcessFaults.CRASHES : "1";
     boolean isAimed = given.containsKey("before");
@@ -149,6 +142,14 @@ record Aspect(
   private static Aspect plain(
       String name, boolean isField, Function<String, Optional<?>> reader, String actual) {
     return new Aspect(name, isField, reader, actual, _ -> false);
+  }
+
+  private static Aspect end(Map<String, String> given) {
+    long end = 0;
+    for (String field : List.of("at", "for")) {
+      end += millis(given.getOrDefault(field, "0")).map(Long.class::cast).orElse(0L);
+    }
+    return plain("end", false, Aspect::millis, end + "ms");
   }
 
   private static Aspect nodes(FaultKind kind, Map<String, String> given) {

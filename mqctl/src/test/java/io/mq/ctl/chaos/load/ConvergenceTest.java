@@ -24,10 +24,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.IntBinaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("e2e")
 class ConvergenceTest {
 
   /** No test that waited for this limit would pass. */

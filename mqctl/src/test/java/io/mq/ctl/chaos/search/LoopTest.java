@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a search concludes and how it confirms that, told as stories about simulated systems. */
@@ -262,6 +263,7 @@ class LoopTest {
   }
 
   @Test
+  @Tag("e2e")
   void a_suite_that_cannot_run_twice_at_once_gets_one_cluster_and_no_finding() {
     for (String name :
         List.of("a suite that cannot run twice at once", "a suite whose runs seldom collide")) {

@@ -87,6 +87,7 @@ class SearchFolderTest {
   }
 
   @Test
+  @Tag("e2e")
   void a_search_notices_another_value_of_a_variable_without_saving_its_digest() throws IOException {
     Model model = Models.named("crash in recovery");
     Options options = options("", "");
@@ -106,6 +107,7 @@ class SearchFolderTest {
   }
 
   @Test
+  @Tag("e2e")
   void a_search_that_recorded_values_is_continued_with_the_same_ones_and_then_has_none()
       throws IOException {
     String start = "MODE='a \"canary\"' PIN=\"${PIN:?}\" ";

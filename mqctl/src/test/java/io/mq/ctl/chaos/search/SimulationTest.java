@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * Searches models of real systems in virtual time, and prints the figures. With {@code
  * -Dsearch.seeds=N}, each model gets N seeds.
  */
+@Tag("e2e")
 class SimulationTest {
 
   private static final int SEEDS = Integer.getInteger("search.seeds", 5);
@@ -113,7 +114,6 @@ class SimulationTest {
   }
 
   @Test
-  @Tag("e2e")
   void no_fixed_system_is_accused() {
     Map<Status, Integer> verdicts = new EnumMap<>(Status.class);
     for (Model model : Models.all()) {
