@@ -15,7 +15,7 @@ import org.eclipse.jetty.server.Server;
 
 /**
  * Limits the connections of a port to what the {@link ConnectionPool} leaves it, and its reserve.
- * Requests that wait cannot use the reserve, and while it is in use, each response closes its
+ * Waiting requests alone never fill the reserve. While it is in use, each response closes its
  * connection. Beyond the reserve, new connections stay in the backlog of the port.
  *
  * <p>Jetty's own limit only stops accepting. Consumers that wait would then lock out the producer
@@ -54,7 +54,7 @@ final class ConnectionLimit implements SelectorManager.AcceptListener {
     pool.remove(this);
   }
 
-  /** Takes files that are no connections to this port from the pool, such as outgoing ones. */
+  /** Takes other files from the pool, such as those of outgoing connections. */
   void countOtherFiles(IntSupplier count) {
     otherFiles = count;
   }

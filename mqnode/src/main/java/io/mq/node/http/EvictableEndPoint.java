@@ -18,6 +18,11 @@ import org.eclipse.jetty.websocket.core.WebSocketConnection;
 /**
  * A connection that any thread can close while it waits for its client: for the next request, or
  * for the rest of one that has stalled. A request that has arrived is never cut off.
+ *
+ * <p>This uses Jetty's internal {@link HttpConnection}, because only its parser tells an idle
+ * connection from a half-received request. Idle connections could otherwise take all files, and
+ * hold up {@code /livez} until they time out. {@code ConnectionPoolTest} checks the parser's states
+ * after an upgrade of Jetty.
  */
 class EvictableEndPoint extends SocketChannelEndPoint {
 

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Something that a field could say about a fault, such as whom it hits or which signal it sends.
+ * A property of a fault that a field could set, such as its target nodes or its signal.
  *
  * @param name of the field that says it
  * @param isField false if this kind of fault has no such field
