@@ -185,9 +185,9 @@ class TidyTest {
     }
   }
 
-  /** Each module has a diagram, and in mqctl each wing. */
+  /** Each module has a diagram. So has each wing of mqctl, and the two large ones of mqnode. */
   private static String diagramOf(String packageName) {
-    return packageName.replaceFirst("((ctl\\.)?[a-z]+).*", "$1");
+    return packageName.replaceFirst("(node\\.(server|sim)|(ctl\\.)?[a-z]+).*", "$1");
   }
 
   private static SortedSet<String> reachable(String start, Map<String, SortedSet<String>> edges) {

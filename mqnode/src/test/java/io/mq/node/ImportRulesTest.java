@@ -21,6 +21,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.List;
 import java.util.Random;
 import java.util.Scanner;
 import java.util.Timer;
@@ -49,6 +50,27 @@ class ImportRulesTest {
           .or(belongToAnyOf(MessageDigest.class, NoSuchAlgorithmException.class))
           .and(DescribedPredicate.not(belongToAnyOf(Timer.class, Random.class, Scanner.class)));
 
+  /** From the top down. A new package belongs into one of these. */
+  private static final List<String> WINGS =
+      List.of("main", "sim", "server", "tools", "replica", "storage", "raft", "queue");
+
+  @Test
+  void a_wing_imports_only_those_below_it() {
+    classes()
+        .that()
+        .resideInAPackage("io.mq.node..")
+        .should()
+        .resideInAnyPackage(packagesOf(WINGS))
+        .check(MAIN);
+    for (int i = 1; i < WINGS.size(); i++) {
+      neverUses(packagesOf(WINGS)[i], resideInAnyPackage(packagesOf(WINGS.subList(0, i))));
+    }
+  }
+
+  private static String[] packagesOf(List<String> wings) {
+    return wings.stream().map(wing -> "io.mq.node." + wing + "..").toArray(String[]::new);
+  }
+
   @Test
   void the_vocabulary_and_the_checkers_of_shared_use_little_but_the_jdk() {
     usesOnly(
@@ -71,7 +93,7 @@ class ImportRulesTest {
   @Test
   void what_the_simulator_runs_leaves_threads_and_clocks_to_the_loop() {
     neverUses(
-        "io.mq.node.[replica|snapshot]",
+        "io.mq.node.replica..",
         resideInAnyPackage("java.util.concurrent", "java.util.concurrent.locks")
             .or(belongToAnyOf(Clock.class, Instant.class)));
     neverUses("io.mq.node.sim..", resideInAPackage("java.time.."));
@@ -91,24 +113,21 @@ class ImportRulesTest {
 
   @Test
   void what_lies_below_the_ports_knows_no_http() {
-    DescribedPredicate<JavaClass> ports =
-        resideInAPackage("io.mq.node.[api|peer|admin|main]").or(HTTP_LIBRARIES);
-    neverUses("io.mq.node.[storage|loop|replica|snapshot|sim]..", ports);
-    neverUses("io.mq.node.loop", resideInAPackage("io.mq.node.sim.."));
+    neverUses("io.mq.node.sim..", resideInAPackage("io.mq.node.server.."));
+    neverUses("io.mq.node.[sim|tools|replica|storage]..", HTTP_LIBRARIES);
+    neverUses("io.mq.node.server.loop", HTTP_LIBRARIES);
   }
 
   @Test
   void storage_knows_only_files_and_the_entries_of_raft() {
-    neverUses(
-        "io.mq.node.storage..",
-        resideInAnyPackage("io.mq.node.[replica|loop|snapshot|link|sim|queue]..", "java.net.."));
+    neverUses("io.mq.node.storage..", resideInAnyPackage("io.mq.node.queue..", "java.net.."));
   }
 
   @Test
   void the_ports_reach_the_replica_through_the_loop_and_never_the_files() {
     neverUses(
-        "io.mq.node.[api|sqs|peer|admin|monitor]",
-        resideInAnyPackage("io.mq.node.[storage|sim|raft]..", "java.nio.[channels|file]..")
+        "io.mq.node.server.[api|sqs|peer|admin|monitor]",
+        resideInAnyPackage("io.mq.node.[storage|raft]..", "java.nio.[channels|file]..")
             .and(DescribedPredicate.not(belongToAnyOf(RaftStatus.class, Configuration.class))));
   }
 
@@ -116,7 +135,7 @@ class ImportRulesTest {
   void only_the_monitor_knows_prometheus() {
     noClasses()
         .that()
-        .resideOutsideOfPackage("io.mq.node.monitor")
+        .resideOutsideOfPackage("io.mq.node.server.monitor")
         .should()
         .dependOnClassesThat(resideInAPackage("io.prometheus.."))
         .check(MAIN);

@@ -122,7 +122,7 @@ final class DeclaredInterface implements AutoCloseable {
     } finally {
       call(node, "stop");
     }
-    ((Map<?, ?>) get(create("node.sqs.Operations"), "all"))
+    ((Map<?, ?>) get(create("node.server.sqs.Operations"), "all"))
         .keySet()
         .forEach(name -> entries.add("route SQS " + name));
   }
@@ -146,7 +146,7 @@ final class DeclaredInterface implements AutoCloseable {
     for (Object code : type("shared.wire.ErrorCode").getEnumConstants()) {
       entries.add("error " + code + " " + call(code, "httpStatus"));
     }
-    for (Object error : type("node.sqs.SqsError").getEnumConstants()) {
+    for (Object error : type("node.server.sqs.SqsError").getEnumConstants()) {
       entries.add("error SQS " + call(error, "type") + " " + call(error, "code"));
     }
     for (Object code : type("ctl.cli.base.ExitCode").getEnumConstants()) {
@@ -186,8 +186,8 @@ final class DeclaredInterface implements AutoCloseable {
     // The option takes these too, although it completes only one name for each fault.
     kinds.forEach(kind -> entries.add("option mqctl chaos run --faults VALUE " + kind));
     kinds.forEach(kind -> entries.add("input schedule kind: " + kind));
-    names("topic settings", "node.api.SettingsJson", "NAMES");
-    names("message options", "node.api.Requests", "MESSAGE_FIELDS");
+    names("topic settings", "node.server.api.SettingsJson", "NAMES");
+    names("message options", "node.server.api.Requests", "MESSAGE_FIELDS");
   }
 
   private void names(String what, String type, String constant)

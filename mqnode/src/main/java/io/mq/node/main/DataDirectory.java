@@ -4,7 +4,7 @@ import io.mq.node.raft.Bootstrap;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Credentials;
 import io.mq.node.raft.Founding;
-import io.mq.node.snapshot.DiskRecovery;
+import io.mq.node.replica.snapshot.DiskRecovery;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.KnownPeers;
 import io.mq.node.storage.LogRefusedException;

@@ -11,7 +11,7 @@ import io.mq.node.raft.Entry;
 import io.mq.node.raft.HardState;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.SnapshotPoint;
-import io.mq.node.snapshot.SnapshotFiles;
+import io.mq.node.replica.snapshot.SnapshotFiles;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogSettings;
 import io.mq.node.storage.Recovered;

@@ -1,9 +1,5 @@
 package io.mq.node.main;
 
-import io.mq.node.admin.FoundingPort;
-import io.mq.node.http.ApiException;
-import io.mq.node.link.Greeter;
-import io.mq.node.loop.NodeLoop;
 import io.mq.node.raft.Founding;
 import io.mq.node.raft.Greeting;
 import io.mq.node.raft.Input;
@@ -11,6 +7,10 @@ import io.mq.node.raft.Storage;
 import io.mq.node.replica.AdminOutcome;
 import io.mq.node.replica.ReplicaEvent;
 import io.mq.node.replica.ReplicaStatus;
+import io.mq.node.replica.link.Greeter;
+import io.mq.node.server.admin.FoundingPort;
+import io.mq.node.server.http.ApiException;
+import io.mq.node.server.loop.NodeLoop;
 import io.mq.node.storage.KnownPeers;
 import io.mq.node.storage.Refusal;
 import io.mq.node.storage.disk.DiskFullException;

@@ -1,7 +1,7 @@
 package io.mq.node.main;
 
-import io.mq.node.link.MemberAddress;
 import io.mq.node.raft.Configuration;
+import io.mq.node.replica.link.MemberAddress;
 import io.mq.shared.id.NodeId;
 import java.util.Optional;
 import java.util.SortedMap;

@@ -1,16 +1,16 @@
 package io.mq.node.main;
 
-import io.mq.node.http.ApiException;
-import io.mq.node.link.AddressBook;
-import io.mq.node.link.MemberAddress;
-import io.mq.node.loop.ReplicaPort;
-import io.mq.node.peer.PeerEndpoint;
-import io.mq.node.peer.PeerLinks;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.replica.AdminOutcome;
 import io.mq.node.replica.MemberChange;
 import io.mq.node.replica.ReplicaEvent.MembersChanged;
+import io.mq.node.replica.link.AddressBook;
+import io.mq.node.replica.link.MemberAddress;
+import io.mq.node.server.http.ApiException;
+import io.mq.node.server.loop.ReplicaPort;
+import io.mq.node.server.peer.PeerEndpoint;
+import io.mq.node.server.peer.PeerLinks;
 import io.mq.shared.config.NodeConfig;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;

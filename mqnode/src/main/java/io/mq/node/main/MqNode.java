@@ -1,12 +1,12 @@
 package io.mq.node.main;
 
-import io.mq.node.auth.NodeSecrets;
-import io.mq.node.convert.ConvertCommand;
-import io.mq.node.offline.BackupCommand;
 import io.mq.node.raft.Bootstrap;
+import io.mq.node.server.auth.NodeSecrets;
+import io.mq.node.server.tls.TlsSettings;
 import io.mq.node.sim.command.SimulateCommand;
 import io.mq.node.storage.Identity;
-import io.mq.node.tls.TlsSettings;
+import io.mq.node.tools.convert.ConvertCommand;
+import io.mq.node.tools.offline.BackupCommand;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.NodeAddress;
 import io.mq.shared.config.NodeConfig;

@@ -1,9 +1,9 @@
 package io.mq.node.main;
 
-import io.mq.node.fault.FaultyClock;
-import io.mq.node.fault.FaultyDisk;
-import io.mq.node.fault.FaultyLinks;
-import io.mq.node.link.Links;
+import io.mq.node.replica.link.Links;
+import io.mq.node.server.fault.FaultyClock;
+import io.mq.node.server.fault.FaultyDisk;
+import io.mq.node.server.fault.FaultyLinks;
 import io.mq.node.storage.disk.Disk;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.FaultTable;

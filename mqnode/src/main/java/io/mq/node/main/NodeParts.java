@@ -1,12 +1,12 @@
 package io.mq.node.main;
 
-import io.mq.node.link.Links;
-import io.mq.node.loop.ReplicaPort;
-import io.mq.node.loop.WriteAheadLog;
 import io.mq.node.raft.Rules;
 import io.mq.node.replica.Build;
+import io.mq.node.replica.link.Links;
+import io.mq.node.server.loop.ReplicaPort;
+import io.mq.node.server.loop.WriteAheadLog;
+import io.mq.node.server.tls.NodeTls;
 import io.mq.node.storage.disk.Disk;
-import io.mq.node.tls.NodeTls;
 import java.time.Duration;
 
 /**

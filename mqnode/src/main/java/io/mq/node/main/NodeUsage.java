@@ -1,7 +1,7 @@
 package io.mq.node.main;
 
-import io.mq.node.tls.TlsSettings;
-import io.mq.node.tls.TlsSettings.Mode;
+import io.mq.node.server.tls.TlsSettings;
+import io.mq.node.server.tls.TlsSettings.Mode;
 import io.mq.shared.wire.Version;
 import java.nio.file.Path;
 import java.util.ArrayList;

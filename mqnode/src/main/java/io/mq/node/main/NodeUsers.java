@@ -1,9 +1,9 @@
 package io.mq.node.main;
 
-import io.mq.node.auth.Authenticator;
-import io.mq.node.auth.NodeSecrets;
-import io.mq.node.auth.Signature;
-import io.mq.node.auth.UserDirectory;
+import io.mq.node.server.auth.Authenticator;
+import io.mq.node.server.auth.NodeSecrets;
+import io.mq.node.server.auth.Signature;
+import io.mq.node.server.auth.UserDirectory;
 import io.mq.shared.config.ConfigException;
 import java.util.Optional;
 import java.util.function.Consumer;

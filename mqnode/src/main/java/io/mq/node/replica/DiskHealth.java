@@ -1,12 +1,12 @@
 package io.mq.node.replica;
 
-import io.mq.node.codec.RepairMessage;
 import io.mq.node.queue.QueueState;
 import io.mq.node.queue.command.Command;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.RaftCore;
 import io.mq.node.raft.RaftStatus;
-import io.mq.node.snapshot.SnapshotEvent;
+import io.mq.node.replica.codec.RepairMessage;
+import io.mq.node.replica.snapshot.SnapshotEvent;
 import io.mq.node.storage.Damage;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;

@@ -1,6 +1,6 @@
 package io.mq.node.replica;
 
-import io.mq.node.link.MemberAddress;
+import io.mq.node.replica.link.MemberAddress;
 import io.mq.shared.id.NodeId;
 import java.util.Collections;
 import java.util.SortedMap;

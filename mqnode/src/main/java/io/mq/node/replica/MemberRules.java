@@ -1,9 +1,9 @@
 package io.mq.node.replica;
 
-import io.mq.node.link.MemberAddress;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Input;
 import io.mq.node.raft.RaftStatus;
+import io.mq.node.replica.link.MemberAddress;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;

@@ -1,15 +1,15 @@
 package io.mq.node.replica;
 
-import io.mq.node.codec.DigestReport;
-import io.mq.node.codec.MessageCodec;
-import io.mq.node.codec.MessageEncoder;
-import io.mq.node.codec.SnapshotCodec;
-import io.mq.node.codec.StopMessage;
 import io.mq.node.raft.Input;
 import io.mq.node.raft.Message;
 import io.mq.node.raft.Output.Envelope;
 import io.mq.node.raft.RaftCore;
 import io.mq.node.raft.RaftStatus.RoleName;
+import io.mq.node.replica.codec.DigestReport;
+import io.mq.node.replica.codec.MessageCodec;
+import io.mq.node.replica.codec.MessageEncoder;
+import io.mq.node.replica.codec.SnapshotCodec;
+import io.mq.node.replica.codec.StopMessage;
 import io.mq.shared.fault.MessageType;
 import io.mq.shared.id.NodeId;
 import java.nio.ByteBuffer;

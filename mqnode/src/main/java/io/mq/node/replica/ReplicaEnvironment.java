@@ -5,7 +5,7 @@ import io.mq.node.queue.command.StoredMessage;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.SnapshotPoint;
-import io.mq.node.snapshot.SnapshotPort;
+import io.mq.node.replica.snapshot.SnapshotPort;
 import io.mq.node.storage.Divergence;
 import io.mq.node.storage.snapshot.KeptEntries;
 import io.mq.shared.id.NodeId;

@@ -5,7 +5,7 @@ import io.mq.node.raft.Entry;
 import io.mq.node.raft.Input;
 import io.mq.node.raft.RaftCore;
 import io.mq.node.raft.SnapshotPoint;
-import io.mq.node.snapshot.SnapshotEvent;
+import io.mq.node.replica.snapshot.SnapshotEvent;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import java.util.List;

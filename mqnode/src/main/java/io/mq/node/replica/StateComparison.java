@@ -1,9 +1,9 @@
 package io.mq.node.replica;
 
-import io.mq.node.codec.DigestReport;
 import io.mq.node.queue.QueueState;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.RaftCore;
+import io.mq.node.replica.codec.DigestReport;
 import io.mq.node.storage.Divergence;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;

@@ -1,9 +1,9 @@
 package io.mq.node.replica;
 
-import io.mq.node.codec.MessageCodec.UnreadableException;
-import io.mq.node.codec.StopMessage;
 import io.mq.node.raft.RaftStatus;
 import io.mq.node.raft.RaftStatus.RoleName;
+import io.mq.node.replica.codec.MessageCodec.UnreadableException;
+import io.mq.node.replica.codec.StopMessage;
 import io.mq.shared.id.NodeId;
 import java.nio.ByteBuffer;
 import java.util.TreeMap;

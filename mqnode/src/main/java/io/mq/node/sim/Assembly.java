@@ -1,7 +1,5 @@
 package io.mq.node.sim;
 
-import io.mq.node.link.Links;
-import io.mq.node.offline.OneFounding;
 import io.mq.node.queue.QueueState;
 import io.mq.node.queue.command.Command;
 import io.mq.node.raft.Entry;
@@ -12,11 +10,13 @@ import io.mq.node.replica.Answer;
 import io.mq.node.replica.Build;
 import io.mq.node.replica.Replica;
 import io.mq.node.replica.ReplicaEnvironment;
-import io.mq.node.snapshot.SnapshotEvent;
+import io.mq.node.replica.link.Links;
+import io.mq.node.replica.snapshot.SnapshotEvent;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogSettings;
 import io.mq.node.storage.Recovered;
 import io.mq.node.storage.disk.Disk;
+import io.mq.node.tools.offline.OneFounding;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.mq.node.sim;
 
-import io.mq.node.codec.MessageCodec;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.HardState;
@@ -16,6 +15,7 @@ import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.raft.Restored;
 import io.mq.node.raft.Rules;
 import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.replica.codec.MessageCodec;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import java.nio.ByteBuffer;

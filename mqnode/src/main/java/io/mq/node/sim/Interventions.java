@@ -1,7 +1,7 @@
 package io.mq.node.sim;
 
-import io.mq.node.link.MemberAddress;
 import io.mq.node.replica.MemberChange;
+import io.mq.node.replica.link.MemberAddress;
 import io.mq.node.sim.Narrator.Sentence;
 import io.mq.shared.history.Operation;
 import io.mq.shared.id.NodeId;

@@ -2,11 +2,11 @@ package io.mq.node.sim;
 
 import static io.mq.node.sim.Invariants.check;
 
-import io.mq.node.codec.MessageCodec;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Frame;
 import io.mq.node.raft.HardState;
 import io.mq.node.raft.Message;
+import io.mq.node.replica.codec.MessageCodec;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;

@@ -1,15 +1,15 @@
 package io.mq.node.sim;
 
-import io.mq.node.codec.DigestReport;
-import io.mq.node.codec.MessageCodec;
-import io.mq.node.codec.SnapshotCodec;
 import io.mq.node.queue.command.Result;
 import io.mq.node.raft.Message;
 import io.mq.node.raft.RaftStatus;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.replica.Answer;
+import io.mq.node.replica.codec.DigestReport;
+import io.mq.node.replica.codec.MessageCodec;
+import io.mq.node.replica.codec.SnapshotCodec;
+import io.mq.node.replica.snapshot.LogExcerpt;
 import io.mq.node.sim.RecordedNode.Brief;
-import io.mq.node.snapshot.LogExcerpt;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;

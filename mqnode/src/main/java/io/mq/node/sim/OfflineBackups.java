@@ -1,7 +1,7 @@
 package io.mq.node.sim;
 
-import io.mq.node.offline.OfflineBackup;
-import io.mq.node.offline.StoppedNode;
+import io.mq.node.tools.offline.OfflineBackup;
+import io.mq.node.tools.offline.StoppedNode;
 import io.mq.shared.backup.BackupContent;
 import io.mq.shared.backup.BackupMessage;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.mq.node.sim;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.Message;
 import io.mq.node.raft.RaftStatus.RoleName;
-import io.mq.node.snapshot.LogExcerpt;
+import io.mq.node.replica.snapshot.LogExcerpt;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;

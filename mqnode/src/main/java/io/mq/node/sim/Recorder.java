@@ -1,10 +1,5 @@
 package io.mq.node.sim;
 
-import io.mq.node.codec.MessageCodec;
-import io.mq.node.codec.MessageCodec.UnreadableException;
-import io.mq.node.codec.RepairMessage;
-import io.mq.node.codec.SnapshotCodec;
-import io.mq.node.codec.SnapshotMessage;
 import io.mq.node.queue.QueueState;
 import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.CommandCodec;
@@ -16,6 +11,11 @@ import io.mq.node.raft.RaftCore;
 import io.mq.node.raft.RaftStatus;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.replica.Answer;
+import io.mq.node.replica.codec.MessageCodec;
+import io.mq.node.replica.codec.MessageCodec.UnreadableException;
+import io.mq.node.replica.codec.RepairMessage;
+import io.mq.node.replica.codec.SnapshotCodec;
+import io.mq.node.replica.codec.SnapshotMessage;
 import io.mq.node.sim.Narrator.Sentence;
 import io.mq.node.sim.RecordedNode.Brief;
 import io.mq.shared.id.NodeId;

@@ -1,12 +1,12 @@
 package io.mq.node.sim;
 
-import io.mq.node.link.MemberAddress;
 import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Result;
 import io.mq.node.raft.Configuration;
 import io.mq.node.replica.Answer;
 import io.mq.node.replica.MemberChange;
+import io.mq.node.replica.link.MemberAddress;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;

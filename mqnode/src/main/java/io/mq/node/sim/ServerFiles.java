@@ -7,7 +7,7 @@ import io.mq.node.raft.Bootstrap;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Founding;
 import io.mq.node.raft.SnapshotPoint;
-import io.mq.node.snapshot.SnapshotFiles;
+import io.mq.node.replica.snapshot.SnapshotFiles;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.KnownPeers;
 import io.mq.node.storage.LogSettings;

@@ -1,6 +1,5 @@
 package io.mq.node.sim;
 
-import io.mq.node.link.Links;
 import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Result;
@@ -23,8 +22,9 @@ import io.mq.node.replica.ReplicaEnvironment;
 import io.mq.node.replica.ReplicaEvent;
 import io.mq.node.replica.ReplicaSettings;
 import io.mq.node.replica.ReplicaSettings.SnapshotSettings;
-import io.mq.node.snapshot.DiskRecovery;
-import io.mq.node.snapshot.SnapshotPort;
+import io.mq.node.replica.link.Links;
+import io.mq.node.replica.snapshot.DiskRecovery;
+import io.mq.node.replica.snapshot.SnapshotPort;
 import io.mq.node.storage.Divergence;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.KnownPeers;

@@ -6,7 +6,7 @@ import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.Result.Refusal;
 import io.mq.node.replica.Answer;
-import io.mq.node.snapshot.LogExcerpt;
+import io.mq.node.replica.snapshot.LogExcerpt;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.journal.JournalEvent.Cell;
 import io.mq.shared.wire.ErrorCode;

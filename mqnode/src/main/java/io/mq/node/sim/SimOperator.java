@@ -1,9 +1,9 @@
 package io.mq.node.sim;
 
-import io.mq.node.link.MemberAddress;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.replica.MemberChange;
+import io.mq.node.replica.link.MemberAddress;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.mq.node.sim;
 
-import io.mq.node.codec.DigestReport;
 import io.mq.node.queue.QueueState;
 import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.Command;
@@ -20,8 +19,9 @@ import io.mq.node.replica.MemberChange;
 import io.mq.node.replica.Replica;
 import io.mq.node.replica.ReplicaEnvironment;
 import io.mq.node.replica.ReplicaEvent;
-import io.mq.node.snapshot.SnapshotEvent;
-import io.mq.node.snapshot.SnapshotPort;
+import io.mq.node.replica.codec.DigestReport;
+import io.mq.node.replica.snapshot.SnapshotEvent;
+import io.mq.node.replica.snapshot.SnapshotPort;
 import io.mq.node.storage.Damage;
 import io.mq.node.storage.LogEnd;
 import io.mq.node.storage.SegmentedLog;

@@ -1,18 +1,18 @@
 package io.mq.node.sim;
 
-import io.mq.node.codec.MessageCodec.UnreadableException;
-import io.mq.node.codec.RepairMessage;
-import io.mq.node.link.Links;
-import io.mq.node.link.SnapshotLinks;
 import io.mq.node.queue.FrozenState;
 import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.StoredMessage;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.SnapshotPoint;
-import io.mq.node.snapshot.SnapshotEvent;
-import io.mq.node.snapshot.SnapshotFiles;
-import io.mq.node.snapshot.SnapshotPort;
-import io.mq.node.snapshot.SnapshotWorker;
+import io.mq.node.replica.codec.MessageCodec.UnreadableException;
+import io.mq.node.replica.codec.RepairMessage;
+import io.mq.node.replica.link.Links;
+import io.mq.node.replica.link.SnapshotLinks;
+import io.mq.node.replica.snapshot.SnapshotEvent;
+import io.mq.node.replica.snapshot.SnapshotFiles;
+import io.mq.node.replica.snapshot.SnapshotPort;
+import io.mq.node.replica.snapshot.SnapshotWorker;
 import io.mq.node.storage.snapshot.KeptDamagedException;
 import io.mq.node.storage.snapshot.KeptEntries;
 import io.mq.node.storage.snapshot.SnapshotStore;

@@ -3,8 +3,8 @@ package io.mq.node.main;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.api.HttpCaller;
-import io.mq.node.auth.Signer;
+import io.mq.node.server.api.HttpCaller;
+import io.mq.node.server.auth.Signer;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.Formats;

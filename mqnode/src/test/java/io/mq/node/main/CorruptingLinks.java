@@ -1,8 +1,5 @@
 package io.mq.node.main;
 
-import io.mq.node.codec.MessageCodec;
-import io.mq.node.codec.SnapshotCodec;
-import io.mq.node.link.Links;
 import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Command.InSession;
@@ -10,6 +7,9 @@ import io.mq.node.queue.command.Command.Put;
 import io.mq.node.queue.command.CommandCodec;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.Message.AppendRequest;
+import io.mq.node.replica.codec.MessageCodec;
+import io.mq.node.replica.codec.SnapshotCodec;
+import io.mq.node.replica.link.Links;
 import io.mq.shared.id.NodeId;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,9 +1,5 @@
 package io.mq.node.main;
 
-import io.mq.node.link.Links;
-import io.mq.node.link.SnapshotLinks;
-import io.mq.node.loop.NodeLoop;
-import io.mq.node.loop.StorageLog;
 import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Query;
@@ -15,6 +11,10 @@ import io.mq.node.replica.AdminOutcome;
 import io.mq.node.replica.Answer;
 import io.mq.node.replica.AnswerMemory;
 import io.mq.node.replica.ReplicaSettings;
+import io.mq.node.replica.link.Links;
+import io.mq.node.replica.link.SnapshotLinks;
+import io.mq.node.server.loop.NodeLoop;
+import io.mq.node.server.loop.StorageLog;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogSettings;
 import io.mq.node.storage.disk.Disk;

@@ -4,7 +4,7 @@ import static io.mq.node.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.api.HttpCaller;
+import io.mq.node.server.api.HttpCaller;
 import io.mq.shared.wire.AdminState;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;

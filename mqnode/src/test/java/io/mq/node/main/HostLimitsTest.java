@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.api.HttpCaller;
+import io.mq.node.server.api.HttpCaller;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -13,9 +13,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.api.HttpCaller;
 import io.mq.node.main.ClusterWithUsers.Call;
 import io.mq.node.main.ClusterWithUsers.Credentials;
+import io.mq.node.server.api.HttpCaller;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.BufferedReader;

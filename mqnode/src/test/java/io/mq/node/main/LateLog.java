@@ -1,8 +1,8 @@
 package io.mq.node.main;
 
-import io.mq.node.loop.WriteAheadLog;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.server.loop.WriteAheadLog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

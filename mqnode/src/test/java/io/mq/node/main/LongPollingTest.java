@@ -3,7 +3,7 @@ package io.mq.node.main;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.api.HttpCaller;
+import io.mq.node.server.api.HttpCaller;
 import io.mq.shared.config.NodeLimits;
 import io.mq.shared.json.Json;
 import java.io.BufferedReader;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.api.HttpCaller;
 import io.mq.node.raft.Bootstrap;
+import io.mq.node.server.api.HttpCaller;
 import io.mq.node.storage.KnownPeers;
 import io.mq.node.storage.Origin;
 import io.mq.node.storage.disk.FileDisk;

@@ -2,8 +2,8 @@ package io.mq.node.main;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.mq.node.link.MemberAddress;
 import io.mq.node.raft.Configuration;
+import io.mq.node.replica.link.MemberAddress;
 import io.mq.shared.id.NodeId;
 import java.util.Map;
 import java.util.Optional;

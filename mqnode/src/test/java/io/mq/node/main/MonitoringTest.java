@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.api.HttpCaller;
+import io.mq.node.server.api.HttpCaller;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

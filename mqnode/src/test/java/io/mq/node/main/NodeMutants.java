@@ -1,8 +1,5 @@
 package io.mq.node.main;
 
-import io.mq.node.link.Links;
-import io.mq.node.loop.ReplicaPort;
-import io.mq.node.loop.WriteAheadLog;
 import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Command.Get;
@@ -24,8 +21,11 @@ import io.mq.node.replica.Answer;
 import io.mq.node.replica.AnswerMemory;
 import io.mq.node.replica.MemberChange;
 import io.mq.node.replica.ReplicaStatus;
-import io.mq.node.snapshot.Backup;
-import io.mq.node.snapshot.LogExcerpt;
+import io.mq.node.replica.link.Links;
+import io.mq.node.replica.snapshot.Backup;
+import io.mq.node.replica.snapshot.LogExcerpt;
+import io.mq.node.server.loop.ReplicaPort;
+import io.mq.node.server.loop.WriteAheadLog;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.api.HttpCaller;
-import io.mq.node.loop.ReplicaPort;
 import io.mq.node.raft.Bootstrap;
 import io.mq.node.raft.Rules;
+import io.mq.node.server.api.HttpCaller;
+import io.mq.node.server.loop.ReplicaPort;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.http.HttpResponse;

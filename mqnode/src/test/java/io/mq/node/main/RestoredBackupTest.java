@@ -11,7 +11,7 @@ import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Result;
 import io.mq.node.raft.Bootstrap;
 import io.mq.node.raft.Configuration;
-import io.mq.node.snapshot.SnapshotFiles;
+import io.mq.node.replica.snapshot.SnapshotFiles;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogSettings;
 import io.mq.node.storage.snapshot.KeptEntries;

@@ -12,10 +12,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.api.HttpCaller;
 import io.mq.node.main.ClusterWithUsers.Call;
 import io.mq.node.main.ClusterWithUsers.Credentials;
-import io.mq.node.sqs.OperationNames;
+import io.mq.node.server.api.HttpCaller;
+import io.mq.node.server.sqs.OperationNames;
 import io.mq.shared.json.Json;
 import java.io.BufferedReader;
 import java.net.http.HttpResponse;

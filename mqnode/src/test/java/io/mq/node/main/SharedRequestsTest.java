@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.api.HttpCaller;
-import io.mq.node.loop.ReplicaPort;
 import io.mq.node.main.ClusterWithUsers.Call;
 import io.mq.node.queue.command.Command;
 import io.mq.node.replica.Answer;
+import io.mq.node.server.api.HttpCaller;
+import io.mq.node.server.loop.ReplicaPort;
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.ConsumerSettings;
 import io.mq.shared.client.MqClient;

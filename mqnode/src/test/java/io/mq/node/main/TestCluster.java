@@ -3,10 +3,10 @@ package io.mq.node.main;
 import static io.mq.node.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.api.HttpCaller;
-import io.mq.node.auth.NodeSecrets;
 import io.mq.node.raft.Bootstrap;
-import io.mq.node.tls.TlsSettings;
+import io.mq.node.server.api.HttpCaller;
+import io.mq.node.server.auth.NodeSecrets;
+import io.mq.node.server.tls.TlsSettings;
 import io.mq.shared.config.NodeAddress;
 import io.mq.shared.config.NodeConfig;
 import io.mq.shared.config.NodeLimits;

@@ -1,19 +1,19 @@
 package io.mq.node.main;
 
 import static io.mq.node.Waits.waitFor;
-import static io.mq.node.tls.TestCertificates.authority;
-import static io.mq.node.tls.TestCertificates.certificate;
-import static io.mq.node.tls.TestCertificates.issue;
-import static io.mq.node.tls.TestCertificates.serial;
+import static io.mq.node.server.tls.TestCertificates.authority;
+import static io.mq.node.server.tls.TestCertificates.certificate;
+import static io.mq.node.server.tls.TestCertificates.issue;
+import static io.mq.node.server.tls.TestCertificates.serial;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.api.HttpCaller;
-import io.mq.node.tls.TestCertificates;
-import io.mq.node.tls.TlsSettings.Mode;
+import io.mq.node.server.api.HttpCaller;
+import io.mq.node.server.tls.TestCertificates;
+import io.mq.node.server.tls.TlsSettings.Mode;
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.Credentials;
 import io.mq.shared.client.Http;

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.mq.node.link.MemberAddress;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Input;
 import io.mq.node.raft.RaftStatus;
 import io.mq.node.raft.RaftStatus.FollowerStatus;
 import io.mq.node.raft.RaftStatus.RoleName;
+import io.mq.node.replica.link.MemberAddress;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;

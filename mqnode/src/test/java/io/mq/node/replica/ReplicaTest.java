@@ -2,7 +2,6 @@ package io.mq.node.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.mq.node.codec.MessageCodec;
 import io.mq.node.queue.QueueState;
 import io.mq.node.queue.command.Command;
 import io.mq.node.raft.Configuration;
@@ -13,6 +12,7 @@ import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.raft.Restored;
 import io.mq.node.raft.Rules;
 import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.replica.codec.MessageCodec;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;

@@ -1,6 +1,6 @@
 package io.mq.node.sim;
 
-import io.mq.node.snapshot.SnapshotEvent;
+import io.mq.node.replica.snapshot.SnapshotEvent;
 import io.mq.node.storage.Damage;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogEnd;

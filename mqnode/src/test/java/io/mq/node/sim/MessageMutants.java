@@ -1,6 +1,5 @@
 package io.mq.node.sim;
 
-import io.mq.node.codec.MessageCodec;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.Message;
 import io.mq.node.raft.Message.AppendAccepted;
@@ -13,7 +12,8 @@ import io.mq.node.raft.RaftSettings;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.replica.ReplicaEnvironment;
 import io.mq.node.replica.ReplicaEvent;
-import io.mq.node.snapshot.SnapshotPort;
+import io.mq.node.replica.codec.MessageCodec;
+import io.mq.node.replica.snapshot.SnapshotPort;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import java.nio.ByteBuffer;

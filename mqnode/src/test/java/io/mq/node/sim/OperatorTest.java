@@ -2,14 +2,14 @@ package io.mq.node.sim;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.offline.OneFounding;
-import io.mq.node.offline.StoppedNode;
 import io.mq.node.raft.Bootstrap;
 import io.mq.node.raft.Founding;
 import io.mq.node.raft.Greeting;
 import io.mq.node.raft.Rules;
 import io.mq.node.raft.Storage;
 import io.mq.node.replica.Build;
+import io.mq.node.tools.offline.OneFounding;
+import io.mq.node.tools.offline.StoppedNode;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;

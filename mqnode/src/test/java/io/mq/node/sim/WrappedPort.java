@@ -1,10 +1,10 @@
 package io.mq.node.sim;
 
-import io.mq.node.codec.RepairMessage;
 import io.mq.node.queue.FrozenState;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.SnapshotPoint;
-import io.mq.node.snapshot.SnapshotPort;
+import io.mq.node.replica.codec.RepairMessage;
+import io.mq.node.replica.snapshot.SnapshotPort;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
 import java.nio.ByteBuffer;

@@ -1,8 +1,0 @@
-/**
- * Job: administration on the peer port, with the admin token: state, events, backups, snapshots,
- * membership, leadership and faults of this node.
- *
- * <p>Import rule: the JDK, {@code shared.*}, {@code node.http}, {@code node.fault}, the status and
- * configuration of {@code node.raft}, and the ports of {@code node.loop}; no files.
- */
-package io.mq.node.admin;

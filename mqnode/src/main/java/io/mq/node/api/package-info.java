@@ -1,9 +1,0 @@
-/**
- * Job: the client port. Routes parse requests into commands and queries for the replica, and write
- * the results.
- *
- * <p>Import rule: the JDK, {@code shared.*}, {@code node.http}, Jackson's streaming API, the
- * commands and results of {@code node.queue}, the status of {@code node.raft}, and the ports of
- * {@code node.loop}; no files.
- */
-package io.mq.node.api;

@@ -1,8 +1,0 @@
-/**
- * Job: who sent a request, and what that user may do. {@link io.mq.node.auth.UserDirectory} follows
- * the file of users, and {@link io.mq.node.auth.Authenticator} turns the credentials of a request
- * into a {@link io.mq.node.auth.Caller}, which checks rights.
- *
- * <p>Import rule: the JDK with {@code java.nio.file}, and {@code shared.config}.
- */
-package io.mq.node.auth;

@@ -1,8 +1,0 @@
-/**
- * Job: metrics for Prometheus, and the probes that tell an orchestrator whether a node is alive,
- * ready and safe to stop.
- *
- * <p>Import rule: the JDK, {@code shared.*}, Prometheus' client, {@code node.http}, and the event
- * loop with what it reports; no files. No other package imports Prometheus' client.
- */
-package io.mq.node.monitor;

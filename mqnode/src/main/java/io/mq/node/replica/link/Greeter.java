@@ -1,0 +1,34 @@
+package io.mq.node.replica.link;
+
+import io.mq.shared.id.NodeId;
+import java.util.Optional;
+
+/**
+ * Speaks for a node's data directory when a connection opens, in either direction. The links carry
+ * the greetings and do not read them. Thread-safe.
+ */
+public interface Greeter {
+
+  /** Says nothing and accepts every peer. */
+  Greeter SILENT = new Greeter() {};
+
+  /** Returns the greeting for a peer. Does not block. */
+  default Optional<String> greet(NodeId peer) {
+    return Optional.empty();
+  }
+
+  /**
+   * Takes the greeting of a peer that this node has dialed, before any of its messages.
+   *
+   * @return why the peer is refused, if it is
+   */
+  default Optional<String> answered(NodeId peer, String greeting) {
+    return Optional.empty();
+  }
+
+  /** Takes a greeting where one side takes the other for a removed member. It may be a rival. */
+  default void turnedAway(NodeId peer, String greeting) {}
+
+  /** Notes that a peer of an earlier release, which does not greet, knows another directory. */
+  default void denied(NodeId peer) {}
+}

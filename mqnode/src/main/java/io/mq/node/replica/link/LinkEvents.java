@@ -1,0 +1,22 @@
+package io.mq.node.replica.link;
+
+import io.mq.shared.id.NodeId;
+
+/** Receives messages and connection events from peers. Thread-safe; never blocks for long. */
+public interface LinkEvents extends Receiver {
+
+  /** Reports the newest format that {@code peer} supports, whenever it has connected. */
+  void supports(NodeId peer, int newestFormat);
+
+  /**
+   * Reports, after {@link #supports}, that {@code peer} compares its state with that of others.
+   * Earlier releases do not, and would log a digest as an unreadable message.
+   */
+  default void wantsDigests(NodeId peer) {}
+
+  /** Reports an established connection to {@code peer}. */
+  void linkUp(NodeId peer);
+
+  /** Reports a closed or failed connection to {@code peer}. */
+  void linkDown(NodeId peer);
+}

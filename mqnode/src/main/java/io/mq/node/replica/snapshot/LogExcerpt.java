@@ -1,0 +1,70 @@
+package io.mq.node.replica.snapshot;
+
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.CommandCodec;
+import io.mq.node.raft.Entry;
+import io.mq.node.raft.RaftCore;
+import io.mq.shared.id.LogIndex;
+import io.mq.shared.journal.JournalEvent.Cell;
+import java.util.List;
+
+/**
+ * Some entries of a replica's log.
+ *
+ * @param after the index before the first of them
+ */
+public record LogExcerpt(LogIndex after, List<Entry> entries) {
+
+  private static final int MAX_TEXT = 40;
+
+  /** Returns up to {@code max} entries after an index, or after those that only a snapshot has. */
+  public static LogExcerpt of(RaftCore core, LogIndex after, int max) {
+    LogIndex start = LogIndex.max(after, core.logStart());
+    return new LogExcerpt(start, core.entriesFrom(start.next(), max));
+  }
+
+  /** Returns how the entries are drawn, with only the beginning of long messages. */
+  public List<Cell> cells() {
+    return entries.stream().map(LogExcerpt::cell).map(LogExcerpt::shortened).toList();
+  }
+
+  private static Cell shortened(Cell cell) {
+    String text = cell.text();
+    return text.length() <= MAX_TEXT
+        ? cell
+        : new Cell(cell.term(), cell.kind(), text.substring(0, MAX_TEXT));
+  }
+
+  /** Returns how a log entry is drawn. */
+  public static Cell cell(Entry entry) {
+    long term = entry.term().value();
+    return switch (entry.kind()) {
+      case NO_OP -> new Cell(term, "term", "");
+      case CONFIGURATION -> new Cell(term, "note", "new members");
+      case COMMAND -> cell(term, CommandCodec.decode(entry.payload()));
+    };
+  }
+
+  /** Returns how a command is drawn. */
+  public static Cell cell(long term, Command command) {
+    return switch (command) {
+      case Command.InSession _, Command.RetriablePut _, Command.Once _ ->
+          cell(term, command.bare());
+      case Command.Put put -> new Cell(term, "put", put.messages().getFirst().body().text());
+      case Command.Get _, Command.Lease _ -> new Cell(term, "get", "");
+      case Command.CreateTopic _,
+          Command.ChangeSettings _,
+          Command.DeleteTopic _,
+          Command.Acknowledge _,
+          Command.Return _,
+          Command.Extend _,
+          Command.Purge _,
+          Command.Redrive _,
+          Command.RemoveExpired _,
+          Command.ChangeFormat _,
+          Command.OpenSession _,
+          Command.CloseSession _ ->
+          new Cell(term, "note", command.describe());
+    };
+  }
+}

@@ -1,0 +1,344 @@
+package io.mq.node.server.http;
+
+import io.mq.node.server.auth.Caller;
+import io.mq.node.server.auth.DeniedException;
+import io.mq.node.server.auth.ReceivedRequest;
+import io.mq.node.server.tls.Certificates;
+import java.net.InetSocketAddress;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.util.HostPort;
+
+/**
+ * A request as its handler sees it. Valid until the response is sent, and used by one thread at a
+ * time.
+ */
+public final class HttpRequest implements ReceivedRequest {
+
+  private static final Pattern WILDCARD_HOST =
+      Pattern.compile("(?<=//)(0\\.0\\.0\\.0|\\[[0:]+])(?=:)");
+
+  /** All warnings of a response must fit into the headers that servers and proxies allow. */
+  private static final int MAX_WARNING_LENGTH = 600;
+
+  private final Exchange exchange;
+  private final Request jetty;
+  private final RouteTable.Match match;
+  private Map<String, Optional<String>> queryFields;
+
+  HttpRequest(Exchange exchange, Request jetty, RouteTable.Match match) {
+    this.exchange = exchange;
+    this.jetty = jetty;
+    this.match = match;
+  }
+
+  @Override
+  public String method() {
+    return jetty.getMethod();
+  }
+
+  /** Returns the URL at which the client has called this port, perhaps through a proxy. */
+  public String publicUrl() {
+    return PublicUrl.of(isSecure(), this::header);
+  }
+
+  Optional<PortTls> portTls() {
+    return Optional.ofNullable(jetty.getConnectionMetaData().getConnector().getBean(PortTls.class));
+  }
+
+  /** Returns true if the connection uses TLS. */
+  public boolean isSecure() {
+    return jetty.getConnectionMetaData().isSecure();
+  }
+
+  /**
+   * Returns the URL of a node for this client: with TLS, if the client uses that here. Nodes that
+   * know each other by a wildcard address run on one machine, so the client reaches all of them at
+   * the host that it has called.
+   */
+  public String urlOf(String nodeUrl) {
+    String host = HostPort.normalizeHost(Request.getServerName(jetty));
+    return withScheme(WILDCARD_HOST.matcher(nodeUrl).replaceFirst(Matcher.quoteReplacement(host)));
+  }
+
+  /** Returns a URL with TLS, if this request has it. */
+  String withScheme(String url) {
+    return isSecure() ? url.replaceFirst("^http:", "https:") : url;
+  }
+
+  /** Returns the certificate of the client, which the handshake has verified. */
+  public Optional<X509Certificate> clientCertificate() {
+    EndPoint.SslSessionData session =
+        jetty.getConnectionMetaData().getConnection().getEndPoint().getSslSessionData();
+    X509Certificate[] chain = session == null ? null : session.peerCertificates();
+    return chain == null || chain.length == 0 ? Optional.empty() : Optional.of(chain[0]);
+  }
+
+  /** Returns the common name in the {@link #clientCertificate}. */
+  @Override
+  public Optional<String> clientCertificateName() {
+    return clientCertificate().flatMap(Certificates::commonName);
+  }
+
+  @Override
+  public String path() {
+    return jetty.getHttpURI().getPath();
+  }
+
+  @Override
+  public String query() {
+    return jetty.getHttpURI().getQuery();
+  }
+
+  /** Returns the path with the query string, to repeat the request at another node. */
+  public String target() {
+    return jetty.getHttpURI().getPathQuery();
+  }
+
+  /** Returns a parameter that the route's path names, decoded. */
+  public String pathParam(String name) throws ApiException {
+    return match.parameter(name);
+  }
+
+  /** Returns the first value of a parameter in the query string, or null. */
+  public String queryParam(String name) throws ApiException {
+    if (!queryFields().containsKey(name)) {
+      return null;
+    }
+    return queryFields()
+        .get(name)
+        .orElseThrow(
+            () ->
+                ApiException.badRequest("invalid percent-encoding in the query string " + query()));
+  }
+
+  /** Returns the names of all parameters in the query string. */
+  public Set<String> queryNames() {
+    return queryFields().keySet();
+  }
+
+  /** A value that cannot be decoded is empty. It is an error only if the route reads it. */
+  private Map<String, Optional<String>> queryFields() {
+    if (queryFields == null) {
+      queryFields = new LinkedHashMap<>();
+      for (String pair : query() == null ? new String[0] : query().split("&", -1)) {
+        String[] parts = pair.split("=", 2);
+        if (!pair.isEmpty()) {
+          queryFields.putIfAbsent(
+              decode(parts[0]).orElse(parts[0]), decode(parts.length == 2 ? parts[1] : ""));
+        }
+      }
+    }
+    return queryFields;
+  }
+
+  private static Optional<String> decode(String field) {
+    byte[] bytes = field.getBytes(StandardCharsets.UTF_8);
+    return PercentEncoding.field(bytes, 0, bytes.length);
+  }
+
+  /** Returns the {@code Content-Encoding} of the body, unless that says it has none. */
+  public Optional<String> contentEncoding() {
+    return Optional.ofNullable(header("Content-Encoding"))
+        .filter(label -> !label.isBlank() && !label.equalsIgnoreCase("identity"));
+  }
+
+  @Override
+  public String header(String name) {
+    return jetty.getHeaders().get(name);
+  }
+
+  /** Returns a copy of all headers, each with its first value. */
+  public Map<String, String> headers() {
+    Map<String, String> all = new LinkedHashMap<>();
+    jetty.getHeaders().forEach(field -> all.putIfAbsent(field.getName(), field.getValue()));
+    return all;
+  }
+
+  /** Returns the body. It is empty before the handler is called, and once the request waits. */
+  @Override
+  public byte[] body() {
+    return exchange.body();
+  }
+
+  /** Returns who sent the request. Its route's {@link Access} has been checked. */
+  public Caller caller() {
+    return exchange.permit().caller();
+  }
+
+  /**
+   * Checks rights that the route cannot state. If the request waits, they are checked again
+   * whenever the users change.
+   */
+  public void require(Access.Check check) throws DeniedException {
+    exchange.permit().require(check);
+  }
+
+  /** Returns the headers that tell another node who sent the request, besides its own. */
+  Map<String, String> forwardingHeaders() {
+    return exchange.permit().forwardingHeaders();
+  }
+
+  /** Returns true if the client connects from a loopback address. */
+  public boolean isFromLoopback() {
+    return jetty.getConnectionMetaData().getRemoteSocketAddress() instanceof InetSocketAddress from
+        && from.getAddress().isLoopbackAddress();
+  }
+
+  /** Sets an attribute of the WebSocket that this request opens. */
+  public void setAttribute(String name, Object value) {
+    jetty.setAttribute(name, value);
+  }
+
+  /** Sets a header that the response gets even if it is an error. */
+  public void setResponseHeader(String name, String value) {
+    exchange.setResponseHeader(name, value);
+  }
+
+  /**
+   * Adds a {@code Warning} header, for a request that is served although it looks like a mistake.
+   *
+   * @param text in ASCII, without quotes
+   * @param names from the request, which are percent-encoded
+   */
+  public void warn(String text, Collection<String> names) {
+    StringBuilder warning = new StringBuilder(text);
+    String separator = ": ";
+    for (String name : names) {
+      String encoded = URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
+      warning.append(separator);
+      if (warning.length() + encoded.length() > MAX_WARNING_LENGTH) {
+        warning.append("...");
+        break;
+      }
+      warning.append(encoded);
+      separator = ", ";
+    }
+    exchange.addResponseHeader("Warning", "299 - \"" + warning + "\"");
+  }
+
+  /**
+   * Counts another operation of this request as in flight, until the response is ready.
+   *
+   * @throws ApiException BUSY or STOPPING if it is not admitted
+   */
+  public void admitOneMore() throws ApiException {
+    exchange.enterFlight();
+  }
+
+  /** Returns the error with which this request would end if its handler threw {@code failure}. */
+  public ApiException explain(Exception failure) {
+    return exchange.explain(failure);
+  }
+
+  /**
+   * Reports one of several operations to the metrics, which then do not count the request itself.
+   *
+   * @param route the operation's standalone route, or null if it has none
+   * @param failure null if it succeeded
+   */
+  public void reportOperation(Route route, ApiException failure) {
+    exchange.reportOperation(route, failure == null ? null : ErrorResponses.codeOf(failure).name());
+  }
+
+  /** Returns the memory of this request, in which to reserve that of the response. */
+  public Transfer memory() {
+    return exchange.transfer();
+  }
+
+  /** Returns the cheapest executor to complete a response on. Its tasks must not block. */
+  public Executor selector() {
+    return exchange.port().selector();
+  }
+
+  /** Runs a task that may block on a virtual thread. */
+  public <T> CompletableFuture<T> onThread(Callable<T> task) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    exchange
+        .port()
+        .threads()
+        .execute(
+            () -> {
+              try {
+                result.complete(task.call());
+              } catch (Exception | Error e) {
+                result.completeExceptionally(e);
+              }
+            });
+    return result;
+  }
+
+  /**
+   * Like {@link #onThread}, but first waits for the request's turn, unless it has it. The turn
+   * lasts until the response, {@link #startWaiting} or {@link #endTurn}. A request that gets none
+   * is {@linkplain ApiException#isThrottled throttled}.
+   *
+   * @param kind requests of one client and kind wait behind each other, and others pass them
+   */
+  public <T> CompletableFuture<T> inTurn(Object kind, Supplier<CompletableFuture<T>> task)
+      throws ApiException {
+    // The response ends the turn on the selector's thread. The threads can thus not outrun the
+    // selector, and take the processors that it needs for all other clients.
+    return exchange
+        .awaitTurn(kind)
+        .thenComposeAsync(_ -> task.get(), exchange.port().threads())
+        .whenCompleteAsync((_, _) -> {}, selector());
+  }
+
+  ConnectionLimit connections() {
+    return exchange.port().limits().connections();
+  }
+
+  /** Gives up the turn before a wait that keeps the request's body. */
+  public void endTurn() {
+    exchange.endTurn();
+  }
+
+  /**
+   * Asks whether the request may keep its connection for a long wait. If not, it should be served
+   * if that is possible at once, and otherwise fail with {@link #noRoomToWait}.
+   */
+  public boolean tryWait() {
+    return exchange.tryWait();
+  }
+
+  /** Returns the refusal of a request that would have to wait, but may not. */
+  public ApiException noRoomToWait() {
+    return exchange.noRoomToWait();
+  }
+
+  /**
+   * Begins a wait that may be long. From now on the request is not in flight, holds no memory, and
+   * ends if the client closes its half of the connection. Call this at most once.
+   *
+   * @return completes if the client disconnects or loses its rights, on a thread that must not
+   *     block
+   */
+  public CompletableFuture<Void> startWaiting() {
+    return exchange.startWaiting();
+  }
+
+  /** Like {@link #startWaiting}, but the request keeps its body and may be repeated. */
+  public CompletableFuture<Void> watchForDisconnect() {
+    return exchange.watchForDisconnect();
+  }
+
+  /** Runs a task when the response has been sent or has failed. The task must not block. */
+  public void whenEnded(Runnable task) {
+    exchange.whenEnded(task);
+  }
+}

@@ -1,0 +1,48 @@
+package io.mq.node.server.http;
+
+import io.mq.shared.wire.ErrorCode;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/** Limits the requests in flight, and rejects all once the node is stopping. Thread-safe. */
+public final class InFlightLimit {
+
+  private final int max;
+  private final Semaphore permits;
+  private volatile boolean stopping;
+
+  InFlightLimit(int max) {
+    this.max = max;
+    this.permits = new Semaphore(max);
+  }
+
+  /**
+   * Admits a request, which must then call {@link #release}.
+   *
+   * @throws ApiException BUSY or STOPPING if it is not admitted
+   */
+  public void acquire() throws ApiException {
+    boolean acquired = permits.tryAcquire();
+    // Checked after tryAcquire: either this sees stopping, or drain() waits for the permit.
+    if (stopping) {
+      if (acquired) {
+        permits.release();
+      }
+      throw new ApiException(ErrorCode.STOPPING, "this node is stopping");
+    }
+    if (!acquired) {
+      throw new ApiException(ErrorCode.BUSY, "too many requests in flight; the limit is " + max);
+    }
+  }
+
+  /** Ends a request that was admitted. */
+  public void release() {
+    permits.release();
+  }
+
+  /** Rejects new requests and waits for those in flight. Returns false on timeout. */
+  public boolean drain(long timeoutMillis) throws InterruptedException {
+    stopping = true;
+    return permits.tryAcquire(max, timeoutMillis, TimeUnit.MILLISECONDS);
+  }
+}

@@ -1,0 +1,61 @@
+package io.mq.node.server.http;
+
+import io.javalin.config.JavalinConfig;
+import io.javalin.http.Context;
+import io.javalin.http.HandlerType;
+import io.javalin.http.HttpResponseException;
+import java.util.List;
+import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.util.Callback;
+
+/** Gives Javalin the routes that are not hot, the WebSockets, and the requests without a route. */
+final class JavalinRoutes {
+
+  private final RouteTable table;
+  private final Exchange.Port port;
+
+  JavalinRoutes(RouteTable table, Exchange.Port port) {
+    this.table = table;
+    this.port = port;
+  }
+
+  void install(List<Route> routes, JavalinConfig config) {
+    for (Route route : routes) {
+      if (route.serving() instanceof Route.Serving.WebSocket socket) {
+        config.jetty.modifyWebSocketServletFactory(
+            factory -> {
+              factory.setMaxBinaryMessageSize(socket.maxMessageBytes());
+              factory.setIdleTimeout(socket.idleTimeout());
+            });
+        config.routes.wsBeforeUpgrade(route.path(), this::beforeUpgrade);
+        config.routes.ws(route.path(), socket.listeners());
+      }
+      if (!(route.serving() instanceof Route.Serving.Hot)) {
+        HandlerType method = HandlerType.findOrCreate(route.method().name());
+        config.routes.addHttpHandler(method, route.path(), this::serve);
+      }
+    }
+    // Javalin would answer HEAD by itself, without any check.
+    config.routes.head("*", this::serve);
+    config.routes.exception(HttpResponseException.class, (_, ctx) -> serve(ctx));
+  }
+
+  private void beforeUpgrade(Context ctx) {
+    serve(ctx);
+    if (ctx.statusCode() != HttpStatus.SWITCHING_PROTOCOLS_101) {
+      ctx.skipRemainingHandlers();
+    }
+  }
+
+  /** Returns when the response has been sent or has failed. */
+  private void serve(Context ctx) {
+    ServletContextRequest request = ServletContextRequest.getServletContextRequest(ctx.req());
+    String method = request.getMethod();
+    String path = request.getHttpURI().getPath();
+    RouteTable.Match match = table.find(method, path).orElseGet(() -> table.missing(method, path));
+    Callback.Completable done = new Callback.Completable();
+    new Exchange(port, match, request, request.getServletContextResponse(), done).start();
+    done.exceptionally(_ -> null).join(); // A failure has closed the connection.
+  }
+}

@@ -1,0 +1,88 @@
+package io.mq.node.server.loop;
+
+import io.mq.node.queue.command.BodyRef;
+import io.mq.node.queue.command.StoredMessage;
+import io.mq.node.replica.snapshot.SnapshotFiles;
+import io.mq.node.storage.snapshot.KeptDamagedException;
+import io.mq.node.storage.snapshot.KeptEntries;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Reads the bodies of older messages on its own thread. The limit on pending requests also limits
+ * the reads that wait.
+ */
+final class BodyReader {
+
+  private final KeptEntries entries;
+  private final ExecutorService thread;
+  private volatile Thread.UncaughtExceptionHandler onThreadDeath;
+  private volatile boolean isClosed;
+
+  /** Creates the reader. */
+  BodyReader(String name, KeptEntries entries) {
+    this.entries = entries;
+    this.thread =
+        Executors.newSingleThreadExecutor(
+            job -> {
+              Thread created = Thread.ofPlatform().name(name + "-bodies").unstarted(job);
+              created.setUncaughtExceptionHandler(onThreadDeath);
+              return created;
+            });
+  }
+
+  /** Starts the thread now, because the host may refuse one later. */
+  void start() {
+    thread.execute(() -> {});
+  }
+
+  void onThreadDeath(Thread.UncaughtExceptionHandler handler) {
+    onThreadDeath = handler;
+  }
+
+  /**
+   * Reads bodies whose entries are kept now. Waits for the repair of a damaged file.
+   *
+   * @param whenRead called on the reader's thread; with an empty list if the repair takes too long
+   */
+  void read(List<BodyRef> bodies, Consumer<List<StoredMessage>> whenRead) {
+    KeptEntries.View kept = entries.view();
+    thread.execute(() -> read(kept, bodies, whenRead, 1));
+  }
+
+  private void read(
+      KeptEntries.View kept,
+      List<BodyRef> bodies,
+      Consumer<List<StoredMessage>> whenRead,
+      int attempt) {
+    if (isClosed) {
+      kept.close();
+      return;
+    }
+    List<StoredMessage> read = List.of();
+    try {
+      read = SnapshotFiles.readMessages(kept, bodies);
+    } catch (KeptDamagedException e) {
+      if (attempt < SnapshotFiles.MAX_READS) {
+        // Other reads go on meanwhile.
+        CompletableFuture.delayedExecutor(
+                SnapshotFiles.REREAD_MILLIS, TimeUnit.MILLISECONDS, thread)
+            .execute(() -> read(kept, bodies, whenRead, attempt + 1));
+        return;
+      }
+    }
+    kept.close();
+    whenRead.accept(read);
+  }
+
+  /** Finishes the current read and drops the others. */
+  void close() throws InterruptedException {
+    isClosed = true;
+    thread.shutdown(); // Does not interrupt the read, which would fail like one of a broken disk.
+    thread.awaitTermination(1, TimeUnit.MINUTES);
+  }
+}

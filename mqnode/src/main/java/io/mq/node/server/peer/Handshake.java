@@ -1,0 +1,303 @@
+package io.mq.node.server.peer;
+
+import io.mq.node.replica.link.MemberAddress;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.Formats;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Mutual authentication of two nodes when a connection opens. It adds no round trip to the
+ * WebSocket upgrade.
+ *
+ * <ol>
+ *   <li>The dialer sends its node id, its address, the incarnation of its data directory, the node
+ *       id that it wants to reach, the cluster id, the version with its formats, the purpose of the
+ *       connection, a fresh nonce, and an HMAC-SHA256 of all these keyed with the cluster secret.
+ *   <li>The server answers with a nonce of its own (the challenge) and an HMAC over all of the
+ *       above.
+ *   <li>The first message of the dialer is another HMAC over the same data. Until it arrives, the
+ *       server neither delivers nor sends anything. A replayed handshake therefore fails: it
+ *       answers an old challenge.
+ * </ol>
+ *
+ * <p>A dialer that has moved also sends its new URLs. They have an HMAC of their own, because
+ * release 0.2 does not know them and must still accept the first one.
+ *
+ * <p>A dialer with several secrets, as during a rotation, sends the HMACs for all but the first in
+ * one more header. The server picks a secret that both have, and the dialer sees from the answer
+ * which one that is.
+ *
+ * <p>Each side also sends the greeting of its data directory, the server even with a refusal. For
+ * the same reason it has HMACs of its own, one for each secret of its sender.
+ *
+ * <p>Without TLS, an attacker who can modify the traffic between two nodes can take over an
+ * established link. Thread-safe.
+ */
+final class Handshake {
+
+  static final String NODE = "Mq-Node";
+  static final String URL = "Mq-Url";
+  static final String INCARNATION = "Mq-Incarnation";
+  static final String PEER = "Mq-Peer";
+  static final String CLUSTER = "Mq-Cluster";
+  static final String VERSION = "Mq-Protocol";
+  static final String CHANNEL = "Mq-Channel";
+  static final String NONCE = "Mq-Nonce";
+  static final String PROOF = "Mq-Proof";
+  static final String OTHER_PROOFS = "Mq-Other-Proofs";
+  static final String CHALLENGE = "Mq-Challenge";
+  static final String MOVED = "Mq-Moved";
+  static final String STORAGE = "Mq-Storage";
+  static final String DIGESTS = "Mq-Digests";
+
+  private static final int NONCE_BYTES = 16;
+  private static final String NO_SECRET = "none";
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  /** The claims of a dialer. A field is null if its header was missing. */
+  record Hello(
+      String node,
+      String url,
+      String incarnation,
+      String peer,
+      String cluster,
+      String version,
+      String channel,
+      String nonce,
+      String proof,
+      String otherProofs) {
+
+    Hello withProofs(String first, String others) {
+      return new Hello(
+          node, url, incarnation, peer, cluster, version, channel, nonce, first, others);
+    }
+
+    /** Returns true if the expected proof is {@code first} or one of the others. */
+    private boolean proves(String expected, String first) {
+      return isSame(expected, first)
+          || (otherProofs != null
+              && Stream.of(otherProofs.split(" ")).anyMatch(other -> isSame(expected, other)));
+    }
+  }
+
+  /**
+   * Why a dialer is refused.
+   *
+   * @param unauthenticated true if it failed to prove that it knows the cluster secret; false if it
+   *     is authentic but misconfigured
+   */
+  record Refusal(boolean unauthenticated, String reason) {}
+
+  private final PeerIdentity self;
+  private final List<String> secrets;
+
+  Handshake(PeerIdentity self) {
+    this.self = self;
+    this.secrets = self.secrets().isEmpty() ? List.of(NO_SECRET) : self.secrets();
+  }
+
+  /** Creates the signed claims for opening a connection to {@code peer}. */
+  Hello hello(NodeId peer, Channel channel) {
+    Hello unsigned =
+        new Hello(
+            self.node().toString(),
+            self.url(),
+            self.incarnation(),
+            peer.toString(),
+            self.clusterId(),
+            self.formats().get().version(),
+            channel.word(),
+            nonce(),
+            null,
+            null);
+    List<String> others = new ArrayList<>();
+    for (String secret : secrets.subList(1, secrets.size())) {
+      others.add(proof(secret, "dial", unsigned, ""));
+      self.moved().get().ifPresent(to -> others.add(proof(secret, "moved", unsigned, to.text())));
+    }
+    return unsigned.withProofs(
+        proof(secrets.getFirst(), "dial", unsigned, ""),
+        others.isEmpty() ? null : String.join(" ", others));
+  }
+
+  /**
+   * Verifies the claims of a dialer. Returns empty if they are accepted.
+   *
+   * @param fromLoopback whether the connection comes from a loopback address
+   */
+  Optional<Refusal> refuse(Hello hello, boolean fromLoopback) {
+    // Checked first, because other versions may compute the proof differently.
+    Formats formats = self.formats().get();
+    if (Formats.parse(hello.version()).filter(formats::overlap).isEmpty()) {
+      return misconfigured(
+          self.node()
+              + " runs mq "
+              + formats.version()
+              + " and "
+              + hello.node()
+              + " runs "
+              + hello.version()
+              + ", which do not work together; run the newer version on both");
+    }
+    if (self.secrets().isEmpty()) {
+      if (!fromLoopback) {
+        return unauthenticated(
+            "this node has no cluster secret and accepts peers from loopback addresses only");
+      }
+    } else if (sharedSecret(hello).isEmpty()) {
+      return unauthenticated("the proof of the cluster secret is missing or wrong");
+    }
+    if (!self.clusterId().equals(hello.cluster())) {
+      return misconfigured("this is cluster " + self.clusterId() + ", not " + hello.cluster());
+    }
+    if (Channel.of(hello.channel()).isEmpty()) {
+      return misconfigured("no connection is for " + hello.channel());
+    }
+    if (!self.node().toString().equals(hello.peer())) {
+      return misconfigured("this is " + self.node() + ", not " + hello.peer());
+    }
+    Optional<NodeId> node = hello.node() == null ? Optional.empty() : NodeId.parse(hello.node());
+    if (node.isEmpty() || node.get().equals(self.node())) {
+      return misconfigured("no peer of " + self.node() + " is called " + hello.node());
+    }
+    if (hello.url() == null || !hello.url().matches("https?://[^\\s/]+")) {
+      return misconfigured("expected the address of the peer; got " + hello.url());
+    }
+    if (hello.incarnation() == null || !hello.incarnation().matches("[0-9a-f]{1,16}")) {
+      return misconfigured("a peer says which data directory it has; got " + hello.incarnation());
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the signed new address of this node, if it has moved. */
+  Optional<String> announce(Hello hello) {
+    return self.moved()
+        .get()
+        .map(MemberAddress::text)
+        .map(text -> proof(secrets.getFirst(), "moved", hello, text) + " " + text);
+  }
+
+  /** Returns the address in a dialer's announcement; empty if that is null or not authentic. */
+  Optional<MemberAddress> announced(Hello hello, String announcement) {
+    String[] parts = announcement == null ? new String[0] : announcement.split(" ", 2);
+    return parts.length == 2 && hello.proves(serverProof("moved", hello, parts[1]), parts[0])
+        ? MemberAddress.parse(parts[1])
+        : Optional.empty();
+  }
+
+  /** Signs a greeting for the connection that {@code hello} opens. */
+  String signGreeting(Hello hello, boolean ofDialer, String greeting) {
+    return String.join(",", greetingProofs(hello, ofDialer, greeting)) + " " + greeting;
+  }
+
+  /** Returns the greeting in a header; empty if that is null or not authentic. */
+  Optional<String> greeting(Hello hello, boolean ofDialer, String header) {
+    String[] parts = header == null ? new String[0] : header.split(" ", 2);
+    if (parts.length < 2) {
+      return Optional.empty();
+    }
+    boolean isAuthentic =
+        self.secrets().isEmpty()
+            || greetingProofs(hello, ofDialer, parts[1]).stream()
+                .anyMatch(
+                    own -> Stream.of(parts[0].split(",")).anyMatch(given -> isSame(own, given)));
+    return isAuthentic ? Optional.of(parts[1]) : Optional.empty();
+  }
+
+  private List<String> greetingProofs(Hello hello, boolean ofDialer, String greeting) {
+    String side = ofDialer ? "greet" : "greet back";
+    return secrets.stream().map(secret -> proof(secret, side, hello, greeting)).toList();
+  }
+
+  /** Returns a fresh random nonce. */
+  static String nonce() {
+    byte[] random = new byte[NONCE_BYTES];
+    RANDOM.nextBytes(random);
+    return HexFormat.of().formatHex(random);
+  }
+
+  /** Returns the proof that the server knows the cluster secret. */
+  String answer(Hello hello, String challenge) {
+    return serverProof("serve", hello, challenge);
+  }
+
+  /**
+   * Returns the first message of the dialer, which proves that the handshake is not a replay; empty
+   * unless {@code answer} proves that the server knows a cluster secret.
+   */
+  Optional<String> confirm(Hello hello, String challenge, String answer) {
+    return secrets.stream()
+        .filter(
+            secret ->
+                self.secrets().isEmpty()
+                    || isSame(proof(secret, "serve", hello, challenge), answer))
+        .findFirst()
+        .map(secret -> proof(secret, "confirm", hello, challenge));
+  }
+
+  /** Returns the first message that the server expects. */
+  String confirmation(Hello hello, String challenge) {
+    return serverProof("confirm", hello, challenge);
+  }
+
+  /** Compares two proofs in constant time. */
+  static boolean isSame(String expected, String proof) {
+    return proof != null
+        && MessageDigest.isEqual(
+            expected.getBytes(StandardCharsets.UTF_8), proof.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static Optional<Refusal> unauthenticated(String reason) {
+    return Optional.of(new Refusal(true, reason));
+  }
+
+  private static Optional<Refusal> misconfigured(String reason) {
+    return Optional.of(new Refusal(false, reason));
+  }
+
+  private Optional<String> sharedSecret(Hello hello) {
+    return secrets.stream()
+        .filter(secret -> hello.proves(proof(secret, "dial", hello, ""), hello.proof()))
+        .findFirst();
+  }
+
+  /** A server without a secret accepts dialers with which it shares none. */
+  private String serverProof(String side, Hello hello, String challenge) {
+    return proof(sharedSecret(hello).orElse(secrets.getFirst()), side, hello, challenge);
+  }
+
+  private static String proof(String secret, String side, Hello hello, String challenge) {
+    String signed =
+        String.join(
+            "\n",
+            "mq-link",
+            side,
+            hello.node(),
+            hello.url(),
+            hello.incarnation(),
+            hello.peer(),
+            hello.cluster(),
+            hello.version(),
+            hello.channel(),
+            hello.nonce(),
+            challenge);
+    try {
+      Mac mac = Mac.getInstance("HmacSHA256");
+      byte[] key = secret.getBytes(StandardCharsets.UTF_8);
+      mac.init(new SecretKeySpec(key, "HmacSHA256"));
+      return HexFormat.of().formatHex(mac.doFinal(signed.getBytes(StandardCharsets.UTF_8)));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every Java runtime has HmacSHA256", e);
+    }
+  }
+}

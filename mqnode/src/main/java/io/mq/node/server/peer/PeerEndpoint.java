@@ -1,0 +1,442 @@
+package io.mq.node.server.peer;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.javalin.websocket.WsBinaryMessageContext;
+import io.javalin.websocket.WsContext;
+import io.mq.node.replica.link.Greeter;
+import io.mq.node.replica.link.LinkEvents;
+import io.mq.node.replica.link.MemberAddress;
+import io.mq.node.replica.link.Receiver;
+import io.mq.node.server.http.ApiException;
+import io.mq.node.server.http.ErrorResponses;
+import io.mq.node.server.http.HttpRequest;
+import io.mq.node.server.http.HttpResponse;
+import io.mq.node.server.http.Route;
+import io.mq.node.server.tls.Certificates;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.ErrorCode;
+import io.mq.shared.wire.Formats;
+import io.mq.shared.wire.Headers;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.eclipse.jetty.websocket.api.Callback;
+import org.eclipse.jetty.websocket.api.Session;
+
+/**
+ * Accepts connections from peers on {@code /raft} of the peer port. A peer is authenticated before
+ * the WebSocket upgrade, and counts as connected once its first message has answered the challenge.
+ * Thread-safe.
+ */
+public final class PeerEndpoint {
+
+  /** The path that peers connect to. */
+  public static final String PATH = "/raft";
+
+  /** Decides which authenticated peers may connect. Thread-safe. */
+  public interface Authorizer {
+
+    /**
+     * Checks a peer that wants to connect.
+     *
+     * @param incarnation of the peer's data directory, in hexadecimal
+     * @param greeting see {@link Greeter}; a peer of an earlier release sends none
+     * @throws ApiException if it may not connect
+     */
+    void authorize(NodeId peer, String incarnation, Optional<String> greeting) throws ApiException;
+
+    /** Returns the greeting for a peer that has been checked, whether it may connect or not. */
+    default Optional<String> greet(NodeId peer) {
+      return Optional.empty();
+    }
+
+    /** Returns true if a connected peer may stay connected under the current configuration. */
+    boolean isAuthorized(NodeId peer);
+
+    /** Receives the new addresses of all connected peers that have moved, after any change. */
+    default void moved(SortedMap<NodeId, MemberAddress> addresses) {}
+
+    /** Returns the URL of a peer, if this node knows one. */
+    default Optional<String> url(NodeId peer) {
+      return Optional.empty();
+    }
+  }
+
+  /** Called when peers open and close their links to this node. */
+  public interface PeerListener {
+
+    /** Called after a peer has connected; {@code url} is where other nodes reach it. */
+    void peerConnected(NodeId peer, String url);
+
+    /** Called after the connection of a peer has closed. */
+    void peerDisconnected(NodeId peer);
+  }
+
+  private static final String VERIFIED_PEER = "mq-peer";
+  private static final String PEER_URL = "mq-peer-url";
+  private static final String MOVED_TO = "mq-moved-to";
+  private static final String PEER_FORMAT = "mq-peer-format";
+  private static final String CHANNEL = "mq-channel";
+
+  private static final String CONFIRMATION = "mq-confirmation";
+  private static final String CONFIRMED = "mq-confirmed";
+
+  /** Timeout for the first message of a peer. */
+  private static final int CONFIRM_MILLIS = 2_000;
+
+  private static final int MAX_CONFIRMATION_BYTES = 1 << 10;
+
+  /** Fits a full batch, or a single entry with the largest allowed body. */
+  private static final int MAX_MESSAGE_BYTES = 16 << 20;
+
+  /** Must exceed the ping interval of {@link PeerLinks}. */
+  private static final Duration IDLE = Duration.ofSeconds(20);
+
+  private final Authorizer authorizer;
+  private final Handshake handshake;
+  private final PeerListener peers;
+  private final LinkEvents events;
+  private final Receiver pieces;
+  private final Consumer<String> log;
+  private final Map<NodeId, InboundConnection> links = new ConcurrentHashMap<>();
+  private final Map<NodeId, InboundConnection> snapshots = new ConcurrentHashMap<>();
+
+  /**
+   * Creates an endpoint for peers that know the cluster secret.
+   *
+   * @param peers called before {@code events}
+   * @param events receives link events and messages
+   * @param pieces receives snapshot pieces
+   * @param log receives a line when a peer connects, disconnects or is refused
+   */
+  public PeerEndpoint(
+      PeerIdentity self,
+      Authorizer authorizer,
+      PeerListener peers,
+      LinkEvents events,
+      Receiver pieces,
+      Consumer<String> log) {
+    this.authorizer = authorizer;
+    this.peers = peers;
+    this.handshake = new Handshake(self);
+    this.events = events;
+    this.pieces = pieces;
+    this.log = log;
+  }
+
+  /** Returns the route to which peers connect. */
+  public List<Route> routes() {
+    Route.Serving socket =
+        new Route.Serving.WebSocket(
+            MAX_MESSAGE_BYTES,
+            IDLE,
+            link -> {
+              link.onConnect(this::opened);
+              link.onBinaryMessage(this::received);
+              link.onClose(this::closed);
+              link.onError(this::closed);
+            });
+    // The handler authenticates: its answer to the peer's proof is a part of the handshake.
+    return List.of(
+        new Route(
+            Route.Method.GET,
+            PATH,
+            ErrorResponses.OPEN_API,
+            0,
+            Route.Admission.EXEMPT,
+            socket,
+            Route.Handler.blocking(this::admit)));
+  }
+
+  /**
+   * Sends a message without blocking, or drops it. Returns false if {@code to} is not connected.
+   */
+  public boolean send(NodeId to, ByteBuffer message) {
+    return send(links, to, message);
+  }
+
+  /** Acknowledges a snapshot piece. The acknowledgement may be lost. */
+  public void answerPiece(NodeId to, ByteBuffer message) {
+    send(snapshots, to, message);
+  }
+
+  private static boolean send(
+      Map<NodeId, InboundConnection> connections, NodeId to, ByteBuffer message) {
+    InboundConnection connection = connections.get(to);
+    if (connection == null) {
+      return false;
+    }
+    connection.send(message);
+    return true;
+  }
+
+  /** Returns true if {@code peer} has a link to this node. */
+  public boolean isConnected(NodeId peer) {
+    return links.containsKey(peer);
+  }
+
+  /** Closes the link of {@code peer} abruptly, if it has one. */
+  public void reset(NodeId peer) {
+    reset(links, peer);
+  }
+
+  /** Closes the connection on which {@code peer} sends snapshots, if it has one. */
+  public void resetSnapshots(NodeId peer) {
+    reset(snapshots, peer);
+  }
+
+  private static void reset(Map<NodeId, InboundConnection> connections, NodeId peer) {
+    InboundConnection connection = connections.get(peer);
+    if (connection != null) {
+      connection.disconnect();
+    }
+  }
+
+  /** Disconnects peers that are no longer authorized. */
+  public void disconnectRemoved() {
+    disconnectRemoved(links);
+    disconnectRemoved(snapshots);
+  }
+
+  private void disconnectRemoved(Map<NodeId, InboundConnection> connections) {
+    connections.forEach(
+        (peer, connection) -> {
+          if (!authorizer.isAuthorized(peer)) {
+            connection.disconnect();
+          }
+        });
+  }
+
+  private HttpResponse admit(HttpRequest request) throws ApiException {
+    Handshake.Hello hello = hello(request);
+    // Without a node id there is nothing to verify. Answers alike with and without a cluster
+    // secret.
+    Optional<Handshake.Refusal> refusal =
+        hello.node() == null
+            ? Optional.of(new Handshake.Refusal(true, "missing header " + Handshake.NODE))
+            : handshake.refuse(hello, request.isFromLoopback());
+    if (refusal.isPresent()) {
+      Handshake.Refusal no = refusal.get();
+      request.setResponseHeader(Headers.REASON, no.reason());
+      throw new ApiException(
+          no.unauthenticated() ? ErrorCode.UNAUTHORIZED : ErrorCode.BAD_REQUEST, no.reason());
+    }
+    NodeId peer = NodeId.parse(hello.node()).orElseThrow();
+    Optional<MemberAddress> moved = handshake.announced(hello, request.header(Handshake.MOVED));
+    try {
+      if (request.isSecure()) {
+        requireCertificate(
+            request,
+            peer,
+            moved.map(MemberAddress::peerUrl).or(() -> authorizer.url(peer)).orElse(hello.url()));
+      }
+      authorizer.authorize(
+          peer,
+          hello.incarnation(),
+          handshake.greeting(hello, true, request.header(Handshake.STORAGE)));
+    } catch (ApiException no) {
+      request.setResponseHeader(Headers.REASON, no.getMessage());
+      throw no;
+    } finally {
+      authorizer
+          .greet(peer)
+          .ifPresent(
+              text ->
+                  request.setResponseHeader(
+                      Handshake.STORAGE, handshake.signGreeting(hello, false, text)));
+    }
+    if (request.header("Sec-WebSocket-Version") == null) {
+      throw ApiException.badRequest(PATH + " accepts WebSocket connections only");
+    }
+    request.setAttribute(VERIFIED_PEER, peer);
+    request.setAttribute(PEER_URL, hello.url());
+    moved.ifPresent(address -> request.setAttribute(MOVED_TO, address));
+    request.setAttribute(PEER_FORMAT, Formats.parse(hello.version()).orElseThrow().newest());
+    request.setAttribute(Handshake.DIGESTS, request.header(Handshake.DIGESTS) != null);
+    request.setAttribute(CHANNEL, Channel.of(hello.channel()).orElseThrow());
+    String challenge = Handshake.nonce();
+    request.setAttribute(CONFIRMATION, handshake.confirmation(hello, challenge));
+    return HttpResponse.empty(101)
+        .header(Handshake.CHALLENGE, challenge)
+        .header(Handshake.PROOF, handshake.answer(hello, challenge));
+  }
+
+  private static Handshake.Hello hello(HttpRequest request) {
+    return new Handshake.Hello(
+        request.header(Handshake.NODE),
+        request.header(Handshake.URL),
+        request.header(Handshake.INCARNATION),
+        request.header(Handshake.PEER),
+        request.header(Handshake.CLUSTER),
+        request.header(Handshake.VERSION),
+        request.header(Handshake.CHANNEL),
+        request.header(Handshake.NONCE),
+        request.header(Handshake.PROOF),
+        request.header(Handshake.OTHER_PROOFS));
+  }
+
+  /** The handshake has verified the certificate, but cannot know whose name it must have. */
+  private static void requireCertificate(HttpRequest request, NodeId peer, String url)
+      throws ApiException {
+    if (request.clientCertificate().filter(own -> Certificates.isFor(own, url)).isEmpty()) {
+      throw new ApiException(
+          ErrorCode.UNAUTHORIZED,
+          peer + " needs a certificate from a CA that this node trusts, for the host of " + url);
+    }
+  }
+
+  private void opened(WsContext link) {
+    link.session.setMaxBinaryMessageSize(MAX_CONFIRMATION_BYTES);
+    CompletableFuture.delayedExecutor(CONFIRM_MILLIS, TimeUnit.MILLISECONDS)
+        .execute(
+            () -> {
+              if (!isCurrent(link)) {
+                link.session.disconnect();
+              }
+            });
+  }
+
+  private void received(WsBinaryMessageContext message) {
+    if (message.attribute(CONFIRMED) != null) {
+      receiver(message).received(peerOf(message), copy(message.data()));
+    } else if (Handshake.isSame(
+        message.attribute(CONFIRMATION), UTF_8.decode(message.data()).toString())) {
+      message.attribute(CONFIRMED, true);
+      message.session.setMaxBinaryMessageSize(MAX_MESSAGE_BYTES);
+      connected(message);
+    } else {
+      message.session.disconnect();
+    }
+  }
+
+  private void connected(WsContext link) {
+    NodeId peer = peerOf(link);
+    Channel channel = channelOf(link);
+    InboundConnection now = new InboundConnection(link);
+    InboundConnection before = connections(channel).put(peer, now);
+    if (before != null) {
+      // The peer has reconnected, so the end of the old connection is not reported.
+      before.disconnect();
+    } else {
+      log.accept(channel.title() + " from " + peer + " up");
+    }
+    if (channel == Channel.LINK) {
+      reportMoves();
+      peers.peerConnected(peer, link.attribute(PEER_URL));
+      events.supports(peer, link.<Integer>attribute(PEER_FORMAT));
+      if (link.<Boolean>attribute(Handshake.DIGESTS)) {
+        events.wantsDigests(peer);
+      }
+      events.linkUp(peer);
+    }
+  }
+
+  private void closed(WsContext link) {
+    NodeId peer = peerOf(link);
+    Channel channel = channelOf(link);
+    InboundConnection connection = connections(channel).get(peer);
+    if (!isCurrent(link) || !connections(channel).remove(peer, connection)) {
+      return;
+    }
+    log.accept(channel.title() + " from " + peer + " down");
+    if (channel == Channel.LINK) {
+      reportMoves();
+      peers.peerDisconnected(peer);
+      events.linkDown(peer);
+    }
+  }
+
+  /** Synchronized, so that the last report is of the last change. */
+  private synchronized void reportMoves() {
+    SortedMap<NodeId, MemberAddress> addresses = new TreeMap<>();
+    links.forEach((peer, link) -> link.movedTo.ifPresent(address -> addresses.put(peer, address)));
+    authorizer.moved(addresses);
+  }
+
+  private boolean isCurrent(WsContext link) {
+    InboundConnection connection = connections(channelOf(link)).get(peerOf(link));
+    return connection != null && connection.isOf(link);
+  }
+
+  private Map<NodeId, InboundConnection> connections(Channel channel) {
+    return switch (channel) {
+      case LINK -> links;
+      case SNAPSHOT -> snapshots;
+    };
+  }
+
+  private Receiver receiver(WsContext link) {
+    return switch (channelOf(link)) {
+      case LINK -> events;
+      case SNAPSHOT -> pieces;
+    };
+  }
+
+  private static Channel channelOf(WsContext link) {
+    Channel channel = link.attribute(CHANNEL);
+    if (channel == null) {
+      throw new IllegalStateException("connection without a channel");
+    }
+    return channel;
+  }
+
+  private static NodeId peerOf(WsContext link) {
+    NodeId peer = link.attribute(VERIFIED_PEER);
+    if (peer == null) {
+      throw new IllegalStateException("connection without a verified peer");
+    }
+    return peer;
+  }
+
+  private static ByteBuffer copy(ByteBuffer message) {
+    ByteBuffer copy = ByteBuffer.allocate(message.remaining());
+    return copy.put(message).flip();
+  }
+
+  /** A connection opened by a peer, with a bounded send queue. Thread-safe. */
+  private static final class InboundConnection {
+
+    private final WsContext link;
+    private final Optional<MemberAddress> movedTo;
+    private final AtomicLong queuedBytes = new AtomicLong();
+
+    InboundConnection(WsContext link) {
+      this.link = link;
+      this.movedTo = Optional.ofNullable(link.attribute(MOVED_TO));
+    }
+
+    boolean isOf(WsContext other) {
+      return link.equals(other);
+    }
+
+    /**
+     * Queues a message without blocking. Drops it if the queue is full or the connection closed.
+     */
+    void send(ByteBuffer message) {
+      int bytes = message.remaining();
+      Session session = link.session;
+      if (queuedBytes.addAndGet(bytes) > Channel.MAX_QUEUED_BYTES || !session.isOpen()) {
+        queuedBytes.addAndGet(-bytes);
+        return;
+      }
+      session.sendBinary(
+          message.duplicate(),
+          Callback.from(
+              () -> queuedBytes.addAndGet(-bytes), failed -> queuedBytes.addAndGet(-bytes)));
+    }
+
+    void disconnect() {
+      link.session.disconnect();
+    }
+  }
+}

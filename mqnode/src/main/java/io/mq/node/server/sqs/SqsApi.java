@@ -1,0 +1,191 @@
+package io.mq.node.server.sqs;
+
+import static io.mq.node.server.http.Route.Method.GET;
+import static io.mq.node.server.http.Route.Method.POST;
+
+import io.mq.node.server.api.LongPolling;
+import io.mq.node.server.api.ReplicaClient;
+import io.mq.node.server.auth.Authenticator;
+import io.mq.node.server.auth.DeniedException;
+import io.mq.node.server.auth.Signature;
+import io.mq.node.server.http.Access;
+import io.mq.node.server.http.ApiException;
+import io.mq.node.server.http.ErrorResponses;
+import io.mq.node.server.http.HttpRequest;
+import io.mq.node.server.http.HttpResponse;
+import io.mq.node.server.http.InFlightLimit;
+import io.mq.node.server.http.Route;
+import io.mq.shared.config.NodeLimits;
+import io.mq.shared.wire.ErrorCode;
+import io.mq.shared.wire.Headers;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The routes of the SQS API. SDKs follow no redirects and give up after a few attempts, so a node
+ * forwards requests to the leader, and repeats them while a new one is elected. Repeating is safe:
+ * each request has an id, by which the queues recognize messages that they have already.
+ */
+public final class SqsApi implements Route.Api, AutoCloseable {
+
+  private final int timeoutMillis;
+  private final Optional<Signature> credentials;
+  private final boolean isLoopback;
+  private final Forwarder forwarder;
+  private final MoveTaskRunner moveTasks = new MoveTaskRunner();
+
+  /**
+   * Creates the API.
+   *
+   * @param timeoutMillis how long a request is repeated while there is no leader
+   * @param maxForwardedReceives how many receives may wait for the leader at once
+   * @param credentials {@code ACCESS_KEY:SECRET_KEY} that clients of a node without users must use
+   * @param isLoopback true if only this machine can reach the node, which makes credentials
+   *     optional
+   */
+  public SqsApi(
+      int timeoutMillis,
+      int maxForwardedReceives,
+      Optional<String> credentials,
+      boolean isLoopback) {
+    this.isLoopback = isLoopback;
+    this.timeoutMillis = timeoutMillis;
+    this.forwarder = new Forwarder(timeoutMillis, maxForwardedReceives);
+    this.credentials = credentials.map(Signature::ofPair);
+  }
+
+  /** Returns the routes. Older SDKs send requests to the URL of the queue; scripts may use GET. */
+  public List<Route> routes(ReplicaClient replica, LongPolling polling, Authenticator users) {
+    Queues queues = new Queues(replica);
+    moveTasks.start(replica, queues, users);
+    Operations operations = new Operations(replica, polling, queues, moveTasks);
+    Route.Handler handler = http -> handle(http, operations, replica.inFlight());
+    String queue = "/" + Queue.ACCOUNT + "/{queue}";
+    return List.of(
+        route(POST, "/", NodeLimits.MAX_BODY_BYTES, handler),
+        route(POST, queue, NodeLimits.MAX_BODY_BYTES, handler),
+        route(GET, queue, 0, handler),
+        route(GET, "/", 0, handler),
+        route(POST, Route.OTHER_PATHS, NodeLimits.MAX_BODY_BYTES, handler),
+        route(GET, Route.OTHER_PATHS, 0, handler));
+  }
+
+  /** Must be called when this node learns of another leader, or of none. Does not block. */
+  public void onLeaderChange(boolean leads) {
+    forwarder.onLeaderChange();
+    if (leads) {
+      moveTasks.resume();
+    }
+  }
+
+  /**
+   * A request waits for its turn, and each attempt counts as in flight: SDKs would give up on a
+   * busy node. The body names the operation, so {@link Operations} has the rights.
+   */
+  private Route route(Route.Method method, String path, int maxBodyBytes, Route.Handler handler) {
+    return new Route(
+            method, path, this, maxBodyBytes, Route.Admission.EXEMPT, Route.Serving.HOT, handler)
+        .allowing(Access.ANY_USER);
+  }
+
+  /** A signature covers the body, so {@link #handle} verifies it. */
+  @Override
+  public void authenticate(HttpRequest http) {}
+
+  @Override
+  public boolean needsCredentials() {
+    return credentials.isPresent();
+  }
+
+  private CompletableFuture<HttpResponse> handle(
+      HttpRequest http, Operations operations, InFlightLimit inFlight) throws ApiException {
+    Protocol protocol = Protocol.of(http);
+    if (protocol instanceof QueryProtocol && !QueryProtocol.isCall(http)) {
+      if (!http.path().matches("/[0-9]{12}/[^/]+")) {
+        throw ApiException.noRoute(http);
+      }
+      return CompletableFuture.completedFuture(QueryProtocol.unknownOperation());
+    }
+    try {
+      if (!http.caller().isUser()) {
+        requireOwnKey(http);
+      }
+      Protocol.Call call = protocol.read(http);
+      Request request =
+          new Request(http, protocol, call, Request.idOf(http), Forwarder.waitedMillis(http));
+      return new Attempts(
+              request, operations.authorize(request), inFlight, forwarder, timeoutMillis)
+          .start();
+    } catch (SqsException e) {
+      return CompletableFuture.completedFuture(protocol.error(e));
+    }
+  }
+
+  /** Checks the one key that a node without users has. */
+  private void requireOwnKey(HttpRequest http) throws SqsException, DeniedException {
+    if (credentials.isPresent()) {
+      credentials.get().verify(http, Instant.now());
+    } else if (!isLoopback) {
+      throw new SqsException(
+          SqsError.ACCESS_DENIED,
+          "SQS needs credentials on a node that other machines can reach: give it users, set"
+              + " sqs_credentials in the cluster file, or start all nodes with"
+              + " MQ_SQS_CREDENTIALS=ACCESS_KEY:SECRET_KEY.");
+    }
+  }
+
+  @Override
+  public HttpResponse error(HttpRequest http, ApiException e) {
+    boolean isPlainGet = http.method().equals("GET") && http.query() == null;
+    if (e.code() == ErrorCode.NOT_FOUND
+        || e.code() == ErrorCode.METHOD_NOT_ALLOWED
+        || (e.code() == ErrorCode.UNAUTHORIZED && isPlainGet)) {
+      return ErrorResponses.problem(http, e); // No route of SQS was called.
+    }
+    SqsException error =
+        switch (e.getCause()) {
+          case DeniedException denied -> denial(denied);
+          case null, default ->
+              e.code() == ErrorCode.TOPIC_UNKNOWN
+                  ? Queues.unknown()
+                  : new SqsException(
+                      e.isThrottled() ? SqsError.THROTTLED : error(e.code()), e.getMessage());
+        };
+    HttpResponse response = Protocol.of(http).error(error).header(Headers.ERROR, e.code().name());
+    // The next attempt opens a connection, at a shared port perhaps to another node.
+    return e.code() == ErrorCode.STOPPING || e.code() == ErrorCode.NO_LEADER
+        ? response.header("Connection", "close")
+        : response;
+  }
+
+  /** AWS has the status 403 for all of these, and whole sentences. */
+  private static SqsException denial(DeniedException denied) {
+    SqsError error =
+        switch (denied.reason()) {
+          case UNAUTHENTICATED, MISSING_RIGHT -> SqsError.ACCESS_DENIED;
+          case UNKNOWN_KEY -> SqsError.UNKNOWN_KEY;
+          case INVALID_SIGNATURE -> SqsError.INVALID_SIGNATURE;
+        };
+    String text = denied.getMessage();
+    return new SqsException(error, Character.toUpperCase(text.charAt(0)) + text.substring(1) + ".");
+  }
+
+  private static SqsError error(ErrorCode code) {
+    return switch (code) {
+      case BAD_REQUEST, TOO_LARGE, UNSUPPORTED_MEDIA_TYPE -> SqsError.INVALID_PARAMETER;
+      case DISK_FULL, QUEUES_FULL, TOPIC_FULL, SESSIONS_FULL -> SqsError.THROTTLED;
+      case BUSY, NOT_LEADER, NO_LEADER, OUTCOME_UNKNOWN, STOPPING -> SqsError.UNAVAILABLE;
+      case SITE_REFUSED -> SqsError.ACCESS_DENIED;
+      case NOT_UPGRADED -> SqsError.UNSUPPORTED;
+      default -> SqsError.INTERNAL;
+    };
+  }
+
+  @Override
+  public void close() {
+    forwarder.close();
+    moveTasks.close();
+  }
+}

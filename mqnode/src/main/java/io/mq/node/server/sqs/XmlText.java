@@ -1,0 +1,29 @@
+package io.mq.node.server.sqs;
+
+/** Texts that XML can contain, which are those that SQS accepts. */
+final class XmlText {
+
+  private static final int REPLACEMENT = 0xFFFD;
+
+  private XmlText() {}
+
+  static boolean isValid(String text) {
+    return text.codePoints().allMatch(XmlText::isValid);
+  }
+
+  /** Returns the text with U+FFFD in place of characters that are not allowed. */
+  static String valid(String text) {
+    if (isValid(text)) {
+      return text;
+    }
+    StringBuilder valid = new StringBuilder(text.length());
+    text.codePoints().forEach(c -> valid.appendCodePoint(isValid(c) ? c : REPLACEMENT));
+    return valid.toString();
+  }
+
+  private static boolean isValid(int c) {
+    return c >= 0x20
+        ? c < 0xD800 || (c > 0xDFFF && c != 0xFFFE && c != 0xFFFF)
+        : c == '\t' || c == '\n' || c == '\r';
+  }
+}

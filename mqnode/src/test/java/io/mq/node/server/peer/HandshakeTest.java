@@ -1,0 +1,249 @@
+package io.mq.node.server.peer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.node.replica.link.MemberAddress;
+import io.mq.node.server.peer.Handshake.Hello;
+import io.mq.shared.id.NodeId;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class HandshakeTest {
+
+  private static final NodeId N1 = new NodeId(1);
+  private static final NodeId N2 = new NodeId(2);
+  private static final boolean LOOPBACK = true;
+
+  private final Handshake n1 = of(N1, "blue", "secret");
+  private final Handshake n2 = of(N2, "blue", "secret");
+  private final Hello hello = n1.hello(N2, Channel.LINK);
+
+  @Test
+  void given_the_same_secret_then_both_sides_authenticate() {
+    assertEquals(Optional.empty(), n2.refuse(hello, !LOOPBACK));
+    assertEquals(
+        Optional.of(n2.confirmation(hello, "c")), n1.confirm(hello, "c", n2.answer(hello, "c")));
+  }
+
+  @Test
+  void given_another_challenge_then_answer_and_confirmation_differ() {
+    assertFalse(n1.confirm(hello, "d", n2.answer(hello, "c")).isPresent());
+    assertNotEquals(n1.confirmation(hello, "d"), n1.confirmation(hello, "c"));
+    assertNotEquals(Handshake.nonce(), Handshake.nonce());
+  }
+
+  @Test
+  void given_another_secret_then_neither_side_authenticates() {
+    Handshake stranger = of(N2, "blue", "other");
+
+    assertTrue(stranger.refuse(hello, LOOPBACK).orElseThrow().unauthenticated());
+    assertFalse(n1.confirm(hello, "c", stranger.answer(hello, "c")).isPresent());
+    assertFalse(n1.confirm(hello, "c", null).isPresent());
+  }
+
+  @Test
+  void given_the_proof_of_the_dialer_sent_back_then_it_is_rejected() {
+    assertFalse(n1.confirm(hello, "", hello.proof()).isPresent());
+  }
+
+  @Test
+  void given_any_field_changed_then_the_proof_is_wrong() {
+    Hello h = hello;
+    Hello[] forged = {
+      with(
+          h, "n3", h.url(), h.incarnation(), h.peer(), h.cluster(), h.version(), "link", h.nonce()),
+      with(
+          h,
+          h.node(),
+          "http://x",
+          h.incarnation(),
+          h.peer(),
+          h.cluster(),
+          h.version(),
+          "link",
+          h.nonce()),
+      with(h, h.node(), h.url(), "beef", h.peer(), h.cluster(), h.version(), "link", h.nonce()),
+      with(
+          h, h.node(), h.url(), h.incarnation(), "n3", h.cluster(), h.version(), "link", h.nonce()),
+      with(h, h.node(), h.url(), h.incarnation(), h.peer(), "red", h.version(), "link", h.nonce()),
+      with(
+          h,
+          h.node(),
+          h.url(),
+          h.incarnation(),
+          h.peer(),
+          h.cluster(),
+          h.version(),
+          "snapshot",
+          h.nonce()),
+      with(h, h.node(), h.url(), h.incarnation(), h.peer(), h.cluster(), h.version(), "link", "00"),
+      h.withProofs("00", "00 11"),
+      h.withProofs(null, null),
+    };
+    assertEquals("link", h.channel());
+    for (Hello one : forged) {
+      assertTrue(n2.refuse(one, LOOPBACK).orElseThrow().unauthenticated(), one.toString());
+    }
+  }
+
+  @Test
+  void given_two_hellos_then_their_nonces_differ() {
+    assertNotEquals(hello.nonce(), n1.hello(N2, Channel.LINK).nonce());
+  }
+
+  @Test
+  void given_a_member_of_another_cluster_then_the_reason_names_both_clusters() {
+    Handshake red = of(N1, "red", "secret");
+
+    assertEquals(
+        Optional.of(new Handshake.Refusal(false, "this is cluster blue, not red")),
+        n2.refuse(red.hello(N2, Channel.LINK), LOOPBACK));
+  }
+
+  @Test
+  void given_another_version_then_the_reason_names_both_versions() {
+    Hello h = hello;
+    String newer = "9.9.9 (formats 98 to 99)";
+    assertEquals(
+        Optional.of(
+            new Handshake.Refusal(
+                false,
+                "n2 runs mq "
+                    + TwoNodes.FORMATS.version()
+                    + " and n1 runs 9.9.9 (formats 98 to 99), which do not work together; run the"
+                    + " newer version on both")),
+        n2.refuse(
+            with(h, h.node(), h.url(), h.incarnation(), h.peer(), h.cluster(), newer, "link", "00"),
+            LOOPBACK));
+  }
+
+  @Test
+  void given_a_dialer_looking_for_another_node_then_the_reason_names_both_nodes() {
+    assertEquals(
+        Optional.of(new Handshake.Refusal(false, "this is n2, not n3")),
+        n2.refuse(n1.hello(new NodeId(3), Channel.LINK), LOOPBACK));
+  }
+
+  @Test
+  void given_a_dialer_with_the_id_of_the_server_then_it_is_refused() {
+    assertEquals(
+        Optional.of(new Handshake.Refusal(false, "no peer of n2 is called n2")),
+        n2.refuse(of(N2, "blue", "secret").hello(N2, Channel.LINK), LOOPBACK));
+  }
+
+  @Test
+  void given_an_unknown_connection_type_then_it_is_refused() {
+    Handshake open1 = of(N1, "blue", null);
+    Hello h = open1.hello(N2, Channel.SNAPSHOT);
+    Handshake open2 = of(N2, "blue", null);
+
+    assertEquals(
+        Optional.of(new Handshake.Refusal(false, "no connection is for gossip")),
+        open2.refuse(
+            with(
+                h,
+                h.node(),
+                h.url(),
+                h.incarnation(),
+                h.peer(),
+                h.cluster(),
+                h.version(),
+                "gossip",
+                h.nonce()),
+            LOOPBACK));
+    assertEquals(Optional.empty(), open2.refuse(h, LOOPBACK));
+  }
+
+  @Test
+  void given_no_secret_then_only_loopback_peers_are_accepted() {
+    Handshake open1 = of(N1, "blue", null);
+    Handshake open2 = of(N2, "blue", null);
+    Hello plain = open1.hello(N2, Channel.LINK);
+
+    assertTrue(open2.refuse(plain, !LOOPBACK).orElseThrow().unauthenticated());
+    assertEquals(Optional.empty(), open2.refuse(plain, LOOPBACK));
+    assertTrue(open1.confirm(plain, "c", null).isPresent());
+  }
+
+  @Test
+  void given_an_invalid_url_or_incarnation_then_the_reason_names_it() {
+    assertEquals(
+        Optional.of(new Handshake.Refusal(false, "expected the address of the peer; got nowhere")),
+        n2.refuse(saying(N1, "nowhere", "c0ffee").hello(N2, Channel.LINK), LOOPBACK));
+    assertEquals(
+        Optional.of(
+            new Handshake.Refusal(false, "a peer says which data directory it has; got mine")),
+        n2.refuse(saying(N1, "http://127.0.0.1:7", "mine").hello(N2, Channel.LINK), LOOPBACK));
+  }
+
+  @Test
+  void a_new_address_counts_only_with_the_proof_of_the_same_handshake() {
+    MemberAddress moved = new MemberAddress("http://b:1", "http://b:2");
+    Handshake n1 = moving(N1, "secret");
+    Handshake n2 = of(N2, "blue", "secret");
+    Hello hello = n1.hello(N2, Channel.LINK);
+    String announcement = n1.announce(hello).orElseThrow();
+
+    assertEquals(Optional.of(moved), n2.announced(hello, announcement));
+    assertEquals(Optional.empty(), n2.announced(hello, announcement.replace("//b:1", "//c:1")));
+    assertEquals(Optional.empty(), n2.announced(n1.hello(N2, Channel.LINK), announcement));
+    assertEquals(Optional.empty(), n2.announced(hello, null));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"old, old new", "old new, old", "old new, new", "new, old new", "old new, new old"})
+  void nodes_that_share_one_of_their_secrets_link_and_learn_of_a_move(String dials, String serves) {
+    Handshake dialer = moving(N1, dials);
+    Handshake server = moving(N2, serves);
+    Hello hello = dialer.hello(N2, Channel.LINK);
+
+    assertEquals(Optional.empty(), server.refuse(hello, !LOOPBACK));
+    assertEquals(
+        Optional.of(server.confirmation(hello, "c")),
+        dialer.confirm(hello, "c", server.answer(hello, "c")));
+    assertTrue(server.announced(hello, dialer.announce(hello).orElseThrow()).isPresent());
+    assertTrue(moving(N2, "third fourth").refuse(hello, LOOPBACK).orElseThrow().unauthenticated());
+  }
+
+  private static Handshake moving(NodeId node, String secrets) {
+    return new Handshake(
+        new PeerIdentity(
+            node,
+            "blue",
+            "http://b:2",
+            "1",
+            () -> TwoNodes.FORMATS,
+            List.of(secrets.split(" ")),
+            () -> Optional.of(new MemberAddress("http://b:1", "http://b:2"))));
+  }
+
+  private static Handshake saying(NodeId node, String url, String incarnation) {
+    return new Handshake(
+        new PeerIdentity(
+            node, "blue", url, incarnation, () -> TwoNodes.FORMATS, List.of("secret")));
+  }
+
+  private static Hello with(
+      Hello h,
+      String node,
+      String url,
+      String incarnation,
+      String peer,
+      String cluster,
+      String version,
+      String channel,
+      String nonce) {
+    return new Hello(
+        node, url, incarnation, peer, cluster, version, channel, nonce, h.proof(), null);
+  }
+
+  private static Handshake of(NodeId node, String cluster, String secret) {
+    return new Handshake(TwoNodes.identity(node, cluster, secret));
+  }
+}
