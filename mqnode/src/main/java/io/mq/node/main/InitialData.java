@@ -5,27 +5,25 @@ import io.mq.node.queue.QueueState;
 import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.CommandCodec;
-import io.mq.node.raft.Bootstrap;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.HardState;
 import io.mq.node.raft.Output;
-import io.mq.node.raft.SnapshotPoint;
-import io.mq.node.replica.snapshot.SnapshotFiles;
+import io.mq.node.replica.identity.AdmissionRules;
+import io.mq.node.replica.identity.Bootstrap;
+import io.mq.node.replica.identity.DataDirectory;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogSettings;
 import io.mq.node.storage.Recovered;
 import io.mq.node.storage.SegmentedLog;
+import io.mq.node.storage.disk.Disk;
 import io.mq.node.storage.disk.FileDisk;
-import io.mq.node.storage.snapshot.KeptWriter;
-import io.mq.node.storage.snapshot.SnapshotStore;
 import io.mq.shared.backup.BackupReader;
 import io.mq.shared.backup.BackupSummary;
 import io.mq.shared.config.InitialState;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.Term;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -33,6 +31,7 @@ import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +43,17 @@ import java.util.Optional;
 final class InitialData {
 
   private InitialData() {}
+
+  /** Creates the files of a node that is known never to have run. Returns false if it has them. */
+  static boolean create(Disk disk, Identity identity, Configuration members) throws IOException {
+    return DataDirectory.create(disk, setup(identity, members, Bootstrap.NEW), new SecureRandom());
+  }
+
+  private static DataDirectory.Setup setup(
+      Identity identity, Configuration members, Bootstrap bootstrap) {
+    return new DataDirectory.Setup(
+        identity, members, bootstrap, LogSettings.DEFAULT, AdmissionRules.SOUND);
+  }
 
   /**
    * Writes the log that a file describes, unless the node has data.
@@ -62,10 +72,9 @@ final class InitialData {
       throw new StartFailedException("initial state " + file + ": " + e.getMessage(), e);
     }
     try (FileDisk disk = FileDisk.open(directory)) {
-      if (SegmentedLog.isCreated(disk)) {
+      if (!create(disk, identity, members)) {
         return Optional.empty();
       }
-      DataDirectory.create(disk, identity, members);
       if (!(SegmentedLog.open(disk, identity, LogSettings.DEFAULT)
           instanceof Recovered.Intact intact)) {
         throw new IOException("cannot read the new log");
@@ -109,8 +118,7 @@ final class InitialData {
   }
 
   /**
-   * Restores a backup as the first snapshot, unless the node has data. The nodes treat it as
-   * committed, so its digest becomes a part of their founding.
+   * Restores a backup as the first snapshot, unless the node has data.
    *
    * @param members the members in the configuration file
    * @param maxQueueBytes memory limit of the queues
@@ -132,72 +140,65 @@ final class InitialData {
       long maxQueueBytes,
       Bootstrap bootstrap)
       throws StartFailedException {
+    BackupFile backup = new BackupFile(file, maxQueueBytes);
     try (FileDisk disk = FileDisk.open(directory)) {
-      if (SegmentedLog.isCreated(disk)) {
-        return Optional.empty();
-      }
-      for (String name : disk.list()) {
-        if (name.startsWith("snapshot-")) {
-          disk.delete(name); // Left by an interrupted start, perhaps from another backup.
-        }
-      }
-      SnapshotStore snapshots = SnapshotStore.open(disk, identity, LogSettings.DEFAULT);
-      BackupSummary summary;
-      MessageDigest digest = sha256();
-      try (KeptWriter kept = snapshots.beginKept()) {
-        BackupLoader<IOException> loader = SnapshotFiles.loader(kept);
-        summary = read(file, loader, digest);
-        QueueState state = loader.finish();
-        if (state.memoryBytes() > maxQueueBytes) {
-          throw tooLarge(file, maxQueueBytes);
-        }
-        SnapshotPoint point =
-            new SnapshotPoint(
-                new LogIndex(loader.lastIndex()), Term.ZERO, loader.timeMillis(), members);
-        SnapshotFiles.save(snapshots, point, state.freeze(), kept.finish(), kept);
-      }
-      // Last, because it marks the directory as complete.
-      DataDirectory.create(
-          disk, identity, members, bootstrap, ByteBuffer.wrap(digest.digest()).getLong());
-      return Optional.of(summary);
+      DataDirectory.restore(disk, setup(identity, members, bootstrap), backup, new SecureRandom());
+      return backup.summary;
+    } catch (UnusableException e) {
+      throw new StartFailedException(e.getMessage(), e);
     } catch (IOException e) {
       throw new StartFailedException("data directory " + directory + ": " + e.getMessage(), e);
     }
   }
 
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has SHA-256", e);
+  /** The backup is at fault, and not the directory. */
+  private static final class UnusableException extends IOException {
+    UnusableException(String message, Throwable cause) {
+      super(message, cause);
     }
   }
 
-  private static BackupSummary read(
-      Path file, BackupLoader<IOException> loader, MessageDigest digest)
-      throws StartFailedException {
-    try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {
-      return BackupReader.read(in, loader);
-    } catch (NoSuchFileException e) {
-      // Operators delete the backup after a restore, while the option stays in the node's files.
-      throw new StartFailedException(
-          "this node has no data, and the backup "
-              + file
-              + " does not exist; if the node has run before, mount its disk or replace it with"
-              + " mqctl node rejoin, and otherwise copy the backup there",
-          e);
-    } catch (IOException e) {
-      throw new StartFailedException("backup " + file + " cannot be used: " + e.getMessage(), e);
-    }
-  }
+  private static final class BackupFile implements DataDirectory.Backup {
+    private final Path file;
+    private final long maxQueueBytes;
+    private Optional<BackupSummary> summary = Optional.empty();
 
-  private static StartFailedException tooLarge(Path file, long maxQueueBytes) {
-    return new StartFailedException(
-        "backup "
-            + file
-            + " needs more than the "
-            + (maxQueueBytes >> 20)
-            + " MiB that this node's heap has for queues; start a new cluster with a larger heap"
-            + " (heap in a cluster file, or MQ_HEAP)");
+    BackupFile(Path file, long maxQueueBytes) {
+      this.file = file;
+      this.maxQueueBytes = maxQueueBytes;
+    }
+
+    @Override
+    public long readInto(BackupLoader<IOException> loader) throws UnusableException {
+      try (DigestInputStream in =
+          new DigestInputStream(Files.newInputStream(file), MessageDigest.getInstance("SHA-256"))) {
+        summary = Optional.of(BackupReader.read(in, loader));
+        return ByteBuffer.wrap(in.getMessageDigest().digest()).getLong();
+      } catch (NoSuchFileException e) {
+        // Operators delete the backup after a restore, while the option stays in the node's files.
+        throw new UnusableException(
+            "this node has no data, and the backup "
+                + file
+                + " does not exist; if the node has run before, mount its disk or replace it with"
+                + " mqctl node rejoin, and otherwise copy the backup there",
+            e);
+      } catch (IOException | NoSuchAlgorithmException e) {
+        throw new UnusableException("backup " + file + " cannot be used: " + e.getMessage(), e);
+      }
+    }
+
+    @Override
+    public void check(QueueState queues) throws UnusableException {
+      if (queues.memoryBytes() > maxQueueBytes) {
+        throw new UnusableException(
+            "backup "
+                + file
+                + " needs more than the "
+                + (maxQueueBytes >> 20)
+                + " MiB that this node's heap has for queues; start a new cluster with a larger"
+                + " heap (heap in a cluster file, or MQ_HEAP)",
+            null);
+      }
+    }
   }
 }

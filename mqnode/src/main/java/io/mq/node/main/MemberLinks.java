@@ -5,6 +5,7 @@ import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.replica.AdminOutcome;
 import io.mq.node.replica.MemberChange;
 import io.mq.node.replica.ReplicaEvent.MembersChanged;
+import io.mq.node.replica.identity.Admission;
 import io.mq.node.replica.link.AddressBook;
 import io.mq.node.replica.link.MemberAddress;
 import io.mq.node.server.http.ApiException;
@@ -13,7 +14,6 @@ import io.mq.node.server.peer.PeerEndpoint;
 import io.mq.node.server.peer.PeerLinks;
 import io.mq.shared.config.NodeConfig;
 import io.mq.shared.id.NodeId;
-import io.mq.shared.wire.ErrorCode;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 final class MemberLinks implements PeerEndpoint.Authorizer {
 
   private final NodeId self;
-  private final Introductions introductions;
+  private final Admission admission;
   private final PeerLinks links;
   private final AddressBook book;
 
@@ -38,17 +38,17 @@ final class MemberLinks implements PeerEndpoint.Authorizer {
   MemberLinks(
       NodeConfig config,
       Configuration initial,
-      Introductions introductions,
+      Admission admission,
       PeerLinks links,
       AddressBook book) {
     this.self = config.self();
     this.addresses = new MemberAddresses(self, Node.members(config, false).addresses(), initial);
     this.movedTo = addresses.own();
     this.configuration = initial;
-    this.introductions = introductions;
+    this.admission = admission;
     this.links = links;
     this.book = book;
-    links.setGreeter(introductions);
+    links.setGreeter(admission);
     book.replace(addresses.current());
     TreeMap<NodeId, String> fromFile = new TreeMap<>();
     config.addresses().forEach(address -> fromFile.put(address.node(), address.peerUrl()));
@@ -126,17 +126,17 @@ final class MemberLinks implements PeerEndpoint.Authorizer {
   @Override
   public void authorize(NodeId peer, String incarnation, Optional<String> greeting)
       throws ApiException {
-    if (!isAuthorized(peer)) {
-      greeting.ifPresent(text -> introductions.turnedAway(peer, text));
-      throw new ApiException(
-          ErrorCode.NODE_REMOVED, peer + " was removed from the cluster and can be stopped");
+    Optional<Admission.Objection> objection =
+        admission.dialedBy(
+            peer, !isAuthorized(peer), Long.parseUnsignedLong(incarnation, 16), greeting);
+    if (objection.isPresent()) {
+      throw new ApiException(objection.get().code(), objection.get().reason());
     }
-    introductions.dialedBy(peer, incarnation, greeting);
   }
 
   @Override
   public Optional<String> greet(NodeId peer) {
-    return introductions.greet(peer);
+    return admission.greet(peer);
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.mq.node.main;
 
-import io.mq.node.raft.Bootstrap;
+import io.mq.node.replica.identity.Bootstrap;
 import io.mq.node.server.auth.NodeSecrets;
 import io.mq.node.server.tls.TlsSettings;
 import io.mq.node.sim.command.SimulateCommand;

@@ -1,12 +1,14 @@
 package io.mq.node.main;
 
-import io.mq.node.raft.Bootstrap;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.replica.ReplicaEvent;
 import io.mq.node.replica.ReplicaSettings;
 import io.mq.node.replica.ReplicaSettings.SnapshotSettings;
 import io.mq.node.replica.StopVerdict;
+import io.mq.node.replica.identity.Bootstrap;
+import io.mq.node.replica.identity.DataDirectory;
+import io.mq.node.replica.identity.Decision;
 import io.mq.node.replica.link.AddressBook;
 import io.mq.node.replica.link.MemberAddress;
 import io.mq.node.server.admin.AdminApi;
@@ -96,7 +98,7 @@ final class Node {
   private final CompletableFuture<String> failure = new CompletableFuture<>();
   private final EventLog events;
   private final NodeFaults faults;
-  private final DataDirectory data;
+  private final LockedDirectory directory;
   private final Introductions introductions;
   private final MemberLinks memberLinks;
   private final PeerConnections connections;
@@ -116,14 +118,15 @@ final class Node {
       EventLog events,
       AddressBook book,
       NodeFaults faults,
-      DataDirectory data,
+      LockedDirectory directory,
       Consumer<String> log,
       NodeParts parts) {
     this.config = options.config();
     this.log = log;
     this.memory = MemoryBudget.of(config);
     this.users = users;
-    this.data = data;
+    this.directory = directory;
+    DataDirectory data = directory.data();
     this.events = events;
     this.faults = faults;
     this.sqs =
@@ -137,8 +140,11 @@ final class Node {
     this.tls = ports.tls();
     monitor.watch(loop, tls);
     PeerLinks links = new PeerLinks(tls);
-    this.introductions = new Introductions(data, loop, links::greetAgain, this::onDiskFailure, log);
-    this.memberLinks = new MemberLinks(config, data.origin().initial(), introductions, links, book);
+    this.introductions =
+        new Introductions(
+            data, loop, links::greetAgain, failure::complete, this::onDiskFailure, log);
+    this.memberLinks =
+        new MemberLinks(config, data.origin().initial(), introductions.admission, links, book);
     this.connections =
         new PeerConnections(identity(options), memberLinks, links, tls, faults, loop, log);
     loop.onThreadDeath(this::onThreadDeath);
@@ -168,7 +174,7 @@ final class Node {
   private HttpServer servePeers(Options options, Ports ports, AddressBook book) {
     AdminApi admin =
         new AdminApi(
-            nodeInfo(options, memory.queueBytes(), data.opened().lost()),
+            nodeInfo(options, memory.queueBytes(), directory.data().opened().lost()),
             book,
             loop,
             connections,
@@ -198,7 +204,7 @@ final class Node {
         config.self(),
         config.clusterId(),
         config.selfAddress().peerUrl(),
-        data.origin().incarnationText(),
+        directory.data().origin().incarnationText(),
         () -> loop.status().formats(),
         options.secrets().cluster(),
         memberLinks::movedTo);
@@ -234,7 +240,8 @@ final class Node {
     return new NodeLoop(
         config.self(),
         settings,
-        data.opened().restored().with(data.credentials()),
+        data.opened().restored(),
+        data.standing(),
         data.opened().queues(),
         parts.log(new StorageLog(data.opened().log(), monitor::forced)),
         data.opened().snapshots(),
@@ -313,12 +320,12 @@ final class Node {
                 log.accept(text);
                 events.fault(text);
               });
-      DataDirectory data = openData(options, faults, log, parts);
+      LockedDirectory directory = openData(options, faults, log, parts);
       if (mark.isPresent() && !Files.exists(mark.get())) {
         Files.createFile(mark.get());
       }
-      data.opened().lost().ifPresent(what -> events.storage("under repair: " + what));
-      return new Node(options, ports, users, events, book, faults, data, log, parts);
+      directory.data().opened().lost().ifPresent(what -> events.storage("under repair: " + what));
+      return new Node(options, ports, users, events, book, faults, directory, log, parts);
     } catch (IOException e) {
       closeQuietly(clients);
       closeQuietly(peers);
@@ -343,21 +350,21 @@ final class Node {
                     .ifPresent(log.andThen(events::members)));
   }
 
-  private static DataDirectory openData(
+  private static LockedDirectory openData(
       Options options, NodeFaults faults, Consumer<String> log, NodeParts parts)
       throws StartFailedException {
     NodeConfig config = options.config();
-    return DataDirectory.open(
-        options.data(),
-        new Identity(config.clusterId(), config.self()),
-        LogSettings.DEFAULT
-            .withSegmentBytes(config.snapshots().segmentBytes())
-            .withFormatsUpTo(parts.build().newestFormat()),
-        members(config, options.joins()),
-        options.mustExist(),
-        options.bootstrap(),
-        disk -> parts.disk(faults.disk(disk)),
-        log);
+    DataDirectory.Setup setup =
+        new DataDirectory.Setup(
+            new Identity(config.clusterId(), config.self()),
+            members(config, options.joins()),
+            options.bootstrap(),
+            LogSettings.DEFAULT
+                .withSegmentBytes(config.snapshots().segmentBytes())
+                .withFormatsUpTo(parts.build().newestFormat()),
+            parts.admissionRules());
+    return LockedDirectory.open(
+        options.data(), setup, options.mustExist(), disk -> parts.disk(faults.disk(disk)), log);
   }
 
   /** Returns the members in a configuration file. */
@@ -420,7 +427,7 @@ final class Node {
     sqs.close();
     peerServer.close();
     monitor.close();
-    data.close();
+    directory.close();
     log.accept("stopped");
   }
 
@@ -431,9 +438,8 @@ final class Node {
     }
     events.replica(event);
     monitor.observe(event);
-    introductions.record(event);
-    if (event instanceof ReplicaEvent.Refused(String reason)) {
-      failure.complete(reason);
+    if (event instanceof ReplicaEvent.Decided(Decision decision)) {
+      introductions.admission.record(decision);
     }
     if (event instanceof ReplicaEvent.RoleChanged changed) {
       changed.stepDown().ifPresent(reason -> log.accept("stepped down: " + reason));

@@ -1,6 +1,7 @@
 package io.mq.node.main;
 
 import io.mq.node.replica.ReplicaEvent;
+import io.mq.node.replica.identity.DataDirectory;
 import io.mq.node.server.api.ClientApi;
 import io.mq.node.server.api.LongPolling;
 import io.mq.node.server.api.ReplicaClient;

@@ -2,6 +2,7 @@ package io.mq.node.main;
 
 import io.mq.node.raft.Rules;
 import io.mq.node.replica.Build;
+import io.mq.node.replica.identity.AdmissionRules;
 import io.mq.node.replica.link.Links;
 import io.mq.node.server.loop.ReplicaPort;
 import io.mq.node.server.loop.WriteAheadLog;
@@ -30,6 +31,10 @@ class NodeParts {
 
   Rules rules() {
     return Rules.SOUND;
+  }
+
+  AdmissionRules admissionRules() {
+    return AdmissionRules.SOUND;
   }
 
   Disk disk(Disk disk) {

@@ -13,7 +13,6 @@ import io.mq.node.server.pod.WaitingPod;
 import io.mq.node.server.tls.NodeTls;
 import io.mq.node.server.tls.TlsSettings;
 import io.mq.node.storage.Identity;
-import io.mq.node.storage.SegmentedLog;
 import io.mq.node.storage.disk.FileDisk;
 import io.mq.shared.client.Credentials;
 import io.mq.shared.client.Http;
@@ -277,9 +276,7 @@ final class PodCommand implements Callable<Integer> {
           .ifPresent(restored -> log("restored the backup of " + restored.createdAt()));
     }
     try (FileDisk disk = FileDisk.open(volume.data())) {
-      if (!SegmentedLog.isCreated(disk)) {
-        DataDirectory.create(disk, identity, Node.members(config, joins));
-      }
+      InitialData.create(disk, identity, Node.members(config, joins));
     }
     volume.complete();
     log("is " + name.node() + " of cluster " + name.clusterId());

@@ -104,7 +104,7 @@ final class Election {
   private boolean mayCampaign() {
     return state.configurations.mayCampaign(state.self, state.log.commitIndex())
         && !state.diskIsStalled()
-        && state.standing.mayVote(state.log.lastTerm());
+        && state.mayVote(state.log.lastTerm());
   }
 
   private void campaign(boolean transfer) {
@@ -157,7 +157,7 @@ final class Election {
   void receive(NodeId from, Message.PreVoteRequest request) {
     boolean granted =
         request.term().isAfter(state.term())
-            && state.standing.mayVote(request.lastTerm())
+            && state.mayVote(request.lastTerm())
             && !state.rules.refusesForLiveLeader(hearsLeader(), false)
             && state.rules.isUpToDateForPreVote(
                 request.lastTerm(),
@@ -202,7 +202,7 @@ final class Election {
         enterTerm(request.term(), Optional.empty());
       }
       granted =
-          state.standing.mayVote(request.lastTerm())
+          state.mayVote(request.lastTerm())
               && state.rules.mayVoteFor(state.vote(), from)
               && state.rules.isUpToDate(
                   request.lastTerm(),

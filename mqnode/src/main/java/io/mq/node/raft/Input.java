@@ -6,7 +6,6 @@ import io.mq.shared.id.Term;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -55,44 +54,6 @@ public sealed interface Input {
    * @param sequence from {@link Output.Write#sequence()}
    */
   record Persisted(long sequence) implements Input {}
-
-  /**
-   * A connection to {@code peer} opens, before any message on it, or the peer greets again.
-   *
-   * @param isStranger the peer does not have the storage with which this node has met it before
-   * @param testimony what the peer knows of this node
-   * @param status what the peer says of itself; empty if it runs an earlier release
-   */
-  record Met(
-      NodeId peer,
-      boolean isStranger,
-      Optional<Greeting.Testimony> testimony,
-      Optional<Greeting.Status> status,
-      Founding.Acquaintance acquaintance)
-      implements Input {
-
-    /** Creates the meeting with a peer whose records show nothing against it. */
-    public Met(
-        NodeId peer,
-        boolean isStranger,
-        Optional<Greeting.Testimony> testimony,
-        Optional<Greeting.Status> status) {
-      this(peer, isStranger, testimony, status, Founding.Acquaintance.KNOWN);
-    }
-  }
-
-  /**
-   * A peer of another founding has just said that its cluster serves.
-   *
-   * @param rank see {@link Founding#rank}
-   */
-  record Rival(NodeId peer, Founding founding, long rank) implements Input {}
-
-  /** The committed state has the id of the founding. */
-  record Identified(long id) implements Input {}
-
-  /** An operator orders this node to take part in the founding of a cluster. */
-  record Found() implements Input {}
 
   /** The connection to {@code peer} is up. */
   record LinkUp(NodeId peer) implements Input {}

@@ -31,8 +31,13 @@ public final class RaftCore {
    * @throws IllegalStateException if the restored state contradicts itself
    */
   public RaftCore(
-      NodeId self, RaftSettings settings, Restored restored, RandomGenerator random, Rules rules) {
-    this.state = new ReplicaState(self, settings, restored, random, rules);
+      NodeId self,
+      RaftSettings settings,
+      Restored restored,
+      RandomGenerator random,
+      Rules rules,
+      Eligibility eligibility) {
+    this.state = new ReplicaState(self, settings, restored, random, rules, eligibility);
     this.replication = new Replication(state);
     this.election = new Election(state, replication);
     this.appendHandler = new AppendHandler(state);
@@ -49,10 +54,6 @@ public final class RaftCore {
     switch (input) {
       case Input.Tick _ -> tick();
       case Input.Receive(NodeId from, Message message) -> receive(from, message);
-      case Input.Met met -> state.standing.met(met);
-      case Input.Rival rival -> state.standing.met(rival);
-      case Input.Identified(long id) -> state.standing.identify(id);
-      case Input.Found _ -> state.standing.found();
       case Input.Persisted persisted -> persisted(persisted);
       case Input.StartElection _ -> election.start();
       case Input.Compact(LogIndex upTo) -> state.compact(upTo);
@@ -78,7 +79,6 @@ public final class RaftCore {
     if (state.role instanceof Role.Leader leader) {
       replication.confirmReads(leader);
     }
-    state.standing.learnFounding();
     return state.out.finish(state);
   }
 
@@ -100,7 +100,7 @@ public final class RaftCore {
    * the term, and vote requests only if this node does not hear from a leader.
    */
   private void receive(NodeId from, Message message) {
-    if (from.equals(state.self) || !state.standing.hears(from)) {
+    if (from.equals(state.self) || !state.eligibility.hears(from)) {
       return;
     }
     switch (message) {
@@ -112,14 +112,14 @@ public final class RaftCore {
       case Message.AppendRequest request -> {
         enterLaterTerm(message, Optional.of(from));
         election.heard(from);
-        state.standing.follow(from);
+        state.eligibility.follows(from);
         appendHandler.receive(from, request);
         state.followTime(request.timeMillis());
       }
       case Message.Repaired repaired -> {
         enterLaterTerm(message, Optional.empty());
         if (state.repair.end(repaired)) {
-          state.standing.join();
+          state.eligibility.repaired();
           state.out.repaired();
         }
       }
@@ -192,7 +192,7 @@ public final class RaftCore {
 
   /** Ignores snapshots of earlier terms, like any other message. */
   private void install(Input.InstallSnapshot install) {
-    if (!state.standing.hears(install.from())) {
+    if (!state.eligibility.hears(install.from())) {
       return;
     }
     if (install.term().isAfter(state.term())) {
@@ -200,7 +200,7 @@ public final class RaftCore {
     }
     if (install.term().equals(state.term())) {
       election.heard(install.from());
-      state.standing.follow(install.from());
+      state.eligibility.follows(install.from());
       appendHandler.install(install.from(), install.snapshot());
     }
   }
@@ -291,57 +291,7 @@ public final class RaftCore {
 
   /** Returns true if this node repairs a damaged disk and does not count towards a quorum. */
   public boolean isRepairing() {
-    return state.repair.isUnderWay() && !state.standing.isBlank();
-  }
-
-  /** Returns false while this node's storage is new and does not count. */
-  public boolean hasJoined() {
-    return state.standing.hasJoined();
-  }
-
-  /** Returns the voters that must connect before this node takes part in a first election. */
-  public List<NodeId> awaitedFounders() {
-    return state.standing.isBlank() ? state.standing.awaited() : List.of();
-  }
-
-  /** Returns true if this node's storage is new, and only an operator lets it found a cluster. */
-  public boolean awaitsOrder() {
-    return state.standing.awaitsOrder();
-  }
-
-  /** Returns true if the log has, or had, an entry from a leader. */
-  public boolean hasEntries() {
-    return state.standing.hasEntries();
-  }
-
-  /** Returns the founding, once this node has voted or followed a leader since its start. */
-  public Optional<Founding> admittedTo() {
-    return state.standing.admittedTo();
-  }
-
-  /** Returns why this node must never count again, if a peer has shown that. */
-  public Optional<String> refusal() {
-    return state.standing.refusal();
-  }
-
-  /** Returns why this node's cluster must stop serving in favor of another founding, if so. */
-  public Optional<String> displacement() {
-    return state.standing.displacement();
-  }
-
-  /** Returns the id that this node, as leader, would record in the committed state. */
-  public long foundingId() {
-    return state.standing.idToRecord();
-  }
-
-  /** Returns true if the cluster was founded from a backup, and its log has no command yet. */
-  public boolean isFreshlyRestored() {
-    return state.standing.isFreshlyRestored();
-  }
-
-  /** Returns true if a message from {@code peer} may have any effect. */
-  public boolean hears(NodeId peer) {
-    return state.standing.hears(peer);
+    return state.repair.isUnderWay() && !state.eligibility.isBlank();
   }
 
   /** Returns the vote of this node in the current term. */
@@ -367,6 +317,16 @@ public final class RaftCore {
   /** Returns the last index of the log. */
   public LogIndex lastIndex() {
     return state.log.lastIndex();
+  }
+
+  /** Returns the term of the last entry of the log. */
+  public Term lastTerm() {
+    return state.log.lastTerm();
+  }
+
+  /** Returns the term of the entry at {@link #logStart}; zero before the first compaction. */
+  public Term logStartTerm() {
+    return state.log.snapshot().term();
   }
 
   /** Returns the index before the first entry in memory. */

@@ -44,16 +44,11 @@ final class Repair {
 
   private OptionalLong id;
 
-  /** Starts a repair if the disk is damaged, or has not joined yet (see {@link Standing}). */
-  Repair(Restored restored, Rules rules) {
-    Credentials own = restored.credentials();
-    this.id =
-        restored.repair().isEmpty() && rules.mayHaveForgotten(own.hasJoined())
-            ? OptionalLong.of(own.storage().sighting().start().nonce())
-            : restored.repair();
+  Repair(OptionalLong id) {
+    this.id = id;
   }
 
-  /** Ends the repair of a founder, which has had nothing to forget. */
+  /** Ends the repair of a new disk that votes in the first election of a cluster. */
   void cancel() {
     id = OptionalLong.empty();
   }

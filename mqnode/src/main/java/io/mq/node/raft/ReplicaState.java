@@ -18,7 +18,7 @@ final class ReplicaState {
   final Durability durability;
   final Configurations configurations;
   final Repair repair;
-  final Standing standing;
+  final Eligibility eligibility;
 
   Role role;
   long nowTick;
@@ -32,7 +32,12 @@ final class ReplicaState {
   private long leaderTimeMillis;
 
   ReplicaState(
-      NodeId self, RaftSettings settings, Restored restored, RandomGenerator random, Rules rules) {
+      NodeId self,
+      RaftSettings settings,
+      Restored restored,
+      RandomGenerator random,
+      Rules rules,
+      Eligibility eligibility) {
     this.self = self;
     this.settings = settings;
     this.rules = rules;
@@ -44,8 +49,8 @@ final class ReplicaState {
     this.vote = behindSnapshot ? Optional.empty() : restored.hardState().vote();
     this.log = new RaftLog(restored.snapshot(), restored.entries());
     this.durability = new Durability(log.lastIndex());
-    this.repair = new Repair(restored, rules);
-    this.standing = new Standing(this, restored.credentials());
+    this.repair = new Repair(restored.repair());
+    this.eligibility = eligibility;
     this.configurations = new Configurations(restored.snapshot());
     this.logTimeMillis = restored.snapshot().timeMillis();
     for (Entry entry : restored.entries()) {
@@ -112,9 +117,16 @@ final class ReplicaState {
     out.hardStateChanged();
   }
 
+  boolean mayVote(Term candidateLastTerm) {
+    return eligibility.mayVote(rules.mayVote(repair.isUnderWay()), candidateLastTerm);
+  }
+
   void voteFor(NodeId candidate) {
-    standing.join();
-    standing.admit();
+    if (eligibility.isBlank()) {
+      repair.cancel();
+      out.repaired();
+    }
+    eligibility.voted();
     if (!vote.equals(Optional.of(candidate))) {
       vote = Optional.of(candidate);
       out.hardStateChanged();

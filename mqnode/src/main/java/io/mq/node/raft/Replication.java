@@ -22,7 +22,7 @@ final class Replication {
     leader.heartbeatAtTick = state.nowTick;
     leader.uncommittedBytes = state.log.uncommittedBytes();
     followMembers(leader);
-    append(leader, Entry.Kind.NO_OP, state.standing.foundingMark().orElse(NOTHING));
+    append(leader, Entry.Kind.NO_OP, state.eligibility.leaderEntry());
     sendEntries(leader);
   }
 

@@ -11,14 +11,9 @@ import java.util.OptionalLong;
  * @param entries the log after the snapshot, without gaps
  * @param repair present if the disk may have lost durable data, so that the node must be repaired
  *     (see {@code Repair}); a different number with each start
- * @param credentials the identity of the disk, and whether it has joined
  */
 public record Restored(
-    HardState hardState,
-    SnapshotPoint snapshot,
-    List<Entry> entries,
-    OptionalLong repair,
-    Credentials credentials) {
+    HardState hardState, SnapshotPoint snapshot, List<Entry> entries, OptionalLong repair) {
 
   /** Copies the list. */
   public Restored {
@@ -27,17 +22,12 @@ public record Restored(
 
   /** Creates the state of an undamaged disk. */
   public Restored(HardState hardState, SnapshotPoint snapshot, List<Entry> entries) {
-    this(hardState, snapshot, entries, OptionalLong.empty(), Credentials.MEMBER);
+    this(hardState, snapshot, entries, OptionalLong.empty());
   }
 
   /** Returns the same state, marked as the rest of a damaged disk. */
   public Restored damaged(long repairId) {
-    return new Restored(hardState, snapshot, entries, OptionalLong.of(repairId), credentials);
-  }
-
-  /** Returns the same state with other credentials. */
-  public Restored with(Credentials other) {
-    return new Restored(hardState, snapshot, entries, repair, other);
+    return new Restored(hardState, snapshot, entries, OptionalLong.of(repairId));
   }
 
   /** Returns the state of a node that has never run. */

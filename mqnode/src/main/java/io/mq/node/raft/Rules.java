@@ -122,52 +122,6 @@ public class Rules {
     return !repairing;
   }
 
-  /** A directory that has not joined may replace a lost one (lesson 26). */
-  public boolean mayHaveForgotten(boolean hasJoined) {
-    return !hasJoined;
-  }
-
-  /** An empty directory votes in a first election only when the required founders know it. */
-  public boolean mayFound(boolean isKnownToFounders) {
-    return isKnownToFounders;
-  }
-
-  /** Under a supervisor, an empty directory founds no cluster without an order (lesson 26). */
-  public boolean awaitsOrder(Bootstrap bootstrap) {
-    return bootstrap == Bootstrap.ORDERED;
-  }
-
-  /** Returns why nodes of two foundings ignore each other. */
-  public Optional<String> conflict(
-      NodeId self,
-      Founding.Claim own,
-      NodeId peer,
-      Founding.Claim ofPeer,
-      Founding.Acquaintance acquaintance) {
-    return Founding.conflict(self, own, peer, ofPeer, acquaintance);
-  }
-
-  /** Of two foundings that both serve, one stops; see {@link Founding#rank}. */
-  public boolean yields(long ownRank, long rivalRank) {
-    return ownRank != 0 && ownRank < rivalRank;
-  }
-
-  /** A peer without the storage with which it was first met is ignored (lesson 26). */
-  public boolean hears(boolean isStranger) {
-    return !isStranger;
-  }
-
-  /** A directory that lacks a start in which a peer has met it is an old copy. */
-  public boolean isOldCopy(Storage own, Storage.Sighting seen) {
-    return !own.continues(seen);
-  }
-
-  /** So is one that lacks a term or entries that it has acknowledged to a leader. */
-  public boolean lacksAcknowledged(Greeting.Testimony leader, Term term, LogIndex lastIndex) {
-    return term.isBefore(leader.term())
-        || (term.equals(leader.term()) && lastIndex.isBefore(leader.acknowledged()));
-  }
-
   /** A follower with a damaged disk does not count towards a quorum. */
   public boolean counts(boolean repairing) {
     return !repairing;

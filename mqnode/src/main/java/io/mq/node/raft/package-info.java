@@ -47,6 +47,7 @@
  * (leader) and {@code AppendHandler} (follower) work on a shared {@code ReplicaState}; {@code
  * Rules} holds each decision that safety depends on; {@code Durability} tracks what is on disk;
  * {@code Repair} describes how a node with a damaged disk rejoins, and why that is safe; {@code
- * Membership} and {@code Configurations} handle membership changes.
+ * Membership} and {@code Configurations} handle membership changes. Lost and swapped disks are not
+ * decided here: the core only asks {@code Eligibility}.
  */
 package io.mq.node.raft;

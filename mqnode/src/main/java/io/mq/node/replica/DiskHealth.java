@@ -6,6 +6,7 @@ import io.mq.node.raft.Entry;
 import io.mq.node.raft.RaftCore;
 import io.mq.node.raft.RaftStatus;
 import io.mq.node.replica.codec.RepairMessage;
+import io.mq.node.replica.identity.Standing;
 import io.mq.node.replica.snapshot.SnapshotEvent;
 import io.mq.node.storage.Damage;
 import io.mq.shared.id.LogIndex;
@@ -53,6 +54,7 @@ final class DiskHealth {
   private static final int MAX_FETCHED_BYTES = 128 << 10;
 
   private final RaftCore core;
+  private final Standing standing;
   private final ReplicaEnvironment environment;
   private final LogCompaction compaction;
 
@@ -71,8 +73,10 @@ final class DiskHealth {
   private long queryTick;
   private long suspectUntilTick;
 
-  DiskHealth(RaftCore core, ReplicaEnvironment environment, LogCompaction compaction) {
+  DiskHealth(
+      RaftCore core, Standing standing, ReplicaEnvironment environment, LogCompaction compaction) {
     this.core = core;
+    this.standing = standing;
     this.environment = environment;
     this.compaction = compaction;
   }
@@ -186,8 +190,9 @@ final class DiskHealth {
       announcePeers();
     }
     if (core.leader().isEmpty() && tick % REPAIR_REMINDER_TICKS == 0) {
-      if (!core.hasJoined()) {
-        environment.observe(new ReplicaEvent.NotJoined(core.awaitedFounders(), core.awaitsOrder()));
+      if (!standing.hasJoined()) {
+        environment.observe(
+            new ReplicaEvent.NotJoined(standing.awaitedFounders(), standing.awaitsOrder()));
       } else if (core.isRepairing()) {
         environment.observe(new ReplicaEvent.RepairStalled());
       }

@@ -4,6 +4,7 @@ import io.mq.node.queue.command.ClusterIdentity;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Feature;
 import io.mq.node.raft.RaftCore;
+import io.mq.node.replica.identity.Standing;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
 import io.mq.shared.wire.ErrorCode;
@@ -32,6 +33,7 @@ final class FormatUpgrade {
   private final NodeId self;
   private final Build build;
   private final RaftCore core;
+  private final Standing standing;
 
   /** The newest format of each node that has connected since this node started. */
   private final Map<NodeId, Integer> newest = new TreeMap<>();
@@ -39,10 +41,11 @@ final class FormatUpgrade {
   private long nextTick;
   private Term attemptedIn = Term.ZERO;
 
-  FormatUpgrade(NodeId self, Build build, RaftCore core) {
+  FormatUpgrade(NodeId self, Build build, RaftCore core, Standing standing) {
     this.self = self;
     this.build = build;
     this.core = core;
+    this.standing = standing;
     supports(self, build.newestFormat());
   }
 
@@ -67,13 +70,13 @@ final class FormatUpgrade {
     }
     nextTick = tick + RETRY_TICKS;
     attemptedIn = core.term();
-    boolean isSuccessor = core.isFreshlyRestored();
+    boolean isSuccessor = standing.isFreshlyRestored();
     int ofMissing = isSuccessor ? build.newestFormat() : Formats.OF_ALL_RELEASES;
     for (int format = build.newestFormat(); format > current; format--) {
       if (build.mayUpgrade(core.configuration(), supporting(format, ofMissing))) {
         ClusterIdentity identity =
             format >= Formats.IDENTITY
-                ? new ClusterIdentity(core.foundingId(), isSuccessor)
+                ? new ClusterIdentity(standing.idToRecord(), isSuccessor)
                 : ClusterIdentity.NONE;
         return Optional.of(new Command.ChangeFormat(format, identity));
       }

@@ -10,6 +10,7 @@ import io.mq.node.replica.codec.MessageCodec;
 import io.mq.node.replica.codec.MessageEncoder;
 import io.mq.node.replica.codec.SnapshotCodec;
 import io.mq.node.replica.codec.StopMessage;
+import io.mq.node.replica.identity.Standing;
 import io.mq.shared.fault.MessageType;
 import io.mq.shared.id.NodeId;
 import java.nio.ByteBuffer;
@@ -25,6 +26,7 @@ import java.util.function.Consumer;
 final class PeerMessages {
 
   private final RaftCore core;
+  private final Standing standing;
   private final ReplicaEnvironment environment;
   private final StateComparison comparison;
   private final RequestRouting routing;
@@ -37,6 +39,7 @@ final class PeerMessages {
 
   PeerMessages(
       RaftCore core,
+      Standing standing,
       ReplicaEnvironment environment,
       StateComparison comparison,
       RequestRouting routing,
@@ -45,6 +48,7 @@ final class PeerMessages {
       Consumer<Input> step,
       Runnable handOver) {
     this.core = core;
+    this.standing = standing;
     this.environment = environment;
     this.comparison = comparison;
     this.routing = routing;
@@ -59,7 +63,7 @@ final class PeerMessages {
     try {
       if (isWithdrawn) {
         MessageCodec.typeOf(bytes)
-            .filter(type -> type.equals(MessageType.APPEND) && core.hears(from))
+            .filter(type -> type.equals(MessageType.APPEND) && standing.hears(from))
             .ifPresent(_ -> routing.overheard(from));
       } else if (SnapshotCodec.isSnapshotMessage(bytes)) {
         if (!comparison.hasDiverged()) {

@@ -17,6 +17,10 @@ import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.raft.Restored;
 import io.mq.node.raft.Rules;
 import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.replica.identity.Decision;
+import io.mq.node.replica.identity.Greeting;
+import io.mq.node.replica.identity.Meeting;
+import io.mq.node.replica.identity.Standing;
 import io.mq.node.replica.snapshot.Backup;
 import io.mq.node.replica.snapshot.LogExcerpt;
 import io.mq.node.replica.snapshot.SnapshotEvent;
@@ -59,7 +63,8 @@ public final class Replica {
   private final FormatUpgrade upgrade;
   private final DiskHealth disk;
   private final Snapshots snapshots;
-  private final StandingEvents standing;
+  private final Standing standing;
+  private final Consumer<Decision> decisions;
   private final CatchUp catchUp;
   private final StopChecks stopChecks;
   private final StateComparison comparison;
@@ -78,6 +83,7 @@ public final class Replica {
    * Creates a replica.
    *
    * @param restored the Raft state read from disk
+   * @param standing who counts, as the data directory says
    * @param queues the state of the newest snapshot
    * @param random for election timeouts only
    * @param rules the rules of the Raft core, which tests may break
@@ -86,6 +92,7 @@ public final class Replica {
       NodeId self,
       ReplicaSettings settings,
       Restored restored,
+      Standing standing,
       QueueState queues,
       RandomGenerator random,
       ReplicaEnvironment environment,
@@ -97,30 +104,38 @@ public final class Replica {
     this.appliedIndex = restored.snapshot().index();
     this.appliedTimeMillis = restored.snapshot().timeMillis();
     this.compaction = new LogCompaction(settings.snapshots(), appliedIndex, queues.diskBytes());
-    this.core = new RaftCore(self, settings.raft(), restored, random, rules);
+    this.standing = standing;
+    this.decisions = decision -> environment.observe(new ReplicaEvent.Decided(decision));
+    this.core = standing.start(self, settings.raft(), restored, random, rules);
     this.deliveries = new Deliveries(core, environment);
     this.waiting = new WaitingRequests(settings.maxWaitingRequests(), this::execute, this::propose);
     int electionTicks = settings.raft().electionTicksMax();
     this.comparison =
         new StateComparison(
-            self, core, environment, settings.raft().tickMillis(), appliedTimeMillis);
+            self, core, standing, environment, settings.raft().tickMillis(), appliedTimeMillis);
     this.routing =
         new RequestRouting(
-            core, settings.maxHeldRequests(), waiting, electionTicks, this::isBusy, comparison);
+            core,
+            standing,
+            settings.maxHeldRequests(),
+            waiting,
+            electionTicks,
+            this::isBusy,
+            comparison);
     this.admission = new AdmissionControl(environment, settings, core, this::appliedIndex);
     this.roles = new RoleChanges(core, environment, proposals, compaction, electionTicks);
-    this.disk = new DiskHealth(core, environment, compaction);
+    this.disk = new DiskHealth(core, standing, environment, compaction);
     this.snapshots =
         new Snapshots(core, environment, compaction, disk, this::step, this::isLogFull);
     this.members = new MemberChanges(core, environment::observe);
-    this.upgrade = new FormatUpgrade(self, settings.build(), core);
-    this.standing = new StandingEvents(core, environment::observe);
+    this.upgrade = new FormatUpgrade(self, settings.build(), core, standing);
     this.catchUp = new CatchUp(core, electionTicks);
     this.stopChecks = new StopChecks(environment, this::status);
     this.batch = new CommandBatch(core, proposals, routing, this::carryOut);
     this.messages =
         new PeerMessages(
             core,
+            standing,
             environment,
             comparison,
             routing,
@@ -181,26 +196,25 @@ public final class Replica {
   }
 
   /** Reports the greeting of a peer, before any message on its connection. */
-  public void met(Input.Met met) {
-    step(met);
+  public void met(Meeting meeting) {
+    standing.met(meeting);
+    standing.report(decisions);
     yieldIfDisplaced();
   }
 
   /** Reports a peer of another founding that serves. */
-  public void met(Input.Rival rival) {
-    step(rival);
+  public void metRival(NodeId peer, Greeting.Status rival) {
+    standing.metRival(peer, rival);
     yieldIfDisplaced();
   }
 
   private void yieldIfDisplaced() {
-    core.displacement().ifPresent(reason -> comparison.displace(appliedIndex, reason));
+    standing.displacement().ifPresent(reason -> comparison.displace(appliedIndex, reason));
   }
 
   /** Orders this node to take part in the founding of a cluster. */
   public void found(Consumer<AdminOutcome<NodeId>> operator) {
-    Output output = core.step(new Input.Found());
-    operator.accept(AdminOutcome.of(output.admin().orElseThrow(), core.status().self()));
-    carryOut(output);
+    operator.accept(AdminOutcome.of(standing.found(), core.status().self()));
   }
 
   /** See {@link LinkEvents#supports}. */
@@ -357,6 +371,11 @@ public final class Replica {
 
   /** See {@link ReplicaPort#changeMembers}. */
   public void changeMembers(MemberChange change, Consumer<AdminOutcome<Configuration>> operator) {
+    if (routing.serves()) {
+      // The format cannot change while the members do, and a restored cluster must get its identity
+      // before the first request of a client.
+      changeFormatIfDue();
+    }
     batch.propose(); // Earlier requests come first in the log.
     members.begin(change, queues.format(), operator).ifPresent(this::carryOut);
   }
@@ -433,7 +452,7 @@ public final class Replica {
         disk.status(),
         catchUp.status(),
         comparison.divergence().map(Divergence::text),
-        core.awaitsOrder(),
+        standing.awaitsOrder(),
         queues.identity());
   }
 
@@ -458,7 +477,7 @@ public final class Replica {
 
   private void propose(Command command, AnswerMemory memory, Consumer<Answer> client) {
     // The first commands of a new cluster may come before its leader's next tick.
-    upgrade.due(queues.format(), tick).ifPresent(change -> batch.add(change, _ -> {}));
+    changeFormatIfDue();
     Optional<Answer> rejection =
         upgrade.rejection(command, queues.format()).or(() -> disk.rejection(command, queues));
     if (rejection.isPresent()) {
@@ -466,6 +485,10 @@ public final class Replica {
     } else {
       admission.admit(command, queues, isLogFull(), memory, client, this::addAdmitted);
     }
+  }
+
+  private void changeFormatIfDue() {
+    upgrade.due(queues.format(), tick).ifPresent(change -> batch.add(change, _ -> {}));
   }
 
   private void addAdmitted(Command command, Consumer<Answer> client) {
@@ -481,15 +504,16 @@ public final class Replica {
   }
 
   private void carryOut(Output output) {
+    standing.report(decisions);
     outputs.handle(output);
     reads.applied(appliedIndex);
     roles.stepped(tick);
     routing.stepped();
     members.stepped();
-    standing.stepped();
     if (queues.identity().id() != foundingId) {
       foundingId = queues.identity().id();
-      step(new Input.Identified(foundingId));
+      standing.identify(foundingId);
+      standing.report(decisions);
     }
   }
 
@@ -512,7 +536,6 @@ public final class Replica {
 
     @Override
     public void repaired() {
-      standing.repaired();
       if (isDamaged) {
         isDamaged = false;
         environment.repaired();

@@ -1,9 +1,9 @@
 package io.mq.node.replica;
 
 import io.mq.node.raft.Configuration;
-import io.mq.node.raft.Founding;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.replica.identity.Decision;
 import io.mq.node.storage.Damage;
 import io.mq.node.storage.Divergence;
 import io.mq.shared.id.LogIndex;
@@ -43,22 +43,11 @@ public sealed interface ReplicaEvent {
     }
   }
 
-  /** This node's new storage counts from now on. The observer must store that before it returns. */
-  record Joined(boolean isFounder) implements ReplicaEvent {
+  /** A decision on this node's right to count. The observer hands it to the admission at once. */
+  record Decided(Decision decision) implements ReplicaEvent {
     @Override
     public String describe() {
-      return "joined: this data directory counts from now on";
-    }
-  }
-
-  /**
-   * This node has voted or followed a leader for the first time since its start, or has learned
-   * more of its founding. The observer must store both, and then greet the peers again.
-   */
-  record Admitted(Founding founding) implements ReplicaEvent {
-    @Override
-    public String describe() {
-      return founding.id() == 0 ? "admitted" : "admitted to founding " + founding.describeId();
+      return decision.describe();
     }
   }
 
@@ -80,14 +69,6 @@ public sealed interface ReplicaEvent {
               ? "a majority of them is new too"
               : "all are up and new; waiting for " + awaited)
           + "; if most disks are lost, start a new cluster from a backup";
-    }
-  }
-
-  /** This node lacks the storage with which it joined. The observer must store that, and stop. */
-  record Refused(String reason) implements ReplicaEvent {
-    @Override
-    public String describe() {
-      return reason;
     }
   }
 

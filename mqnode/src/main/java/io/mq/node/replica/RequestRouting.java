@@ -2,6 +2,7 @@ package io.mq.node.replica;
 
 import io.mq.node.raft.RaftCore;
 import io.mq.node.raft.RaftStatus.RoleName;
+import io.mq.node.replica.identity.Standing;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.function.Consumer;
 final class RequestRouting {
 
   private final RaftCore core;
+  private final Standing standing;
   private final HeldRequests held;
   private final WaitingRequests waiting;
   private final int electionTicks;
@@ -33,6 +35,7 @@ final class RequestRouting {
    */
   RequestRouting(
       RaftCore core,
+      Standing standing,
       int maxHeld,
       WaitingRequests waiting,
       int electionTicks,
@@ -40,6 +43,7 @@ final class RequestRouting {
       StateComparison comparison) {
     this.comparison = comparison;
     this.core = core;
+    this.standing = standing;
     this.held = new HeldRequests(maxHeld);
     this.waiting = waiting;
     this.electionTicks = electionTicks;
@@ -94,7 +98,7 @@ final class RequestRouting {
       client.accept(Answer.notLeader(leader));
     } else if (comparison.hasDiverged()) {
       client.accept(refusal().orElseThrow());
-    } else if (core.awaitsOrder()) {
+    } else if (standing.awaitsOrder()) {
       // No election is coming, and a client that gave up on a held request would not learn why.
       client.accept(
           new Answer.Failed(ErrorCode.NO_LEADER, Optional.empty(), ReplicaStatus.AWAITS_ORDER));

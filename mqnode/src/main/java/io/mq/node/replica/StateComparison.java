@@ -4,6 +4,7 @@ import io.mq.node.queue.QueueState;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.RaftCore;
 import io.mq.node.replica.codec.DigestReport;
+import io.mq.node.replica.identity.Standing;
 import io.mq.node.storage.Divergence;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
@@ -46,6 +47,7 @@ final class StateComparison {
 
   private final NodeId self;
   private final RaftCore core;
+  private final Standing standing;
   private final ReplicaEnvironment environment;
   private final int periodTicks;
   private final TreeMap<Long, Long> own = new TreeMap<>();
@@ -64,9 +66,15 @@ final class StateComparison {
    * @param timeMillis the log time of its snapshot
    */
   StateComparison(
-      NodeId self, RaftCore core, ReplicaEnvironment environment, int tickMillis, long timeMillis) {
+      NodeId self,
+      RaftCore core,
+      Standing standing,
+      ReplicaEnvironment environment,
+      int tickMillis,
+      long timeMillis) {
     this.self = self;
     this.core = core;
+    this.standing = standing;
     this.environment = environment;
     this.periodTicks = Math.max(1, PERIOD_MILLIS / tickMillis);
     this.period = timeMillis / PERIOD_MILLIS;
@@ -137,7 +145,7 @@ final class StateComparison {
   }
 
   void received(NodeId from, DigestReport report, long tick) {
-    if (core.hears(from) && core.configuration().isMember(from)) {
+    if (standing.hears(from) && core.configuration().isMember(from)) {
       reports.put(from, report.digests());
       judge(tick);
     }
@@ -154,9 +162,9 @@ final class StateComparison {
     reportTick = tick + periodTicks;
     note(applied, queues);
     Configuration members = core.configuration();
-    reports.keySet().removeIf(peer -> !members.isMember(peer) || !core.hears(peer));
+    reports.keySet().removeIf(peer -> !members.isMember(peer) || !standing.hears(peer));
     // A directory that has not joined counts for nothing, and so does its digest.
-    if (core.hasJoined()) {
+    if (standing.hasJoined()) {
       DigestReport report = new DigestReport(own);
       receivers.stream()
           .filter(members::isMember)

@@ -10,17 +10,16 @@ import io.mq.node.replica.Answer;
 import io.mq.node.replica.Build;
 import io.mq.node.replica.Replica;
 import io.mq.node.replica.ReplicaEnvironment;
+import io.mq.node.replica.identity.AdmissionRules;
 import io.mq.node.replica.link.Links;
 import io.mq.node.replica.snapshot.SnapshotEvent;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogSettings;
-import io.mq.node.storage.Recovered;
 import io.mq.node.storage.disk.Disk;
 import io.mq.node.tools.offline.OneFounding;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -36,6 +35,11 @@ public class Assembly {
   /** Returns the rules of the Raft core. */
   public Rules rules() {
     return Rules.SOUND;
+  }
+
+  /** Returns the rules on who counts. */
+  public AdmissionRules admissionRules() {
+    return AdmissionRules.SOUND;
   }
 
   /** Wraps the version of a node. */
@@ -98,14 +102,12 @@ public class Assembly {
   }
 
   /**
-   * Opens the log in another way than {@code DiskRecovery}; empty by default.
+   * Changes the files of a node before it starts, as a wrong recovery would.
    *
    * @throws IOException if the disk fails
    */
-  public Optional<Recovered.Intact> opened(Disk disk, Identity identity, LogSettings settings)
-      throws IOException {
-    return Optional.empty();
-  }
+  public void beforeOpening(Disk disk, Identity identity, LogSettings settings)
+      throws IOException {}
 
   /** Returns true if nodes may take snapshots. Most planted bugs show sooner without them. */
   public boolean takesSnapshots() {

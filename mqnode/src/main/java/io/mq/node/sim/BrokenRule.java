@@ -175,7 +175,7 @@ public enum BrokenRule {
    * @throws IllegalArgumentException if the name is unknown
    */
   public static BrokenRule of(String name) {
-    return Run.find(values(), BrokenRule::describe, name);
+    return Names.find(values(), BrokenRule::describe, name);
   }
 
   /** Returns the name on the command line, such as {@code vote-twice}. */

@@ -1,5 +1,7 @@
 package io.mq.node.sim;
 
+import static io.mq.node.sim.InvariantViolation.check;
+
 import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Message;
@@ -55,7 +57,7 @@ final class BurstWork implements LeaseClient.Plan {
 
   @Override
   public void answered(Result result, long nowNanos) {
-    Invariants.check(
+    check(
         createdTopics <= SUBSCRIBERS,
         "a put whose copies do not fit into memory is refused",
         () -> "a put to " + SOURCE + " gave " + result);

@@ -1,22 +1,20 @@
 package io.mq.node.sim;
 
-import io.mq.node.raft.Output;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.storage.snapshot.SnapshotFile;
 import io.mq.node.storage.snapshot.SnapshotStore;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.Term;
-import java.util.List;
 import java.util.Optional;
 
 /** The expected durable content of a node's disk: everything that was forced. */
 final class DiskContents {
 
-  private final Simulation sim;
+  private final SimCluster sim;
   private LogMirror log;
   private Optional<SnapshotStore> snapshots = Optional.empty();
 
-  DiskContents(Simulation sim) {
+  DiskContents(SimCluster sim) {
     this.sim = sim;
     this.log = new LogMirror(SnapshotPoint.initial(sim.firstMembers), 0);
   }
@@ -53,11 +51,6 @@ final class DiskContents {
         .flatMap(SnapshotStore::newest)
         .map(SnapshotFile::point)
         .orElse(SnapshotPoint.initial(sim.firstMembers));
-  }
-
-  /** Notes that writes were forced. */
-  void forced(List<Output.Write> writes) {
-    writes.forEach(log::write);
   }
 
   /** Notes that a snapshot has replaced the log. */

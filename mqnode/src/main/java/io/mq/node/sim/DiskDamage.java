@@ -13,9 +13,9 @@ import java.util.random.RandomGenerator;
  */
 final class DiskDamage {
 
-  private final Simulation sim;
+  private final SimCluster sim;
 
-  DiskDamage(Simulation sim) {
+  DiskDamage(SimCluster sim) {
     this.sim = sim;
   }
 

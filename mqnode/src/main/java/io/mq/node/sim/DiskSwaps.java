@@ -1,6 +1,6 @@
 package io.mq.node.sim;
 
-import io.mq.node.raft.Storage;
+import io.mq.node.replica.identity.Bootstrap;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import java.util.Map;
@@ -17,20 +17,13 @@ import java.util.random.RandomGenerator;
  */
 final class DiskSwaps {
 
-  private record Copy(SimDisk disk, Storage storage) {}
-
-  private final Simulation sim;
+  private final SimCluster sim;
   private final DiskDamage damage;
-  private final Map<NodeId, Copy> copies = new TreeMap<>();
+  private final Map<NodeId, SimDisk> copies = new TreeMap<>();
 
-  DiskSwaps(Simulation sim, DiskDamage damage) {
+  DiskSwaps(SimCluster sim, DiskDamage damage) {
     this.sim = sim;
     this.damage = damage;
-  }
-
-  /** Returns true if a run may swap disks. Only such runs admit peers and begin unjoined. */
-  static boolean occursIn(SimOptions options) {
-    return options.faults().stream().anyMatch(FaultKind::swapsDisk);
   }
 
   /** Returns false if the victim must be spared. */
@@ -54,7 +47,7 @@ final class DiskSwaps {
       }
       return mayLose;
     }
-    if (!SimAdmission.needsAllFounders(sim) || sim.nodes.stream().anyMatch(SimNode::isSwapped)) {
+    if (sim.bootstrap != Bootstrap.ALL || sim.nodes.stream().anyMatch(SimNode::isSwapped)) {
       return damage.mayHarm(victim) && swap(victim, victim.disk().blank(), nanos);
     }
     // With the settings of servers, one surviving disk is enough, and its node may be down.
@@ -65,7 +58,7 @@ final class DiskSwaps {
             .filter(node -> node == victim || random.nextInt(4) != 0)
             .toList();
     if (survivor.isUp() && random.nextInt(4) != 0) {
-      sim.stop(survivor, false, "killed", true);
+      survivor.stop(false, "killed", true);
       sim.scheduler.after(random.nextLong(nanos), survivor::start);
     }
     victims.forEach(node -> swap(node, node.disk().blank(), nanos));
@@ -78,27 +71,26 @@ final class DiskSwaps {
   private boolean haveAllMetOrJoined(SimNode victim) {
     return sim.nodes.stream()
         .filter(node -> node != victim && node.hasStarted())
-        .allMatch(
-            node -> victim.admission().hasMet(node) || node.process().written().lastIndex() > 0);
+        .allMatch(node -> knows(node, victim) || node.written().lastIndex() > 0);
   }
 
   /**
    * Copies a disk the first time. A copy can be told only by a later start that peers have seen.
    */
   private boolean revert(SimNode victim, long nanos) {
-    Copy copy = copies.get(victim.id());
+    SimDisk copy = copies.get(victim.id());
     if (copy == null) {
       sim.crashed(victim, false, "stopped for a copy of its disk");
-      copies.put(victim.id(), new Copy(victim.disk().copy(), victim.admission().storage()));
+      copies.put(victim.id(), victim.disk().copy());
       return true;
     }
     return isKnownToAll(victim)
         && sim.nodes.stream()
             .allMatch(
                 other ->
-                    other == victim || other.admission().isStranger(victim.id(), copy.storage()))
+                    other == victim || sim.admissions.tellsApart(other.disk(), victim.id(), copy))
         && damage.mayHarm(victim)
-        && swap(victim, copy.disk().copy(), nanos);
+        && swap(victim, copy.copy(), nanos);
   }
 
   private boolean confuse(SimNode victim, long nanos, RandomGenerator random) {
@@ -114,8 +106,11 @@ final class DiskSwaps {
         && sim.nodes.stream()
             .allMatch(
                 other ->
-                    other == node
-                        || (other.isUp() && !other.isSwapped() && node.admission().hasMet(other)));
+                    other == node || (other.isUp() && !other.isSwapped() && knows(other, node)));
+  }
+
+  private boolean knows(SimNode node, SimNode peer) {
+    return sim.admissions.knows(node.disk(), peer.id(), peer.disk());
   }
 
   private boolean swap(SimNode victim, SimDisk wrong, long nanos) {

@@ -1,6 +1,7 @@
 package io.mq.node.sim;
 
 import io.mq.node.raft.Configuration;
+import io.mq.node.raft.Eligibility;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.HardState;
 import io.mq.node.raft.Input;
@@ -210,7 +211,8 @@ public final class Explorer {
       RandomGenerator shortest = () -> 0;
       SnapshotPoint base = SnapshotPoint.initial(members);
       Restored disk = new Restored(node.hardState, base, node.entries);
-      node.core = new RaftCore(ids.get(node.number), settings, disk, shortest, rules);
+      node.core =
+          new RaftCore(ids.get(node.number), settings, disk, shortest, rules, Eligibility.ALL);
       node.outputs = new OutputHandler(node);
     }
 

@@ -232,7 +232,7 @@ final class FanOutWork implements LeaseClient.Plan {
   }
 
   private void check(boolean holds, String invariant, Result result) {
-    Invariants.check(holds, invariant, () -> last + " gave " + result);
+    InvariantViolation.check(holds, invariant, () -> last + " gave " + result);
   }
 
   private static SimClient.Request write(TopicCommand command) {

@@ -15,7 +15,7 @@ final class FaultInjector {
   /** Longest duration of a temporary fault. */
   static final long LONGEST_MILLIS = 4_000;
 
-  private final Simulation sim;
+  private final SimCluster sim;
   private final Map<FaultKind, RandomGenerator> generators = new EnumMap<>(FaultKind.class);
   private final RandomGenerator snapshotResets;
   private final SimOperator operator;
@@ -23,7 +23,7 @@ final class FaultInjector {
   private final DiskSwaps swaps;
   private boolean stopped;
 
-  FaultInjector(Simulation sim) {
+  FaultInjector(SimCluster sim) {
     this.sim = sim;
     this.operator = new SimOperator(sim);
     this.damage = new DiskDamage(sim);
@@ -35,6 +35,7 @@ final class FaultInjector {
   }
 
   void start() {
+    sim.onElection = this::elected;
     for (FaultKind kind : sim.options.faults()) {
       long mean = meanNanos(kind);
       if (mean > 0) {
@@ -43,7 +44,7 @@ final class FaultInjector {
     }
     if (sim.options.has(FaultKind.SLOW_DISK)) {
       RandomGenerator random = generators.get(FaultKind.SLOW_DISK);
-      sim.nodes.forEach(node -> node.times().slow(random.nextInt(3) == 0));
+      sim.nodes.forEach(node -> node.times.slow(random.nextInt(3) == 0));
     }
   }
 
@@ -52,7 +53,7 @@ final class FaultInjector {
     stopped = true;
     sim.links.heal();
     for (SimNode node : sim.nodes) {
-      node.times().slow(false);
+      node.times.slow(false);
       node.disk().failForces(false);
       node.disk().fill(false);
       node.disk().losePowerAfter(-1);
@@ -60,7 +61,7 @@ final class FaultInjector {
   }
 
   /** Lets the operator act just after an election. */
-  void elected(SimNode node) {
+  private void elected(SimNode node) {
     if (!stopped && sim.options.has(FaultKind.MEMBER_CHANGE)) {
       operator.elected(node);
     }
@@ -122,7 +123,7 @@ final class FaultInjector {
           case BIT_ROT, CUT_FILE, DELETED_FILE -> damage.inject(kind, victim, random);
           case LOST_DISK, OLD_COPY, OTHER_DISK -> swaps.inject(kind, victim, nanos, random);
           case HUNG_DISK -> {
-            victim.times().hangUntil(sim.scheduler.nowNanos() + nanos);
+            victim.times.hangUntil(sim.scheduler.nowNanos() + nanos);
             yield true;
           }
           case FAILING_FORCE -> {
@@ -241,16 +242,7 @@ final class FaultInjector {
     int shift = 1 + random.nextInt(sim.nodes.size() - 1);
     int other = (victim.id().number() - 1 + shift) % sim.nodes.size();
     NodeId peer = sim.ids.get(other);
-    sim.links.dropLinks(victim.id(), peer);
-    sim.links.announceDown(victim.id(), peer);
-    sim.links.announceDown(peer, victim.id());
-    long upAfter = random.nextLong(1, 100) * Scheduler.MILLIS;
-    sim.scheduler.after(
-        upAfter,
-        () -> {
-          sim.links.announceUp(victim.id(), peer);
-          sim.links.announceUp(peer, victim.id());
-        });
+    sim.network.reset(victim.id(), peer);
     resetSnapshots(victim);
     return true;
   }

@@ -72,7 +72,7 @@ public enum FaultKind {
    * @throws IllegalArgumentException if the name is unknown
    */
   public static FaultKind of(String name) {
-    return Run.find(values(), FaultKind::describe, name);
+    return Names.find(values(), FaultKind::describe, name);
   }
 
   /** Returns the name on the command line, such as {@code bit-rot}. */

@@ -16,7 +16,8 @@ final class FeatureClients {
 
   private static final long DRAIN_THINK_NANOS = 5 * Scheduler.MILLIS;
 
-  private final Simulation sim;
+  private final Clients all;
+  private final SimCluster sim;
   private final Set<String> knownTopics;
   private final List<LeaseClient> clients = new ArrayList<>();
   private final List<LeaseChecker.Call> calls = new ArrayList<>();
@@ -26,8 +27,9 @@ final class FeatureClients {
 
   private Runnable drainAndCheck = () -> {};
 
-  FeatureClients(Simulation sim, Set<String> knownTopics) {
-    this.sim = sim;
+  FeatureClients(Clients all, Set<String> knownTopics) {
+    this.all = all;
+    this.sim = all.sim;
     this.knownTopics = knownTopics;
   }
 
@@ -56,7 +58,7 @@ final class FeatureClients {
   /** Its topics are not drained, so later checks must not use them as known, empty ones. */
   private void addOnlyClient(String name, LeaseClient.Plan plan, long thinkNanos) {
     clients.add(
-        new LeaseClient(sim, name, true, plan, thinkNanos, selfCheckedCalls, new TreeSet<>()));
+        new LeaseClient(all, name, true, plan, thinkNanos, selfCheckedCalls, new TreeSet<>()));
   }
 
   private void addLeaseClients(RandomGenerator random) {
@@ -67,7 +69,7 @@ final class FeatureClients {
     }
     drainAndCheck =
         () ->
-            sim.drain(
+            all.drain(
                 drainer("lend", new LeaseClient.Drain()),
                 drained -> LeaseChecker.check(calls, drained));
   }
@@ -80,18 +82,18 @@ final class FeatureClients {
     }
     drainAndCheck =
         () ->
-            sim.drain(
+            all.drain(
                 drainer("jend", new JobWork.Drain()),
                 drained -> JobChecker.check(calls, topic, drained));
   }
 
   private void add(String name, boolean hasSession, LeaseClient.Plan plan) {
     long thinkNanos = sim.options.load().thinkNanos();
-    clients.add(new LeaseClient(sim, name, hasSession, plan, thinkNanos, calls, knownTopics));
+    clients.add(new LeaseClient(all, name, hasSession, plan, thinkNanos, calls, knownTopics));
   }
 
   private SimClient drainer(String name, LeaseClient.Plan plan) {
-    return new LeaseClient(sim, name, true, plan, DRAIN_THINK_NANOS, calls, knownTopics);
+    return new LeaseClient(all, name, true, plan, DRAIN_THINK_NANOS, calls, knownTopics);
   }
 
   /** Lets each client finish its current request and start no other. */

@@ -18,8 +18,8 @@ final class IdleClient extends SimClient {
   private int left;
   private boolean changed;
 
-  IdleClient(Simulation sim, String topic, int requests, long thinkNanos) {
-    super(sim, "idle", false, thinkNanos);
+  IdleClient(Clients all, String topic, int requests, long thinkNanos) {
+    super(all, "idle", false, thinkNanos);
     this.left = requests;
     this.commands =
         List.of(

@@ -104,7 +104,7 @@ public record Intervention(long atNanos, Action action, List<String> arguments) 
       throw new IllegalArgumentException(
           "expected a time and an action, such as '12.3s kill n2'; got '" + text + "'");
     }
-    Action action = Run.find(Action.values(), known -> known.word, words.get(1));
+    Action action = Names.find(Action.values(), known -> known.word, words.get(1));
     List<String> arguments = words.subList(2, words.size());
     if (!action.accepts(arguments)) {
       String example = (action.word + " " + action.example).strip();

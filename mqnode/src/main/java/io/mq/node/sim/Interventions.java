@@ -19,10 +19,12 @@ final class Interventions {
 
   private static final String PERSON = "you";
 
-  private final Simulation sim;
+  private final SimCluster sim;
+  private final Clients clients;
   private int requests;
 
-  Interventions(Simulation sim) {
+  Interventions(SimCluster sim, Clients clients) {
+    this.clients = clients;
     this.sim = sim;
   }
 
@@ -38,7 +40,7 @@ final class Interventions {
         SimNode node = sim.node(what.node());
         boolean powerLost = what.action() == Intervention.Action.POWER_LOSS;
         if (node.isUp()) {
-          sim.stop(node, powerLost, powerLost ? "power lost" : "killed", !powerLost);
+          node.stop(powerLost, powerLost ? "power lost" : "killed", !powerLost);
         }
       }
       case START -> sim.node(what.node()).start();
@@ -56,7 +58,7 @@ final class Interventions {
             what,
             "The disk of " + what.node() + " hangs.",
             new Detail.Impaired(what.arguments().getFirst(), "disk hangs", until));
-        sim.node(what.node()).times().hangUntil(until);
+        sim.node(what.node()).times.hangUntil(until);
       }
       case ELECT -> {
         SimNode node = sim.node(what.node());
@@ -127,7 +129,7 @@ final class Interventions {
             false);
     Optional<NodeId> first =
         what.arguments().isEmpty() ? Optional.empty() : NodeId.parse(what.arguments().getLast());
-    sim.request(PERSON + requests, step, first);
+    clients.request(PERSON + requests, step, first);
   }
 
   private void changeMembers(Intervention what) {
@@ -137,7 +139,7 @@ final class Interventions {
           case ADD -> {
             sim.node(node).start();
             TreeMap<NodeId, MemberAddress> added = new TreeMap<>();
-            added.put(node, new MemberAddress("http://" + node + ":1", "http://" + node + ":2"));
+            added.put(node, Machine.address(node));
             yield new MemberChange.Add(added);
           }
           case MOVE -> {
@@ -152,11 +154,6 @@ final class Interventions {
     told(what, "You ask the leader to " + what.what() + ".", new Detail.Nothing());
     Optional<SimNode> leader = sim.leader();
     leader.ifPresent(
-        to ->
-            to.process()
-                .changeMembers(
-                    change,
-                    outcome ->
-                        sim.trace("op", () -> outcome.describe(now -> "done: " + now.describe()))));
+        to -> SimOperator.changeMembers(to, change, outcome -> sim.trace("op", () -> outcome)));
   }
 }

@@ -1,5 +1,7 @@
 package io.mq.node.sim;
 
+import java.util.function.Supplier;
+
 /** An invariant was violated. */
 public final class InvariantViolation extends RuntimeException {
 
@@ -22,6 +24,13 @@ public final class InvariantViolation extends RuntimeException {
   public InvariantViolation(String invariant, RuntimeException cause) {
     super(invariant + ": " + cause.getMessage(), cause);
     this.invariant = invariant;
+  }
+
+  /** Throws a violation if {@code holds} is false. */
+  public static void check(boolean holds, String invariant, Supplier<String> found) {
+    if (!holds) {
+      throw new InvariantViolation(invariant, found.get());
+    }
   }
 
   /** Returns the violated invariant. */

@@ -1,5 +1,7 @@
 package io.mq.node.sim;
 
+import static io.mq.node.sim.InvariantViolation.check;
+
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.HardState;
@@ -9,10 +11,6 @@ import io.mq.node.raft.RaftStatus;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.replica.Replica;
-import io.mq.shared.check.CheckReport;
-import io.mq.shared.check.QueueChecker;
-import io.mq.shared.check.Verdict;
-import io.mq.shared.history.Operation;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
 import java.nio.ByteBuffer;
@@ -23,7 +21,6 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 
 /**
  * Checks the properties of Raft figure 3, of the log and of the queue after every step. It observes
@@ -152,7 +149,7 @@ final class Invariants {
 
   /** Checks a write before it happens: leaders only append, and committed entries are kept. */
   void writing(SimNode node, Output.Write write) {
-    LogMirror log = node.process().written();
+    LogMirror log = node.written();
     if (write.entries().isEmpty()) {
       return;
     }
@@ -165,14 +162,14 @@ final class Invariants {
         index > seenCommit[node.id().number()],
         "committed entries are not replaced",
         () -> node.id() + " replaces " + index);
-    if (node.process().knownRole() == RoleName.LEADER) {
+    if (node.knownRole() == RoleName.LEADER) {
       quota(node, write);
     }
   }
 
   /** Checks written entries against those of other nodes (log matching). */
   void written(SimNode node, Output.Write write) {
-    LogMirror log = node.process().written();
+    LogMirror log = node.written();
     for (Entry entry : write.entries()) {
       long index = entry.index().value();
       long hash = log.hashAt(index);
@@ -215,8 +212,8 @@ final class Invariants {
           () -> node.id() + " is in term " + term + "; durable: " + node.contents().inLine());
       seenTerm[id] = term;
     }
-    if (role != node.process().knownRole()) {
-      node.process().knownRole(role);
+    if (role != node.knownRole()) {
+      node.knownRole(role);
       if (role == RoleName.LEADER) {
         elected(node, term);
       }
@@ -259,7 +256,7 @@ final class Invariants {
     for (Entry entry : write.entries()) {
       more += entry.sizeBytes();
     }
-    long before = node.process().uncommittedBytes();
+    long before = node.written().bytesBehind(node.replica().core().commitIndex().value());
     long after = before + more;
     check(
         before == 0 || after <= quotaBytes,
@@ -282,8 +279,8 @@ final class Invariants {
     long complete = index;
     check(
         complete == 0
-            || (node.process().written().covers(complete)
-                && node.process().written().hashAt(complete) == committedHashes[(int) complete]),
+            || (node.written().covers(complete)
+                && node.written().hashAt(complete) == committedHashes[(int) complete]),
         "a leader has all committed entries",
         () -> node.id() + " leads term " + term + " and lacks " + complete);
   }
@@ -291,7 +288,7 @@ final class Invariants {
   private void committed(SimNode node, long commit, long term, RoleName role) {
     int id = node.id().number();
     long before = seenCommit[id];
-    LogMirror log = node.process().written();
+    LogMirror log = node.written();
     check(
         commit > before, "the commit index does not decrease", () -> node.id() + " from " + before);
     check(
@@ -331,8 +328,7 @@ final class Invariants {
     SortedSet<NodeId> holders = new TreeSet<>();
     for (SimNode other : nodes) {
       // A damaged disk may have had the entry when the node acknowledged it.
-      if (other.isDamaged()
-          || other.contents().inLine().agreesWith(node.process().written(), commit)) {
+      if (other.isDamaged() || other.contents().inLine().agreesWith(node.written(), commit)) {
         holders.add(other.id());
       }
     }
@@ -355,14 +351,14 @@ final class Invariants {
 
   /** A follower applies a large backlog in pieces (lesson 28). */
   private void checkPages(SimNode node, long applied) {
-    LogMirror log = node.process().written();
+    LogMirror log = node.written();
     long before = seenApplied[node.id().number()];
-    if (node.process().knownRole() == RoleName.LEADER || !log.covers(before)) {
+    if (node.knownRole() == RoleName.LEADER || !log.covers(before)) {
       return;
     }
     long bytes = log.bytesBehind(before) - log.bytesBehind(applied);
     check(
-        bytes <= MAX_PAGES_AT_ONCE * Simulation.MAX_APPLY_BYTES,
+        bytes <= MAX_PAGES_AT_ONCE * SimCluster.MAX_APPLY_BYTES,
         "a large backlog is applied in pieces (lesson 28)",
         () -> node.id() + " applies " + bytes + " bytes at once");
   }
@@ -385,25 +381,5 @@ final class Invariants {
         stateHashes[at] == hash,
         "replicas have the same state at the same index",
         () -> node.id() + " has a different state at " + applied);
-  }
-
-  /** Throws an {@link InvariantViolation} if {@code holds} is false. */
-  static void check(boolean holds, String invariant, Supplier<String> found) {
-    if (!holds) {
-      throw new InvariantViolation(invariant, found.get());
-    }
-  }
-
-  /** Checks what the clients of the queues saw. */
-  static void checkHistory(List<Operation> operations) {
-    CheckReport report = new QueueChecker().check(operations);
-    if (report.verdict() instanceof Verdict.Violated) {
-      throw new InvariantViolation(
-          "the history is linearizable for a FIFO queue", report.verdict().line());
-    }
-    if (report.accounting().lost() > 0) {
-      throw new InvariantViolation(
-          "no acknowledged message is lost", report.accounting().lostValues().toString());
-    }
   }
 }

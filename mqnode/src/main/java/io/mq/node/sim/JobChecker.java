@@ -101,22 +101,22 @@ final class JobChecker {
     Message message = one.message().stored().message();
     Sent put = sent.get(message.body().text());
     Call call = one.call();
-    Invariants.check(
+    InvariantViolation.check(
         put != null && put.message().equals(message),
         "messages do not change",
         () -> one.message() + " was put as " + put);
-    Invariants.check(
+    InvariantViolation.check(
         call.toLogMillis() >= put.call().fromLogMillis() + message.delayMillis().orElse(0),
         "a delayed message is not delivered early",
         () -> message + " of " + put.call() + " was delivered by " + call);
-    Invariants.check(
+    InvariantViolation.check(
         !one.topic().equals(JobWork.JOBS)
             || one.message().receipt().attempt() <= JobWork.MAX_DELIVERIES,
         "a message is not delivered more often than the topic allows",
         () -> one.message().toString());
     boolean isFirstStay =
         one.topic().equals(JobWork.JOBS) && put.id().equals(OptionalLong.of(one.id()));
-    Invariants.check(
+    InvariantViolation.check(
         settings.timeToLiveMillis() == 0
             || !isFirstStay
             || call.fromLogMillis() < put.call().toLogMillis() + settings.timeToLiveMillis(),
@@ -127,11 +127,11 @@ final class JobChecker {
   /** Checks why a message is in the dead-letter topic. */
   private void checkReason(Got one) {
     DeadLetter reason = one.message().deadLetter().orElse(new DeadLetter("", 0, 0));
-    Invariants.check(
+    InvariantViolation.check(
         reason.topic().equals(JobWork.JOBS) && reason.deliveries() == JobWork.MAX_DELIVERIES,
         "a dead letter was delivered as often as the topic allows",
         () -> one.message().toString());
-    Invariants.check(
+    InvariantViolation.check(
         calls.stream()
             .filter(
                 call ->
@@ -146,8 +146,8 @@ final class JobChecker {
     Extend extend = (Extend) extension.command();
     for (Got later : got) {
       Receipt receipt = later.message().receipt();
-      Receipt before = new Receipt(receipt.messageId(), receipt.attempt() - 1);
-      Invariants.check(
+      Receipt before = new Receipt(receipt.messageId(), receipt.attempt() - 1, receipt.tag());
+      InvariantViolation.check(
           !extension.honoured().contains(before)
               || !later.topic().equals(extend.topic())
               || later.call().toLogMillis() >= extension.fromLogMillis() + extend.leaseMillis(),
@@ -163,7 +163,7 @@ final class JobChecker {
       String key = each.message().deduplicationId().orElseThrow();
       if (each.id().isPresent()) {
         Long other = ids.putIfAbsent(key, each.id().getAsLong());
-        Invariants.check(
+        InvariantViolation.check(
             other == null || other == each.id().getAsLong(),
             "a duplicate gets the id of the first message",
             () -> key + " is " + other + " and " + each.id());
@@ -174,7 +174,7 @@ final class JobChecker {
       Message message = each.message().stored().message();
       String body = message.body().text();
       String other = bodies.putIfAbsent(message.deduplicationId().orElseThrow(), body);
-      Invariants.check(
+      InvariantViolation.check(
           other == null || other.equals(body),
           "duplicates are not delivered",
           () -> other + " and " + body + " have the same id");
@@ -195,7 +195,7 @@ final class JobChecker {
   }
 
   private void checkHeldBack(Got first, long firstNamedNanos, Got later) {
-    Invariants.check(
+    InvariantViolation.check(
         later.call().fromNanos() < first.call().toNanos()
             || later.call().toLogMillis() >= first.leastEndMillis()
             || firstNamedNanos < later.call().toNanos(),
@@ -227,7 +227,7 @@ final class JobChecker {
   /** An earlier message that was ready comes first, unless it was delivered before. */
   private void checkOrder(Got earlier, Got later) {
     Sent put = sent.get(earlier.message().body().text());
-    Invariants.check(
+    InvariantViolation.check(
         earlier.id() > later.id()
             || earlier.isDelayed()
             || earlier.message().receipt().attempt() > 1
@@ -245,7 +245,7 @@ final class JobChecker {
       Sent put = sent.get(copy.message().body().text());
       if (copy.topic().equals(JobWork.COPIES) && put.id().isPresent()) {
         Long other = copies.put(put.id().getAsLong(), copy.id());
-        Invariants.check(
+        InvariantViolation.check(
             other == null || other == copy.id(),
             "a topic gets one copy of each message",
             () -> other + " and " + copy.id() + " are copies of " + put);
@@ -254,7 +254,7 @@ final class JobChecker {
     long last = 0;
     for (long copy : copies.values()) {
       long before = last;
-      Invariants.check(
+      InvariantViolation.check(
           copy > before, "copies are in the order of their source", () -> before + ", " + copy);
       last = copy;
     }
@@ -275,7 +275,7 @@ final class JobChecker {
       }
     }
     for (Sent each : sent.values()) {
-      Invariants.check(
+      InvariantViolation.check(
           each.id().isEmpty() || done.contains(each.message().deduplicationId().orElseThrow()),
           invariant,
           () -> each.message() + " was put and has disappeared");

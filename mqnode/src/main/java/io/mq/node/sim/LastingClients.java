@@ -1,5 +1,7 @@
 package io.mq.node.sim;
 
+import static io.mq.node.sim.InvariantViolation.check;
+
 import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Receipt;
@@ -38,7 +40,7 @@ final class LastingClients {
     receipts.clear();
   }
 
-  void work(ServerProcess leader) {
+  void work(SimProcess leader) {
     turn++;
     if (turn % 3 == 0 && sessions.size() < MAX_SESSIONS) {
       openSession(leader);
@@ -52,7 +54,7 @@ final class LastingClients {
           leader,
           new Command.InSession(session, turn, turn - 1, Long.MAX_VALUE, job()),
           result ->
-              Invariants.check(
+              check(
                   result.equals(new Result.Refused(Result.Refusal.SESSION_UNKNOWN)),
                   OperatorInvariants.OWN_SESSIONS,
                   () -> "session " + session + " is accepted"));
@@ -63,7 +65,7 @@ final class LastingClients {
           leader,
           new Command.Acknowledge(TOPIC, oldReceipts),
           result ->
-              Invariants.check(
+              check(
                   !(result instanceof Result.ReceiptsChecked(List<Receipt> honoured, _))
                       || honoured.isEmpty(),
                   OperatorInvariants.OWN_RECEIPTS,
@@ -71,13 +73,13 @@ final class LastingClients {
     }
   }
 
-  private void openSession(ServerProcess leader) {
+  private void openSession(SimProcess leader) {
     send(
         leader,
         new Command.OpenSession(HOUR_MILLIS),
         result -> {
           if (result instanceof Result.SessionOpened(long session)) {
-            Invariants.check(
+            check(
                 !oldSessions.contains(session),
                 OperatorInvariants.OWN_SESSIONS,
                 () -> "session " + session + " is handed out again");
@@ -86,7 +88,7 @@ final class LastingClients {
         });
   }
 
-  private void lease(ServerProcess leader) {
+  private void lease(SimProcess leader) {
     send(leader, new Command.CreateTopic(TOPIC), _ -> {});
     send(leader, job(), _ -> {});
     send(
@@ -103,7 +105,7 @@ final class LastingClients {
     return Command.Put.of(TOPIC, List.of(Body.of("job")));
   }
 
-  private static void send(ServerProcess node, Command command, Consumer<Result> client) {
+  private static void send(SimProcess node, Command command, Consumer<Result> client) {
     ServerCluster.execute(
         node,
         command,

@@ -162,12 +162,12 @@ final class LeaseChecker {
       Receipt receipt = given.receipt();
       Message message = message(receipt.messageId());
       Call other = message.deliveries.putIfAbsent(receipt.attempt(), call);
-      Invariants.check(
+      InvariantViolation.check(
           other == null,
           "each delivery goes to one client (lesson 34)",
           () -> receipt + " went to " + other.client() + " and " + call.client());
       message.body = message.body == null ? given.body() : message.body;
-      Invariants.check(
+      InvariantViolation.check(
           message.body.equals(given.body()),
           "messages do not change",
           () -> receipt + " is " + message.body + " and " + given.body());
@@ -178,7 +178,7 @@ final class LeaseChecker {
   private void collectReceipts(Call call) {
     List<Receipt> answered = new ArrayList<>(call.honoured());
     answered.addAll(call.stale());
-    Invariants.check(
+    InvariantViolation.check(
         answered.isEmpty()
             || new TreeSet<>(texts(answered)).equals(new TreeSet<>(texts(receipts(call)))),
         "every receipt is answered",
@@ -189,7 +189,7 @@ final class LeaseChecker {
       Call other =
           (acknowledges ? message.acknowledged : message.returned)
               .putIfAbsent(receipt.attempt(), call);
-      Invariants.check(
+      InvariantViolation.check(
           other == null,
           "a receipt is accepted once (lesson 35)",
           () -> receipt + " was accepted from " + other.client() + " and " + call.client());
@@ -218,7 +218,7 @@ final class LeaseChecker {
   }
 
   private void checkBody(long id, Message message) {
-    Invariants.check(
+    InvariantViolation.check(
         message.body == null || put.remove(message.body.text()),
         "every message was put, and is there once",
         () -> id + " is " + message.body);
@@ -240,7 +240,7 @@ final class LeaseChecker {
         continue;
       }
       Call after = next.getValue();
-      Invariants.check(
+      InvariantViolation.check(
           after.toLogMillis() >= leastEndMillis(call)
               || message.naming(attempt).stream().anyMatch(c -> c.fromNanos() < after.toNanos()),
           "a leased message is not delivered again before its lease expires",
@@ -251,7 +251,7 @@ final class LeaseChecker {
   private static void checkReceipts(long id, Message message) {
     message.acknowledged.forEach(
         (attempt, call) ->
-            Invariants.check(
+            InvariantViolation.check(
                 message.deliveries.higherKey(attempt) == null
                     && message.acknowledged.size() == 1
                     && !message.returned.containsKey(attempt),
@@ -259,7 +259,7 @@ final class LeaseChecker {
                 () -> id + " was delivered again after " + call));
     message.returned.forEach(
         (attempt, call) ->
-            Invariants.check(
+            InvariantViolation.check(
                 message.deliveries.tailMap(attempt, false).values().stream()
                     .noneMatch(later -> later.toNanos() < call.fromNanos()),
                 "only the newest receipt returns a message (lesson 35)",
@@ -270,7 +270,7 @@ final class LeaseChecker {
     for (Receipt receipt : call.stale()) {
       Message message = message(receipt.messageId());
       Call delivery = message.deliveries.get(receipt.attempt());
-      Invariants.check(
+      InvariantViolation.check(
           call.newestLogMillis() >= leastEndMillis(delivery)
               || message.naming(receipt.attempt()).stream()
                   .anyMatch(other -> other.fromNanos() < call.toNanos()),
@@ -294,7 +294,7 @@ final class LeaseChecker {
       if (call.command() instanceof Lease
           && sinceNanos < call.fromNanos()
           && call.toNanos() < taken.fromNanos()) {
-        Invariants.check(
+        InvariantViolation.check(
             call.delivered().stream().allMatch(given -> given.receipt().messageId() < id)
                 && !call.result().equals(EMPTY),
             "ready messages are delivered in order",
@@ -304,7 +304,7 @@ final class LeaseChecker {
   }
 
   private static void checkNotLost(long id, Message message) {
-    Invariants.check(
+    InvariantViolation.check(
         message.putNanos == Call.NEVER
             || message.naming.values().stream()
                 .flatMap(List::stream)

@@ -175,14 +175,14 @@ final class LeaseClient extends SimClient {
   private boolean stopped;
 
   LeaseClient(
-      Simulation sim,
+      Clients all,
       String name,
       boolean hasSession,
       Plan plan,
       long thinkNanos,
       List<LeaseChecker.Call> history,
       Set<String> knownTopics) {
-    super(sim, name, hasSession, thinkNanos);
+    super(all, name, hasSession, thinkNanos);
     this.plan = plan;
     this.history = history;
     this.knownTopics = knownTopics;

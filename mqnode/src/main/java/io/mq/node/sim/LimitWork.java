@@ -113,6 +113,7 @@ final class LimitWork implements LeaseClient.Plan {
   }
 
   private void check(boolean holds, String invariant, Result result) {
-    Invariants.check(holds, invariant, () -> unanswered + " on " + expected + " gave " + result);
+    InvariantViolation.check(
+        holds, invariant, () -> unanswered + " on " + expected + " gave " + result);
   }
 }

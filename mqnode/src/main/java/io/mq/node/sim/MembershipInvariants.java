@@ -1,6 +1,6 @@
 package io.mq.node.sim;
 
-import static io.mq.node.sim.Invariants.check;
+import static io.mq.node.sim.InvariantViolation.check;
 
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Entry;
@@ -38,7 +38,7 @@ final class MembershipInvariants {
     if (core.role() != RoleName.LEADER || !entry.term().equals(core.term())) {
       return;
     }
-    LogMirror log = node.process().written();
+    LogMirror log = node.written();
     Map.Entry<Long, Configuration> before = log.configurationAt(entry.index().value() - 1);
     Configuration next = Configuration.decode(entry.payload());
     long commit = core.commitIndex().value();
@@ -75,7 +75,7 @@ final class MembershipInvariants {
    * new.
    */
   Configuration deciding(SimNode node, long from, long to) {
-    Map.Entry<Long, Configuration> newest = node.process().written().configurationAt(to);
+    Map.Entry<Long, Configuration> newest = node.written().configurationAt(to);
     return newest.getValue().isJoint() && newest.getKey() > from
         ? newest.getValue()
         : node.replica().core().configuration();
@@ -84,7 +84,7 @@ final class MembershipInvariants {
   /** A leader steps down once its removal is committed (Raft section 6). */
   void leads(SimNode node) {
     RaftCore core = node.replica().core();
-    LogMirror log = node.process().written();
+    LogMirror log = node.written();
     long commit = core.commitIndex().value();
     Map.Entry<Long, Configuration> newest = log.configurationAt(log.lastIndex());
     check(

@@ -1,6 +1,6 @@
 package io.mq.node.sim;
 
-import static io.mq.node.sim.Invariants.check;
+import static io.mq.node.sim.InvariantViolation.check;
 
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Frame;
@@ -67,7 +67,7 @@ final class MessageInvariants {
   /** Messages have a limited size (lesson 23). */
   private static void isBounded(SimNode node, ByteBuffer bytes) {
     check(
-        bytes.remaining() <= Simulation.MAX_APPEND_BYTES + MAX_ENVELOPE_BYTES,
+        bytes.remaining() <= SimCluster.MAX_APPEND_BYTES + MAX_ENVELOPE_BYTES,
         "messages have a limited size (lesson 23)",
         () -> node.id() + " sends " + bytes.remaining() + " bytes");
   }
@@ -140,7 +140,7 @@ final class MessageInvariants {
   private static void accepting(SimNode node, Term term, LogIndex match) {
     undamaged(node, "acknowledges");
     LogMirror durable = node.contents().inLine();
-    LogMirror written = node.process().written();
+    LogMirror written = node.written();
     // Entries acknowledged in an earlier term may have been replaced. This is safe: the leader of
     // that term cannot commit any more, since a majority has entered a later one.
     boolean isOld = term.isBefore(written.hardState().term());

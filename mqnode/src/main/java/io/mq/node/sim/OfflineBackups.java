@@ -1,5 +1,7 @@
 package io.mq.node.sim;
 
+import static io.mq.node.sim.InvariantViolation.check;
+
 import io.mq.node.tools.offline.OfflineBackup;
 import io.mq.node.tools.offline.StoppedNode;
 import io.mq.shared.backup.BackupContent;
@@ -31,19 +33,19 @@ final class OfflineBackups {
       for (Volume volume : volumes) {
         nodes.add(StoppedNode.inspect("disk " + (nodes.size() + 1), volume.disk.copy()));
       }
-      OfflineBackup backup = new OfflineBackup(nodes, site.assembly().oneFounding());
+      OfflineBackup backup = new OfflineBackup(nodes, site.assembly.oneFounding());
       boolean isComplete = backup.writeTo(saved);
       site.trace(
           "op", () -> "backs up " + saved.byId.size() + " messages, complete: " + isComplete);
       if (isComplete) {
-        site.invariants().backedUp(saved.byId);
+        site.invariants.backedUp(saved.byId);
       }
     } catch (IOException e) {
       site.trace("op", () -> "gets no backup: " + e.getMessage());
       boolean mayBeMixed =
           volumes.stream().anyMatch(volume -> volume.isOfOtherCluster)
               || cluster.servers.stream().anyMatch(server -> server.isAmbiguous);
-      Invariants.check(mayBeMixed, OperatorInvariants.WHOLE_BACKUP, e::getMessage);
+      check(mayBeMixed, OperatorInvariants.WHOLE_BACKUP, e::getMessage);
     }
   }
 

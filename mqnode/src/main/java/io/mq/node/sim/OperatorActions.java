@@ -59,7 +59,7 @@ final class OperatorActions {
     this.site = site;
     this.cluster = cluster;
     this.earlierDisks = earlierDisks;
-    this.random = site.seeds().of("actions");
+    this.random = site.seeds.of("actions");
     for (Action action : Action.values()) {
       if (random.nextInt(3) != 0) {
         habits.add(action);
@@ -73,7 +73,7 @@ final class OperatorActions {
   /** Starts nothing more, and ends the partition. */
   void stop() {
     isStopped = true;
-    cluster.network.partition(List.of());
+    site.partition(List.of());
     cluster.servers.forEach(server -> server.hasBootScript = false);
   }
 
@@ -93,7 +93,7 @@ final class OperatorActions {
           case COPY_DISK -> copy(victim);
           case MOUNT_OLD_COPY -> mountOldCopy(victim);
           case REVERT_AT_THE_WORST_MOMENT -> revertAtTheWorstMoment();
-          case MOUNT_EARLIER_DISK -> mountFromThePast(victim, earlierDisks.get(victim.id));
+          case MOUNT_EARLIER_DISK -> mountFromThePast(victim, earlierDisks.get(victim.id()));
           case CRASH -> crash(victim);
           case PARTITION -> partition(someServers());
           case BACK_UP -> backUp();
@@ -101,8 +101,8 @@ final class OperatorActions {
           case BOOT_WITHOUT_DISKS -> bootWithoutDisks();
         };
     if (isDone) {
-      site.counters().fault(FaultKind.OPERATOR);
-      site.trace("op", () -> "did " + action + " at " + victim.id);
+      site.counters.fault(FaultKind.OPERATOR);
+      site.trace("op", () -> "did " + action + " at " + victim.id());
     }
   }
 
@@ -121,7 +121,7 @@ final class OperatorActions {
           case 0 -> new ServerFiles(right.initial(), otherBackup(right.backup()));
           case 1 ->
               new ServerFiles(right.initial(), right.backup().isEmpty() ? List.of("x") : List.of());
-          default -> new ServerFiles(ServerCluster.members(victim.id.number()), right.backup());
+          default -> new ServerFiles(ServerCluster.members(victim.id().number()), right.backup());
         };
     cluster.setUp(victim, wrong);
     later(
@@ -142,14 +142,14 @@ final class OperatorActions {
     if (!victim.hasOwnDisk()) {
       return false;
     }
-    if (site.invariants().isFounded() || victim.own.hasJoined) {
+    if (site.invariants.isFounded() || victim.own.hasJoined) {
       Optional<Configuration> members = cluster.leader().map(it -> it.core().configuration());
       if (members.filter(now -> cluster.survives(now.voters(), victim)).isEmpty()) {
         return false;
       }
       victim.isLost = true;
     }
-    copies.remove(victim.id);
+    copies.remove(victim.id());
     cluster.setUp(victim, victim.files);
     return true;
   }
@@ -163,11 +163,7 @@ final class OperatorActions {
   }
 
   private boolean swap(Server one, Server other) {
-    boolean areInUse =
-        one.hasOwnDisk()
-            && other.hasOwnDisk()
-            && one.process().isPresent()
-            && other.process().isPresent();
+    boolean areInUse = one.hasOwnDisk() && other.hasOwnDisk() && one.isUp() && other.isUp();
     return areInUse
         && !one.equals(other)
         && mountForAWhile(one, other.own)
@@ -179,15 +175,18 @@ final class OperatorActions {
       return false;
     }
     victim.mount(victim.own);
-    copies.put(victim.id, victim.own.copy());
+    copies.put(victim.id(), victim.own.copy());
     return true;
   }
 
   private boolean mountOldCopy(Server victim) {
-    Volume copy = copies.get(victim.id);
+    Volume copy = copies.get(victim.id());
     return copy != null
         && cluster.servers.stream()
-            .allMatch(other -> other.equals(victim) || other.recognizes(victim.id, copy))
+            .allMatch(
+                other ->
+                    other.equals(victim)
+                        || site.admissions.tellsApart(other.own.disk, victim.id(), copy.disk))
         && mountFromThePast(victim, copy.copy());
   }
 
@@ -196,7 +195,7 @@ final class OperatorActions {
    * node that has those messages, but on a copy of its disk that lacks them.
    */
   private boolean revertAtTheWorstMoment() {
-    Optional<RaftCore> leader = cluster.leader().map(ServerProcess::core);
+    Optional<RaftCore> leader = cluster.leader().map(SimProcess::core);
     List<NodeId> followers = new ArrayList<>();
     leader.ifPresent(core -> followers.addAll(core.configuration().voters()));
     leader.flatMap(RaftCore::leader).ifPresent(followers::remove);
@@ -205,16 +204,15 @@ final class OperatorActions {
     }
     Server victim = cluster.server(followers.getLast());
     List<NodeId> side = new ArrayList<>(followers.subList(0, followers.size() / 2));
-    site.scheduler().after(700 * Scheduler.MILLIS, () -> partition(side));
-    site.scheduler()
-        .after(
-            900 * Scheduler.MILLIS,
-            () -> {
-              if (!isStopped && mountOldCopy(victim)) {
-                side.add(victim.id);
-                partition(side);
-              }
-            });
+    site.scheduler.after(700 * Scheduler.MILLIS, () -> partition(side));
+    site.scheduler.after(
+        900 * Scheduler.MILLIS,
+        () -> {
+          if (!isStopped && mountOldCopy(victim)) {
+            side.add(victim.id());
+            partition(side);
+          }
+        });
     return true;
   }
 
@@ -244,7 +242,7 @@ final class OperatorActions {
     later(
         () -> {
           if (!server.hasOwnDisk()) {
-            site.trace("op", () -> "mounts the disk of " + server.id);
+            site.trace("op", () -> "mounts the disk of " + server.id());
             mountOwn(server);
           }
         });
@@ -263,7 +261,7 @@ final class OperatorActions {
 
   /** Backs up the right disks, often along with any others that lie around. */
   private boolean backUp() {
-    if (!site.invariants().isFounded()) {
+    if (!site.invariants.isFounded()) {
       return false;
     }
     List<Volume> strays = new ArrayList<>(earlierDisks.values());
@@ -279,7 +277,7 @@ final class OperatorActions {
 
   /** The nodes of earlier releases do not stop a second founding, so these must be gone. */
   private boolean installBootScripts() {
-    if (!site.invariants().isFounded()
+    if (!site.invariants.isFounded()
         || !cluster.founders().stream().allMatch(it -> it.own.hasJoined || it.isLost)
         || !cluster.servers.stream().allMatch(it -> it.release == Release.CURRENT)) {
       return false;
@@ -294,19 +292,18 @@ final class OperatorActions {
     if (!founders.stream().allMatch(Server::hasOwnDisk) || !installBootScripts()) {
       return false;
     }
-    cluster.network.partition(founders.stream().map(it -> it.id).toList());
-    site.scheduler().after(1_200 * Scheduler.MILLIS, () -> cluster.network.partition(List.of()));
+    site.partition(founders.stream().map(it -> it.id()).toList());
+    site.scheduler.after(1_200 * Scheduler.MILLIS, () -> site.partition(List.of()));
     for (Server server : founders) {
       Volume bare = server.blank();
       server.mount(bare);
-      site.scheduler()
-          .after(
-              LONGEST_MILLIS * Scheduler.MILLIS,
-              () -> {
-                if (server.mounted().equals(bare) && !server.hasOwnDisk()) {
-                  mountOwn(server);
-                }
-              });
+      site.scheduler.after(
+          LONGEST_MILLIS * Scheduler.MILLIS,
+          () -> {
+            if (server.mounted().equals(bare) && !server.hasOwnDisk()) {
+              mountOwn(server);
+            }
+          });
     }
     return true;
   }
@@ -321,13 +318,13 @@ final class OperatorActions {
   }
 
   private List<NodeId> someServers() {
-    return cluster.servers.stream().filter(_ -> random.nextBoolean()).map(it -> it.id).toList();
+    return cluster.servers.stream().filter(_ -> random.nextBoolean()).map(it -> it.id()).toList();
   }
 
   private boolean partition(List<NodeId> side) {
     if (!isStopped) {
-      cluster.network.partition(side);
-      later(() -> cluster.network.partition(List.of()));
+      site.partition(side);
+      later(() -> site.partition(List.of()));
     }
     return !isStopped;
   }

@@ -1,6 +1,6 @@
 package io.mq.node.sim;
 
-import static io.mq.node.sim.Invariants.check;
+import static io.mq.node.sim.InvariantViolation.check;
 
 import io.mq.shared.id.NodeId;
 import java.util.List;

@@ -1,11 +1,17 @@
 package io.mq.node.sim;
 
+import static io.mq.node.sim.InvariantViolation.check;
+
+import io.mq.node.queue.command.Query;
+import io.mq.node.queue.command.Result;
+import io.mq.node.replica.Answer;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -48,7 +54,7 @@ final class OperatorRun {
       Release first,
       boolean upgrades) {
     this.site = site;
-    this.random = site.seeds().of("pace");
+    this.random = site.seeds.of("pace");
     this.clients = clients;
     this.first = first;
     this.upgrades = upgrades;
@@ -66,12 +72,9 @@ final class OperatorRun {
   }
 
   /** Runs the clusters of a seed, one after the other. */
-  static void run(
-      SimOptions options,
-      Assembly assembly,
-      Scheduler scheduler,
-      Recorder recorder,
-      Counters counters) {
+  static void run(SimOptions options, World earlier) {
+    earlier.scheduler.clear();
+    earlier.recorder.stopDrawing();
     RandomGenerator random = new Seeds(options.seed()).of("operator");
     List<String> backup = random.nextInt(3) == 0 ? List.of("a", "b", "c") : List.of();
     Map<NodeId, Volume> disks = new TreeMap<>();
@@ -79,8 +82,7 @@ final class OperatorRun {
     int lives = 1 + random.nextInt(2);
     for (int life = 0; life < lives; life++) {
       Seeds seeds = new Seeds(random.nextLong());
-      Site site =
-          new Site(scheduler, recorder, seeds, assembly, counters, new OperatorInvariants(backup));
+      Site site = new Site(earlier, seeds, new OperatorInvariants(backup));
       Release first = life == 0 ? RELEASES[random.nextInt(RELEASES.length)] : Release.CURRENT;
       boolean upgrades = first == Release.CURRENT || lives == 1 || random.nextBoolean();
       OperatorRun run =
@@ -91,7 +93,7 @@ final class OperatorRun {
       for (Server server : run.cluster.servers) {
         server.switchOff();
         server.own.isOfOtherCluster = true;
-        disks.put(server.id, server.own);
+        disks.put(server.id(), server.own);
       }
       clients.moveOn(!backup.isEmpty());
     }
@@ -127,23 +129,23 @@ final class OperatorRun {
 
   private void install(Server server, Release release) {
     if (server.release != release) {
-      site.trace("op", () -> "installs " + release + " on " + server.id);
+      site.trace("op", () -> "installs " + release + " on " + server.id());
       server.release = release;
       server.mount(server.mounted());
     }
   }
 
   private void mistreat(long nanos) {
-    long start = site.scheduler().nowNanos();
+    long start = site.scheduler.nowNanos();
     long initNanos = start + random.nextLong(1 + nanos / 5);
     int stepsPerAction = random.nextInt(5, 30);
     boolean disturbsFounding = random.nextInt(4) == 0;
-    while (site.scheduler().nowNanos() < start + nanos) {
-      boolean isFounding = cluster.isOrdered() && !site.invariants().isFounded();
+    while (site.scheduler.nowNanos() < start + nanos) {
+      boolean isFounding = cluster.isOrdered() && !site.invariants.isFounded();
       if (random.nextInt(isFounding && disturbsFounding ? 3 : stepsPerAction) == 0) {
         operator.act();
       }
-      if (site.scheduler().nowNanos() >= initNanos) {
+      if (site.scheduler.nowNanos() >= initNanos) {
         cluster.init();
       }
       if (first != Release.CURRENT && upgrades && random.nextInt(12) == 0) {
@@ -152,7 +154,7 @@ final class OperatorRun {
       cluster.promote();
       cluster.put();
       cluster.leader().ifPresent(clients::work);
-      secondFoundings.check();
+      secondFoundings.watch();
       pause();
     }
   }
@@ -161,6 +163,7 @@ final class OperatorRun {
   private void mend() {
     site.trace("op", () -> "mounts the right disks");
     operator.stop();
+    site.links.heal();
     for (Server server : cluster.servers) {
       server.own.disk.losePowerAfter(-1);
       if (!server.hasOwnDisk() || random.nextBoolean()) {
@@ -173,7 +176,7 @@ final class OperatorRun {
       cluster.servers.stream()
           .filter(server -> !server.files.equals(cluster.files) || server.isRefused())
           .forEach(server -> cluster.setUp(server, cluster.files));
-    } else if (!site.invariants().isFounded()
+    } else if (!site.invariants.isFounded()
         && cluster.servers.stream().anyMatch(server -> server.isAmbiguous)) {
       cluster.startOver();
     }
@@ -191,25 +194,29 @@ final class OperatorRun {
   }
 
   /** A member that never connects may run an earlier release, and holds the identity back. */
-  private boolean isIdentified(ServerProcess leader) {
-    long identity = site.invariants().identity();
+  private boolean isIdentified(SimProcess leader) {
+    long identity = site.invariants.identity();
     List<Server> members =
         leader.core().configuration().members().stream().map(cluster::server).toList();
     return identity == 0
         ? !members.stream().allMatch(Server::isWhole)
         : members.stream()
             .filter(Server::isWhole)
-            .allMatch(it -> it.process().filter(node -> node.foundingId() == identity).isPresent());
+            .allMatch(
+                it ->
+                    it.running()
+                        .filter(node -> node.data().peers().founding().id() == identity)
+                        .isPresent());
   }
 
-  private boolean isFollowedByAllWhole(ServerProcess leader) {
+  private boolean isFollowedByAllWhole(SimProcess leader) {
     return leader.core().configuration().members().stream()
         .map(cluster::server)
         .filter(Server::isWhole)
         .allMatch(
             member ->
                 member
-                    .process()
+                    .running()
                     .filter(it -> it.replica().appliedIndex().equals(leader.core().lastIndex()))
                     .isPresent());
   }
@@ -217,21 +224,30 @@ final class OperatorRun {
   /** Reads all messages, checks them, and returns them as a backup. */
   private List<String> drain() {
     List<List<String>> answers = new ArrayList<>();
+    Consumer<Answer> reader =
+        answer -> {
+          if (answer instanceof Answer.Done(Result.Messages(var messages))) {
+            answers.add(messages.stream().map(message -> message.body().text()).toList());
+          } else if (answer instanceof Answer.Done) {
+            answers.add(List.of());
+          }
+        };
+    Query all = new Query.Peek(ServerFiles.TOPIC, Integer.MAX_VALUE);
     await(
         OperatorInvariants.SERVES,
         () -> {
-          cluster.leader().ifPresent(leader -> leader.peek(answers::add));
+          cluster.leader().ifPresent(leader -> leader.query(all, reader));
           return !answers.isEmpty();
         });
-    site.invariants().drained(answers.getFirst());
+    site.invariants.drained(answers.getFirst());
     return answers.getFirst();
   }
 
   private void await(String promise, BooleanSupplier condition) {
-    long deadline = site.scheduler().nowNanos() + SERVE_NANOS;
+    long deadline = site.scheduler.nowNanos() + SERVE_NANOS;
     while (!condition.getAsBoolean()) {
-      Invariants.check(
-          site.scheduler().nowNanos() < deadline,
+      check(
+          site.scheduler.nowNanos() < deadline,
           promise,
           () -> String.join("; ", cluster.servers.stream().map(Server::describe).toList()));
       pause();
@@ -239,6 +255,6 @@ final class OperatorRun {
   }
 
   private void pause() {
-    site.scheduler().runUntil(site.scheduler().nowNanos() + STEP_NANOS);
+    site.scheduler.runUntil(site.scheduler.nowNanos() + STEP_NANOS);
   }
 }

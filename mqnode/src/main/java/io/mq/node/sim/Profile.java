@@ -134,7 +134,7 @@ public enum Profile {
    * @throws IllegalArgumentException if the name is unknown
    */
   public static Profile of(String name) {
-    return Run.find(values(), Profile::describe, name);
+    return Names.find(values(), Profile::describe, name);
   }
 
   /** Returns the name on the command line. */

@@ -166,14 +166,14 @@ final class QueueClient extends SimClient {
   private boolean topicWasKnown;
 
   QueueClient(
-      Simulation sim,
+      Clients all,
       String name,
       boolean hasSession,
       Plan plan,
       long thinkNanos,
       History history,
       Set<String> knownTopics) {
-    super(sim, name, hasSession, thinkNanos);
+    super(all, name, hasSession, thinkNanos);
     this.plan = plan;
     this.history = history;
     this.knownTopics = knownTopics;

@@ -11,6 +11,7 @@ import io.mq.node.raft.RaftCore;
 import io.mq.node.raft.RaftStatus;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.replica.Answer;
+import io.mq.node.replica.Replica;
 import io.mq.node.replica.codec.MessageCodec;
 import io.mq.node.replica.codec.MessageCodec.UnreadableException;
 import io.mq.node.replica.codec.RepairMessage;
@@ -38,6 +39,16 @@ import java.util.function.Supplier;
  */
 final class Recorder {
 
+  /** A running node. */
+  interface Subject {
+    NodeId id();
+
+    Replica replica();
+
+    /** Returns how long a tick of its clock takes. */
+    long tickNanos();
+  }
+
   static final String FAULT = "!!";
   private static final Detail NOTHING = new Detail.Nothing();
   private static final int SHOWN_MESSAGES = 12;
@@ -50,6 +61,7 @@ final class Recorder {
   /** The last entry that any node wrote at an index, to show the messages in it. */
   private final Map<Long, Entry> written = new TreeMap<>();
 
+  private boolean draws = true;
   private long lastId;
   private long safe;
 
@@ -68,8 +80,13 @@ final class Recorder {
     return "";
   }
 
+  /** Leaves out all but the lines for traces from now on. The playground draws one cluster. */
+  void stopDrawing() {
+    draws = false;
+  }
+
   private boolean isOff() {
-    return reader.isEmpty();
+    return reader.isEmpty() || !draws;
   }
 
   private long add(
@@ -144,6 +161,7 @@ final class Recorder {
   /** Records the arrival of the message that caused this event. */
   void arrived(NodeId at, NodeId from, ByteBuffer bytes) {
     if (isOff()) {
+      line(at, () -> "from " + from + ": " + Narrator.describe(bytes));
       return;
     }
     happened(
@@ -206,8 +224,9 @@ final class Recorder {
   }
 
   /** Records that a process has started with the log that it found. */
-  void started(SimNode node, Supplier<String> line) {
+  void started(Subject node, Supplier<String> line) {
     if (isOff()) {
+      line(node.id(), line);
       return;
     }
     RecordedNode seen = seen(node.id());
@@ -226,11 +245,12 @@ final class Recorder {
   }
 
   /** Records that a process or machine has stopped. */
-  void stopped(SimNode node, boolean powerLost, String why) {
+  void stopped(NodeId node, boolean powerLost, String why) {
     if (isOff()) {
+      line(node, () -> "down: " + why);
       return;
     }
-    RecordedNode seen = seen(node.id());
+    RecordedNode seen = seen(node);
     Brief last = seen.brief.orElse(null);
     NodeState state =
         new NodeState(
@@ -247,14 +267,14 @@ final class Recorder {
             last == null ? 0 : last.applied().value(),
             seen.queue);
     happened(
-        node.id().toString(),
+        node.toString(),
         () -> "down: " + why,
         Narrator.stopped(seen, powerLost, why),
         new Detail.NodeChanged(state));
   }
 
   /** Records the changes in a node since its last event. */
-  void stepped(SimNode node) {
+  void stepped(Subject node) {
     if (isOff()) {
       return;
     }
@@ -269,7 +289,7 @@ final class Recorder {
     }
   }
 
-  private void compare(SimNode node, RecordedNode seen) {
+  private void compare(Subject node, RecordedNode seen) {
     RaftStatus status = node.replica().core().status();
     Brief now =
         new Brief(
@@ -291,7 +311,7 @@ final class Recorder {
 
   /** Returns a hash of the state. Most steps change nothing, and comparing hashes is cheap. */
   @SuppressWarnings("EnumOrdinal") // compared within one run only
-  private static long fingerprint(SimNode node) {
+  private static long fingerprint(Subject node) {
     RaftCore core = node.replica().core();
     long mixed = core.role().ordinal() + 1L;
     mixed = mixed * 31 + core.term().value();
@@ -305,7 +325,7 @@ final class Recorder {
     return mixed * 1_000_003 + node.replica().appliedIndex().value();
   }
 
-  private void record(SimNode node, RecordedNode seen, Brief now, RaftStatus status) {
+  private void record(Subject node, RecordedNode seen, Brief now, RaftStatus status) {
     boolean isNewRole = seen.brief.filter(before -> before.role() == now.role()).isEmpty();
     Sentence sentence =
         Narrator.changed(
@@ -371,7 +391,7 @@ final class Recorder {
         .text();
   }
 
-  private void restartTimer(SimNode node, RecordedNode seen) {
+  private void restartTimer(Subject node, RecordedNode seen) {
     long until =
         scheduler.nowNanos() + node.replica().core().ticksUntilElection() * node.tickNanos();
     if (Math.abs(until - seen.waitsUntilNanos) > 2 * node.tickNanos()) {
@@ -445,7 +465,7 @@ final class Recorder {
 
   /** Records the violation that ends the run. */
   void violated(InvariantViolation violation) {
-    if (!isOff()) {
+    if (reader.isPresent()) {
       String found = violation.getMessage().substring(violation.invariant().length() + 2);
       happened(
           FAULT,

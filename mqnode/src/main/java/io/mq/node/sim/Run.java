@@ -2,12 +2,10 @@ package io.mq.node.sim;
 
 import io.mq.shared.journal.JournalEvent;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringTokenizer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /** A run and all that determines it, as text for links and for the command line. */
 public record Run(SimOptions options, Optional<BrokenRule> broken) {
@@ -76,16 +74,6 @@ public record Run(SimOptions options, Optional<BrokenRule> broken) {
       kinds.add(FaultKind.of(names.nextToken()));
     }
     return kinds;
-  }
-
-  /** Returns the value that is called {@code wanted} on the command line. */
-  static <T> T find(T[] values, Function<T, String> describe, String wanted) {
-    List<String> names = Arrays.stream(values).map(describe).toList();
-    if (!names.contains(wanted)) {
-      throw new IllegalArgumentException(
-          "expected one of " + String.join(", ", names) + "; got '" + wanted + "'");
-    }
-    return values[names.indexOf(wanted)];
   }
 
   /** Runs the simulation. */

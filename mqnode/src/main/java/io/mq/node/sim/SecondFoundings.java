@@ -1,5 +1,7 @@
 package io.mq.node.sim;
 
+import static io.mq.node.sim.InvariantViolation.check;
+
 import io.mq.node.storage.Divergence;
 import java.io.IOException;
 import java.util.List;
@@ -16,7 +18,7 @@ final class SecondFoundings {
 
   private final Site site;
   private final ServerCluster cluster;
-  private List<ServerProcess> rivals = List.of();
+  private List<SimProcess> rivals = List.of();
   private long sinceNanos;
 
   SecondFoundings(Site site, ServerCluster cluster) {
@@ -25,28 +27,28 @@ final class SecondFoundings {
   }
 
   /** Checks that no two nodes keep serving for different clusters while they greet each other. */
-  void check() {
-    List<ServerProcess> now = findRivals();
+  void watch() {
+    List<SimProcess> now = findRivals();
     if (now.isEmpty() || !now.equals(rivals)) {
       rivals = now;
-      sinceNanos = site.scheduler().nowNanos();
+      sinceNanos = site.scheduler.nowNanos();
     }
-    Invariants.check(
-        site.scheduler().nowNanos() - sinceNanos < GRACE_NANOS,
+    check(
+        site.scheduler.nowNanos() - sinceNanos < GRACE_NANOS,
         OperatorInvariants.ONE_STOPS,
         () -> String.join("; ", now.stream().map(it -> it.core().status().describe()).toList()));
   }
 
-  private List<ServerProcess> findRivals() {
+  private List<SimProcess> findRivals() {
     for (Server second : cluster.servers) {
       for (Server first : cluster.servers) {
         if (second.mounted().isOfOrderedCluster
             && !first.mounted().isOfOtherCluster
-            && (cluster.network.greets(first.id, second.id)
-                || cluster.network.greets(second.id, first.id))
-            && second.process().orElseThrow().serves()
-            && first.process().orElseThrow().serves()) {
-          return List.of(first.process().orElseThrow(), second.process().orElseThrow());
+            && (site.network.reaches(first.id(), second.id())
+                || site.network.reaches(second.id(), first.id()))
+            && second.serves()
+            && first.serves()) {
+          return List.of(first.process(), second.process());
         }
       }
     }
@@ -62,10 +64,10 @@ final class SecondFoundings {
     if (own.isOfOtherCluster || !own.disk.settledFiles().contains(Divergence.FILE)) {
       return;
     }
-    Invariants.check(
+    check(
         own.votersWhenDisplaced <= cluster.founders().size(),
         OperatorInvariants.ONE_STOPS,
-        () -> server.id + " of the larger cluster has stopped");
+        () -> server.id() + " of the larger cluster has stopped");
     server.mount(own);
     try {
       Divergence.write(own.disk, Optional.empty());

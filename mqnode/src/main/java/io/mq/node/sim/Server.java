@@ -1,24 +1,39 @@
 package io.mq.node.sim;
 
-import io.mq.node.storage.Identity;
-import io.mq.node.storage.KnownPeers;
-import io.mq.node.storage.LogRefusedException;
-import io.mq.node.storage.Origin;
-import io.mq.node.storage.Refusal;
+import static io.mq.node.sim.InvariantViolation.check;
+
+import io.mq.node.raft.Output;
+import io.mq.node.raft.RaftCore;
+import io.mq.node.raft.RaftStatus.RoleName;
+import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.replica.Build;
+import io.mq.node.replica.LogTask;
+import io.mq.node.replica.ReplicaEvent;
+import io.mq.node.replica.ReplicaSettings;
+import io.mq.node.replica.identity.Bootstrap;
+import io.mq.node.replica.identity.DataDirectory;
+import io.mq.node.replica.identity.Decision;
+import io.mq.node.replica.identity.Founding;
+import io.mq.node.replica.identity.Refusal;
+import io.mq.node.storage.Divergence;
 import io.mq.node.storage.SegmentedLog;
+import io.mq.node.storage.disk.Disk;
+import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
+import io.mq.shared.id.Term;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /** A simulated server, whose supervisor starts a node on whatever disk is mounted. */
-final class Server implements ServerProcess.Host {
+final class Server extends Machine {
+
+  private static final ReplicaSettings SETTINGS =
+      ReplicaSettings.DEFAULT.with(new ReplicaSettings.SnapshotSettings(Long.MAX_VALUE, 60));
 
   private static final long RESTART_MILLIS = 400;
   private static final int ORDERS = 6;
-
-  final NodeId id;
 
   /** The directory that is there when no disk is mounted. */
   final Volume bare;
@@ -44,20 +59,25 @@ final class Server implements ServerProcess.Host {
   boolean isLost;
 
   private final Site site;
-  private final ServerNetwork network;
+  private final Function<NodeId, Server> servers;
   private final RandomGenerator random;
   private Volume mounted;
-  private Optional<ServerProcess> process = Optional.empty();
   private boolean isOn = true;
   private boolean isStarting;
 
-  Server(Site site, ServerNetwork network, NodeId id, ServerFiles files, Release release) {
+  // What the current process has done.
+  private LogIndex applied = LogIndex.ZERO;
+  private boolean hadEntries;
+  private boolean isScripted;
+
+  Server(
+      Site site, Function<NodeId, Server> servers, NodeId id, ServerFiles files, Release release) {
+    super(site, id, SETTINGS.raft().tickMillis() * Scheduler.MILLIS);
     this.site = site;
-    this.network = network;
-    this.id = id;
+    this.servers = servers;
     this.files = files;
     this.release = release;
-    this.random = site.random("supervisor", id);
+    this.random = site.seeds.of("supervisor of server " + id);
     this.bare = blank();
     this.own = blank();
     this.mounted = own;
@@ -86,8 +106,27 @@ final class Server implements ServerProcess.Host {
     return own.disk.settledFiles().contains(Refusal.FILE);
   }
 
-  Optional<ServerProcess> process() {
-    return process;
+  @Override
+  SimDisk disk() {
+    return mounted.disk;
+  }
+
+  /** Returns the process, if one runs. */
+  Optional<SimProcess> running() {
+    return isUp() ? Optional.of(process()) : Optional.empty();
+  }
+
+  boolean leads() {
+    return isUp() && process().core().role() == RoleName.LEADER;
+  }
+
+  /** Returns true if the node has a leader, and accepts or redirects requests. */
+  boolean serves() {
+    return isUp() && process().core().leader().isPresent() && !process().hasDiverged();
+  }
+
+  boolean hasEntries() {
+    return isUp() && !process().core().lastTerm().equals(Term.ZERO);
   }
 
   /** Stops the node and mounts a disk, on which the supervisor starts it again. */
@@ -111,69 +150,108 @@ final class Server implements ServerProcess.Host {
 
   private void start() {
     isStarting = false;
-    if (!isOn) {
-      return;
+    if (isOn) {
+      ReplicaSettings settings = SETTINGS.with(site.assembly.build(release.build()));
+      boot(files.initial(), Bootstrap.ORDERED, settings, site.links.has(FaultKind.DELAY));
     }
-    Identity identity = new Identity("simulated", id);
-    try {
-      if (Refusal.read(mounted.disk).isPresent()) {
-        site.trace(id, () -> "exits, because it was refused");
-        startSoon();
-        return;
-      }
-      if (!SegmentedLog.isCreated(mounted.disk)) {
-        files.create(mounted.disk, identity, random);
-      }
-      ServerProcess started = new ServerProcess(site, identity, mounted, release, this, random);
-      process = Optional.of(started);
-      site.trace(id, () -> "started: " + started.core().status().describe());
-      network.started(id, started);
-      if (hasBootScript) {
-        runBootScript(started, ORDERS);
-      }
-    } catch (LogRefusedException e) {
-      exited(false, e.getMessage());
-    } catch (IOException e) {
-      exited(SimNode.isPowerLoss(e), String.valueOf(e.getMessage()));
+  }
+
+  @Override
+  protected DataDirectory open(Disk disk, DataDirectory.Setup setup, RandomGenerator chance)
+      throws IOException {
+    if (!files.backup().isEmpty()) {
+      DataDirectory.restore(disk, setup, files, chance);
+    } else if (!SegmentedLog.isCreated(disk)
+        && !disk.list().stream().allMatch(DataDirectory::isLeftover)) {
+      throw new IOException("the directory has a part of a backup");
+    }
+    DataDirectory data = super.open(disk, setup, chance);
+    if (release != Release.WITHOUT_FOUNDING) {
+      return data;
+    }
+    data.peers().admitted(Founding.UNKNOWN);
+    data.opened().log().close();
+    return super.open(disk, setup, chance);
+  }
+
+  @Override
+  protected void opened(DataDirectory data) {
+    isScripted = false;
+    if (!mounted.hasJoined && data.peers().hasJoined()) {
+      joined(); // The last process lost power while it recorded that.
+    }
+  }
+
+  @Override
+  protected void started() {
+    SimProcess node = process();
+    applied = node.replica().appliedIndex();
+    hadEntries = hasEntries();
+    site.trace(id(), () -> "started: " + node.core().status().describe());
+    if (hasBootScript) {
+      site.scheduler.after(0, () -> runBootScript(node, ORDERS));
     }
   }
 
   /** Repeats the order, because a node takes it only when it has met the other founders. */
-  private void runBootScript(ServerProcess node, int orders) {
-    node.order();
-    if (orders > 1 && node.isAlive()) {
+  private void runBootScript(SimProcess node, int orders) {
+    if (orders > 0 && node.isUp()) {
+      isScripted = true;
+      node.event(() -> node.replica().found(_ -> {}));
       site.within(RESTART_MILLIS, random, () -> runBootScript(node, orders - 1));
     }
   }
 
-  /** Returns true if this server's disk shows that a copy of a peer's disk is an old one. */
-  boolean recognizes(NodeId peer, Volume copy) {
-    try {
-      SimDisk disk = copy.disk.copy();
-      return KnownPeers.open(own.disk.copy())
-          .isStranger(peer, KnownPeers.open(disk).storage(Origin.read(disk).orElseThrow()));
-    } catch (IOException e) {
-      throw new InvariantViolation("crashes do not damage durable data", id + ": " + e);
-    }
-  }
-
   @Override
-  public void exited(boolean powerLost, String why) {
-    site.trace(id, () -> "down: " + why);
-    process.ifPresent(ServerProcess::die);
-    site.counters().crashes += process.isPresent() ? 1 : 0;
-    process = Optional.empty();
-    network.stopped(id);
-    if (powerLost) {
-      mounted.disk.losePower();
-    } else {
-      mounted.disk.processDied();
-    }
+  void exited(boolean powerLost, String why) {
+    stop(powerLost, why, true);
     startSoon();
   }
 
   @Override
-  public void joined() {
+  protected void staysRefused() {
+    exited(false, "it was refused");
+  }
+
+  @Override
+  protected void cannotStart(String why) {
+    exited(false, why);
+  }
+
+  @Override
+  protected void isTooOld(Build.TooOldException failure) {
+    exited(false, failure.getMessage());
+  }
+
+  @Override
+  protected void stepped() {
+    RaftCore core = process().core();
+    mounted.voters = core.configuration().voters().size();
+    if (!mounted.hasJoined) {
+      if (core.leader().map(servers).filter(Server::isInOrderedCluster).isPresent()) {
+        joinOrderedCluster();
+      }
+      if (process().data().peers().hasJoined()) {
+        joined();
+      }
+    }
+    if (!replica().appliedIndex().equals(applied) && !mounted.isOfOtherCluster) {
+      applied = replica().appliedIndex();
+      site.invariants.applied(id(), applied.value(), replica().queues().stateHash());
+      site.invariants.identified(id(), replica().queues().identity().id());
+    }
+  }
+
+  private boolean isInOrderedCluster() {
+    return isUp() && mounted.isOfOrderedCluster;
+  }
+
+  private void joinOrderedCluster() {
+    mounted.isOfOtherCluster = true;
+    mounted.isOfOrderedCluster = true;
+  }
+
+  private void joined() {
     mounted.hasJoined = true;
     isAmbiguous |= hasOwnDisk() && mounted.isOfOrderedCluster;
     if (!hasOwnDisk() && !mounted.isOfOtherCluster) {
@@ -183,22 +261,39 @@ final class Server implements ServerProcess.Host {
   }
 
   @Override
-  public boolean isInOrderedCluster(NodeId peer) {
-    return network.process(peer).filter(it -> it.volume().isOfOrderedCluster).isPresent();
+  protected void submits(LogTask task) {
+    if (task instanceof LogTask.StartAfter(SnapshotPoint point, boolean _)) {
+      hadEntries |= !point.term().equals(Term.ZERO);
+    } else if (task instanceof LogTask.Append(Output.Write write)
+        && !hadEntries
+        && !write.entries().isEmpty()) {
+      hadEntries = true;
+      // A leader that begins a log founds a cluster.
+      mounted.isOfOtherCluster |= leads() && site.invariants.isFounded();
+    }
   }
 
   @Override
-  public void greetAgain() {
-    network.greetAgain(id);
-  }
-
-  @Override
-  public void send(NodeId to, ByteBuffer message) {
-    network.send(id, to, message);
+  protected ReplicaEvent observed(ReplicaEvent event) {
+    if (event instanceof ReplicaEvent.Diverged(Divergence finding)) {
+      check(
+          finding.kind() == Divergence.Kind.DISPLACED, OperatorInvariants.AGREEMENT, finding::text);
+      mounted.votersWhenDisplaced = process().core().configuration().voters().size();
+    } else if (event instanceof ReplicaEvent.RoleChanged && leads()) {
+      site.counters.elections++;
+    } else if (event instanceof ReplicaEvent.Decided(Decision.Joined(boolean isFounder))) {
+      if (isFounder && isScripted) {
+        joinOrderedCluster();
+      }
+    } else if (event instanceof ReplicaEvent.Decided(Decision.Admitted _)
+        && release == Release.WITHOUT_FOUNDING) {
+      return new ReplicaEvent.Decided(new Decision.Admitted(Founding.UNKNOWN));
+    }
+    return event;
   }
 
   /** Returns the state in a few words. */
   String describe() {
-    return process.map(running -> running.core().status().describe()).orElse(id + " down");
+    return running().map(node -> node.core().status().describe()).orElse(id() + " down");
   }
 }

@@ -22,10 +22,7 @@ import java.util.random.RandomGenerator;
 /** A cluster on simulated servers, and the commands with which an operator runs it. */
 final class ServerCluster {
 
-  private static final int MAX_SERVERS = 8;
-
   final List<Server> servers = new ArrayList<>();
-  final ServerNetwork network;
 
   /** The right files for the first members. */
   final ServerFiles files;
@@ -38,11 +35,10 @@ final class ServerCluster {
 
   ServerCluster(Site site, int size, List<String> backup, Release release) {
     this.site = site;
-    this.random = site.seeds().of("commands");
-    this.network = new ServerNetwork(site);
+    this.random = site.seeds.of("commands");
     this.files = new ServerFiles(members(size), backup);
     for (NodeId id : files.initial().voters()) {
-      servers.add(new Server(site, network, id, files, release));
+      servers.add(new Server(site, this::server, id, files, release));
     }
   }
 
@@ -50,7 +46,7 @@ final class ServerCluster {
   static Configuration members(int size) {
     SortedMap<NodeId, String> addresses = new TreeMap<>();
     for (int number = 1; number <= size; number++) {
-      addresses.put(new NodeId(number), SimOperator.address(number).text());
+      addresses.put(new NodeId(number), Machine.address(new NodeId(number)).text());
     }
     return Configuration.of(addresses);
   }
@@ -71,30 +67,28 @@ final class ServerCluster {
 
   /** Gives the order to found the cluster, under the conditions of {@code mqctl cluster init}. */
   void init() {
-    hadEntries |=
-        isOrdered
-            && servers.stream()
-                .flatMap(it -> it.process().stream())
-                .anyMatch(it -> it.hasEntries());
-    if (hadEntries || site.invariants().isFounded() || !servers.stream().allMatch(this::isReady)) {
+    hadEntries |= isOrdered && servers.stream().anyMatch(Server::hasEntries);
+    if (hadEntries || site.invariants.isFounded() || !servers.stream().allMatch(this::isReady)) {
       return;
     }
     site.trace("op", () -> "orders the founding");
     isOrdered = true;
     for (Server server : servers) {
       server.own = server.mounted();
-      ServerProcess process = server.process().orElseThrow();
-      site.within(30, random, () -> process.run(() -> process.replica().found(_ -> {})));
+      SimProcess process = server.running().orElseThrow();
+      site.within(30, random, () -> process.event(() -> process.replica().found(_ -> {})));
     }
   }
 
   private boolean isReady(Server server) {
-    return server.process().filter(process -> !process.hasEntries()).isPresent()
+    return server.isUp()
+        && !server.hasEntries()
         && (server.hasOwnDisk() || !isOrdered)
         // No check can tell that the only server, or each of them, has the wrong files.
         && (server.files.equals(files) || servers.stream().anyMatch(it -> it.files.equals(files)))
         && servers.stream()
-            .allMatch(other -> other.equals(server) || network.isConnected(server.id, other.id));
+            .allMatch(
+                other -> other.equals(server) || site.network.isConnected(server.id(), other.id()));
   }
 
   /** Empties all disks and corrects all files, to found the cluster again. */
@@ -114,12 +108,12 @@ final class ServerCluster {
   }
 
   /** Returns the latest leader, if it has committed in its term and changes no members. */
-  Optional<ServerProcess> leader() {
-    List<ServerProcess> running =
+  Optional<SimProcess> leader() {
+    List<SimProcess> running =
         servers.stream()
             .filter(server -> !server.mounted().isOfOtherCluster)
-            .flatMap(server -> server.process().stream())
-            .filter(ServerProcess::leads)
+            .filter(Server::leads)
+            .map(Server::process)
             .toList();
     running.forEach(it -> newestTerm = Math.max(newestTerm, it.core().term().value()));
     return running.stream()
@@ -137,14 +131,15 @@ final class ServerCluster {
 
   /** Sets up a server, and adds it as a learner. Returns false if that is not possible now. */
   boolean grow() {
-    Optional<ServerProcess> leader = leader();
-    if (leader.isEmpty() || servers.size() == MAX_SERVERS) {
+    Optional<SimProcess> leader = leader();
+    if (leader.isEmpty() || servers.size() == Site.MAX_SERVERS) {
       return false;
     }
     NodeId id = new NodeId(servers.size() + 1);
-    servers.add(new Server(site, network, id, ServerFiles.JOINING, servers.getFirst().release));
+    servers.add(
+        new Server(site, this::server, id, ServerFiles.JOINING, servers.getFirst().release));
     SortedMap<NodeId, MemberAddress> added = new TreeMap<>();
-    added.put(id, SimOperator.address(id.number()));
+    added.put(id, Machine.address(id));
     change(leader.get(), new MemberChange.Add(added));
     return true;
   }
@@ -162,17 +157,17 @@ final class ServerCluster {
 
   /** Removes a member, whose server keeps running. Returns false if that is not possible now. */
   boolean shrink(Server leaving) {
-    Optional<ServerProcess> leader =
-        leader().filter(it -> it.core().configuration().isMember(leaving.id));
+    Optional<SimProcess> leader =
+        leader().filter(it -> it.core().configuration().isMember(leaving.id()));
     if (leader.isEmpty()) {
       return false;
     }
     SortedSet<NodeId> rest = new TreeSet<>(leader.get().core().configuration().voters());
-    rest.remove(leaving.id);
+    rest.remove(leaving.id());
     if (!survives(rest, leaving)) {
       return false;
     }
-    change(leader.get(), new MemberChange.Remove(setOf(leaving.id)));
+    change(leader.get(), new MemberChange.Remove(setOf(leaving.id())));
     return true;
   }
 
@@ -180,53 +175,54 @@ final class ServerCluster {
     return new TreeSet<>(List.of(node));
   }
 
-  private void change(ServerProcess leader, MemberChange change) {
+  private void change(SimProcess leader, MemberChange change) {
     site.trace("op", change::describe);
-    leader.run(() -> leader.replica().changeMembers(change, _ -> {}));
+    leader.event(() -> leader.replica().changeMembers(change, _ -> {}));
   }
 
   /** Puts a message to each node that claims to lead, as clients all over the network would. */
   void put() {
     for (Server server : servers) {
-      server.process().filter(ServerProcess::leads).ifPresent(leader -> put(server, leader));
+      if (server.leads()) {
+        put(server, server.process());
+      }
     }
   }
 
-  private void put(Server server, ServerProcess leader) {
-    String message = server.id + "-" + site.scheduler().nowNanos() / Scheduler.MILLIS;
+  private void put(Server server, SimProcess leader) {
+    String message = server.id() + "-" + site.scheduler.nowNanos() / Scheduler.MILLIS;
     Volume volume = server.mounted();
-    site.trace("c1", () -> "to " + server.id + ": put " + message);
+    site.trace("c1", () -> "to " + server.id() + ": put " + message);
     execute(
         leader,
         Command.Put.of(ServerFiles.TOPIC, List.of(Body.of(message))),
         answer -> {
-          site.trace("c1", () -> "from " + server.id + ": " + answer.describe());
+          site.trace("c1", () -> "from " + server.id() + ": " + answer.describe());
           if (answer instanceof Answer.Done(Result.Appended put)) {
-            site.counters().operations++;
-            site.counters().committedEntries++;
+            site.counters.operations++;
+            site.counters.committedEntries++;
             // A cluster that was ordered may serve until it meets the first; see SecondFoundings.
             if (!volume.isOfOrderedCluster) {
-              site.invariants()
-                  .acknowledged(server.id, volume.isOfOtherCluster, put.firstMessageId(), message);
+              site.invariants.acknowledged(
+                  server.id(), volume.isOfOtherCluster, put.firstMessageId(), message);
             }
           } else if (answer instanceof Answer.Done) {
             Command create = new Command.CreateTopic(ServerFiles.TOPIC);
-            site.scheduler().after(0, () -> execute(leader, create, _ -> {}));
+            site.scheduler.after(0, () -> execute(leader, create, _ -> {}));
           }
         });
   }
 
   /** Runs a command. A process that has ended gives no answer. */
-  static void execute(ServerProcess node, Command command, Consumer<Answer> client) {
-    node.run(
-        () ->
-            node.replica()
-                .execute(
-                    command,
-                    answer -> {
-                      if (node.isAlive()) {
-                        client.accept(answer);
-                      }
-                    }));
+  static void execute(SimProcess node, Command command, Consumer<Answer> client) {
+    node.execute(
+        command,
+        0,
+        () -> false,
+        answer -> {
+          if (node.isUp()) {
+            client.accept(answer);
+          }
+        });
   }
 }

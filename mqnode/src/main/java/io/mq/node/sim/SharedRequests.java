@@ -47,15 +47,17 @@ final class SharedRequests {
       BooleanSupplier isAbandoned,
       Consumer<Answer> answered) {}
 
-  private final Simulation sim;
+  private final Clients all;
+  private final SimCluster sim;
   private final boolean isUsed;
   private final RandomGenerator cuts;
 
   /** Has an entry for each node to which a request is under way. */
   private final Map<NodeId, List<Operation>> waiting = new TreeMap<>();
 
-  SharedRequests(Simulation sim) {
-    this.sim = sim;
+  SharedRequests(Clients all) {
+    this.all = all;
+    this.sim = all.sim;
     this.cuts = sim.seeds.of("cuts of requests");
     this.isUsed =
         sim.options.profile() != Profile.DEMO
@@ -68,7 +70,7 @@ final class SharedRequests {
   }
 
   void send(NodeId target, Operation operation) {
-    sim.requestsUnderWay(1);
+    all.requestsUnderWay(1);
     if (waiting.containsKey(target)) {
       waiting.get(target).add(operation);
     } else {
@@ -92,7 +94,7 @@ final class SharedRequests {
   }
 
   private void lose(Operation operation) {
-    sim.requestsUnderWay(-1);
+    all.requestsUnderWay(-1);
     sim.recorder.lost(operation.sent(), operation.client().name());
   }
 
@@ -166,7 +168,7 @@ final class SharedRequests {
         operations.subList(executed, operations.size()).forEach(SharedRequests.this::lose);
       }
       open = executed;
-      sim.requestsUnderWay(-executed);
+      all.requestsUnderWay(-executed);
       SimProcess process = node.process();
       for (int i = 0; i < executed; i++) {
         int index = i;
@@ -191,7 +193,7 @@ final class SharedRequests {
       }
       hasReplied = true;
       if (sim.node(target).isUp()) {
-        sim.recorder.stepped(sim.node(target));
+        sim.recorder.stepped(sim.node(target).process());
       }
       boolean isLost =
           losesReply

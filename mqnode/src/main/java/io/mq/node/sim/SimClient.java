@@ -1,5 +1,7 @@
 package io.mq.node.sim;
 
+import static io.mq.node.sim.InvariantViolation.check;
+
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Command.TopicCommand;
 import io.mq.node.queue.command.Query;
@@ -34,7 +36,8 @@ abstract class SimClient {
     record Read(Query query) implements Request {}
   }
 
-  final Simulation sim;
+  final SimCluster sim;
+  private final Clients all;
   private final String name;
   private final boolean hasSession;
   private final long thinkNanos;
@@ -65,8 +68,9 @@ abstract class SimClient {
   private long attempt;
   private Optional<NodeId> hint = Optional.empty();
 
-  SimClient(Simulation sim, String name, boolean hasSession, long thinkNanos) {
-    this.sim = sim;
+  SimClient(Clients all, String name, boolean hasSession, long thinkNanos) {
+    this.sim = all.sim;
+    this.all = all;
     this.name = name;
     this.hasSession = hasSession;
     this.thinkNanos = thinkNanos;
@@ -126,7 +130,7 @@ abstract class SimClient {
   }
 
   private long pause() {
-    boolean inHerds = sim.options.load().inHerds() || sim.sharedRequests.isUsed();
+    boolean inHerds = sim.options.load().inHerds() || all.sharedRequests.isUsed();
     if (inHerds && random.nextInt(4) != 0) {
       // All clients send at the same moments, half as often as otherwise.
       long period = 2 * thinkNanos;
@@ -210,8 +214,8 @@ abstract class SimClient {
             () -> LogExcerpt.cell(0, command),
             () -> "request #" + mine + " to " + target + ": " + command.describe() + waiting);
     // A request that waits for messages would hold up its neighbours.
-    if (sim.sharedRequests.isUsed() && command instanceof Command.InSession && wait == 0) {
-      sim.sharedRequests.send(
+    if (all.sharedRequests.isUsed() && command instanceof Command.InSession && wait == 0) {
+      all.sharedRequests.send(
           target,
           new SharedRequests.Operation(
               this,
@@ -248,7 +252,7 @@ abstract class SimClient {
     if (isLost() || sim.links.drops(name, target)) {
       sim.recorder.lost(sent, name);
     } else {
-      sim.requestsUnderWay(1);
+      all.requestsUnderWay(1);
       sim.scheduler.at(nowNanos() + delay(), sent, () -> arrive(mine, sim.node(target), request));
     }
   }
@@ -282,7 +286,7 @@ abstract class SimClient {
   }
 
   private void arrive(long mine, SimNode node, Consumer<SimProcess> request) {
-    sim.requestsUnderWay(-1);
+    all.requestsUnderWay(-1);
     if (node.isUp()) {
       sim.recorder.delivered(node.id(), () -> "");
       request.accept(node.process());
@@ -296,7 +300,7 @@ abstract class SimClient {
   private void respond(long mine, NodeId from, Answer answer) {
     Answer seen = sim.assembly.answer(answer);
     if (sim.node(from).isUp()) {
-      sim.recorder.stepped(sim.node(from));
+      sim.recorder.stepped(sim.node(from).process());
     }
     long sent = sim.recorder.response(from, name, seen);
     if (isLost() || sim.links.drops(from, name)) {
@@ -375,7 +379,7 @@ abstract class SimClient {
       }
       case Result.Refused(Refusal reason) when reason == Refusal.SESSIONS_FULL -> againSoon();
       case Result.Refused(Refusal reason) when reason == Refusal.SESSION_UNKNOWN -> {
-        Invariants.check(
+        check(
             sim.invariants.newestLogMillis() >= usedLogMillis + idleMillis(),
             "a session in use does not expire (lesson 33)",
             () -> name + " used session " + session + " at log time " + usedLogMillis);

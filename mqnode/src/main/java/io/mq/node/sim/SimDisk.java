@@ -70,6 +70,11 @@ final class SimDisk implements Disk {
     this.random = random;
   }
 
+  /** Returns true if the machine lost power, rather than its disk failing. */
+  static boolean isPowerLoss(IOException failure) {
+    return failure instanceof PowerLost || failure.getCause() instanceof PowerLost;
+  }
+
   void capacityBytes(long bytes) {
     capacityBytes = bytes;
   }
@@ -94,6 +99,18 @@ final class SimDisk implements Disk {
         });
     copy.durableNames.putAll(copy.names);
     return copy;
+  }
+
+  /** Returns the files with this prefix as the worst power loss would leave them. */
+  SimDisk forcedPart(String prefix) {
+    SimDisk part = blank();
+    durableNames.forEach(
+        (name, content) -> {
+          if (name.startsWith(prefix)) {
+            part.names.put(name, content.forcedPart());
+          }
+        });
+    return part;
   }
 
   /** Plans a power loss after a number of operations. */
@@ -306,6 +323,15 @@ final class SimDisk implements Disk {
 
     ByteBuffer visible() {
       return ByteBuffer.wrap(bytes, 0, size).slice().asReadOnlyBuffer();
+    }
+
+    Content forcedPart() {
+      Content part = new Content(maxVersions);
+      part.bytes = bytes.clone();
+      part.size = durableSize;
+      unforced.forEach((sector, versions) -> part.restore(sector, versions.getFirst()));
+      abandoned.forEach(part::restore);
+      return part;
     }
 
     /** Returns the number of bytes before the last two forced writes. */

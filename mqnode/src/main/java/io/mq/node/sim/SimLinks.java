@@ -11,21 +11,15 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
- * The network between the nodes. Each ordered pair of nodes has a link and a separate connection
+ * The wires between the machines. Each ordered pair of nodes has a link and a separate connection
  * for snapshots, which delay, lose, duplicate and reorder messages independently. Cutting a pair
  * stops both; resetting one of them loses its messages in flight.
  */
 final class SimLinks {
 
-  /** Receives messages and connection events. */
+  /** Takes a message at its destination. Returns false if nobody is there to get it. */
   interface Receiver {
-    void received(NodeId from, ByteBuffer message);
-
-    void receivedDigests(NodeId from, ByteBuffer report);
-
-    void linkUp(NodeId peer);
-
-    void linkDown(NodeId peer);
+    boolean receive(ByteBuffer message);
   }
 
   private static final long REORDERED_NANOS = 50 * Scheduler.MILLIS;
@@ -68,22 +62,29 @@ final class SimLinks {
 
   private final Scheduler scheduler;
   private final Recorder recorder;
-  private final SimOptions options;
+  private final SimOptions.Network conditions;
+  private final Set<FaultKind> faults;
   private final Counters counters;
   private final Pair[][] pairs;
   private final long[] slowBy;
-  private final List<Receiver> receivers = new ArrayList<>();
   private final Set<String> drops = new TreeSet<>();
   private boolean faulty = true;
 
   SimLinks(
-      Scheduler scheduler, Recorder recorder, Seeds seeds, SimOptions options, Counters counters) {
+      Scheduler scheduler,
+      Recorder recorder,
+      Seeds seeds,
+      Counters counters,
+      int machines,
+      SimOptions.Network conditions,
+      Set<FaultKind> faults) {
     this.scheduler = scheduler;
     this.recorder = recorder;
-    this.options = options;
+    this.conditions = conditions;
+    this.faults = faults;
     this.counters = counters;
-    this.slowBy = new long[options.machines() + 1];
-    this.pairs = new Pair[options.machines() + 1][options.machines() + 1];
+    this.slowBy = new long[machines + 1];
+    this.pairs = new Pair[machines + 1][machines + 1];
     RandomGenerator delays = seeds.of("link delays");
     RandomGenerator losses = seeds.of("link losses");
     RandomGenerator snapshotDelays = seeds.of("snapshot delays");
@@ -98,11 +99,6 @@ final class SimLinks {
                 new Stream(digests, digests));
       }
     }
-  }
-
-  /** Adds the receiver of the next node: n1, n2, and so on. */
-  void add(Receiver receiver) {
-    receivers.add(receiver);
   }
 
   /** Ends all faults permanently. */
@@ -175,25 +171,25 @@ final class SimLinks {
     return new Detail.LinksChanged(cut, slow);
   }
 
-  void send(NodeId from, NodeId to, ByteBuffer message) {
-    send(pair(from, to).link, from, to, message);
+  void send(NodeId from, NodeId to, ByteBuffer message, Receiver receiver) {
+    send(pair(from, to).link, from, to, message, receiver);
   }
 
-  void sendSnapshot(NodeId from, NodeId to, ByteBuffer message) {
-    send(pair(from, to).snapshots, from, to, message);
+  void sendSnapshot(NodeId from, NodeId to, ByteBuffer message, Receiver receiver) {
+    send(pair(from, to).snapshots, from, to, message, receiver);
   }
 
   /** Sends a report of digests, which the journal leaves out. */
-  void sendDigests(NodeId from, NodeId to, ByteBuffer report) {
+  void sendDigests(NodeId from, NodeId to, ByteBuffer report, Receiver receiver) {
     Pair pair = pair(from, to);
     long connection = pair.link.connection;
     long delay = pair.digests.delays.nextLong(REORDERED_NANOS);
-    if (!pair.isCut() && !chance(pair.digests, FaultKind.LOSS, options.network().loss())) {
+    if (!pair.isCut() && !chance(pair.digests, FaultKind.LOSS, conditions.loss())) {
       scheduler.after(
-          options.network().delayNanos() + delay,
+          conditions.delayNanos() + delay,
           () -> {
             if (pair.link.connection == connection && !pair.isCut()) {
-              receivers.get(to.number() - 1).receivedDigests(from, report);
+              receiver.receive(report);
             }
           });
     }
@@ -207,34 +203,45 @@ final class SimLinks {
     return pairs[from.number()][to.number()];
   }
 
-  private void send(Stream stream, NodeId from, NodeId to, ByteBuffer message) {
+  private void send(Stream stream, NodeId from, NodeId to, ByteBuffer message, Receiver receiver) {
     long sent = recorder.sent(from, to, message);
     if (pair(from, to).isCut()
         || drops(from, to)
-        || chance(stream, FaultKind.LOSS, options.network().loss())) {
+        || chance(stream, FaultKind.LOSS, conditions.loss())) {
       recorder.lost(sent, from);
       return;
     }
-    deliver(stream, from, to, message, sent);
-    if (chance(stream, FaultKind.DUPLICATION, options.network().duplication())) {
-      deliver(stream, from, to, message.duplicate(), recorder.sent(from, to, message));
+    deliver(stream, from, to, message, sent, receiver);
+    if (chance(stream, FaultKind.DUPLICATION, conditions.duplication())) {
+      deliver(stream, from, to, message.duplicate(), recorder.sent(from, to, message), receiver);
     }
   }
 
+  /** Returns true while the links have this kind of fault. */
+  boolean has(FaultKind kind) {
+    return faulty && faults.contains(kind);
+  }
+
+  /** Returns the shortest time that a message takes. */
+  long delayNanos() {
+    return conditions.delayNanos();
+  }
+
   private boolean chance(Stream stream, FaultKind kind, double share) {
-    if (!faulty || !options.has(kind) || stream.losses.nextDouble() >= share) {
+    if (!has(kind) || stream.losses.nextDouble() >= share) {
       return false;
     }
     counters.fault(kind);
     return true;
   }
 
-  private void deliver(Stream stream, NodeId from, NodeId to, ByteBuffer message, long sent) {
-    long arrival = scheduler.nowNanos() + options.network().delayNanos();
-    arrival += stream.delays.nextLong(options.network().jitterNanos());
+  private void deliver(
+      Stream stream, NodeId from, NodeId to, ByteBuffer message, long sent, Receiver receiver) {
+    long arrival = scheduler.nowNanos() + conditions.delayNanos();
+    arrival += stream.delays.nextLong(conditions.jitterNanos());
     arrival += Math.max(slowBy[from.number()], slowBy[to.number()]);
     arrival += pair(from, to).delayByHand;
-    if (chance(stream, FaultKind.REORDERING, options.network().reordering())) {
+    if (chance(stream, FaultKind.REORDERING, conditions.reordering())) {
       arrival += stream.delays.nextLong(REORDERED_NANOS);
     } else {
       arrival = Math.max(arrival, stream.lastArrivalNanos);
@@ -245,9 +252,7 @@ final class SimLinks {
         arrival,
         sent,
         () -> {
-          if (stream.connection == connection && !pair(from, to).isCut()) {
-            receivers.get(to.number() - 1).received(from, message);
-          } else {
+          if (stream.connection != connection || isCut(from, to) || !receiver.receive(message)) {
             recorder.lost(sent, from);
           }
         });
@@ -279,17 +284,5 @@ final class SimLinks {
   void dropSnapshots(NodeId one, NodeId other) {
     pair(one, other).snapshots.reset();
     pair(other, one).snapshots.reset();
-  }
-
-  /** Reports a lost connection to a node after the usual delay. */
-  void announceDown(NodeId to, NodeId peer) {
-    scheduler.after(
-        options.network().delayNanos(), () -> receivers.get(to.number() - 1).linkDown(peer));
-  }
-
-  /** Reports a new connection to a node after the usual delay. */
-  void announceUp(NodeId to, NodeId peer) {
-    scheduler.after(
-        options.network().delayNanos(), () -> receivers.get(to.number() - 1).linkUp(peer));
   }
 }

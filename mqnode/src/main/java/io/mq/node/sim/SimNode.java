@@ -1,54 +1,45 @@
 package io.mq.node.sim;
 
-import io.mq.node.queue.QueueState;
+import static io.mq.node.sim.InvariantViolation.check;
+
 import io.mq.node.queue.command.Command;
+import io.mq.node.raft.Configuration;
+import io.mq.node.raft.HardState;
 import io.mq.node.raft.Output;
+import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.raft.Restored;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.replica.Build;
-import io.mq.node.replica.Replica;
-import io.mq.node.replica.snapshot.DiskRecovery;
-import io.mq.node.replica.snapshot.SnapshotFiles;
-import io.mq.node.storage.Identity;
-import io.mq.node.storage.LogRefusedException;
-import io.mq.node.storage.LogSettings;
-import io.mq.node.storage.Recovered;
-import io.mq.node.storage.Refusal;
-import io.mq.node.storage.SegmentedLog;
-import io.mq.node.storage.disk.Disk;
-import io.mq.node.storage.snapshot.SnapshotDamagedException;
-import io.mq.node.storage.snapshot.SnapshotStore;
+import io.mq.node.replica.LogTask;
+import io.mq.node.replica.ReplicaEvent;
+import io.mq.node.replica.identity.DataDirectory;
+import io.mq.node.replica.identity.Decision;
+import io.mq.node.replica.snapshot.SnapshotEvent;
+import io.mq.node.storage.Damage;
+import io.mq.node.storage.LogEnd;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.Formats;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/** A machine with a disk and a clock that runs one {@link SimProcess} after another. */
-final class SimNode implements SimLinks.Receiver {
+/** A machine of a {@link SimCluster}. It mirrors the log, so that every step can be checked. */
+final class SimNode extends Machine {
 
   /** After this time, the supervisor starts a node again that has refused to start. */
   private static final long RESTART_NANOS = 2 * Scheduler.SECONDS;
 
-  private final Simulation sim;
-  private final NodeId id;
-  private final SimAdmission admission;
-  private final DiskTimes times;
+  private final SimCluster sim;
 
-  private final long tickNanos;
-
-  private Optional<SimProcess> process = Optional.empty();
-
-  private int incarnation;
   private SimDisk disk;
   private DiskContents contents;
+  private LogMirror written;
+  private RoleName knownRole = RoleName.FOLLOWER;
 
   /** The last process that ran on {@link #disk}. */
   private Optional<SimProcess> lastOnDisk = Optional.empty();
 
   private boolean isSwapped;
-  private boolean isRefused;
   private boolean isReadmitted;
   private boolean damaged;
   private boolean repairEnds;
@@ -57,30 +48,16 @@ final class SimNode implements SimLinks.Receiver {
   private boolean upgraded;
   private Build build = Build.CURRENT;
 
-  SimNode(Simulation sim, NodeId id, double clockDrift) {
+  SimNode(SimCluster sim, NodeId id, double clockDrift) {
+    super(sim, id, (long) (sim.settings.raft().tickMillis() * 1e6 * (1 + clockDrift)));
     this.sim = sim;
-    this.id = id;
     this.disk = new SimDisk(sim.seeds.of("disk " + id));
-    this.times =
-        new DiskTimes(
-            sim.scheduler,
-            sim.seeds.of("disk times " + id),
-            () -> sim.counters.fault(FaultKind.SLOW_DISK));
     this.contents = new DiskContents(sim);
-    this.admission = new SimAdmission(sim, this);
-    this.tickNanos = (long) (sim.settings.raft().tickMillis() * 1e6 * (1 + clockDrift));
   }
 
-  NodeId id() {
-    return id;
-  }
-
+  @Override
   SimDisk disk() {
     return disk;
-  }
-
-  SimAdmission admission() {
-    return admission;
   }
 
   /** Returns true while the node lacks its own disk. */
@@ -91,17 +68,13 @@ final class SimNode implements SimLinks.Receiver {
   /** Returns false for a first member, or a started one, whose storage does not count yet. */
   boolean hasJoined() {
     return hasStarted()
-        ? (isUp() || wasJoinedAtStart) && replica().core().hasJoined()
-        : !DiskSwaps.occursIn(sim.options) || !sim.firstMembers.isMember(id);
+        ? (isUp() || wasJoinedAtStart) && process().data().standing().hasJoined()
+        : !sim.options.swapsDisks() || !sim.firstMembers.isMember(id());
   }
 
   /** Returns true if a leader that had never met this node has repaired its empty disk. */
   boolean isReadmitted() {
     return isReadmitted;
-  }
-
-  void joined() {
-    isReadmitted = replica().core().leader().isPresent();
   }
 
   /** Stops the node and gives it another disk. Returns what gives it its own back. */
@@ -123,38 +96,36 @@ final class SimNode implements SimLinks.Receiver {
     contents = expected;
     lastOnDisk = last;
     isSwapped = isWrong;
-    isRefused = false;
     isReadmitted = false;
     damaged = isWrong;
     unusable = false;
-  }
-
-  /** Ends the process of a node that a peer has rejected. A supervisor starts it again. */
-  void refused(String reason) {
-    Invariants.check(isSwapped, "a node with its own disk is never refused", () -> reason);
-    isRefused = true;
-    sim.crashed(this, false, "refused");
-  }
-
-  DiskTimes times() {
-    return times;
   }
 
   DiskContents contents() {
     return contents;
   }
 
-  long tickNanos() {
-    return tickNanos;
+  /** Returns the log as written, forced or not. */
+  LogMirror written() {
+    return written;
   }
 
-  boolean isUp() {
-    return process.isPresent() && process.get().isUp();
+  /** Returns true if the node runs, and was the leader after its last step. */
+  boolean leads() {
+    return isUp() && knownRole == RoleName.LEADER;
+  }
+
+  RoleName knownRole() {
+    return knownRole;
+  }
+
+  void knownRole(RoleName role) {
+    knownRole = role;
   }
 
   /** Returns true if the node was stopped by hand: it does not restart by itself. */
   boolean isStoppedByHand() {
-    return process.isPresent() && !isUp() && !sim.options.with().isEmpty();
+    return hasStarted() && !isUp() && !sim.options.with().isEmpty();
   }
 
   /** Returns true if the disk is so damaged that the node cannot start. */
@@ -165,10 +136,6 @@ final class SimNode implements SimLinks.Receiver {
   /** Returns true if the disk is damaged and not yet repaired. */
   boolean isDamaged() {
     return damaged;
-  }
-
-  boolean hasStarted() {
-    return process.isPresent();
   }
 
   boolean isUpgraded() {
@@ -188,86 +155,59 @@ final class SimNode implements SimLinks.Receiver {
     return build;
   }
 
-  private LogSettings settings() {
-    return ServerFiles.LOG.withFormatsUpTo(build.newestFormat());
-  }
-
-  SimProcess process() {
-    return process.orElseThrow();
-  }
-
-  Replica replica() {
-    return process().replica();
-  }
-
   /** Starts a process, unless one is running or the disk is unusable. */
   void start() {
     if (isUp() || unusable) {
       return;
     }
-    incarnation++;
     if (sim.options.has(FaultKind.UPGRADE)) {
       build = sim.assembly.build(upgraded ? SimBuild.NEWER : SimBuild.OLDER);
     }
-    try {
-      Disk seen = sim.assembly.disk(disk);
-      Identity identity = sim.assembly.identity(seen, new Identity("simulated", id));
-      if (Refusal.read(seen).isPresent()) {
-        sim.trace(id, () -> "exits, because it was refused");
-        sim.scheduler.after(RESTART_NANOS, this::start);
-        return;
-      }
-      Invariants.check(!isRefused, "a refused node stays refused (lesson 26)", id::toString);
-      if (!SegmentedLog.isCreated(seen)) {
-        if (DiskSwaps.occursIn(sim.options)) {
-          admission.create(seen);
-        }
-        SegmentedLog.create(seen, identity, settings(), Seeds.mix(id.number()));
-      }
-      Optional<Recovered.Intact> planted = sim.assembly.opened(seen, identity, settings());
-      if (planted.isPresent()) {
-        run(seen, identity, planted.get());
-        return;
-      }
-      DiskRecovery.Opened opened =
-          new DiskRecovery(
-                  seen,
-                  identity,
-                  settings(),
-                  sim.firstMembersAsKnownTo(id),
-                  line -> sim.trace(id, () -> line))
-              .open(incarnation);
-      found(opened.lost());
-      Invariants.check(
-          identity.nodeId().equals(id),
-          "a node runs only on its own directory (lesson 26)",
-          id::toString);
-      Restored restored =
-          DiskSwaps.occursIn(sim.options)
-              ? opened.restored().with(admission.start(seen, opened.snapshots()))
-              : opened.restored();
-      run(opened.log(), restored, opened.snapshots(), opened.queues());
-    } catch (SimDisk.PowerLost e) {
-      sim.crashed(this, true, "power lost during startup");
-    } catch (LogRefusedException | SnapshotDamagedException e) {
-      damaged(e.getMessage());
-      unusable = true;
-    } catch (IOException e) {
-      failed(e);
-    }
+    // Nodes that join later know nothing of the cluster.
+    boot(
+        sim.firstMembers.isMember(id()) ? sim.firstMembers : Configuration.of(List.of()),
+        sim.bootstrap,
+        sim.settings.withAnswersUpTo(maxAnswerBytes()).with(build),
+        sim.links.has(FaultKind.CRASH_IN_DISK_OPERATION));
   }
 
-  private void run(Disk seen, Identity identity, Recovered.Intact found) throws IOException {
-    SnapshotStore snapshots = SnapshotStore.open(seen, identity, settings());
-    Recovered.Intact aligned = snapshots.align(found);
-    QueueState queues = SnapshotFiles.loadNewest(snapshots);
-    run(aligned.log(), aligned.restored(sim.firstMembersAsKnownTo(id)), snapshots, queues);
+  /**
+   * Returns the limit on remembered answers. In one of three runs it is so low that clients are
+   * often refused, and differs between nodes.
+   */
+  private long maxAnswerBytes() {
+    return sim.seeds.of("answer bounds").nextInt(3) == 0
+        ? sim.seeds.of("answer bound of " + id()).nextLong(400, 2_000)
+        : Long.MAX_VALUE;
   }
 
-  private void run(
-      SegmentedLog log, Restored restored, SnapshotStore snapshots, QueueState queues) {
+  @Override
+  void exited(boolean powerLost, String why) {
+    sim.crashed(this, powerLost, why);
+  }
+
+  @Override
+  protected void staysRefused() {
+    sim.trace(id(), () -> "exits, because it was refused");
+    sim.scheduler.after(RESTART_NANOS, this::start);
+  }
+
+  @Override
+  protected void cannotStart(String why) {
+    damaged(why);
+    unusable = true;
+  }
+
+  @Override
+  protected void opened(DataDirectory data) {
+    found(data.opened().lost());
+    check(
+        data.setup().identity().nodeId().equals(id()),
+        "a node runs only on its own directory (lesson 26)",
+        id()::toString);
     // Simulated clusters begin with this format, so that the first entries are those of clients.
-    queues.apply(new Command.ChangeFormat(Formats.NEWEST), 0, 0);
+    data.opened().queues().apply(new Command.ChangeFormat(Formats.NEWEST), 0, 0);
+    Restored restored = data.opened().restored();
     LogMirror onDisk = mirrorAfter(restored.snapshot());
     onDisk.hardState(restored.hardState());
     restored.entries().forEach(onDisk::put);
@@ -277,16 +217,21 @@ final class SimNode implements SimLinks.Receiver {
       List<Output.Write> underWay = lastOnDisk.map(SimProcess::writesUnderWay).orElse(List.of());
       sim.invariants.recovered(this, onDisk, restored.snapshot(), underWay);
     }
-    contents.found(onDisk, snapshots);
-    SimProcess started = new SimProcess(sim, this, incarnation);
-    process = Optional.of(started);
-    lastOnDisk = process;
-    wasJoinedAtStart = restored.credentials().hasJoined();
-    started.run(log, restored, snapshots, queues, onDisk.copy());
+    contents.found(onDisk, data.opened().snapshots());
+    written = onDisk.copy();
+    knownRole = RoleName.FOLLOWER;
+    wasJoinedAtStart = data.peers().hasJoined();
+  }
+
+  @Override
+  protected void started() {
+    lastOnDisk = Optional.of(process());
+    sim.invariants.started(this);
+    sim.recorder.started(process(), () -> "started with " + written);
   }
 
   /** Returns the mirror of an empty log after a snapshot. */
-  LogMirror mirrorAfter(SnapshotPoint base) {
+  private LogMirror mirrorAfter(SnapshotPoint base) {
     return new LogMirror(base, sim.invariants.committedHash(base.index().value()));
   }
 
@@ -295,7 +240,7 @@ final class SimNode implements SimLinks.Receiver {
     if (lost.isPresent()) {
       damaged(lost.get());
     } else if (damaged && !isSwapped) {
-      Invariants.check(repairEnds, "damage is detected until it is repaired", id::toString);
+      check(repairEnds, "damage is detected until it is repaired", id()::toString);
       repaired();
     }
     repairEnds = false;
@@ -307,43 +252,15 @@ final class SimNode implements SimLinks.Receiver {
   }
 
   /** Only a fault that flips, cuts or deletes may damage data. */
-  void checkHarmed(String what) {
+  private void checkHarmed(String what) {
     if (!disk.wasHarmed() && !isSwapped) {
-      throw new InvariantViolation("crashes do not damage durable data", id + ": " + what);
+      throw new InvariantViolation("crashes do not damage durable data", id() + ": " + what);
     }
   }
 
-  /** The replica is repaired; its disk will be marked as undamaged. */
-  void repairEnds() {
-    repairEnds = true;
-  }
-
-  /** The disk is marked as undamaged. */
-  void repaired() {
+  private void repaired() {
     damaged = isSwapped;
     sim.counters.repairs++;
-  }
-
-  /** Stops the node after a disk failure. */
-  void failed(IOException failure) {
-    sim.trace(id, () -> "disk: " + failure.getMessage());
-    boolean powerLost = isPowerLoss(failure);
-    sim.crashed(this, powerLost, powerLost ? "power lost during a write" : failure.getMessage());
-  }
-
-  /** Returns true if the machine lost power, rather than its disk failing. */
-  static boolean isPowerLoss(IOException failure) {
-    return failure instanceof SimDisk.PowerLost || failure.getCause() instanceof SimDisk.PowerLost;
-  }
-
-  /** Kills the process and, if {@code powerLost}, loses unforced data. */
-  void crash(boolean powerLost) {
-    process.ifPresent(SimProcess::die);
-    if (powerLost) {
-      disk.losePower();
-    } else {
-      disk.processDied();
-    }
   }
 
   void freezeUntil(long nanos) {
@@ -352,46 +269,74 @@ final class SimNode implements SimLinks.Receiver {
     }
   }
 
-  private boolean isConnected(NodeId peer) {
-    return !DiskSwaps.occursIn(sim.options) || admission.connect(sim.node(peer));
-  }
-
   @Override
-  public void received(NodeId from, ByteBuffer message) {
-    if (isUp() && isConnected(from)) {
-      sim.recorder.arrived(id, from, message);
-      process().event(() -> replica().received(from, message));
-    } else {
-      sim.recorder.lost(sim.scheduler.cause(), from);
+  protected void stepped() {
+    boolean led = leads();
+    sim.invariants.stepped(this);
+    if (leads() && !led) {
+      sim.onElection.accept(this);
     }
   }
 
   @Override
-  public void receivedDigests(NodeId from, ByteBuffer report) {
-    if (isUp() && isConnected(from)) {
-      process().event(() -> replica().received(from, report));
+  protected void submits(LogTask task) {
+    if (task instanceof LogTask.Append(Output.Write write)) {
+      sim.invariants.writing(this, write);
+      written.write(write);
+      sim.invariants.written(this, write);
+      sim.recorder.writing(id(), write.entries());
+    } else if (task instanceof LogTask.StartAfter(var point, boolean keepsSuffix) && !keepsSuffix) {
+      HardState hardState = written.hardState();
+      written = mirrorAfter(point);
+      written.hardState(hardState);
+      sim.recorder.restarted(id(), point.index().value());
+    } else if (task instanceof LogTask.Repaired) {
+      repairEnds = true;
     }
   }
 
   @Override
-  public void linkUp(NodeId peer) {
-    if (isUp() && (sim.links.isCut(id, peer) || isConnected(peer))) {
-      int newestFormat = sim.node(peer).build().newestFormat();
-      process()
-          .event(
-              () -> {
-                replica().supports(peer, newestFormat);
-                replica().wantsDigests(peer);
-                replica().linkUp(peer);
-              });
+  protected void finished(LogTask task) {
+    if (task instanceof LogTask.Append(Output.Write write)) {
+      contents.log().write(write);
+    } else if (task instanceof LogTask.StartAfter(var point, boolean keepsSuffix) && !keepsSuffix) {
+      contents.startsAfter(mirrorAfter(point));
+    } else if (task instanceof LogTask.Repaired) {
+      repaired();
     }
   }
 
   @Override
-  public void linkDown(NodeId peer) {
-    if (isUp()) {
-      sim.trace(id, () -> "link to " + peer + " is down");
-      process().event(() -> replica().linkDown(peer));
+  protected void sends(NodeId to, ByteBuffer message) {
+    sim.invariants.sending(this, to, message);
+  }
+
+  @Override
+  protected ReplicaEvent observed(ReplicaEvent event) {
+    // A true difference is caught at the step that makes it, so this alarm would be false.
+    check(
+        !(event instanceof ReplicaEvent.Diverged),
+        "no node finds that its state differs",
+        event::describe);
+    if (event instanceof ReplicaEvent.Decided(Decision.Joined _)) {
+      isReadmitted = replica().core().leader().isPresent();
+    } else if (event instanceof ReplicaEvent.Decided(Decision.Refused _)) {
+      check(isSwapped, "a node with its own disk is never refused", event::describe);
+    }
+    return event;
+  }
+
+  @Override
+  protected void snapshotted(SnapshotEvent event) {
+    if (event instanceof SnapshotEvent.Taken) {
+      sim.counters.snapshots++;
+    } else if (event instanceof SnapshotEvent.Damaged(List<Damage> files)) {
+      // A crash during the creation of a directory may leave it without log-end.
+      files.stream()
+          .filter(damage -> !damage.file().equals(LogEnd.FILE))
+          .forEach(damage -> checkHarmed(damage.describe()));
+    } else if (event instanceof SnapshotEvent.Unusable(NodeId _, String what)) {
+      checkHarmed(what);
     }
   }
 }

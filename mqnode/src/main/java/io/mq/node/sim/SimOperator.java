@@ -1,8 +1,9 @@
 package io.mq.node.sim;
 
 import io.mq.node.raft.Configuration;
-import io.mq.node.raft.RaftStatus.RoleName;
+import io.mq.node.replica.AdminOutcome;
 import io.mq.node.replica.MemberChange;
+import io.mq.node.replica.Replica;
 import io.mq.node.replica.link.MemberAddress;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /** An operator who transfers leadership and changes members, often at bad moments. */
@@ -19,11 +21,11 @@ final class SimOperator {
 
   private static final int MIN_VOTERS = 3;
 
-  private final Simulation sim;
+  private final SimCluster sim;
   private final RandomGenerator extra;
   private int joined;
 
-  SimOperator(Simulation sim) {
+  SimOperator(SimCluster sim) {
     this.sim = sim;
     this.extra = sim.seeds.of("operator's haste");
     this.joined = sim.firstMembers.members().size();
@@ -33,14 +35,11 @@ final class SimOperator {
   boolean transfer(Optional<NodeId> target) {
     List<SimNode> leaders = leaders();
     for (SimNode leader : leaders) {
-      leader
-          .process()
-          .transfer(
-              target,
-              outcome ->
-                  sim.trace(
-                      "op",
-                      () -> leader.id() + ": " + outcome.describe(to -> "hands over to " + to)));
+      Consumer<AdminOutcome<NodeId>> told =
+          outcome ->
+              sim.trace(
+                  "op", () -> leader.id() + ": " + outcome.describe(to -> "hands over to " + to));
+      leader.process().event(() -> leader.replica().transfer(target, told));
     }
     return !leaders.isEmpty();
   }
@@ -67,7 +66,7 @@ final class SimOperator {
   }
 
   private void requestAnotherChange(SimNode leader) {
-    if (leader.isUp() && leader.process().knownRole() == RoleName.LEADER) {
+    if (leader.leads()) {
       requestChange(leader, extra);
     }
   }
@@ -82,16 +81,14 @@ final class SimOperator {
 
   /** Returns several nodes while an old leader has not stepped down yet. */
   private List<SimNode> leaders() {
-    return sim.nodes.stream()
-        .filter(node -> node.isUp() && node.process().knownRole() == RoleName.LEADER)
-        .toList();
+    return sim.nodes.stream().filter(SimNode::leads).toList();
   }
 
   private List<MemberChange> validChanges(Configuration now, RandomGenerator random) {
     List<MemberChange> changes = new ArrayList<>();
     if (joined < sim.nodes.size()) {
       SortedMap<NodeId, MemberAddress> fresh = new TreeMap<>();
-      fresh.put(new NodeId(joined + 1), address(joined + 1));
+      fresh.put(new NodeId(joined + 1), Machine.address(new NodeId(joined + 1)));
       changes.add(new MemberChange.Add(fresh));
     }
     if (!now.learners().isEmpty()) {
@@ -110,24 +107,23 @@ final class SimOperator {
     return new TreeSet<>(List.of(nodes.first()));
   }
 
-  static MemberAddress address(int number) {
-    String host = "http://n" + number;
-    return new MemberAddress(host + ":1", host + ":2");
-  }
-
   private void request(SimNode leader, MemberChange change) {
     if (change instanceof MemberChange.Add) {
       joined++;
       sim.nodes.get(joined - 1).start();
     }
     sim.trace("op", () -> "request to " + leader.id() + ": " + change.describe());
-    leader
-        .process()
-        .changeMembers(
-            change,
-            outcome ->
-                sim.trace(
-                    "op",
-                    () -> leader.id() + ": " + outcome.describe(now -> "done: " + now.describe())));
+    changeMembers(leader, change, outcome -> sim.trace("op", () -> leader.id() + ": " + outcome));
+  }
+
+  /** Asks a node to change the members, and tells the outcome in words. */
+  static void changeMembers(SimNode node, MemberChange change, Consumer<String> told) {
+    Replica replica = node.replica();
+    node.process()
+        .event(
+            () ->
+                replica.changeMembers(
+                    change,
+                    outcome -> told.accept(outcome.describe(now -> "done: " + now.describe()))));
   }
 }

@@ -154,6 +154,11 @@ public record SimOptions(
     return faults.contains(kind);
   }
 
+  /** Returns true if nodes may start on wrong disks. Only then do new disks begin unjoined. */
+  boolean swapsDisks() {
+    return faults.stream().anyMatch(FaultKind::swapsDisk);
+  }
+
   /** Returns the same run without a kind of fault. */
   public SimOptions without(FaultKind kind) {
     EnumSet<FaultKind> fewer = EnumSet.copyOf(faults);

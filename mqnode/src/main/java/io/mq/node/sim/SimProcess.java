@@ -1,34 +1,38 @@
 package io.mq.node.sim;
 
-import io.mq.node.queue.QueueState;
 import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.StoredMessage;
-import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Entry;
-import io.mq.node.raft.HardState;
 import io.mq.node.raft.Output;
-import io.mq.node.raft.RaftStatus.RoleName;
+import io.mq.node.raft.RaftCore;
+import io.mq.node.raft.RaftStatus;
 import io.mq.node.raft.Restored;
 import io.mq.node.raft.SnapshotPoint;
-import io.mq.node.replica.AdminOutcome;
 import io.mq.node.replica.Answer;
 import io.mq.node.replica.AnswerMemory;
-import io.mq.node.replica.MemberChange;
+import io.mq.node.replica.Build;
+import io.mq.node.replica.LogTask;
 import io.mq.node.replica.Replica;
 import io.mq.node.replica.ReplicaEnvironment;
 import io.mq.node.replica.ReplicaEvent;
+import io.mq.node.replica.ReplicaSettings;
 import io.mq.node.replica.codec.DigestReport;
+import io.mq.node.replica.identity.Admission;
+import io.mq.node.replica.identity.DataDirectory;
+import io.mq.node.replica.identity.Decision;
+import io.mq.node.replica.identity.Greeting;
+import io.mq.node.replica.identity.Meeting;
+import io.mq.node.replica.snapshot.DiskRecovery;
 import io.mq.node.replica.snapshot.SnapshotEvent;
 import io.mq.node.replica.snapshot.SnapshotPort;
-import io.mq.node.storage.Damage;
-import io.mq.node.storage.LogEnd;
-import io.mq.node.storage.SegmentedLog;
+import io.mq.node.storage.Divergence;
 import io.mq.node.storage.snapshot.KeptEntries;
-import io.mq.node.storage.snapshot.SnapshotStore;
 import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.Formats;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -36,24 +40,34 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** A process on a {@link SimNode}: a replica with its simulated environment. */
-final class SimProcess implements SimWriter.Owner, SimSnapshots.Owner, ReplicaEnvironment {
+/**
+ * A node on a {@link Machine}: the real replica and admission, with events in the place of threads.
+ */
+final class SimProcess implements ReplicaEnvironment, Admission.Host, Recorder.Subject {
 
   /** Limit on the ticks delivered after a long stall, as in {@code NodeLoop}. */
   private static final int MAX_TICKS_AT_ONCE = 100;
 
-  private final Simulation sim;
-  private final SimNode node;
+  /** How long the thread that records admissions takes to get to a task. */
+  private static final long LATER_NANOS = 2 * Scheduler.MILLIS;
+
+  private final World world;
+  private final Machine machine;
   private final NodeId id;
+  private final SimDisk disk;
+  private final DataDirectory data;
+  private final Admission admission;
   private final int incarnation;
+  private final long batchNanos;
   private final ArrayDeque<Runnable> frozenEvents = new ArrayDeque<>();
-  private LogMirror written;
+
   private Replica replica;
+  private int newestFormat;
   private SimWriter writer;
   private SimSnapshots snapshotting;
-  private RoleName knownRole = RoleName.FOLLOWER;
-  private boolean up;
+  private boolean up = true;
   private boolean batchEndPlanned;
+  private boolean hasCounted;
   private long ticks;
   private long forcedAtTick;
   private long forceTicks;
@@ -63,85 +77,110 @@ final class SimProcess implements SimWriter.Owner, SimSnapshots.Owner, ReplicaEn
 
   private long frozenUntilNanos;
 
-  SimProcess(Simulation sim, SimNode node, int incarnation) {
-    this.sim = sim;
-    this.node = node;
-    this.id = node.id();
+  SimProcess(Machine machine, DataDirectory data, int incarnation) {
+    this.world = machine.world;
+    this.machine = machine;
+    this.id = machine.id();
+    this.disk = machine.disk();
+    this.data = data;
+    this.admission = new Admission(data, this);
     this.incarnation = incarnation;
+    this.batchNanos = world.seeds.of("batches").nextLong(100) * Scheduler.MICROS;
   }
 
-  /**
-   * Starts the process.
-   *
-   * @param onDisk mirror of the log on disk, updated with every write
-   */
-  void run(
-      SegmentedLog log, Restored found, SnapshotStore store, QueueState queues, LogMirror onDisk) {
-    up = true;
-    written = onDisk;
-    HardState hardState = sim.assembly.restored(found.hardState());
-    Restored restored =
-        new Restored(
-            hardState,
-            found.snapshot(),
-            sim.assembly.restored(found.entries()),
-            found.repair(),
-            found.credentials());
-    writer = new SimWriter(sim.scheduler, log, node.times(), this);
+  void start(ReplicaSettings settings) {
+    Assembly assembly = world.assembly;
+    DiskRecovery.Opened opened = data.opened();
+    newestFormat = settings.build().newestFormat();
+    writer = new SimWriter(world.scheduler, opened.log(), machine.times, this);
     snapshotting =
         new SimSnapshots(
-            sim.scheduler,
-            sim.seeds.of("snapshots " + id + " " + incarnation),
-            store,
-            sim.assembly.snapshotLinks(this::sendSnapshot),
-            sim.assembly.snapshotEvents(this::handle),
+            world.scheduler,
+            world.seeds.of("snapshots " + id + " " + incarnation),
+            opened.snapshots(),
+            assembly.snapshotLinks((to, message) -> world.network.sendSnapshot(id, to, message)),
+            assembly.snapshotEvents(this::handle),
             this);
-    ReplicaEnvironment environment =
-        sim.assembly.environment(
-            id, this, sequence -> sim.scheduler.after(0, () -> event(() -> persisted(sequence))));
+    Restored found = opened.restored();
     replica =
         new Replica(
             id,
-            sim.settings.withAnswersUpTo(sim.maxAnswerBytes(id)).with(node.build()),
-            restored,
-            sim.assembly.queues(queues),
-            sim.seeds.of("elections " + id + " " + incarnation),
-            environment,
-            sim.assembly.rules());
-    sim.invariants.started(node);
-    sim.recorder.started(node, () -> "started with " + written);
+            settings,
+            new Restored(
+                assembly.restored(found.hardState()),
+                found.snapshot(),
+                assembly.restored(found.entries()),
+                found.repair()),
+            data.standing(),
+            assembly.queues(opened.queues()),
+            world.seeds.of("elections " + id + " " + incarnation),
+            assembly.environment(
+                id, this, write -> world.scheduler.after(0, () -> event(() -> persisted(write)))),
+            assembly.rules());
+    machine.started();
     snapshotting.start();
-    scheduleTick(sim.scheduler.nowNanos() + node.tickNanos());
-    sim.started(node);
+    scheduleTick(world.scheduler.nowNanos() + tickNanos());
+    world.network.started(this);
   }
 
+  @Override
+  public NodeId id() {
+    return id;
+  }
+
+  @Override
+  public Replica replica() {
+    return replica;
+  }
+
+  @Override
+  public long tickNanos() {
+    return machine.tickNanos;
+  }
+
+  /** Returns false once the process has ended. */
   boolean isUp() {
     return up;
   }
 
-  Replica replica() {
-    return replica;
+  /** Returns the Raft core of the replica. */
+  RaftCore core() {
+    return replica.core();
   }
 
-  /** Returns the log as written, forced or not. */
-  LogMirror written() {
-    return written;
+  /** Returns the directory that the process has opened. */
+  DataDirectory data() {
+    return data;
+  }
+
+  SimDisk disk() {
+    return disk;
+  }
+
+  Admission admission() {
+    return admission;
+  }
+
+  Formats formats() {
+    return new Formats(replica.queues().format(), newestFormat);
+  }
+
+  /** Returns true if this node takes a peer for a member, and is not known to be removed itself. */
+  boolean dials(NodeId peer) {
+    return isMember(peer) && !(core().isConfigurationSettled() && takesForRemoved(id));
+  }
+
+  boolean takesForRemoved(NodeId peer) {
+    return core().configuration().isOutside(peer) && !isMember(peer);
+  }
+
+  private boolean isMember(NodeId node) {
+    return core().configuration().isMember(node) || core().addresses().containsKey(node);
   }
 
   /** Returns the pending batch, which may or may not be on disk. */
   List<Output.Write> writesUnderWay() {
     return writer.underWay();
-  }
-
-  /** Returns the size of the uncommitted entries. */
-  long uncommittedBytes() {
-    return written.bytesBehind(replica.core().commitIndex().value());
-  }
-
-  /** Returns true if the node leads and has committed an entry of its term. */
-  boolean leadsAndCommits() {
-    return knownRole == RoleName.LEADER
-        && written.termAt(replica.core().commitIndex().value()) == replica.core().term().value();
   }
 
   /** Returns how many ticks the disk has made no progress. */
@@ -153,14 +192,6 @@ final class SimProcess implements SimWriter.Owner, SimSnapshots.Owner, ReplicaEn
     return forceTicks;
   }
 
-  RoleName knownRole() {
-    return knownRole;
-  }
-
-  void knownRole(RoleName role) {
-    knownRole = role;
-  }
-
   void die() {
     up = false;
     frozenEvents.clear();
@@ -170,12 +201,12 @@ final class SimProcess implements SimWriter.Owner, SimSnapshots.Owner, ReplicaEn
   void freezeUntil(long nanos) {
     if (frozenUntilNanos < nanos) {
       frozenUntilNanos = nanos;
-      sim.scheduler.at(nanos, this::thaw);
+      world.scheduler.at(nanos, this::thaw);
     }
   }
 
   private boolean isFrozen() {
-    return sim.scheduler.nowNanos() < frozenUntilNanos;
+    return world.scheduler.nowNanos() < frozenUntilNanos;
   }
 
   private void thaw() {
@@ -185,7 +216,7 @@ final class SimProcess implements SimWriter.Owner, SimSnapshots.Owner, ReplicaEn
   }
 
   private void scheduleTick(long atNanos) {
-    sim.scheduler.at(atNanos, () -> tick(atNanos));
+    world.scheduler.at(atNanos, () -> tick(atNanos));
   }
 
   private void tick(long dueNanos) {
@@ -194,16 +225,16 @@ final class SimProcess implements SimWriter.Owner, SimSnapshots.Owner, ReplicaEn
     }
     if (isFrozen()) {
       // Runs after thaw(), which was scheduled earlier for the same instant.
-      sim.scheduler.at(frozenUntilNanos, () -> tick(dueNanos));
+      world.scheduler.at(frozenUntilNanos, () -> tick(dueNanos));
       return;
     }
-    sim.scheduler.cause(0);
-    long due = (sim.scheduler.nowNanos() - dueNanos) / node.tickNanos() + 1;
+    world.scheduler.cause(0);
+    long due = (world.scheduler.nowNanos() - dueNanos) / tickNanos() + 1;
     for (long i = 0; i < Math.min(due, MAX_TICKS_AT_ONCE) && up; i++) {
       ticks++;
-      event(() -> sim.assembly.tick(replica));
+      event(() -> world.assembly.tick(replica));
     }
-    scheduleTick(dueNanos + due * node.tickNanos());
+    scheduleTick(dueNanos + due * tickNanos());
   }
 
   /** Runs an event, after the freeze if the process is frozen. */
@@ -212,25 +243,27 @@ final class SimProcess implements SimWriter.Owner, SimSnapshots.Owner, ReplicaEn
       return;
     }
     if (isFrozen()) {
-      long cause = sim.scheduler.cause();
+      long cause = world.scheduler.cause();
       frozenEvents.addLast(
           () -> {
-            sim.scheduler.cause(cause);
+            world.scheduler.cause(cause);
             action.run();
           });
       return;
     }
-    action.run();
-    if (up && !batchEndPlanned) {
-      replica.endBatch();
+    try {
+      action.run();
+      if (up && !batchEndPlanned) {
+        replica.endBatch();
+      }
+    } catch (Build.TooOldException e) {
+      machine.isTooOld(e);
+    } catch (UncheckedIOException e) {
+      failed(e.getCause());
     }
     if (up) {
-      RoleName before = knownRole;
-      sim.recorder.stepped(node);
-      sim.invariants.stepped(node);
-      if (before != RoleName.LEADER && knownRole == RoleName.LEADER) {
-        sim.elected(node);
-      }
+      world.recorder.stepped(this);
+      machine.stepped();
     }
   }
 
@@ -240,18 +273,18 @@ final class SimProcess implements SimWriter.Owner, SimSnapshots.Owner, ReplicaEn
     event(
         () -> {
           batchEndPlanned = true;
-          Command received = sim.assembly.command(command);
+          Command received = world.assembly.command(command);
           if (waitMillis > 0) {
             replica.execute(
                 received,
                 AnswerMemory.UNLIMITED,
                 waitMillis,
                 isCancelled,
-                sim.assembly.waiting(waitMillis, client));
+                world.assembly.waiting(waitMillis, client));
           } else {
             replica.execute(received, client);
           }
-          sim.scheduler.after(sim.batchNanos, this::endBatch);
+          world.scheduler.after(batchNanos, this::endBatch);
         });
   }
 
@@ -266,12 +299,18 @@ final class SimProcess implements SimWriter.Owner, SimSnapshots.Owner, ReplicaEn
     event(() -> replica.query(query, AnswerMemory.UNLIMITED, client));
   }
 
-  void transfer(Optional<NodeId> target, Consumer<AdminOutcome<NodeId>> operator) {
-    event(() -> replica.transfer(target, operator));
+  void linkUp(SimProcess peer) {
+    event(
+        () -> {
+          replica.supports(peer.id, peer.newestFormat);
+          replica.wantsDigests(peer.id);
+          replica.linkUp(peer.id);
+        });
   }
 
-  void changeMembers(MemberChange change, Consumer<AdminOutcome<Configuration>> operator) {
-    event(() -> replica.changeMembers(change, operator));
+  void linkDown(NodeId peer) {
+    world.trace(id, () -> "link to " + peer + " is down");
+    event(() -> replica.linkDown(peer));
   }
 
   private void persisted(long sequence) {
@@ -285,62 +324,58 @@ final class SimProcess implements SimWriter.Owner, SimSnapshots.Owner, ReplicaEn
     replica.persisted(sequence);
   }
 
-  @Override
-  public boolean isAlive() {
-    return up;
+  void forced(List<Output.Write> writes) {
+    writes.forEach(write -> finished(new LogTask.Append(write)));
+    long sequence = writes.getLast().sequence();
+    unforced.stream().filter(w -> w[0] == sequence).forEach(w -> world.scheduler.cause(w[2]));
+    world.trace(id, () -> "forced " + sequence);
+    event(() -> persisted(sequence));
   }
 
-  @Override
-  public void forced(List<Output.Write> writes) {
-    node.contents().forced(writes);
-    long sequence = writes.getLast().sequence();
-    unforced.stream().filter(w -> w[0] == sequence).forEach(w -> sim.scheduler.cause(w[2]));
-    sim.trace(id, () -> "forced " + sequence + ": " + node.contents().log());
-    event(() -> persisted(sequence));
+  void finished(LogTask task) {
+    machine.finished(task);
   }
 
   @Override
   public void failed(IOException failure) {
+    if (!up) {
+      return;
+    }
     List<Output.Write> lost = writer.underWay();
-    if (SimNode.isPowerLoss(failure) || !sim.assembly.survivesDiskFailure()) {
-      node.failed(failure);
+    if (SimDisk.isPowerLoss(failure) || !world.assembly.survivesDiskFailure()) {
+      machine.failed(failure);
     } else if (!lost.isEmpty()) {
       event(() -> persisted(lost.getLast().sequence()));
     }
   }
 
-  @Override
-  public void startsAfter(SnapshotPoint point, boolean keepsSuffix) {
-    if (!keepsSuffix) {
-      node.contents().startsAfter(node.mirrorAfter(point));
+  private void submit(LogTask task) {
+    if (up) {
+      machine.submits(task);
+      writer.submit(task);
     }
-  }
-
-  @Override
-  public void run(Runnable action) {
-    event(action);
   }
 
   @Override
   public void write(Output.Write write) {
-    sim.invariants.writing(node, write);
-    written.write(write);
-    sim.invariants.written(node, write);
-    sim.recorder.writing(id, write.entries());
-    unforced.addLast(new long[] {write.sequence(), ticks, sim.scheduler.cause()});
-    writer.submit(write);
+    unforced.addLast(new long[] {write.sequence(), ticks, world.scheduler.cause()});
+    submit(new LogTask.Append(write));
   }
 
   @Override
   public void startLogAfter(SnapshotPoint point, boolean keepsSuffix) {
-    if (!keepsSuffix) {
-      sim.counters.installations++;
-      HardState hardState = written.hardState();
-      written = node.mirrorAfter(point);
-      written.hardState(hardState);
-      sim.recorder.restarted(id, point.index().value());
-    }
-    writer.startAfter(point, keepsSuffix);
+    world.counters.installations += keepsSuffix ? 0 : 1;
+    submit(new LogTask.StartAfter(point, keepsSuffix));
+  }
+
+  @Override
+  public void repaired() {
+    submit(new LogTask.Repaired());
+  }
+
+  @Override
+  public void rewriteLog(List<Entry> entries) {
+    submit(new LogTask.Rewrite(entries));
   }
 
   @Override
@@ -354,19 +389,19 @@ final class SimProcess implements SimWriter.Owner, SimSnapshots.Owner, ReplicaEn
   }
 
   @Override
-  public void repaired() {
-    node.repairEnds();
-    writer.repaired();
+  public Optional<Divergence> divergence() {
+    return data.opened().snapshots().divergence();
   }
 
   @Override
-  public void rewriteLog(List<Entry> entries) {
-    writer.rewrite(entries);
-  }
-
-  @Override
-  public void isRepaired() {
-    node.repaired();
+  public void record(Optional<Divergence> finding) {
+    try {
+      if (up) {
+        data.opened().snapshots().record(finding);
+      }
+    } catch (IOException e) {
+      failed(e);
+    }
   }
 
   @Override
@@ -384,56 +419,78 @@ final class SimProcess implements SimWriter.Owner, SimSnapshots.Owner, ReplicaEn
     return snapshotting.keptEntries();
   }
 
+  private void handle(SnapshotEvent event) {
+    machine.snapshotted(event);
+    replica.handle(event);
+  }
+
   @Override
   public void send(NodeId to, ByteBuffer message) {
     if (!up) {
       return; // The process has ended within this step.
     }
-    if (DigestReport.isReport(message)) {
-      sim.links.sendDigests(id, to, message);
-      return;
+    if (!hasCounted && data.standing().hasJoined()) {
+      hasCounted = true;
+      world.admissions.counts(this);
     }
-    sim.recorder.stepped(node);
-    sim.invariants.sending(node, to, message);
-    sim.links.send(id, to, message);
-  }
-
-  private void sendSnapshot(NodeId to, ByteBuffer message) {
-    sim.links.sendSnapshot(id, to, message);
+    if (!DigestReport.isReport(message)) {
+      world.recorder.stepped(this);
+      machine.sends(to, message);
+    }
+    world.network.send(id, to, message);
   }
 
   @Override
   public void observe(ReplicaEvent event) {
-    sim.trace(id, event::describe);
-    // A true difference is caught at the step that makes it, so this alarm would be false.
-    Invariants.check(
-        !(event instanceof ReplicaEvent.Diverged),
-        "no node finds that its state differs",
-        event::describe);
-    try {
-      node.admission().record(event).ifPresent(node::refused);
-    } catch (IOException e) {
-      node.failed(e);
+    if (!up) {
+      return;
+    }
+    world.trace(id, event::describe);
+    if (machine.observed(event) instanceof ReplicaEvent.Decided(Decision decision)) {
+      admission.record(decision);
+    } else if (event instanceof ReplicaEvent.MembersChanged) {
+      world.network.membersChanged(this);
     }
   }
 
-  private void handle(SnapshotEvent event) {
-    switch (event) {
-      case SnapshotEvent.Taken _ -> sim.counters.snapshots++;
-      // A crash during the creation of a directory may leave it without log-end.
-      case SnapshotEvent.Damaged(List<Damage> files) ->
-          files.stream()
-              .filter(damage -> !damage.file().equals(LogEnd.FILE))
-              .forEach(damage -> node.checkHarmed(damage.describe()));
-      case SnapshotEvent.Unusable(NodeId _, String what) -> node.checkHarmed(what);
-      case SnapshotEvent.NotTaken _,
-          SnapshotEvent.Postponed _,
-          SnapshotEvent.Fetched _,
-          SnapshotEvent.Forwarded _,
-          SnapshotEvent.Sending _,
-          SnapshotEvent.Sent _,
-          SnapshotEvent.Received _ -> {}
-    }
-    replica.handle(event);
+  @Override
+  public RaftStatus raft() {
+    return core().status();
+  }
+
+  @Override
+  public boolean hasDiverged() {
+    return replica.status().divergence().isPresent();
+  }
+
+  @Override
+  public void met(Meeting meeting) {
+    event(() -> replica.met(meeting));
+  }
+
+  @Override
+  public void metRival(NodeId peer, Greeting.Status rival) {
+    event(() -> replica.metRival(peer, rival));
+  }
+
+  @Override
+  public void later(Runnable task) {
+    world.scheduler.after(LATER_NANOS, () -> event(task));
+  }
+
+  @Override
+  public void greetAgain() {
+    world.network.greetAgain(this);
+  }
+
+  @Override
+  public void refused(String reason) {
+    world.admissions.refused(disk);
+    machine.exited(false, "refused");
+  }
+
+  @Override
+  public void log(String line) {
+    world.trace(id, () -> line);
   }
 }

@@ -39,23 +39,13 @@ final class SimSnapshots implements SnapshotPort {
   private static final long MAX_READ_NANOS = Scheduler.MILLIS;
   private static final long MAX_SLOW_READ_NANOS = 500 * Scheduler.MILLIS;
 
-  /** The process to which the snapshots belong. */
-  interface Owner {
-    /** Runs an event if the process is still alive. */
-    void run(Runnable action);
-
-    boolean isAlive();
-
-    void failed(IOException failure);
-  }
-
   private interface Job {
     void run() throws IOException;
   }
 
   private final Scheduler scheduler;
   private final RandomGenerator random;
-  private final Owner owner;
+  private final SimProcess owner;
   private final SnapshotWorker worker;
   private final KeptEntries kept;
   private long busyUntilNanos;
@@ -66,7 +56,7 @@ final class SimSnapshots implements SnapshotPort {
       SnapshotStore store,
       Links links,
       Consumer<SnapshotEvent> events,
-      Owner owner) {
+      SimProcess owner) {
     this.scheduler = scheduler;
     this.random = random;
     this.owner = owner;
@@ -79,7 +69,7 @@ final class SimSnapshots implements SnapshotPort {
   }
 
   private void tick() {
-    if (owner.isAlive()) {
+    if (owner.isUp()) {
       after(0, worker::tick);
       scheduler.after(TICK_NANOS, this::tick);
     }
@@ -133,7 +123,7 @@ final class SimSnapshots implements SnapshotPort {
     boolean isSlow = random.nextInt(50) == 0;
     scheduler.after(
         random.nextLong(isSlow ? MAX_SLOW_READ_NANOS : MAX_READ_NANOS),
-        () -> owner.run(() -> read(view, bodies, whenRead, 1)));
+        () -> owner.event(() -> read(view, bodies, whenRead, 1)));
   }
 
   /** Waits for the repair of a damaged file, as {@code BodyReader} does. */
@@ -149,7 +139,7 @@ final class SimSnapshots implements SnapshotPort {
       if (attempt < SnapshotFiles.MAX_READS) {
         scheduler.after(
             SnapshotFiles.REREAD_MILLIS * Scheduler.MILLIS,
-            () -> owner.run(() -> read(view, bodies, whenRead, attempt + 1)));
+            () -> owner.event(() -> read(view, bodies, whenRead, attempt + 1)));
         return;
       }
     }
@@ -160,13 +150,10 @@ final class SimSnapshots implements SnapshotPort {
   /** Runs a job after all earlier ones and an additional delay. */
   private void after(long nanos, Job job) {
     busyUntilNanos = Math.max(busyUntilNanos, scheduler.nowNanos()) + nanos;
-    scheduler.at(busyUntilNanos, () -> owner.run(() -> carryOut(job)));
+    scheduler.at(busyUntilNanos, () -> owner.event(() -> carryOut(job)));
   }
 
   private void carryOut(Job job) {
-    if (!owner.isAlive()) {
-      return;
-    }
     try {
       job.run();
     } catch (IOException e) {

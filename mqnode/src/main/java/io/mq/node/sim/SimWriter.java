@@ -16,23 +16,6 @@ import java.util.List;
  */
 final class SimWriter {
 
-  /** The process to which the writer belongs. */
-  interface Owner {
-    boolean isAlive();
-
-    /** Called when the log starts after a snapshot. */
-    void startsAfter(SnapshotPoint point, boolean keepsSuffix);
-
-    /** Called when the disk is marked as undamaged. */
-    void isRepaired();
-
-    /** Called when writes are durable. */
-    void forced(List<Output.Write> writes);
-
-    /** Called when the disk has failed. */
-    void failed(IOException failure);
-  }
-
   private static final long IDLE_NANOS = 50 * Scheduler.MILLIS;
   private static final long FULL_DISK_RETRY_NANOS = 100 * Scheduler.MILLIS;
 
@@ -40,14 +23,14 @@ final class SimWriter {
   private final SegmentedLog log;
 
   private final DiskTimes times;
-  private final Owner owner;
+  private final SimProcess owner;
   private final List<LogTask> waiting = new ArrayList<>();
   private List<Output.Write> underWay = List.of();
   private boolean busy;
   private boolean idleTimerRuns;
   private long batches;
 
-  SimWriter(Scheduler scheduler, SegmentedLog log, DiskTimes times, Owner owner) {
+  SimWriter(Scheduler scheduler, SegmentedLog log, DiskTimes times, SimProcess owner) {
     this.scheduler = scheduler;
     this.log = log;
 
@@ -55,23 +38,7 @@ final class SimWriter {
     this.owner = owner;
   }
 
-  void submit(Output.Write write) {
-    submit(new LogTask.Append(write));
-  }
-
-  void startAfter(SnapshotPoint point, boolean keepsSuffix) {
-    submit(new LogTask.StartAfter(point, keepsSuffix));
-  }
-
-  void rewrite(List<Entry> entries) {
-    submit(new LogTask.Rewrite(entries));
-  }
-
-  void repaired() {
-    submit(new LogTask.Repaired());
-  }
-
-  private void submit(LogTask task) {
+  void submit(LogTask task) {
     waiting.add(task);
     if (!busy) {
       busy = true;
@@ -107,7 +74,7 @@ final class SimWriter {
   }
 
   private void write() {
-    if (!owner.isAlive()) {
+    if (!owner.isUp()) {
       return;
     }
     if (underWay.isEmpty()) {
@@ -139,14 +106,9 @@ final class SimWriter {
   private void carryOutOther() {
     try {
       switch (waiting.getFirst()) {
-        case LogTask.StartAfter(SnapshotPoint point, boolean keepsSuffix) -> {
-          log.startAfter(point, keepsSuffix);
-          owner.startsAfter(point, keepsSuffix);
-        }
-        case LogTask.Repaired() -> {
-          log.repaired();
-          owner.isRepaired();
-        }
+        case LogTask.StartAfter(SnapshotPoint point, boolean keepsSuffix) ->
+            log.startAfter(point, keepsSuffix);
+        case LogTask.Repaired() -> log.repaired();
         case LogTask.Rewrite(List<Entry> entries) -> log.rewrite(entries);
         case LogTask.Append _ -> throw new IllegalStateException("writes are taken before");
       }
@@ -157,13 +119,13 @@ final class SimWriter {
       owner.failed(e);
       return;
     }
-    waiting.removeFirst();
+    owner.finished(waiting.removeFirst());
     batches++;
     next();
   }
 
   private void force() {
-    if (!owner.isAlive()) {
+    if (!owner.isUp()) {
       return;
     }
     if (times.hungForNanos() > 0) {
@@ -202,7 +164,7 @@ final class SimWriter {
         IDLE_NANOS,
         () -> {
           idleTimerRuns = false;
-          if (!owner.isAlive() || busy) {
+          if (!owner.isUp() || busy) {
             return;
           }
           if (seen != batches) {

@@ -1,25 +1,48 @@
 package io.mq.node.sim;
 
 import io.mq.shared.id.NodeId;
-import java.util.function.Supplier;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** What the servers of an {@link OperatorRun} share. */
-record Site(
-    Scheduler scheduler,
-    Recorder recorder,
-    Seeds seeds,
-    Assembly assembly,
-    Counters counters,
-    OperatorInvariants invariants) {
+/** The world of one cluster of an {@link OperatorRun}. */
+final class Site extends World {
 
-  /** Returns a generator for one purpose of one server. */
-  RandomGenerator random(String purpose, NodeId node) {
-    return seeds.of(purpose + " of server " + node);
+  static final int MAX_SERVERS = 8;
+
+  /** Like TCP, it neither loses nor reorders messages, but a greeting may wait in a backlog. */
+  private static final SimOptions.Network NETWORK =
+      new SimOptions.Network(100 * Scheduler.MICROS, 3 * Scheduler.MILLIS, 0, 0, 0);
+
+  final OperatorInvariants invariants;
+
+  /** Creates a site with the time and the journal of an earlier world. */
+  Site(World earlier, Seeds seeds, OperatorInvariants invariants) {
+    super(
+        earlier.scheduler,
+        earlier.recorder,
+        seeds,
+        earlier.assembly,
+        earlier.counters,
+        MAX_SERVERS,
+        NETWORK,
+        EnumSet.of(FaultKind.DELAY));
+    this.invariants = invariants;
   }
 
-  void trace(Object who, Supplier<String> what) {
-    recorder.line(who, what);
+  /** Cuts these nodes off from the others, in place of any earlier partition. */
+  void partition(List<NodeId> side) {
+    links.healByHand();
+    for (NodeId node : side) {
+      for (int number = 1; number <= MAX_SERVERS; number++) {
+        NodeId other = new NodeId(number);
+        if (!side.contains(other)) {
+          links.cutByHand(node + ">" + other);
+          links.cutByHand(other + ">" + node);
+          network.reset(node, other);
+        }
+      }
+    }
   }
 
   /** Runs an action after up to that many milliseconds. */

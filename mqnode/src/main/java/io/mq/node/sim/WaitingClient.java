@@ -1,5 +1,7 @@
 package io.mq.node.sim;
 
+import static io.mq.node.sim.InvariantViolation.check;
+
 import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Command.TopicCommand;
@@ -18,8 +20,8 @@ final class WaitingClient extends SimClient {
   private Optional<TopicCommand> command;
   private boolean answered;
 
-  private WaitingClient(Simulation sim, String name, boolean hasSession, TopicCommand command) {
-    super(sim, name, hasSession, Scheduler.MILLIS);
+  private WaitingClient(Clients all, String name, boolean hasSession, TopicCommand command) {
+    super(all, name, hasSession, Scheduler.MILLIS);
     this.command = Optional.of(command);
     heal();
   }
@@ -28,16 +30,17 @@ final class WaitingClient extends SimClient {
    * Checks that waiting requests get messages at once, in order of arrival. The cluster has no
    * faults, and the topic is empty.
    */
-  static void check(Simulation sim, String topic) {
+  static void checkWaits(Clients all, String topic) {
+    SimCluster sim = all.sim;
     Term term = sim.leader().orElseThrow().replica().core().term();
-    WaitingClient first = start(sim, "w1", true, new Command.Lease(topic, 1, LEASE_MILLIS));
+    WaitingClient first = start(all, "w1", true, new Command.Lease(topic, 1, LEASE_MILLIS));
     awaitWaiting(sim, 1);
-    WaitingClient second = start(sim, "w2", false, new Command.Get(topic, 1));
+    WaitingClient second = start(all, "w2", false, new Command.Get(topic, 1));
     awaitWaiting(sim, 2);
-    start(sim, "w3", true, Command.Put.of(topic, List.of(Body.of("woken"))));
+    start(all, "w3", true, Command.Put.of(topic, List.of(Body.of("woken"))));
     sim.await(WAKE_NANOS, first::isAnswered, "a waiting request gets the next message");
     Term now = sim.leader().orElseThrow().replica().core().term();
-    Invariants.check(
+    check(
         !second.isAnswered() || !now.equals(term),
         "waiting requests are served in order of arrival",
         () -> second.name() + " arrived last and was served first");
@@ -45,14 +48,14 @@ final class WaitingClient extends SimClient {
   }
 
   private static WaitingClient start(
-      Simulation sim, String name, boolean hasSession, TopicCommand command) {
-    WaitingClient client = new WaitingClient(sim, name, hasSession, command);
-    client.ask(sim.leader().map(SimNode::id));
+      Clients all, String name, boolean hasSession, TopicCommand command) {
+    WaitingClient client = new WaitingClient(all, name, hasSession, command);
+    client.ask(all.sim.leader().map(SimNode::id));
     client.start();
     return client;
   }
 
-  private static void awaitWaiting(Simulation sim, int requests) {
+  private static void awaitWaiting(SimCluster sim, int requests) {
     sim.await(
         WAKE_NANOS,
         () -> sim.leader().filter(n -> n.replica().waitingRequests() == requests).isPresent(),

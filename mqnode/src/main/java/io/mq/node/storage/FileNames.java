@@ -10,6 +10,8 @@ import java.util.regex.Pattern;
 public final class FileNames {
 
   public static final String IDENTITY = "identity";
+  public static final String ORIGIN = "origin";
+  public static final String PEERS = "peers";
   public static final String TEMPORARY = ".tmp";
 
   private static final String KEPT = "kept-";

@@ -17,7 +17,7 @@ public final class SmallFile {
   private SmallFile() {}
 
   /** Replaces the file durably. A crash leaves the old or the new contents (lesson 13). */
-  static void replace(Disk disk, String name, ByteBuffer contents) throws IOException {
+  public static void replace(Disk disk, String name, ByteBuffer contents) throws IOException {
     String temporary = name + FileNames.TEMPORARY;
     if (disk.list().contains(temporary)) {
       disk.delete(temporary);
@@ -34,7 +34,7 @@ public final class SmallFile {
    * Returns the payload of the frame in the file. Returns empty if the file is missing or damaged,
    * or the frame has another type.
    */
-  static Optional<ByteBuffer> read(Disk disk, String name, byte type) throws IOException {
+  public static Optional<ByteBuffer> read(Disk disk, String name, byte type) throws IOException {
     if (!disk.list().contains(name)) {
       return Optional.empty();
     }
@@ -78,17 +78,19 @@ public final class SmallFile {
     List<String> names = disk.list();
     List<String> added =
         List.of(
-            LogEnd.FILE, MirroredFile.copyOf(Origin.FILE), MirroredFile.copyOf(KnownPeers.FILE));
+            LogEnd.FILE,
+            MirroredFile.copyOf(FileNames.ORIGIN),
+            MirroredFile.copyOf(FileNames.PEERS));
     // Earlier releases wrote none of these.
     boolean hasAdded = added.stream().anyMatch(names::contains);
     List<String> expected = new ArrayList<>(List.of(FileNames.IDENTITY));
     if (hasAdded) {
       expected.add(LogEnd.FILE);
     }
-    for (String name : List.of(Origin.FILE, KnownPeers.FILE)) {
+    for (String name : List.of(FileNames.ORIGIN, FileNames.PEERS)) {
       String copy = MirroredFile.copyOf(name);
       // A node that has met a peer has an origin.
-      if (names.contains(name) || names.contains(copy) || names.contains(KnownPeers.FILE)) {
+      if (names.contains(name) || names.contains(copy) || names.contains(FileNames.PEERS)) {
         expected.addAll(hasAdded ? List.of(name, copy) : List.of(name));
       }
     }

@@ -4,13 +4,17 @@ import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Result;
-import io.mq.node.raft.Bootstrap;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Rules;
 import io.mq.node.replica.AdminOutcome;
 import io.mq.node.replica.Answer;
 import io.mq.node.replica.AnswerMemory;
+import io.mq.node.replica.ReplicaEvent;
 import io.mq.node.replica.ReplicaSettings;
+import io.mq.node.replica.identity.AdmissionRules;
+import io.mq.node.replica.identity.Bootstrap;
+import io.mq.node.replica.identity.DataDirectory;
+import io.mq.node.replica.identity.Decision;
 import io.mq.node.replica.link.Links;
 import io.mq.node.replica.link.SnapshotLinks;
 import io.mq.node.server.loop.NodeLoop;
@@ -50,37 +54,42 @@ public final class CrashedNode implements AutoCloseable {
   private static final String TOPIC = "t";
 
   private final CompletableFuture<Void> failure = new CompletableFuture<>();
+  private final LockedDirectory directory;
   private final DataDirectory data;
   private final NodeLoop loop;
   final Introductions introductions;
 
   CrashedNode(Path folder, boolean mustExist, UnaryOperator<Disk> disk)
       throws StartFailedException {
-    data =
-        DataDirectory.open(
-            folder,
+    DataDirectory.Setup setup =
+        new DataDirectory.Setup(
             new Identity("crashed", SELF),
-            SMALL_SEGMENTS,
             Configuration.of(new TreeMap<>(Map.of(SELF, "nowhere"))),
-            mustExist,
             Bootstrap.ORDERED,
-            disk,
-            _ -> {});
+            SMALL_SEGMENTS,
+            AdmissionRules.SOUND);
+    directory = LockedDirectory.open(folder, setup, mustExist, disk, _ -> {});
+    data = directory.data();
     CompletableFuture<Introductions> recorder = new CompletableFuture<>();
     loop =
         new NodeLoop(
             SELF,
             ReplicaSettings.of(RaftTiming.settings(NodeTiming.DEFAULT, 1 << 20)),
-            data.opened().restored().with(data.credentials()),
+            data.opened().restored(),
+            data.standing(),
             data.opened().queues(),
             new StorageLog(data.opened().log(), _ -> {}),
             data.opened().snapshots(),
             new SecureRandom(),
-            event -> recorder.join().record(event),
+            event -> {
+              if (event instanceof ReplicaEvent.Decided(Decision decision)) {
+                recorder.join().admission.record(decision);
+              }
+            },
             failure::completeExceptionally,
             Rules.SOUND);
     introductions =
-        new Introductions(data, loop, () -> {}, failure::completeExceptionally, _ -> {});
+        new Introductions(data, loop, () -> {}, _ -> {}, failure::completeExceptionally, _ -> {});
     recorder.complete(introductions);
     loop.onThreadDeath((_, cause) -> failure.completeExceptionally(cause));
     Links none = (_, _) -> {};
@@ -222,7 +231,7 @@ public final class CrashedNode implements AutoCloseable {
       Thread.currentThread().interrupt();
     } finally {
       introductions.close();
-      data.close();
+      directory.close();
     }
   }
 

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.raft.Bootstrap;
-import io.mq.node.raft.Founding;
+import io.mq.node.replica.identity.Bootstrap;
+import io.mq.node.replica.identity.Founding;
+import io.mq.node.replica.identity.KnownPeers;
 import io.mq.node.server.api.HttpCaller;
 import io.mq.node.storage.Identity;
-import io.mq.node.storage.KnownPeers;
 import io.mq.node.storage.disk.FileDisk;
 import io.mq.node.tools.offline.BackupCommand;
 import io.mq.shared.id.NodeId;

@@ -2,9 +2,9 @@ package io.mq.node.main;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.mq.node.raft.Greeting;
-import io.mq.node.raft.Storage;
-import io.mq.node.storage.KnownPeers;
+import io.mq.node.replica.identity.DirectoryId;
+import io.mq.node.replica.identity.Greeting;
+import io.mq.node.replica.identity.KnownPeers;
 import io.mq.node.storage.disk.FileDisk;
 import io.mq.shared.id.NodeId;
 import java.nio.file.Path;
@@ -19,14 +19,14 @@ class IntroductionsTest {
   void a_greeting_that_arrives_after_the_stop_is_not_stored(@TempDir Path folder) throws Exception {
     NodeId early = new NodeId(2);
     NodeId late = new NodeId(3);
-    Storage storage = new Storage(7, List.of());
+    DirectoryId storage = new DirectoryId(7, List.of());
     String greeting = new Greeting(storage, Optional.empty()).encode();
     CrashedNode node = new CrashedNode(folder, false, disk -> disk);
     try (node) {
-      assertEquals(Optional.empty(), node.introductions.answered(early, greeting));
+      assertEquals(Optional.empty(), node.introductions.admission.answered(early, greeting));
     }
 
-    Optional<String> refusal = node.introductions.answered(late, greeting);
+    Optional<String> refusal = node.introductions.admission.answered(late, greeting);
 
     try (FileDisk disk = FileDisk.open(folder)) {
       KnownPeers peers = KnownPeers.open(disk);

@@ -6,10 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.raft.Bootstrap;
+import io.mq.node.replica.identity.AdmissionRules;
+import io.mq.node.replica.identity.Bootstrap;
+import io.mq.node.replica.identity.KnownPeers;
+import io.mq.node.replica.identity.Origin;
 import io.mq.node.server.api.HttpCaller;
-import io.mq.node.storage.KnownPeers;
-import io.mq.node.storage.Origin;
 import io.mq.node.storage.disk.FileDisk;
 import io.mq.shared.config.NodeAddress;
 import io.mq.shared.id.NodeId;
@@ -162,7 +163,9 @@ final class LostDisksTest {
         FileDisk old = FileDisk.openReadOnly(copy)) {
       return KnownPeers.open(own)
           .isStranger(
-              new NodeId(node), KnownPeers.open(old).storage(Origin.read(old).orElseThrow()));
+              new NodeId(node),
+              KnownPeers.open(old).directory(Origin.read(old).orElseThrow()),
+              AdmissionRules.SOUND);
     }
   }
 

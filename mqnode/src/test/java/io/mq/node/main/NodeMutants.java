@@ -13,7 +13,6 @@ import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.Result.Refusal;
 import io.mq.node.queue.command.StoredMessage;
 import io.mq.node.raft.Configuration;
-import io.mq.node.raft.Greeting;
 import io.mq.node.raft.Mutants;
 import io.mq.node.raft.Rules;
 import io.mq.node.replica.AdminOutcome;
@@ -21,6 +20,8 @@ import io.mq.node.replica.Answer;
 import io.mq.node.replica.AnswerMemory;
 import io.mq.node.replica.MemberChange;
 import io.mq.node.replica.ReplicaStatus;
+import io.mq.node.replica.identity.AdmissionRules;
+import io.mq.node.replica.identity.Greeting;
 import io.mq.node.replica.link.Links;
 import io.mq.node.replica.snapshot.Backup;
 import io.mq.node.replica.snapshot.LogExcerpt;
@@ -407,8 +408,8 @@ final class NodeMutants {
 
     /** Otherwise a node would stop when a leader shows it the entries that it has lost. */
     @Override
-    Rules rules() {
-      return new Rules() {
+    AdmissionRules admissionRules() {
+      return new AdmissionRules() {
         @Override
         public boolean lacksAcknowledged(Greeting.Testimony leader, Term term, LogIndex last) {
           return false;

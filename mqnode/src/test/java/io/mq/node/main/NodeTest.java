@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.raft.Bootstrap;
 import io.mq.node.raft.Rules;
+import io.mq.node.replica.identity.Bootstrap;
 import io.mq.node.server.api.HttpCaller;
 import io.mq.node.server.loop.ReplicaPort;
 import java.net.InetAddress;

@@ -9,8 +9,10 @@ import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Result;
-import io.mq.node.raft.Bootstrap;
 import io.mq.node.raft.Configuration;
+import io.mq.node.replica.identity.AdmissionRules;
+import io.mq.node.replica.identity.Bootstrap;
+import io.mq.node.replica.identity.DataDirectory;
 import io.mq.node.replica.snapshot.SnapshotFiles;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogSettings;
@@ -65,9 +67,14 @@ final class RestoredBackupTest {
     return InitialData.restore(data, N1, MEMBERS, backup, maxQueueBytes);
   }
 
-  private DataDirectory open() throws StartFailedException {
-    return DataDirectory.open(
-        data, N1, LogSettings.DEFAULT, MEMBERS, true, Bootstrap.MAJORITY, disk -> disk, _ -> {});
+  private LockedDirectory open() throws StartFailedException {
+    return LockedDirectory.open(
+        data,
+        new DataDirectory.Setup(
+            N1, MEMBERS, Bootstrap.MAJORITY, LogSettings.DEFAULT, AdmissionRules.SOUND),
+        true,
+        disk -> disk,
+        _ -> {});
   }
 
   @Test
@@ -75,16 +82,16 @@ final class RestoredBackupTest {
     assertEquals(2, restore(MUCH).orElseThrow().messages());
     assertEquals(Optional.empty(), restore(MUCH), "it has data of its own now");
 
-    try (DataDirectory opened = open()) {
-      QueueState queues = opened.opened().queues();
-      assertEquals(new LogIndex(5), opened.opened().restored().snapshot().index());
-      assertEquals(MEMBERS, opened.opened().restored().snapshot().configuration());
+    try (LockedDirectory opened = open()) {
+      QueueState queues = opened.data().opened().queues();
+      assertEquals(new LogIndex(5), opened.data().opened().restored().snapshot().index());
+      assertEquals(MEMBERS, opened.data().opened().restored().snapshot().configuration());
       Result taken = queues.apply(new Command.Get("b", 9), 6, 0);
       assertEquals(
           List.of(2L, 5L),
           ((Result.References) taken)
               .messages().stream().map(message -> message.receipt().messageId()).toList());
-      try (KeptEntries.View kept = opened.opened().snapshots().kept().view()) {
+      try (KeptEntries.View kept = opened.data().opened().snapshots().kept().view()) {
         List<BodyRef> refs = List.of(new BodyRef(3, 0, 1), new BodyRef(4, 0, 1));
         assertEquals(
             List.of(Body.of(new byte[] {1}), Body.of(new byte[] {2})),
@@ -92,7 +99,7 @@ final class RestoredBackupTest {
                 .map(stored -> stored.message().body())
                 .toList());
       }
-      opened.opened().log().close();
+      opened.data().opened().log().close();
     }
   }
 
@@ -111,9 +118,9 @@ final class RestoredBackupTest {
 
     Files.write(backup, whole);
     restore(MUCH);
-    try (DataDirectory opened = open()) {
-      assertEquals(2, opened.opened().queues().messageCount());
-      opened.opened().log().close();
+    try (LockedDirectory opened = open()) {
+      assertEquals(2, opened.data().opened().queues().messageCount());
+      opened.data().opened().log().close();
     }
   }
 

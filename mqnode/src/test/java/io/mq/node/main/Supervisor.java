@@ -1,6 +1,6 @@
 package io.mq.node.main;
 
-import io.mq.node.raft.Bootstrap;
+import io.mq.node.replica.identity.Bootstrap;
 import io.mq.shared.config.NodeAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;

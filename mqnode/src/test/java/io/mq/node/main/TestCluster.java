@@ -3,7 +3,7 @@ package io.mq.node.main;
 import static io.mq.node.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.raft.Bootstrap;
+import io.mq.node.replica.identity.Bootstrap;
 import io.mq.node.server.api.HttpCaller;
 import io.mq.node.server.auth.NodeSecrets;
 import io.mq.node.server.tls.TlsSettings;

@@ -69,7 +69,9 @@ final class RoleMessageTable {
     SnapshotPoint members3 = SnapshotPoint.initial(Configuration.of(members));
     Restored whole = new Restored(hardState, members3, log);
     Restored restored = role.equals("repairing") ? whole.damaged(REPAIR) : whole;
-    RaftCore core = new RaftCore(SELF, settings, restored, new ScriptedRandom().of(SELF), rules);
+    RaftCore core =
+        new RaftCore(
+            SELF, settings, restored, new ScriptedRandom().of(SELF), rules, Eligibility.ALL);
     switch (role) {
       case "repairing" -> hear(core);
       case "follower" -> hear(core);

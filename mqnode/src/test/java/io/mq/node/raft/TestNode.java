@@ -81,7 +81,7 @@ final class TestNode implements OutputHandler.Effects {
     applied.addAll(cluster.invariants.upTo(disk.snapshot().index()));
     starts++;
     Restored found = damaged ? disk.damaged(starts) : disk;
-    core = Optional.of(new RaftCore(id, settings, found, random, rules));
+    core = Optional.of(new RaftCore(id, settings, found, random, rules, Eligibility.ALL));
     outputs = new OutputHandler(this);
   }
 

@@ -19,6 +19,7 @@ import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.raft.Restored;
 import io.mq.node.raft.Rules;
 import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.replica.identity.Standings;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
@@ -211,7 +212,14 @@ class AdmissionTest {
     ReplicaSettings settings = ReplicaSettings.DEFAULT.withQueuesUpTo(LIMIT);
     replica =
         new Replica(
-            SELF, settings, restored, queues, new Random(1), new Environment(), Rules.SOUND);
+            SELF,
+            settings,
+            restored,
+            Standings.member(),
+            queues,
+            new Random(1),
+            new Environment(),
+            Rules.SOUND);
     while (replica.core().role() != RoleName.LEADER) {
       replica.persisted(written);
       if (replica.core().role() != RoleName.LEADER) {

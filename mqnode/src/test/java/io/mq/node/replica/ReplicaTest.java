@@ -13,6 +13,7 @@ import io.mq.node.raft.Restored;
 import io.mq.node.raft.Rules;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.replica.codec.MessageCodec;
+import io.mq.node.replica.identity.Standings;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
@@ -68,6 +69,7 @@ class ReplicaTest {
             SELF,
             ReplicaSettings.DEFAULT,
             empty,
+            Standings.member(),
             new QueueState(),
             new Random(1),
             new Environment(),

@@ -5,13 +5,10 @@ import io.mq.node.storage.Damage;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogEnd;
 import io.mq.node.storage.LogSettings;
-import io.mq.node.storage.Recovered;
-import io.mq.node.storage.SegmentedLog;
 import io.mq.node.storage.disk.Disk;
 import io.mq.node.storage.disk.DiskFile;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Bugs in how files that are cut, deleted or rotten are found and repaired. */
@@ -41,7 +38,7 @@ final class DamageMutants {
   /** Hides both signs of a cut: the size of the segment, and log-end. */
   private static final class PadsSegments extends Assembly {
     @Override
-    public Optional<Recovered.Intact> opened(Disk disk, Identity identity, LogSettings settings)
+    public void beforeOpening(Disk disk, Identity identity, LogSettings settings)
         throws IOException {
       for (String name : disk.list()) {
         if (name.startsWith("segment-")) {
@@ -53,21 +50,18 @@ final class DamageMutants {
           }
         }
       }
-      return Optional.empty();
     }
   }
 
   private static final class ForgivesDeletion extends Assembly {
     @Override
-    public Optional<Recovered.Intact> opened(Disk disk, Identity identity, LogSettings settings)
+    public void beforeOpening(Disk disk, Identity identity, LogSettings settings)
         throws IOException {
       if (disk.list().stream().noneMatch(name -> name.startsWith("segment-"))) {
         for (String name : disk.list()) {
           disk.delete(name);
         }
-        SegmentedLog.create(disk, identity, settings, 1);
       }
-      return Optional.empty();
     }
   }
 

@@ -117,20 +117,23 @@ final class DiskMutants {
 
   private static final class CutsAtDamage extends Assembly {
     @Override
-    public Optional<Recovered.Intact> opened(Disk disk, Identity identity, LogSettings settings)
+    public void beforeOpening(Disk disk, Identity identity, LogSettings settings)
         throws IOException {
-      return Optional.of(
-          switch (SegmentedLog.open(disk, identity, settings)) {
-            case Recovered.Intact intact -> intact;
-            case Recovered.Damaged damaged -> cut(disk, identity, settings, damaged);
-          });
+      if (SegmentedLog.isCreated(disk)) {
+        switch (SegmentedLog.open(disk, identity, settings)) {
+          case Recovered.Intact intact -> intact.log().close();
+          case Recovered.Damaged damaged -> cut(disk, identity, settings, damaged);
+        }
+      }
     }
 
-    private static Recovered.Intact cut(
+    private static void cut(
         Disk disk, Identity identity, LogSettings settings, Recovered.Damaged damaged)
         throws IOException {
       for (String name : disk.list()) {
-        disk.delete(name);
+        if (!name.matches("(origin|peers).*")) {
+          disk.delete(name);
+        }
       }
       disk.forceDirectory();
       SegmentedLog.create(disk, identity, settings, 1);
@@ -140,7 +143,6 @@ final class DiskMutants {
           .write(List.of(new Output.Write(1, Optional.of(damaged.hardState()), damaged.before())));
       empty.log().force();
       empty.log().close();
-      return (Recovered.Intact) SegmentedLog.open(disk, identity, settings);
     }
   }
 

@@ -2,17 +2,15 @@ package io.mq.node.sim;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.raft.Bootstrap;
-import io.mq.node.raft.Founding;
-import io.mq.node.raft.Greeting;
-import io.mq.node.raft.Rules;
-import io.mq.node.raft.Storage;
+import io.mq.node.raft.Entry;
 import io.mq.node.replica.Build;
+import io.mq.node.replica.identity.AdmissionRules;
+import io.mq.node.replica.identity.Bootstrap;
+import io.mq.node.replica.identity.DirectoryId;
+import io.mq.node.replica.identity.Founding;
 import io.mq.node.tools.offline.OneFounding;
 import io.mq.node.tools.offline.StoppedNode;
-import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
-import io.mq.shared.id.Term;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -33,7 +31,7 @@ class OperatorTest {
   void an_empty_disk_that_founds_without_an_order_makes_a_second_cluster() {
     assertBreaks(
         OperatorInvariants.ONE_CLUSTER,
-        new Rules() {
+        new AdmissionRules() {
           @Override
           public boolean awaitsOrder(Bootstrap bootstrap) {
             return false;
@@ -45,7 +43,7 @@ class OperatorTest {
   void nodes_that_ignore_what_the_others_start_from_differ() {
     assertBreaks(
         OperatorInvariants.AGREEMENT,
-        new Rules() {
+        new AdmissionRules() {
           @Override
           public Optional<String> conflict(
               NodeId self,
@@ -59,23 +57,13 @@ class OperatorTest {
   }
 
   @Test
-  void a_wrong_disk_that_votes_like_the_right_one_loses_messages() {
+  void nodes_that_drop_their_last_entries_at_each_start_lose_messages() {
     assertBreaks(
         OperatorInvariants.NOTHING_LOST,
-        new Rules() {
+        new Assembly() {
           @Override
-          public boolean hears(boolean isStranger) {
-            return true;
-          }
-
-          @Override
-          public boolean isOldCopy(Storage own, Storage.Sighting seen) {
-            return false;
-          }
-
-          @Override
-          public boolean lacksAcknowledged(Greeting.Testimony said, Term term, LogIndex last) {
-            return false;
+          public List<Entry> restored(List<Entry> entries) {
+            return entries.subList(0, entries.size() / 2);
           }
         });
   }
@@ -84,10 +72,22 @@ class OperatorTest {
   void a_node_that_takes_its_own_disk_for_an_old_copy_does_not_come_back() {
     assertBreaks(
         OperatorInvariants.SERVES,
-        new Rules() {
+        new AdmissionRules() {
           @Override
-          public boolean isOldCopy(Storage own, Storage.Sighting seen) {
+          public boolean isOldCopy(DirectoryId own, DirectoryId.Sighting seen) {
             return own.starts().size() > 3;
+          }
+        });
+  }
+
+  @Test
+  void a_founder_that_believes_a_late_greeting_refuses_the_right_disk() {
+    assertBreaks(
+        OperatorInvariants.SERVES,
+        new AdmissionRules() {
+          @Override
+          public boolean doubts(long earlierStart, long start) {
+            return false;
           }
         });
   }
@@ -96,7 +96,7 @@ class OperatorTest {
   void a_second_founding_that_does_not_give_way_serves_beside_the_first() {
     assertBreaks(
         OperatorInvariants.ONE_STOPS,
-        new Rules() {
+        new AdmissionRules() {
           @Override
           public boolean yields(long ownRank, long rivalRank) {
             return false;
@@ -136,12 +136,12 @@ class OperatorTest {
     assertBreaks(OperatorInvariants.OWN_RECEIPTS, planted);
   }
 
-  private static void assertBreaks(String promise, Rules rules) {
+  private static void assertBreaks(String promise, AdmissionRules rules) {
     assertBreaks(
         promise,
         new Assembly() {
           @Override
-          public Rules rules() {
+          public AdmissionRules admissionRules() {
             return rules;
           }
         });

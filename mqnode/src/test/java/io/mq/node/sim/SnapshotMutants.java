@@ -130,7 +130,7 @@ final class SnapshotMutants {
     }
   }
 
-  private static class WrappedEnvironment implements ReplicaEnvironment {
+  static class WrappedEnvironment implements ReplicaEnvironment {
     final ReplicaEnvironment environment;
 
     WrappedEnvironment(ReplicaEnvironment environment) {

@@ -1,18 +1,26 @@
 package io.mq.node.sim;
 
-import io.mq.node.raft.Rules;
-import io.mq.node.raft.Storage;
+import io.mq.node.replica.ReplicaEnvironment;
+import io.mq.node.replica.ReplicaEvent;
+import io.mq.node.replica.identity.AdmissionRules;
+import io.mq.node.replica.identity.Decision;
+import io.mq.node.replica.identity.DirectoryId;
+import io.mq.node.replica.identity.Refusal;
+import io.mq.node.storage.FileNames;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogRefusedException;
 import io.mq.node.storage.LogSettings;
 import io.mq.node.storage.Recovered;
-import io.mq.node.storage.Refusal;
 import io.mq.node.storage.SegmentedLog;
 import io.mq.node.storage.disk.Disk;
+import io.mq.node.storage.disk.DiskFile;
 import io.mq.node.storage.disk.ForwardingDisk;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /** Bugs that let a node count although it lacks the storage with which it joined. */
 final class StorageMutants {
@@ -25,7 +33,7 @@ final class StorageMutants {
     return List.of(
         breaking(
             "an empty directory counts at once",
-            new Rules() {
+            new AdmissionRules() {
               @Override
               public boolean mayHaveForgotten(boolean hasJoined) {
                 return false;
@@ -33,7 +41,7 @@ final class StorageMutants {
             }),
         breaking(
             "a majority of empty servers founds a cluster",
-            new Rules() {
+            new AdmissionRules() {
               @Override
               public boolean mayFound(boolean isKnownToFounders) {
                 return true;
@@ -41,17 +49,45 @@ final class StorageMutants {
             }),
         breaking(
             "takes an old copy for the original",
-            new Rules() {
+            new AdmissionRules() {
               @Override
-              public boolean isOldCopy(Storage own, Storage.Sighting seen) {
+              public boolean isOldCopy(DirectoryId own, DirectoryId.Sighting seen) {
                 return false;
               }
 
               @Override
-              public boolean hears(boolean isStranger) {
-                return true;
+              public boolean isStranger(DirectoryId presented, DirectoryId.Sighting recorded) {
+                return false;
               }
             }),
+        breaking(
+            "admits a replaced disk",
+            new AdmissionRules() {
+              @Override
+              public boolean isStranger(DirectoryId presented, DirectoryId.Sighting recorded) {
+                return presented.id() == recorded.id() && !presented.continues(recorded);
+              }
+            }),
+        breaking(
+            "admits an old copy of a disk",
+            new AdmissionRules() {
+              @Override
+              public boolean isStranger(DirectoryId presented, DirectoryId.Sighting recorded) {
+                return presented.id() != recorded.id();
+              }
+            }),
+        new Mutant(
+            "answers before the record of a peer is synced",
+            LESSON,
+            Profile.SWAP,
+            () -> new DoesNotSync(FileNames.PEERS)),
+        new Mutant(
+            "completes a new directory before its origin is synced",
+            LESSON,
+            Profile.SWAP,
+            () -> new DoesNotSync(FileNames.ORIGIN)),
+        new Mutant(
+            "votes before it has recorded that it joined", LESSON, Profile.SWAP, JoinsLate::new),
         new Mutant(
             "forgets at its next start that it was refused",
             LESSON,
@@ -61,7 +97,7 @@ final class StorageMutants {
             "runs on the directory of another node", LESSON, Profile.SWAP, TakesAnyDirectory::new));
   }
 
-  private static Mutant breaking(String name, Rules broken) {
+  private static Mutant breaking(String name, AdmissionRules broken) {
     return new Mutant(
         name,
         LESSON,
@@ -69,10 +105,61 @@ final class StorageMutants {
         () ->
             new Assembly() {
               @Override
-              public Rules rules() {
+              public AdmissionRules admissionRules() {
                 return broken;
               }
             });
+  }
+
+  private static final class DoesNotSync extends Assembly {
+    private final String prefix;
+
+    DoesNotSync(String prefix) {
+      this.prefix = prefix;
+    }
+
+    @Override
+    public Disk disk(Disk disk) {
+      return new ForwardingDisk(disk) {
+        @Override
+        public DiskFile create(String name) throws IOException {
+          DiskFile file = super.create(name);
+          return !name.startsWith(prefix)
+              ? file
+              : new ForwardingFile(file) {
+                @Override
+                public void force() {}
+              };
+        }
+      };
+    }
+  }
+
+  /** Stores that it has joined after its next message, instead of before. */
+  private static final class JoinsLate extends Assembly {
+    @Override
+    public ReplicaEnvironment environment(
+        NodeId self, ReplicaEnvironment real, LongConsumer persisted) {
+      return new SnapshotMutants.WrappedEnvironment(real) {
+        private Optional<ReplicaEvent> joined = Optional.empty();
+
+        @Override
+        public void observe(ReplicaEvent event) {
+          if (event instanceof ReplicaEvent.Decided(Decision.Joined _)) {
+            joined = Optional.of(event);
+          } else {
+            real.observe(event);
+          }
+        }
+
+        @Override
+        public void send(NodeId to, ByteBuffer message) {
+          real.send(to, message);
+          joined.ifPresent(real::observe);
+          joined = Optional.empty();
+        }
+      };
+    }
   }
 
   private static final class ForgetsRefusal extends Assembly {

@@ -1,6 +1,7 @@
 package io.mq.node.replica.link;
 
 import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.ErrorCode;
 import java.util.Optional;
 
 /**
@@ -26,9 +27,10 @@ public interface Greeter {
     return Optional.empty();
   }
 
-  /** Takes a greeting where one side takes the other for a removed member. It may be a rival. */
-  default void turnedAway(NodeId peer, String greeting) {}
-
-  /** Notes that a peer of an earlier release, which does not greet, knows another directory. */
-  default void denied(NodeId peer) {}
+  /**
+   * Takes the answer of a peer that this node has dialed, and that has refused it.
+   *
+   * @param greeting empty if the peer runs an earlier release
+   */
+  default void refusedBy(NodeId peer, ErrorCode code, Optional<String> greeting) {}
 }

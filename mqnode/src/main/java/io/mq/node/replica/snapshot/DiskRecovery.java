@@ -8,7 +8,6 @@ import io.mq.node.raft.Restored;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.storage.Damage;
 import io.mq.node.storage.Identity;
-import io.mq.node.storage.KnownPeers;
 import io.mq.node.storage.LogRefusedException;
 import io.mq.node.storage.LogRefusedException.Reason;
 import io.mq.node.storage.LogSalvage;
@@ -24,6 +23,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Opens a replica's log and snapshots at startup, and makes them consistent with each other.
@@ -41,6 +41,7 @@ public final class DiskRecovery {
   private final Identity identity;
   private final LogSettings settings;
   private final Configuration initial;
+  private final Predicate<Configuration> hasGrown;
   private final Consumer<String> findings;
   private Optional<String> lost = Optional.empty();
 
@@ -62,6 +63,7 @@ public final class DiskRecovery {
    * Creates a recovery of an existing directory.
    *
    * @param initial the members if there is no snapshot
+   * @param hasGrown tells whether a peer is known that became a member after the given ones
    * @param findings receives log lines about the state of the data
    */
   public DiskRecovery(
@@ -69,7 +71,9 @@ public final class DiskRecovery {
       Identity identity,
       LogSettings settings,
       Configuration initial,
+      Predicate<Configuration> hasGrown,
       Consumer<String> findings) {
+    this.hasGrown = hasGrown;
     this.disk = disk;
     this.identity = identity;
     this.settings = settings;
@@ -172,7 +176,7 @@ public final class DiskRecovery {
       }
     }
     // The entries that added other members may be among those that are lost.
-    if (members.members().size() == 1 && !KnownPeers.open(disk).hasJoinedAfter(members)) {
+    if (members.members().size() == 1 && !hasGrown.test(members)) {
       throw new LogRefusedException(
           Reason.DAMAGED,
           what

@@ -1,6 +1,7 @@
 package io.mq.node.server.admin;
 
 import io.mq.node.replica.ReplicaEvent;
+import io.mq.node.replica.identity.Decision;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.Checkpoint;
 import io.mq.shared.wire.NodeEvent;
@@ -46,7 +47,7 @@ public final class EventLog {
               changed.role().name(),
               changed.term().value(),
               changed.leader().map(NodeId::toString).orElse(null));
-      case ReplicaEvent.Admitted _ -> {} // A part of every start.
+      case ReplicaEvent.Decided(Decision.Admitted _) -> {} // A part of every start.
       case ReplicaEvent.MembersChanged _ -> members(event.describe());
       case ReplicaEvent.MessageUnreadable _,
           ReplicaEvent.SnapshotSending _,

@@ -4,7 +4,6 @@ import io.mq.node.queue.QueueState;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Query;
 import io.mq.node.raft.Configuration;
-import io.mq.node.raft.Input;
 import io.mq.node.raft.RaftStatus;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.raft.Restored;
@@ -20,6 +19,9 @@ import io.mq.node.replica.ReplicaStatus;
 import io.mq.node.replica.StopVerdict;
 import io.mq.node.replica.TopicSample;
 import io.mq.node.replica.codec.SnapshotCodec;
+import io.mq.node.replica.identity.Greeting;
+import io.mq.node.replica.identity.Meeting;
+import io.mq.node.replica.identity.Standing;
 import io.mq.node.replica.link.LinkEvents;
 import io.mq.node.replica.link.Links;
 import io.mq.node.replica.link.SnapshotLinks;
@@ -101,6 +103,7 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
       NodeId self,
       ReplicaSettings settings,
       Restored restored,
+      Standing standing,
       QueueState queues,
       WriteAheadLog log,
       SnapshotStore snapshots,
@@ -112,7 +115,8 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
     this.writer = new LogWriter(self.toString(), log, this::onPersisted, onDiskFailure);
     this.environment =
         new LoopEnvironment(writer, snapshots, observer, onDiskFailure, this::postSurely);
-    this.replica = new Replica(self, settings, restored, queues, random, environment, rules);
+    this.replica =
+        new Replica(self, settings, restored, standing, queues, random, environment, rules);
     SnapshotLinks currentLinks =
         new SnapshotLinks(
             (to, piece) -> environment.snapshotLinks.pieces().send(to, piece),
@@ -309,13 +313,13 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
   }
 
   /** Reports the greeting of a peer. Waits for room, because the core must not miss it. */
-  public void met(Input.Met met) {
+  public void met(Meeting met) {
     postSurely(() -> replica.met(met));
   }
 
   /** Reports a peer of another founding that serves. It greets again if this is lost. */
-  public void met(Input.Rival rival) {
-    post(() -> replica.met(rival));
+  public void metRival(NodeId peer, Greeting.Status rival) {
+    post(() -> replica.metRival(peer, rival));
   }
 
   @Override

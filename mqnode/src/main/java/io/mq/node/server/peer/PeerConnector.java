@@ -118,19 +118,25 @@ final class PeerConnector {
   }
 
   /**
-   * Sends the current greeting, and leaves the link alone. Every release takes the greeting of a
+   * Exchanges greetings again, and leaves the link alone. Every release takes the greeting of a
    * request before it finds that no WebSocket is asked for. A peer that misses it gets it with the
    * next connection.
    */
   void greetAgain() {
-    Request request = request(handshake.hello(peer, Channel.LINK));
+    Handshake.Hello hello = handshake.hello(peer, Channel.LINK);
     client
-        .newCall(request.newBuilder().header("Connection", "close").build())
+        .newCall(request(hello).newBuilder().header("Connection", "close").build())
         .enqueue(
             new Callback() {
               @Override
               public void onResponse(Call call, Response response) {
                 response.close();
+                Optional<String> answer = greeting(hello, response);
+                refusal(response)
+                    .flatMap(Refused::permanent)
+                    .ifPresentOrElse(
+                        code -> greeter.refusedBy(peer, code, answer),
+                        () -> answer.ifPresent(text -> greeter.answered(peer, text)));
               }
 
               @Override
@@ -166,6 +172,10 @@ final class PeerConnector {
         .ifPresent(
             text -> request.header(Handshake.STORAGE, handshake.signGreeting(hello, true, text)));
     return request.build();
+  }
+
+  private Optional<String> greeting(Handshake.Hello hello, Response response) {
+    return handshake.greeting(hello, false, response.header(Handshake.STORAGE));
   }
 
   private static Optional<Refused> refusal(Response response) {
@@ -214,7 +224,8 @@ final class PeerConnector {
 
     @Override
     public void onOpen(WebSocket socket, Response response) {
-      Optional<String> objection = greeting(response).flatMap(text -> greeter.answered(peer, text));
+      Optional<String> objection =
+          greeting(hello, response).flatMap(text -> greeter.answered(peer, text));
       if (objection.isPresent()) {
         reportOnce(channel, objection.get());
         socket.cancel();
@@ -235,10 +246,6 @@ final class PeerConnector {
       }
     }
 
-    private Optional<String> greeting(Response response) {
-      return handshake.greeting(hello, false, response.header(Handshake.STORAGE));
-    }
-
     @Override
     public void onMessage(WebSocket socket, ByteString bytes) {
       events.received(socket, ByteBuffer.wrap(bytes.toByteArray()));
@@ -253,12 +260,9 @@ final class PeerConnector {
     @Override
     public void onFailure(WebSocket socket, Throwable failure, Response response) {
       Optional<Refused> refused = refusal(response);
-      if (refused.flatMap(Refused::permanent).equals(Optional.of(ErrorCode.DATA_LOST))) {
-        greeting(response)
-            .ifPresentOrElse(text -> greeter.answered(peer, text), () -> greeter.denied(peer));
-      } else if (refused.flatMap(Refused::permanent).isPresent()) {
-        greeting(response).ifPresent(text -> greeter.turnedAway(peer, text));
-      }
+      refused
+          .flatMap(Refused::permanent)
+          .ifPresent(code -> greeter.refusedBy(peer, code, greeting(hello, response)));
       Optional<String> reason = refused.map(Refused::reason).or(() -> TlsErrors.explain(failure));
       reason.ifPresent(text -> reportOnce(channel, text));
       if (!wasUp && channel == Channel.LINK && refused.flatMap(Refused::permanent).isEmpty()) {

@@ -1,6 +1,6 @@
 package io.mq.node.tools.convert;
 
-import io.mq.node.storage.Origin;
+import io.mq.node.replica.identity.Origin;
 import io.mq.node.storage.disk.FileDisk;
 import io.mq.shared.files.AtomicFile;
 import io.mq.shared.wire.DataLayout;

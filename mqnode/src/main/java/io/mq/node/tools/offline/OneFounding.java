@@ -2,9 +2,9 @@ package io.mq.node.tools.offline;
 
 import io.mq.node.queue.command.CommandCodec;
 import io.mq.node.raft.Entry;
-import io.mq.node.raft.Founding;
-import io.mq.node.raft.Founding.Acquaintance;
-import io.mq.node.storage.KnownPeers;
+import io.mq.node.replica.identity.Founding;
+import io.mq.node.replica.identity.Founding.Acquaintance;
+import io.mq.node.replica.identity.KnownPeers;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
 import java.io.IOException;

@@ -2,14 +2,15 @@ package io.mq.node.tools.offline;
 
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.SnapshotPoint;
-import io.mq.node.raft.Storage;
+import io.mq.node.replica.identity.AdmissionRules;
+import io.mq.node.replica.identity.DirectoryId;
+import io.mq.node.replica.identity.KnownPeers;
+import io.mq.node.replica.identity.Origin;
+import io.mq.node.replica.identity.Refusal;
 import io.mq.node.storage.Damage;
 import io.mq.node.storage.Divergence;
 import io.mq.node.storage.Identity;
-import io.mq.node.storage.KnownPeers;
 import io.mq.node.storage.LogRefusedException;
-import io.mq.node.storage.Origin;
-import io.mq.node.storage.Refusal;
 import io.mq.node.storage.disk.Disk;
 import io.mq.node.storage.inspect.LogInspector;
 import io.mq.node.storage.inspect.Remains;
@@ -40,7 +41,7 @@ public record StoppedNode(
     List<String> damages,
     boolean hasWholeLog,
     LogIndex logStart,
-    Optional<Storage> storage,
+    Optional<DirectoryId> storage,
     KnownPeers peers,
     boolean hasDiverged) {
 
@@ -61,7 +62,7 @@ public record StoppedNode(
     Optional<Origin> origin = Origin.read(disk);
     Optional<Configuration> initial = origin.map(Origin::initial);
     KnownPeers peers = KnownPeers.open(disk);
-    Optional<Storage> storage = origin.map(peers::storage);
+    Optional<DirectoryId> storage = origin.map(peers::directory);
     boolean hasDiverged =
         Divergence.read(disk).filter(it -> it.kind() != Divergence.Kind.DISPLACED).isPresent();
     LogInspector.Report report;
@@ -100,7 +101,7 @@ public record StoppedNode(
   boolean isStrangerTo(StoppedNode other) {
     return id().isPresent()
         && storage.isPresent()
-        && other.peers.isStranger(id().get(), storage.get());
+        && other.peers.isStranger(id().get(), storage.get(), AdmissionRules.SOUND);
   }
 
   /** Returns the node that wrote the directory; empty if no file says so. */

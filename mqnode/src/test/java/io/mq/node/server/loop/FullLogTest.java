@@ -24,6 +24,7 @@ import io.mq.node.replica.ReplicaEvent;
 import io.mq.node.replica.ReplicaSettings;
 import io.mq.node.replica.ReplicaSettings.SnapshotSettings;
 import io.mq.node.replica.codec.MessageCodec;
+import io.mq.node.replica.identity.Standings;
 import io.mq.node.replica.snapshot.SnapshotEvent;
 import io.mq.node.replica.snapshot.SnapshotPort;
 import io.mq.shared.id.LogIndex;
@@ -162,7 +163,14 @@ class FullLogTest {
             .withLogUpTo(MAX_LOG_BYTES)
             .with(new SnapshotSettings(4 << 10, Long.MAX_VALUE));
     return new Replica(
-        SELF, settings, restored, new QueueState(), new Random(1), new Environment(), Rules.SOUND);
+        SELF,
+        settings,
+        restored,
+        Standings.member(),
+        new QueueState(),
+        new Random(1),
+        new Environment(),
+        Rules.SOUND);
   }
 
   private void settle(Replica replica) {

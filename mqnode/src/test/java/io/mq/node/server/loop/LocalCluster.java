@@ -14,6 +14,7 @@ import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.replica.AdminOutcome;
 import io.mq.node.replica.ReplicaSettings;
 import io.mq.node.replica.codec.SnapshotCodec;
+import io.mq.node.replica.identity.Standings;
 import io.mq.node.replica.link.Links;
 import io.mq.node.replica.link.SnapshotLinks;
 import io.mq.node.replica.snapshot.DiskRecovery;
@@ -206,13 +207,20 @@ final class LocalCluster {
       SegmentedLog.create(disk, identity, logSettings, 42);
     }
     DiskRecovery.Opened opened =
-        new DiskRecovery(disk, identity, logSettings, initial, line -> events.add(id + " " + line))
+        new DiskRecovery(
+                disk,
+                identity,
+                logSettings,
+                initial,
+                _ -> false,
+                line -> events.add(id + " " + line))
             .open(System.nanoTime());
     NodeLoop loop =
         new NodeLoop(
             id,
             settings,
             opened.restored(),
+            Standings.member(),
             opened.queues(),
             new FillableLog(id, new StorageLog(opened.log(), _ -> {})),
             opened.snapshots(),

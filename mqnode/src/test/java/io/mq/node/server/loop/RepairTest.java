@@ -316,6 +316,7 @@ class RepairTest {
               new Identity("test-cluster", alone),
               LogSettings.DEFAULT,
               Configuration.of(List.of(alone)),
+              _ -> false,
               line -> {});
       LogRefusedException refused = assertThrows(LogRefusedException.class, () -> recovery.open(1));
 
@@ -346,6 +347,7 @@ class RepairTest {
               identity,
               LogSettings.DEFAULT,
               Configuration.of(List.of(new NodeId(1))),
+              _ -> false,
               line -> {})
           .open(1)
           .log()

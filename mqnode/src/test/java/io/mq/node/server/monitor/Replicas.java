@@ -13,6 +13,7 @@ import io.mq.node.replica.ReplicaEnvironment;
 import io.mq.node.replica.ReplicaEvent;
 import io.mq.node.replica.ReplicaSettings;
 import io.mq.node.replica.codec.DigestReport;
+import io.mq.node.replica.identity.Standings;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.Formats;
 import java.nio.ByteBuffer;
@@ -53,6 +54,7 @@ final class Replicas {
               id,
               ReplicaSettings.DEFAULT,
               empty,
+              Standings.member(),
               new QueueState(),
               new Random(id.number()),
               new Environment(id),

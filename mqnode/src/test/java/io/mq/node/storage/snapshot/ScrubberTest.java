@@ -12,12 +12,12 @@ import static io.mq.node.storage.StorageFixture.utf8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.raft.Bootstrap;
-import io.mq.node.raft.Founding;
+import io.mq.node.replica.identity.Bootstrap;
+import io.mq.node.replica.identity.Founding;
+import io.mq.node.replica.identity.KnownPeers;
+import io.mq.node.replica.identity.Origin;
 import io.mq.node.storage.Damage;
 import io.mq.node.storage.FileNames;
-import io.mq.node.storage.KnownPeers;
-import io.mq.node.storage.Origin;
 import io.mq.node.storage.RecordCodec;
 import io.mq.node.storage.SegmentedLog;
 import io.mq.node.storage.StorageFixture;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.node.replica.identity.Origin;
 import io.mq.node.replica.snapshot.DiskRecovery;
 import io.mq.node.storage.LogSettings;
-import io.mq.node.storage.Origin;
 import io.mq.node.storage.disk.FileDisk;
 import io.mq.node.storage.inspect.Remains;
 import io.mq.node.tools.offline.ReleaseFiles;
@@ -79,6 +79,7 @@ final class ConversionTest {
                   new Remains(disk).identity().orElseThrow(),
                   LogSettings.DEFAULT,
                   Origin.read(disk).orElseThrow().initial(),
+                  _ -> false,
                   _ -> {})
               .open(1);
       opened.log().close();

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.raft.Bootstrap;
-import io.mq.node.raft.Founding;
-import io.mq.node.storage.KnownPeers;
-import io.mq.node.storage.Origin;
+import io.mq.node.replica.identity.Bootstrap;
+import io.mq.node.replica.identity.Founding;
+import io.mq.node.replica.identity.KnownPeers;
+import io.mq.node.replica.identity.Origin;
 import io.mq.node.storage.disk.FileDisk;
 import io.mq.shared.backup.BackupContent;
 import io.mq.shared.backup.BackupId;

@@ -1,17 +1,15 @@
-package io.mq.node.storage;
+package io.mq.node.replica.identity;
 
-import io.mq.node.raft.Bootstrap;
 import io.mq.node.raft.Configuration;
-import io.mq.node.raft.Credentials;
-import io.mq.node.raft.Founding;
-import io.mq.node.raft.Founding.Acquaintance;
 import io.mq.node.raft.Frame;
-import io.mq.node.raft.Greeting;
-import io.mq.node.raft.Input;
 import io.mq.node.raft.RaftStatus;
-import io.mq.node.raft.Storage;
-import io.mq.node.raft.Storage.Sighting;
-import io.mq.node.raft.Storage.Start;
+import io.mq.node.replica.identity.DirectoryId.Sighting;
+import io.mq.node.replica.identity.DirectoryId.Start;
+import io.mq.node.replica.identity.Founding.Acquaintance;
+import io.mq.node.storage.Damage;
+import io.mq.node.storage.FileNames;
+import io.mq.node.storage.MirroredFile;
+import io.mq.node.storage.Restorable;
 import io.mq.node.storage.disk.Disk;
 import io.mq.node.storage.disk.DiskFullException;
 import io.mq.shared.id.LogIndex;
@@ -29,16 +27,16 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The file {@code peers}: the storage with which each peer joined, and what this directory knows of
- * itself: its starts, whether it has joined, and its founding. The Raft core decides by them who
- * counts (lesson 26).
+ * The file {@code peers}: the directory with which each peer joined, and what this directory knows
+ * of itself: its starts, whether it has joined, and its founding. {@link Standing} decides by them
+ * who counts (lesson 26).
  *
  * <p>Each release has added fields at the end, and ignores those that it does not know.
  * Thread-safe.
  */
 public final class KnownPeers implements Restorable {
 
-  static final String FILE = "peers";
+  private static final String FILE = FileNames.PEERS;
 
   private static final byte PEERS = 12;
   private static final int ROOM_BYTES = 64 << 10;
@@ -56,18 +54,10 @@ public final class KnownPeers implements Restorable {
       return new Contents(all, starts, joined, founding);
     }
 
-    Contents with(Storage own, Founding known) {
+    Contents with(DirectoryId own, Founding known) {
       return new Contents(peers, own.starts(), joined, known);
     }
   }
-
-  /**
-   * The result of a greeting.
-   *
-   * @param met what the core must learn before the peer's first message
-   * @param conflict why the peer belongs to another founding, if it does
-   */
-  public record Meeting(Input.Met met, Optional<String> conflict) {}
 
   private final Disk disk;
 
@@ -77,8 +67,8 @@ public final class KnownPeers implements Restorable {
   /** Written under the lock, and read without it, so that a slow disk delays no greeting. */
   private volatile Contents contents;
 
-  /** The storage with the current start, which the file gets when that start is admitted. */
-  private volatile Storage current = Credentials.MEMBER.storage();
+  /** The directory with the current start, which the file gets when that start is admitted. */
+  private volatile DirectoryId current = new DirectoryId(0, List.of());
 
   private KnownPeers(Disk disk, Contents contents) {
     this.disk = disk;
@@ -103,14 +93,13 @@ public final class KnownPeers implements Restorable {
   }
 
   /** Begins a start of the node, before it meets any peer. See {@link #admitted}. */
-  public synchronized Credentials start(Origin origin, long nonce, Bootstrap bootstrap)
-      throws IOException {
+  synchronized DirectoryId start(Origin origin, long nonce) throws IOException {
     if (contents.starts.isEmpty()) {
       // Begins a series, so that a copy from before the first admission can be recognized.
-      writeIfRoom(contents.with(storage(origin).started(~nonce), contents.founding));
+      writeIfRoom(contents.with(directory(origin).started(~nonce), contents.founding));
     }
-    current = storage(origin).started(nonce);
-    return new Credentials(current, contents.joined, bootstrap, contents.founding);
+    current = directory(origin).started(nonce);
+    return current;
   }
 
   /** Durably records the current start and the founding. Only now do greetings have them. */
@@ -123,7 +112,7 @@ public final class KnownPeers implements Restorable {
    *
    * @param isFounder it votes in the first election, and so relies on the other empty directories
    */
-  public synchronized void joined(boolean isFounder) throws IOException {
+  synchronized void joined(boolean isFounder) throws IOException {
     Contents known = isFounder ? contents.with(newcomers) : contents;
     write(new Contents(known.peers, known.starts, true, known.founding));
   }
@@ -133,7 +122,7 @@ public final class KnownPeers implements Restorable {
    *
    * @param hasDiverged whether the node refuses to serve, even if it knows a leader
    */
-  public Greeting greeting(NodeId peer, RaftStatus raft, boolean hasDiverged) {
+  Greeting greeting(NodeId peer, RaftStatus raft, boolean hasDiverged) {
     LogIndex match =
         raft.followers().stream()
             .filter(follower -> follower.node().equals(peer))
@@ -143,7 +132,7 @@ public final class KnownPeers implements Restorable {
     Term term = match.equals(LogIndex.ZERO) ? Term.ZERO : raft.term();
     Contents now = contents;
     return new Greeting(
-        new Storage(current.id(), now.starts),
+        new DirectoryId(current.id(), now.starts),
         Optional.ofNullable(now.peers.get(peer))
             .map(seen -> new Greeting.Testimony(seen, term, match)),
         Optional.of(
@@ -160,55 +149,51 @@ public final class KnownPeers implements Restorable {
   }
 
   /**
-   * Compares a peer's storage with the record, and durably records a peer that has joined this
+   * Compares a peer's directory with the record, and durably records a peer that has joined this
    * founding, or a new start of it.
    *
-   * @param raft the state of this node
+   * @param isForeign the peer has a {@link #conflict} with this node
    * @throws IOException if the disk has failed
    */
-  public synchronized Meeting meet(NodeId peer, Greeting greeting, RaftStatus raft)
+  synchronized Meeting meet(NodeId peer, Greeting greeting, boolean isForeign, AdmissionRules rules)
       throws IOException {
-    Storage storage = greeting.storage();
+    DirectoryId directory = greeting.directory();
     Optional<Greeting.Status> status = greeting.status();
-    Optional<String> conflict = conflict(peer, greeting, raft);
     Acquaintance acquaintance = acquaintance(peer, greeting);
-    boolean continues = !isStranger(peer, storage);
+    boolean continues = !isStranger(peer, directory, rules);
     newcomers.remove(peer);
     // A peer that remembers another directory of this node may be a disk from before a restore. To
     // record it would make a stranger of the right one.
     boolean disowns =
         greeting.testimony().filter(said -> said.sighting().id() != current.id()).isPresent();
-    if (continues && conflict.isEmpty() && (!disowns || contents.peers.containsKey(peer))) {
-      record(peer, storage.sighting(), status.map(Greeting.Status::hasJoined).orElse(true));
+    if (continues && !isForeign && (!disowns || contents.peers.containsKey(peer))) {
+      record(peer, directory.sighting(), status.map(Greeting.Status::hasJoined).orElse(true));
     }
     // A greeting from before the peer's admission may arrive after a later one.
     boolean isOvertaken =
-        status.filter(its -> !isStranger(peer, storage.started(its.start()))).isPresent();
+        status.filter(its -> !isStranger(peer, directory.started(its.start()), rules)).isPresent();
     return new Meeting(
-        new Input.Met(peer, !continues && !isOvertaken, greeting.testimony(), status, acquaintance),
-        conflict);
+        peer, !continues && !isOvertaken, greeting.testimony(), status, acquaintance);
   }
 
-  /** Returns what the core must learn of a peer whose cluster is another one, and serves. */
-  public Optional<Input.Rival> rival(NodeId peer, Greeting greeting, RaftStatus raft) {
-    return greeting
-        .status()
-        .filter(its -> its.rank() != 0 && conflict(peer, greeting, raft).isPresent())
-        .map(its -> new Input.Rival(peer, its.claim().founding(), its.rank()));
+  /** Keeps a founder from recording the empty directory with which a peer has greeted last. */
+  synchronized void forgetNewcomer(NodeId peer) {
+    newcomers.remove(peer);
   }
 
-  private Optional<String> conflict(NodeId peer, Greeting greeting, RaftStatus raft) {
+  /** Returns why a peer belongs to another founding than this node in this state, if it does. */
+  Optional<String> conflict(NodeId peer, Greeting greeting, RaftStatus raft, AdmissionRules rules) {
     Founding.Claim own = claim(contents, raft);
     Acquaintance acquaintance = acquaintance(peer, greeting);
     return greeting
         .status()
-        .flatMap(its -> Founding.conflict(raft.self(), own, peer, its.claim(), acquaintance));
+        .flatMap(its -> rules.conflict(raft.self(), own, peer, its.claim(), acquaintance));
   }
 
   private Acquaintance acquaintance(NodeId peer, Greeting greeting) {
     return acquaintance(
         hasJoined() && greeting.status().map(Greeting.Status::hasJoined).orElse(true),
-        recognizes(peer, greeting.storage()),
+        recognizes(peer, greeting.directory()),
         greeting.testimony().map(said -> said.sighting().id() == current.id()));
   }
 
@@ -223,8 +208,8 @@ public final class KnownPeers implements Restorable {
   }
 
   /** Returns whether this is the directory with which a peer joined; empty without a record. */
-  public Optional<Boolean> recognizes(NodeId peer, Storage storage) {
-    return Optional.ofNullable(contents.peers.get(peer)).map(seen -> seen.id() == storage.id());
+  public Optional<Boolean> recognizes(NodeId peer, DirectoryId directory) {
+    return sighting(peer).map(seen -> seen.id() == directory.id());
   }
 
   private void record(NodeId peer, Sighting now, boolean hasJoined) throws IOException {
@@ -243,9 +228,9 @@ public final class KnownPeers implements Restorable {
     return contents.founding;
   }
 
-  /** Returns the storage of the directory with this file and this origin. */
-  public Storage storage(Origin origin) {
-    return new Storage(origin.incarnation(), contents.starts);
+  /** Returns the directory of the directory with this file and this origin. */
+  public DirectoryId directory(Origin origin) {
+    return new DirectoryId(origin.incarnation(), contents.starts);
   }
 
   /** Returns false if this directory is new and does not count yet. */
@@ -253,14 +238,18 @@ public final class KnownPeers implements Restorable {
     return contents.joined;
   }
 
-  /** Returns true if this node has met {@code peer} with other storage, or with a later state. */
-  public boolean isStranger(NodeId peer, Storage storage) {
-    Sighting seen = contents.peers.get(peer);
-    return seen != null && !storage.continues(seen);
+  /** Returns what this directory has recorded of a peer's. */
+  public Optional<Sighting> sighting(NodeId peer) {
+    return Optional.ofNullable(contents.peers.get(peer));
+  }
+
+  /** Returns true if this node has met {@code peer} with another directory, or a later state. */
+  public boolean isStranger(NodeId peer, DirectoryId directory, AdmissionRules rules) {
+    return sighting(peer).filter(seen -> rules.isStranger(directory, seen)).isPresent();
   }
 
   /** Returns true if a peer has joined that became a member after {@code members}. */
-  public boolean hasJoinedAfter(Configuration members) {
+  boolean hasJoinedAfter(Configuration members) {
     return contents.peers.keySet().stream().anyMatch(peer -> peer.number() > members.lastNumber());
   }
 

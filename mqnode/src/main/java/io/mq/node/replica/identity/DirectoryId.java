@@ -1,4 +1,4 @@
-package io.mq.node.raft;
+package io.mq.node.replica.identity;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +10,7 @@ import java.util.List;
  * @param starts the latest starts on this directory, the oldest first; empty if they are not known,
  *     as for a node of an earlier release
  */
-public record Storage(long id, List<Start> starts) {
+public record DirectoryId(long id, List<Start> starts) {
 
   /** How many starts a directory remembers. */
   public static final int MAX_STARTS = 32;
@@ -38,19 +38,19 @@ public record Storage(long id, List<Start> starts) {
   public record Sighting(long id, Start start) {}
 
   /** Copies the list. */
-  public Storage {
+  public DirectoryId {
     starts = List.copyOf(starts);
   }
 
-  /** Returns this storage after one more start. */
-  public Storage started(long nonce) {
+  /** Returns this directory after one more start. */
+  public DirectoryId started(long nonce) {
     Start last = sighting().start();
     List<Start> next = new ArrayList<>(starts);
     next.add(new Start(starts.isEmpty() ? nonce : last.series(), last.number() + 1, nonce));
-    return new Storage(id, next.subList(Math.max(0, next.size() - MAX_STARTS), next.size()));
+    return new DirectoryId(id, next.subList(Math.max(0, next.size() - MAX_STARTS), next.size()));
   }
 
-  /** Returns what a peer that meets this storage now remembers of it. */
+  /** Returns what a peer that meets this directory now remembers of it. */
   public Sighting sighting() {
     return new Sighting(id, starts.isEmpty() ? Start.UNKNOWN : starts.getLast());
   }

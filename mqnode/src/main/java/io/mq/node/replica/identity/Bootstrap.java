@@ -1,4 +1,4 @@
-package io.mq.node.raft;
+package io.mq.node.replica.identity;
 
 /**
  * When an empty data directory takes part in the founding of a cluster. In every case, it can also
@@ -9,7 +9,7 @@ public enum Bootstrap {
   MAJORITY,
   /** With all of the first members, if all are empty. */
   ALL,
-  /** Like {@link #ALL}, but only after an {@link Input.Found}, which no restart repeats. */
+  /** Like {@link #ALL}, but only after the order of an operator, which no restart repeats. */
   ORDERED,
   /** At once: the program that starts the node knows that it has never run. */
   NEW

@@ -1,5 +1,6 @@
-package io.mq.node.raft;
+package io.mq.node.replica.identity;
 
+import io.mq.node.raft.Configuration;
 import io.mq.shared.id.NodeId;
 import java.util.Collection;
 import java.util.Optional;

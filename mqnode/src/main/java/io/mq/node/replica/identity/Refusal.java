@@ -1,6 +1,7 @@
-package io.mq.node.storage;
+package io.mq.node.replica.identity;
 
 import io.mq.node.raft.Frame;
+import io.mq.node.storage.SmallFile;
 import io.mq.node.storage.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,10 @@
-package io.mq.node.storage;
+package io.mq.node.replica.identity;
 
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Frame;
+import io.mq.node.storage.FileNames;
+import io.mq.node.storage.MirroredFile;
+import io.mq.node.storage.Restorable;
 import io.mq.node.storage.disk.Disk;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -19,7 +22,7 @@ import java.util.Optional;
 public record Origin(long incarnation, Configuration initial) {
 
   /** The file name. */
-  public static final String FILE = "origin";
+  public static final String FILE = FileNames.ORIGIN;
 
   private static final byte ORIGIN = 11;
 

@@ -1,16 +1,9 @@
 package io.mq.node.main;
 
-import io.mq.node.raft.Bootstrap;
-import io.mq.node.raft.Configuration;
-import io.mq.node.raft.Credentials;
-import io.mq.node.raft.Founding;
+import io.mq.node.replica.identity.DataDirectory;
 import io.mq.node.replica.snapshot.DiskRecovery;
 import io.mq.node.storage.Identity;
-import io.mq.node.storage.KnownPeers;
 import io.mq.node.storage.LogRefusedException;
-import io.mq.node.storage.LogSettings;
-import io.mq.node.storage.Origin;
-import io.mq.node.storage.Refusal;
 import io.mq.node.storage.SegmentedLog;
 import io.mq.node.storage.disk.Disk;
 import io.mq.node.storage.disk.FileDisk;
@@ -25,67 +18,34 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/**
- * The node's data directory, open and locked.
- *
- * @param credentials the identity of the directory, with this start
- * @param peers the data directories of the peers this node has seen
- * @param opened the recovered data; the node's loop closes the log
- */
-record DataDirectory(
-    FileDisk directory,
-    Disk disk,
-    Credentials credentials,
-    Origin origin,
-    KnownPeers peers,
-    DiskRecovery.Opened opened)
-    implements AutoCloseable {
+/** The node's data directory on a real file system, open and locked. */
+record LockedDirectory(FileDisk files, DataDirectory data) implements AutoCloseable {
 
   /**
    * Opens the data directory of a node, or creates it.
    *
-   * @param settings of the log
-   * @param initial the members in the configuration file, used only for a new directory
    * @param mustExist do not create it: a node that lost its data has forgotten its votes and must
    *     not return under its old name (lesson 26)
-   * @param bootstrap how a new directory comes to count
    * @param wrapper wraps the disk, for example to inject faults
    * @param log receives the findings of the recovery
    * @throws StartFailedException if the directory does not belong to this node; it is unchanged
    */
-  static DataDirectory open(
+  static LockedDirectory open(
       Path path,
-      Identity identity,
-      LogSettings settings,
-      Configuration initial,
+      DataDirectory.Setup setup,
       boolean mustExist,
-      Bootstrap bootstrap,
       UnaryOperator<Disk> wrapper,
       Consumer<String> log)
       throws StartFailedException {
+    Identity identity = setup.identity();
     FileDisk directory = null;
     try {
       checkPath(path, identity.nodeId(), mustExist);
       directory = FileDisk.open(path);
-      Disk disk = wrapper.apply(directory);
-      Optional<String> refusal = Refusal.read(disk);
-      if (refusal.isPresent()) {
-        throw new StartFailedException(
-            refusal.get() + " (recorded in " + path.resolve(Refusal.FILE) + ")");
-      }
-      if (!SegmentedLog.isCreated(disk)) {
-        create(disk, identity, initial, bootstrap, Founding.NO_BACKUP, settings);
-        log.accept("storage created in " + path);
-      }
-      Origin origin = Origin.read(disk).orElseThrow(() -> originLost(identity.nodeId()));
-      KnownPeers peers = KnownPeers.open(disk);
-      Consumer<String> storage = line -> log.accept("storage " + line);
-      DiskRecovery.Opened opened =
-          new DiskRecovery(disk, identity, settings, origin.initial(), storage)
-              .open(new SecureRandom().nextLong());
-      Credentials credentials = peers.start(origin, new SecureRandom().nextLong(), bootstrap);
-      opened.snapshots().scrubber().watch(origin.on(disk));
-      opened.snapshots().scrubber().watch(peers);
+      DataDirectory data =
+          DataDirectory.open(
+              wrapper.apply(directory), path.toString(), setup, new SecureRandom(), log);
+      DiskRecovery.Opened opened = data.opened();
       opened
           .snapshots()
           .newest()
@@ -97,7 +57,7 @@ record DataDirectory(
                           + " with "
                           + opened.queues().messageCount()
                           + " messages"));
-      return new DataDirectory(directory, disk, credentials, origin, peers, opened);
+      return new LockedDirectory(directory, data);
     } catch (LogRefusedException e) {
       String advice =
           e.reason() == LogRefusedException.Reason.OTHER_CLUSTER
@@ -113,45 +73,6 @@ record DataDirectory(
     } catch (StartFailedException e) {
       throw closing(directory, e);
     }
-  }
-
-  /** Creates the files of a node that is known never to have run. */
-  static void create(Disk disk, Identity identity, Configuration initial) throws IOException {
-    create(disk, identity, initial, Bootstrap.NEW, Founding.NO_BACKUP);
-  }
-
-  /**
-   * Creates the files of a node without data.
-   *
-   * @param data see {@link Founding#data}
-   */
-  static void create(
-      Disk disk, Identity identity, Configuration initial, Bootstrap bootstrap, long data)
-      throws IOException {
-    create(disk, identity, initial, bootstrap, data, LogSettings.DEFAULT);
-  }
-
-  private static void create(
-      Disk disk,
-      Identity identity,
-      Configuration initial,
-      Bootstrap bootstrap,
-      long data,
-      LogSettings settings)
-      throws IOException {
-    SecureRandom random = new SecureRandom();
-    new Origin(random.nextLong(), initial).create(disk);
-    KnownPeers.create(disk, bootstrap, Founding.of(initial, data));
-    SegmentedLog.create(disk, identity, settings, random.nextLong());
-  }
-
-  private static StartFailedException originLost(NodeId node) {
-    return new StartFailedException(
-        "the file "
-            + Origin.FILE
-            + " of the data directory is missing or damaged, and so is its copy; restore the"
-            + " original file, or let the node rejoin under a new name with mqctl node rejoin "
-            + node);
   }
 
   private static StartFailedException closing(FileDisk disk, StartFailedException failure) {
@@ -212,9 +133,7 @@ record DataDirectory(
       return files
           .filter(file -> !isOfFileSystem(file))
           .map(file -> file.getFileName().toString())
-          .filter(
-              name ->
-                  !name.matches("log|lock|(origin|peers)(-copy)?|.*\\.tmp|segment-[0-9]+\\.log"))
+          .filter(name -> !name.matches("log|lock") && !DataDirectory.isLeftover(name))
           .sorted()
           .findFirst();
     }
@@ -231,6 +150,6 @@ record DataDirectory(
   /** Unlocks the directory. The node's loop closes the log. */
   @Override
   public void close() throws IOException {
-    directory.close();
+    files.close();
   }
 }

@@ -1,4 +1,4 @@
-package io.mq.node.raft;
+package io.mq.node.replica.identity;
 
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.Term;
@@ -9,11 +9,12 @@ import java.util.Optional;
 /**
  * What each side of a connection says before its first message.
  *
- * @param storage the sender's data directory
+ * @param directory the sender's data directory
  * @param testimony what the sender knows of the receiver; empty if they have never met
  * @param status empty if the sender runs an earlier release
  */
-public record Greeting(Storage storage, Optional<Testimony> testimony, Optional<Status> status) {
+public record Greeting(
+    DirectoryId directory, Optional<Testimony> testimony, Optional<Status> status) {
 
   private static final int TESTIMONY_FIELDS = 6;
 
@@ -30,14 +31,14 @@ public record Greeting(Storage storage, Optional<Testimony> testimony, Optional<
   /**
    * How far the sender has come.
    *
-   * @param start the nonce of its current start, which its storage lacks until it is admitted
+   * @param start the nonce of its current start, which its directory lacks until it is admitted
    * @param rank see {@link Founding#rank}; 0 if the sender does not serve
    */
   public record Status(boolean hasJoined, long start, Founding.Claim claim, long rank) {}
 
   /** Creates the greeting of an earlier release. */
-  public Greeting(Storage storage, Optional<Testimony> testimony) {
-    this(storage, testimony, Optional.empty());
+  public Greeting(DirectoryId directory, Optional<Testimony> testimony) {
+    this(directory, testimony, Optional.empty());
   }
 
   /**
@@ -47,18 +48,18 @@ public record Greeting(Storage storage, Optional<Testimony> testimony, Optional<
    * @param term a term in which the peer has acknowledged entries to this node, or zero
    * @param acknowledged the last of these entries
    */
-  public record Testimony(Storage.Sighting sighting, Term term, LogIndex acknowledged) {}
+  public record Testimony(DirectoryId.Sighting sighting, Term term, LogIndex acknowledged) {}
 
   /** Returns the greeting as decimal numbers with spaces between them. */
   public String encode() {
-    Storage.Start last = storage.sighting().start();
+    DirectoryId.Start last = directory.sighting().start();
     List<Long> fields = new ArrayList<>();
-    fields.addAll(List.of(storage.id(), last.series(), last.number()));
-    fields.add((long) storage.starts().size());
-    storage.starts().forEach(start -> fields.add(start.nonce()));
+    fields.addAll(List.of(directory.id(), last.series(), last.number()));
+    fields.add((long) directory.starts().size());
+    directory.starts().forEach(start -> fields.add(start.nonce()));
     testimony.ifPresent(
         known -> {
-          Storage.Start start = known.sighting().start();
+          DirectoryId.Start start = known.sighting().start();
           fields.addAll(List.of(known.sighting().id(), start.series(), start.number()));
           fields.addAll(List.of(start.nonce(), known.term().value(), known.acknowledged().value()));
         });
@@ -90,21 +91,21 @@ public record Greeting(Storage storage, Optional<Testimony> testimony, Optional<
   }
 
   private static Greeting read(long[] fields) {
-    List<Storage.Start> starts = new ArrayList<>();
+    List<DirectoryId.Start> starts = new ArrayList<>();
     int at = 4;
     for (long left = fields[3]; left > 0; left--) {
-      starts.add(new Storage.Start(fields[1], fields[2] - left + 1, fields[at++]));
+      starts.add(new DirectoryId.Start(fields[1], fields[2] - left + 1, fields[at++]));
     }
-    Storage storage = new Storage(fields[0], starts);
+    DirectoryId directory = new DirectoryId(fields[0], starts);
     if (fields.length - at < TESTIMONY_FIELDS) {
-      return new Greeting(storage, Optional.empty(), readStatus(fields, at));
+      return new Greeting(directory, Optional.empty(), readStatus(fields, at));
     }
-    Storage.Start start = new Storage.Start(fields[at + 1], fields[at + 2], fields[at + 3]);
+    DirectoryId.Start start = new DirectoryId.Start(fields[at + 1], fields[at + 2], fields[at + 3]);
     return new Greeting(
-        storage,
+        directory,
         Optional.of(
             new Testimony(
-                new Storage.Sighting(fields[at], start),
+                new DirectoryId.Sighting(fields[at], start),
                 new Term(fields[at + 4]),
                 new LogIndex(fields[at + 5]))),
         readStatus(fields, at + TESTIMONY_FIELDS));

@@ -1,24 +1,22 @@
-package io.mq.node.storage;
+package io.mq.node.replica.identity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.raft.Bootstrap;
 import io.mq.node.raft.Configuration;
-import io.mq.node.raft.Founding;
-import io.mq.node.raft.Greeting;
+import io.mq.node.raft.Eligibility;
 import io.mq.node.raft.RaftCore;
 import io.mq.node.raft.RaftSettings;
 import io.mq.node.raft.RaftStatus;
 import io.mq.node.raft.Restored;
 import io.mq.node.raft.Rules;
-import io.mq.node.raft.Storage;
 import io.mq.node.storage.disk.DiskFile;
 import io.mq.node.storage.disk.FileDisk;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,7 +42,8 @@ class KnownPeersTest {
               RaftSettings.DEFAULT,
               Restored.fresh(MEMBERS),
               new SplittableRandom(1),
-              Rules.SOUND)
+              Rules.SOUND,
+              Eligibility.ALL)
           .status();
 
   private FileDisk disk;
@@ -107,40 +106,40 @@ class KnownPeersTest {
 
   @Test
   void a_copy_is_told_from_its_original_however_often_it_is_started() throws Exception {
-    Storage copy = new Storage(7, List.of()).started(1);
-    Storage original = copy.started(2);
-    assertFalse(KnownPeers.open(disk).meet(N1, greeting(original), RAFT).met().isStranger());
+    DirectoryId copy = new DirectoryId(7, List.of()).started(1);
+    DirectoryId original = copy.started(2);
+    assertFalse(meet(KnownPeers.open(disk), N1, greeting(original)).isStranger());
 
-    for (int start = 0; start < Storage.MAX_STARTS; start++) {
+    for (int start = 0; start < DirectoryId.MAX_STARTS; start++) {
       copy = copy.started(100 + start);
-      assertTrue(KnownPeers.open(disk).meet(N1, greeting(copy), RAFT).met().isStranger());
+      assertTrue(meet(KnownPeers.open(disk), N1, greeting(copy)).isStranger());
     }
-    for (int start = 0; start < 2 * Storage.MAX_STARTS; start++) {
+    for (int start = 0; start < 2 * DirectoryId.MAX_STARTS; start++) {
       original = original.started(200 + start);
     }
-    assertFalse(KnownPeers.open(disk).meet(N1, greeting(original), RAFT).met().isStranger());
+    assertFalse(meet(KnownPeers.open(disk), N1, greeting(original)).isStranger());
   }
 
   @Test
   void a_directory_whose_starts_an_earlier_release_has_dropped_is_no_stranger() throws Exception {
-    Storage bare = new Storage(7, List.of());
+    DirectoryId bare = new DirectoryId(7, List.of());
     KnownPeers known = KnownPeers.open(disk);
-    known.meet(N1, greeting(bare.started(1).started(2)), RAFT);
+    meet(known, N1, greeting(bare.started(1).started(2)));
 
-    assertFalse(known.meet(N1, greeting(bare.started(3)), RAFT).met().isStranger());
-    assertFalse(known.meet(N1, greeting(bare), RAFT).met().isStranger());
+    assertFalse(meet(known, N1, greeting(bare.started(3))).isStranger());
+    assertFalse(meet(known, N1, greeting(bare)).isStranger());
   }
 
   @Test
   void a_new_directory_has_not_joined_until_that_is_recorded() throws Exception {
     Origin origin = new Origin(1, Configuration.of(List.of(N1)));
     KnownPeers.create(disk, Bootstrap.ALL, Founding.UNKNOWN);
-    assertFalse(KnownPeers.open(disk).start(origin, 1, Bootstrap.ALL).hasJoined());
-    assertFalse(KnownPeers.open(disk).start(origin, 2, Bootstrap.ALL).hasJoined());
+    KnownPeers.open(disk).start(origin, 1);
+    assertFalse(KnownPeers.open(disk).hasJoined());
 
     KnownPeers.open(disk).joined(false);
 
-    assertTrue(KnownPeers.open(disk).start(origin, 3, Bootstrap.ALL).hasJoined());
+    assertTrue(KnownPeers.open(disk).hasJoined());
   }
 
   @Test
@@ -148,13 +147,10 @@ class KnownPeersTest {
       throws Exception {
     KnownPeers.create(disk, Bootstrap.ORDERED, FOUNDING);
     KnownPeers known = KnownPeers.open(disk);
-    known.meet(N1, greeting(new Storage(7, List.of()), false, FOUNDING), RAFT);
+    meet(known, N1, greeting(new DirectoryId(7, List.of()), false, FOUNDING));
 
     assertFalse(
-        known
-            .meet(N1, greeting(new Storage(8, List.of()), false, FOUNDING), RAFT)
-            .met()
-            .isStranger());
+        meet(known, N1, greeting(new DirectoryId(8, List.of()), false, FOUNDING)).isStranger());
     known.joined(true);
 
     assertFalse(isSame(KnownPeers.open(disk), N1, "7"));
@@ -164,9 +160,10 @@ class KnownPeersTest {
   @Test
   void a_peer_of_another_founding_leaves_no_trace() throws Exception {
     KnownPeers.create(disk, Bootstrap.NEW, FOUNDING);
-    Greeting restored = greeting(new Storage(7, List.of()), true, Founding.of(MEMBERS, 0xbac));
+    Greeting restored = greeting(new DirectoryId(7, List.of()), true, Founding.of(MEMBERS, 0xbac));
 
-    assertTrue(KnownPeers.open(disk).meet(N1, restored, RAFT).conflict().isPresent());
+    assertTrue(conflict(KnownPeers.open(disk), restored).isPresent());
+    meet(KnownPeers.open(disk), N1, restored);
 
     assertTrue(isSame(KnownPeers.open(disk), N1, "8"));
   }
@@ -177,25 +174,25 @@ class KnownPeersTest {
     Founding identified = new Founding(42, FOUNDING.data(), FOUNDING.voters());
     KnownPeers.create(disk, Bootstrap.NEW, identified);
     KnownPeers known = KnownPeers.open(disk);
-    Storage own = known.start(new Origin(1, MEMBERS), 5, Bootstrap.NEW).storage();
+    DirectoryId own = known.start(new Origin(1, MEMBERS), 5);
 
-    Greeting old = fromEarlierRelease(new Storage(2, List.of()));
-    assertTrue(known.meet(N1, old, RAFT).conflict().orElseThrow().contains("two clusters"));
-    assertEquals(77, known.rival(N1, old, RAFT).orElseThrow().rank());
-    assertEquals(Optional.empty(), known.recognizes(N1, old.storage()));
+    Greeting old = fromEarlierRelease(new DirectoryId(2, List.of()));
+    assertTrue(conflict(known, old).orElseThrow().contains("two clusters"));
+    meet(known, N1, old);
+    assertEquals(Optional.empty(), known.recognizes(N1, old.directory()));
 
     Greeting member = fromEarlierRelease(own);
-    assertEquals(Optional.empty(), known.meet(N1, member, RAFT).conflict());
-    assertEquals(Optional.empty(), known.rival(N1, member, RAFT));
+    assertEquals(Optional.empty(), conflict(known, member));
   }
 
   /** Returns the greeting of a serving node without a founding that remembers a directory. */
-  private static Greeting fromEarlierRelease(Storage remembered) {
+  private static Greeting fromEarlierRelease(DirectoryId remembered) {
     Greeting.Testimony said =
         new Greeting.Testimony(remembered.sighting(), Term.ZERO, LogIndex.ZERO);
     Greeting.Status status =
         new Greeting.Status(true, 99, new Founding.Claim(Founding.UNKNOWN, true, false), 77);
-    Greeting sent = new Greeting(new Storage(7, List.of()), Optional.of(said), Optional.of(status));
+    Greeting sent =
+        new Greeting(new DirectoryId(7, List.of()), Optional.of(said), Optional.of(status));
     return Greeting.decode(sent.encode()).orElseThrow();
   }
 
@@ -203,30 +200,30 @@ class KnownPeersTest {
   void a_start_is_neither_stored_nor_told_until_it_is_admitted() throws Exception {
     Origin origin = new Origin(1, MEMBERS);
     KnownPeers known = KnownPeers.open(disk);
-    Storage started = known.start(origin, 5, Bootstrap.ALL).storage();
-    assertFalse(known.greeting(N1, RAFT, false).storage().continues(started.sighting()));
-    assertFalse(KnownPeers.open(disk).storage(origin).continues(started.sighting()));
+    DirectoryId started = known.start(origin, 5);
+    assertFalse(known.greeting(N1, RAFT, false).directory().continues(started.sighting()));
+    assertFalse(KnownPeers.open(disk).directory(origin).continues(started.sighting()));
 
     known.admitted(FOUNDING);
 
-    assertEquals(started, known.greeting(N1, RAFT, false).storage());
-    assertEquals(started, KnownPeers.open(disk).storage(origin));
+    assertEquals(started, known.greeting(N1, RAFT, false).directory());
+    assertEquals(started, KnownPeers.open(disk).directory(origin));
     assertEquals(FOUNDING, KnownPeers.open(disk).founding());
   }
 
   @Test
   void a_greeting_that_a_later_one_of_the_same_start_has_overtaken_is_no_old_copy()
       throws Exception {
-    Storage before = new Storage(7, List.of()).started(1);
+    DirectoryId before = new DirectoryId(7, List.of()).started(1);
     KnownPeers known = KnownPeers.open(disk);
-    known.meet(N1, greeting(before.started(99), true, FOUNDING), RAFT);
+    meet(known, N1, greeting(before.started(99), true, FOUNDING));
 
-    assertFalse(known.meet(N1, greeting(before, true, FOUNDING), RAFT).met().isStranger());
-    assertTrue(known.isStranger(N1, before));
+    assertFalse(meet(known, N1, greeting(before, true, FOUNDING)).isStranger());
+    assertTrue(known.isStranger(N1, before, AdmissionRules.SOUND));
   }
 
   /** Returns the greeting of a node in its start 99, as it arrives over a link. */
-  private static Greeting greeting(Storage storage, boolean hasJoined, Founding founding) {
+  private static Greeting greeting(DirectoryId storage, boolean hasJoined, Founding founding) {
     Greeting.Status status =
         new Greeting.Status(hasJoined, 99, new Founding.Claim(founding, false, true), 0);
     return Greeting.decode(new Greeting(storage, Optional.empty(), Optional.of(status)).encode())
@@ -234,12 +231,21 @@ class KnownPeersTest {
   }
 
   /** Returns a greeting of an earlier release as it arrives over a link. */
-  private static Greeting greeting(Storage storage) {
+  private static Greeting greeting(DirectoryId storage) {
     return Greeting.decode(new Greeting(storage, Optional.empty()).encode()).orElseThrow();
   }
 
+  private static Optional<String> conflict(KnownPeers known, Greeting greeting) {
+    return known.conflict(N1, greeting, RAFT, AdmissionRules.SOUND);
+  }
+
+  private static Meeting meet(KnownPeers known, NodeId peer, Greeting greeting) throws IOException {
+    boolean isForeign = known.conflict(peer, greeting, RAFT, AdmissionRules.SOUND).isPresent();
+    return known.meet(peer, greeting, isForeign, AdmissionRules.SOUND);
+  }
+
   private static boolean isSame(KnownPeers known, NodeId peer, String id) throws Exception {
-    Storage storage = new Storage(Long.parseUnsignedLong(id, 16), List.of());
-    return !known.meet(peer, greeting(storage), RAFT).met().isStranger();
+    DirectoryId storage = new DirectoryId(Long.parseUnsignedLong(id, 16), List.of());
+    return !meet(known, peer, greeting(storage)).isStranger();
   }
 }
