@@ -158,7 +158,7 @@ final class Segment implements Closeable {
     try {
       file.resize(to);
     } catch (IOException e) {
-      if (!DiskFullException.isCauseOf(e) && disk.usableBytes() >= to - from) {
+      if (!(e instanceof DiskFullException) && disk.usableBytes() >= to - from) {
         throw e;
       }
       file.resize(from);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mq.node.server.api.HttpCaller;
 import java.io.IOException;
@@ -117,9 +118,21 @@ final class HostLimitsTest {
     waitFor("a topic").until(() -> client.call("PUT", "/v1/topics/t", "{}").statusCode() == 201);
   }
 
+  /** Does the same with a C library that translates the texts of its errors. */
+  private void startInGerman(String line) throws Exception {
+    assumeTrue(
+        Files.exists(Path.of("/usr/share/i18n/locales/de_DE"))
+            && Files.exists(Path.of("/usr/share/locale/de/LC_MESSAGES/libc.mo")),
+        "needs the packages locales and libc-l10n");
+    sh("localedef -i de_DE -f UTF-8 ./de_DE.UTF-8");
+    start("export LOCPATH=\"$PWD\" LC_ALL=de_DE.UTF-8 LANGUAGE=de && " + line);
+  }
+
   @AfterEach
   void stop() throws Exception {
-    node.destroyForcibly().waitFor();
+    if (node != null) {
+      node.destroyForcibly().waitFor();
+    }
     for (AutoCloseable each : opened) {
       each.close();
     }
@@ -221,12 +234,15 @@ final class HostLimitsTest {
 
   @Test
   void without_any_descriptor_the_log_waits_instead_of_failing() throws Exception {
-    start("ulimit -n 1000 && exec \"$@\"");
+    startInGerman("ulimit -n 1000 && exec \"$@\"");
     fillSomeSegments();
     sh("prlimit --nofile=3: --pid " + node.pid());
     FutureTask<Integer> put = new FutureTask<>(() -> put(70_000));
     Thread.startVirtualThread(put);
-    waitFor("the log to wait").until(() -> log().contains("waiting for a file descriptor"));
+    waitFor("the log to wait")
+        .failFast(() -> assertTrue(node.isAlive(), log()))
+        .until(() -> log().contains("waiting for a file descriptor"));
+    assertTrue(log().contains("Zu viele offene Dateien"), log());
 
     sh("prlimit --nofile=1000: --pid " + node.pid());
 
@@ -235,7 +251,7 @@ final class HostLimitsTest {
 
   @Test
   void without_inodes_the_disk_is_full_until_some_are_free() throws Exception {
-    start(
+    startInGerman(
         "exec unshare -rm sh -c 'mount -t tmpfs -o size=256m,nr_inodes=60 tmpfs disk && exec"
             + " \"$@\"' sh \"$@\"");
     String disk = "/proc/" + node.pid() + "/cwd/disk";

@@ -3,6 +3,7 @@ package io.mq.node.server.fault;
 import io.mq.node.storage.LogEnd;
 import io.mq.node.storage.disk.Disk;
 import io.mq.node.storage.disk.DiskFile;
+import io.mq.node.storage.disk.DiskFullException;
 import io.mq.node.storage.disk.ForwardingDisk;
 import io.mq.shared.fault.ActiveFault;
 import io.mq.shared.fault.Effect.BitFlip;
@@ -211,7 +212,7 @@ public final class FaultyDisk extends ForwardingDisk {
       if (size > size()
           && table.withEffect(FullDisk.class).stream()
               .anyMatch(fault -> mayFail(fault, callsOfFull(fault)))) {
-        throw new IOException("No space left on device (injected fault)");
+        throw new DiskFullException("No space left on device (injected fault)");
       }
       super.resize(size);
     }

@@ -28,6 +28,10 @@ public interface DiskFile extends Closeable {
   /** Makes everything written so far durable, including the metadata needed to read it back. */
   void force() throws IOException;
 
-  /** Truncates the file or extends it with zeros. */
+  /**
+   * Truncates the file or extends it with zeros.
+   *
+   * @throws DiskFullException if there is no room; the file may have grown in part
+   */
   void resize(long size) throws IOException;
 }

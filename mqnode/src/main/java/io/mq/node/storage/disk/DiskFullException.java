@@ -1,10 +1,9 @@
 package io.mq.node.storage.disk;
 
 import java.io.IOException;
-import java.util.Locale;
 
 /**
- * The disk has no room for a write. Nothing was written, so the log stays usable and the write can
+ * The disk has no room for a write. No data was written, so the log stays usable and the write can
  * be retried later.
  */
 public final class DiskFullException extends IOException {
@@ -30,9 +29,8 @@ public final class DiskFullException extends IOException {
         cause);
   }
 
-  /** Returns true for ENOSPC and EDQUOT, which Java reports only as texts. */
-  public static boolean isCauseOf(IOException e) {
-    String message = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
-    return message.contains("no space left") || message.contains("quota exceeded");
+  /** Creates the exception for a file that could not grow. */
+  public DiskFullException(String reason) {
+    super(reason);
   }
 }

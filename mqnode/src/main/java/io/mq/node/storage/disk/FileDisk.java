@@ -113,7 +113,7 @@ public final class FileDisk implements Disk, Closeable {
       try {
         return opener.open();
       } catch (FileSystemException e) {
-        if (!String.valueOf(e.getReason()).startsWith("Too many open files")) {
+        if (!Errno.isOutOfDescriptors(e)) {
           throw e;
         }
         if (isFirst) {
@@ -164,7 +164,7 @@ public final class FileDisk implements Disk, Closeable {
               StandardOpenOption.READ,
               StandardOpenOption.WRITE));
     } catch (FileSystemException e) {
-      if (!DiskFullException.isCauseOf(e)) {
+      if (!Errno.isOutOfSpace(e)) {
         throw e;
       }
       lacksInodes = true;
@@ -343,9 +343,13 @@ public final class FileDisk implements Disk, Closeable {
       }
       // Writes zeros instead of leaving a hole, so that later forces need not allocate blocks.
       ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(size - current, ZEROS_BYTES));
-      for (long at = current; at < size; ) {
-        zeros.clear().limit((int) Math.min(zeros.capacity(), size - at));
-        at += channel.write(zeros, at);
+      try {
+        for (long at = current; at < size; ) {
+          zeros.clear().limit((int) Math.min(zeros.capacity(), size - at));
+          at += channel.write(zeros, at);
+        }
+      } catch (IOException e) {
+        throw Errno.isOutOfSpace(e) ? new DiskFullException(e.getMessage()) : e;
       }
     }
 

@@ -258,7 +258,7 @@ public final class MemoryDisk implements Disk {
     public void resize(long size) throws IOException {
       if (failGrowing && size > content.current.length) {
         change(Arrays.copyOf(content.current, (int) size - 100));
-        throw new IOException("No space left on device");
+        throw new DiskFullException("No space left on device");
       }
       change(Arrays.copyOf(content.current, (int) size));
       operation();
