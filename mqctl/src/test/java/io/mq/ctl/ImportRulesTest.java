@@ -94,6 +94,29 @@ class ImportRulesTest {
         .check(MAIN);
   }
 
+  /** A program that mqctl only waits for needs a time limit, which ExternalCommand enforces. */
+  @Test
+  void only_external_command_and_the_owners_of_long_lived_processes_start_one() {
+    String nodes = "DetachedProcess|Hosts|Machine|MaelstromDisks|MaelstromSystem";
+    String helpers = "Views|Tunnel|CleanUpGuard|PauseGuard";
+    String programsOfTheUser =
+        "ClientProgram|TestProcess|Job|StayingChecker|SavedStates|ExecCommand|ConsumeCommand|UiCommand";
+    String owners = String.join("|", "ExternalCommand", nodes, helpers, programsOfTheUser);
+    noClasses()
+        .that()
+        .haveNameNotMatching(".*\\.(" + owners + ")(\\$.*)?")
+        .should()
+        .accessTargetWhere(
+            DescribedPredicate.describe(
+                "it starts a process",
+                use ->
+                    use.getTarget()
+                        .getFullName()
+                        .matches("java.lang.(ProcessBuilder.start|Runtime.exec).*")))
+        .because("ExternalCommand runs short commands")
+        .check(MAIN);
+  }
+
   @Test
   void services_know_nothing_of_the_command_line() {
     neverUses(
@@ -119,10 +142,11 @@ class ImportRulesTest {
         others.or(resideInAnyPackage("io.mq.ctl.crash.model", "io.mq.ctl.os.[disk|linux|trace]")));
     usesOnly(
         "io.mq.ctl.os.sandbox..",
-        others.or(resideInAPackage("io.mq.ctl.os.[linux|point|sidecar]")));
+        others.or(resideInAnyPackage("io.mq.ctl.os.[linux|point|sidecar]", "io.mq.ctl.support")));
     usesOnly("io.mq.ctl.os.sandbox.view", others.or(resideInAPackage("io.mq.ctl.os.linux")));
     usesOnly(
-        "io.mq.ctl.os.sidecar", others.or(resideInAPackage("io.mq.ctl.os.[clock|disk|point]")));
+        "io.mq.ctl.os.sidecar",
+        others.or(resideInAnyPackage("io.mq.ctl.os.[clock|disk|point]", "io.mq.ctl.support")));
     usesOnly("io.mq.ctl.os.proxy", others.or(resideInAPackage("io.mq.ctl.os.sidecar")));
   }
 

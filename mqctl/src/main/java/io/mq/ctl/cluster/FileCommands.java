@@ -1,10 +1,8 @@
 package io.mq.ctl.cluster;
 
 import io.mq.ctl.cluster.config.OtherProgram;
-import io.mq.ctl.cluster.host.ChildProcess;
 import io.mq.ctl.cluster.host.FolderProcesses;
 import io.mq.ctl.cluster.host.Host;
-import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.host.NodeProgram;
 import io.mq.ctl.cluster.state.ClusterFolder;
@@ -14,6 +12,7 @@ import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.os.sidecar.SidecarConfig;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.ExternalCommand;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.id.NodeId;
@@ -27,7 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.OptionalInt;
 
 /**
  * The commands of a cluster file that run to their end: {@code setup}, which turns started nodes
@@ -147,44 +146,28 @@ public final class FileCommands {
     ProcessBuilder builder =
         new ProcessBuilder(Inside.onClients(cluster.folder(), cluster.state(), command))
             .directory(folder.toFile())
-            .redirectInput(Path.of("/dev/null").toFile())
             .redirectErrorStream(true)
             .redirectOutput(Redirect.appendTo(log.toFile()));
     builder.environment().put(SidecarConfig.CLIENT_VARIABLE, name);
     builder.environment().putAll(FolderProcesses.mark(folder));
-    Process process;
+    OptionalInt exitCode;
     try {
-      process = builder.start();
+      exitCode = new ExternalCommand(builder).run(timeoutMillis).exitCode();
     } catch (IOException e) {
       throw ClusterException.failed(
           "cannot start the " + name + " command: " + e.getMessage() + ".");
     }
-    try {
-      if (!process.waitFor(timeoutMillis, TimeUnit.MILLISECONDS)) {
-        throw ClusterException.unreachable(
-            "the "
-                + name
-                + " command did not end within "
-                + timeoutMillis
-                + " ms."
-                + tail(new NodeLog(log)));
-      }
-      if (process.exitValue() != 0) {
-        throw ClusterException.failed(
-            "the "
-                + name
-                + " command failed with exit code "
-                + process.exitValue()
-                + "."
-                + tail(new NodeLog(log)));
-      }
-      return log;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw ClusterException.failed("interrupted while the " + name + " command ran.");
-    } finally {
-      ChildProcess.of(process).ifPresent(running -> running.signal(Signal.KILL));
+    if (exitCode.isEmpty()) {
+      throw ClusterException.unreachable(
+          "the %s command did not end within %s ms.%s"
+              .formatted(name, timeoutMillis, tail(new NodeLog(log))));
     }
+    if (exitCode.getAsInt() != 0) {
+      throw ClusterException.failed(
+          "the %s command failed with exit code %s.%s"
+              .formatted(name, exitCode.getAsInt(), tail(new NodeLog(log))));
+    }
+    return log;
   }
 
   private static String tail(NodeLog log) {

@@ -3,7 +3,7 @@ package io.mq.ctl.cluster;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.host.NodeProgram;
 import io.mq.ctl.support.ClusterException;
-import io.mq.shared.client.CallThreads;
+import io.mq.ctl.support.ExternalCommand;
 import io.mq.shared.wire.Formats;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,16 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 /** Runs the commands of a cluster's mqnode that work on its files, such as {@code inspect}. */
 public final class MqnodeCommands {
 
   /** For work whose duration grows with the data. */
-  public static final long UNLIMITED = Long.MAX_VALUE;
+  public static final long LONG_MILLIS = 24 * 3_600_000L;
 
   private static final int USAGE = 2;
   private static final long START_MILLIS = 60_000;
@@ -83,25 +79,12 @@ public final class MqnodeCommands {
         .filter(MqnodeCommands::isLarge)
         .ifPresent(heap -> builder.environment().put("MQ_HEAP", heap));
     try {
-      Process process = builder.start();
-      try (ExecutorService threads = CallThreads.open()) {
-        try {
-          Future<List<String>> out = threads.submit(() -> process.inputReader().lines().toList());
-          Future<List<String>> err = threads.submit(() -> process.errorReader().lines().toList());
-          if (!process.waitFor(timeoutMillis, TimeUnit.MILLISECONDS)) {
-            return new Ended(OptionalInt.empty(), List.of(), "it did not end in time.");
-          }
-          return new Ended(
-              OptionalInt.of(process.exitValue()), out.get(), error(process, err.get()));
-        } finally {
-          process.destroyForcibly();
-        }
-      }
-    } catch (IOException | ExecutionException e) {
+      ExternalCommand.Result ended = new ExternalCommand(builder).run(timeoutMillis);
+      return ended.exitCode().isEmpty()
+          ? new Ended(ended.exitCode(), List.of(), "it did not end in time.")
+          : new Ended(ended.exitCode(), ended.output().lines().toList(), error(ended));
+    } catch (IOException e) {
       throw ClusterException.failed("cannot run " + program + ": " + e.getMessage() + ".");
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw ClusterException.failed("interrupted.");
     }
   }
 
@@ -112,8 +95,8 @@ public final class MqnodeCommands {
             && Integer.parseInt(heap.substring(0, heap.length() - 1)) > DEFAULT_HEAP_MEGABYTES);
   }
 
-  private static String error(Process process, List<String> lines) {
-    String text = String.join("\n", lines).replaceFirst("^mqnode( [a-z]+)?: ", "");
-    return (text.isEmpty() ? "it ended with exit code " + process.exitValue() : text) + ".";
+  private static String error(ExternalCommand.Result ended) {
+    String text = ended.errors().stripTrailing().replaceFirst("^mqnode( [a-z]+)?: ", "");
+    return (text.isEmpty() ? "it ended with exit code " + ended.exitCode().getAsInt() : text) + ".";
   }
 }

@@ -64,7 +64,7 @@ public final class OldData {
     progress.note("Converting the data of release 0.1.");
     List<String> arguments = new ArrayList<>(List.of("convert"));
     arguments.addAll(mqnode.dataFolders());
-    MqnodeCommands.Ended ended = mqnode.run(arguments, MqnodeCommands.UNLIMITED);
+    MqnodeCommands.Ended ended = mqnode.run(arguments, MqnodeCommands.LONG_MILLIS);
     if (!ended.has(0)) {
       List<String> lines = new ArrayList<>(List.of(ended.error()));
       lines.addAll(ended.lines());

@@ -3,11 +3,13 @@ package io.mq.ctl.cli.observe;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.ExternalCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 
 /** {@code mqctl playground}. */
@@ -26,7 +28,7 @@ public final class PlaygroundCommand extends BaseCommand {
   private static final String BUILD = "mvn -B -ntp -q package -Dquick -Dpage -pl mqnode/page -am";
 
   @Override
-  protected ExitCode run() throws IOException, InterruptedException {
+  protected ExitCode run() throws IOException {
     Path home = Path.of(System.getProperty("mq.home", ""));
     Path page = home.resolve("mqnode/page/target/playground.html");
     boolean hasSources = Files.exists(home.resolve("pom.xml"));
@@ -41,19 +43,17 @@ public final class PlaygroundCommand extends BaseCommand {
     return ExitCode.OK;
   }
 
-  private void build(Path home) throws IOException, InterruptedException {
+  private void build(Path home) throws IOException {
     note("Building the playground.");
     List<String> command = new ArrayList<>(List.of(BUILD.split(" ")));
     // The page needs mqnode compiled, but running nodes read the jars in its usual place.
     command.add("-Dstage=" + home.resolve("mqnode/page/target/stage"));
-    int exitCode =
+    ProcessBuilder maven =
         new ProcessBuilder(command)
             .directory(home.toFile())
             .redirectOutput(ProcessBuilder.Redirect.to(Path.of("/dev/stderr").toFile()))
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start()
-            .waitFor();
-    if (exitCode != 0) {
+            .redirectError(ProcessBuilder.Redirect.INHERIT);
+    if (!new ExternalCommand(maven).run(TimeUnit.DAYS.toMillis(1)).isSuccess()) {
       throw ClusterException.failed("the build failed; see above.");
     }
   }

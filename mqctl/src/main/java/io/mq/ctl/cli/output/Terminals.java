@@ -1,8 +1,8 @@
 package io.mq.ctl.cli.output;
 
+import io.mq.ctl.support.ExternalCommand;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.IntSupplier;
@@ -26,7 +26,8 @@ public record Terminals(boolean in, boolean out, boolean err) {
     String script =
         "s=0; for d in 2 1 0; do s=$((s * 2)); [ -t $d ] && s=$((s + 1)); done; exit $((s + 64))";
     try {
-      int bits = streams.command("/bin/sh", "-c", script).start().onExit().join().exitValue() - 64;
+      int bits =
+          ExternalCommand.ask(streams.command("/bin/sh", "-c", script)).exitCode().orElse(0) - 64;
       return bits >> 3 == 0
           ? new Terminals((bits & 1) != 0, (bits & 2) != 0, (bits & 4) != 0)
           : NONE;
@@ -53,12 +54,8 @@ public record Terminals(boolean in, boolean out, boolean err) {
 
   private static int askColumns() {
     try {
-      Process stty =
-          new ProcessBuilder("/bin/sh", "-c", "exec stty size <&1 >&2")
-              .redirectOutput(Redirect.INHERIT)
-              .start();
-      String size =
-          new String(stty.getErrorStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+      ProcessBuilder stty = new ProcessBuilder("/bin/sh", "-c", "exec stty size <&1 >&2");
+      String size = ExternalCommand.ask(stty.redirectOutput(Redirect.INHERIT)).errors().strip();
       return size.matches("[0-9]+ [1-9][0-9]{0,4}")
           ? Integer.parseInt(size.substring(size.indexOf(' ') + 1))
           : Integer.MAX_VALUE;

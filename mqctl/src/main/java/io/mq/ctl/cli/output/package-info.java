@@ -2,6 +2,6 @@
  * Job: prints results as tables, JSON, YAML or TSV, fits them to a terminal and keeps control
  * characters from it, and notices when the reader of stdout has ended.
  *
- * <p>Import rule: the JDK and {@code shared}; no command.
+ * <p>Import rule: the JDK, {@code shared} and {@code support}; no command.
  */
 package io.mq.ctl.cli.output;

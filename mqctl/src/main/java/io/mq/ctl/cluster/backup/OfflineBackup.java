@@ -46,7 +46,7 @@ public record OfflineBackup(BackupSummary summary, boolean isComplete, List<Stri
     List<String> arguments =
         new ArrayList<>(List.of("backup", "--force", file.toAbsolutePath().toString()));
     arguments.addAll(mqnode.dataFolders());
-    MqnodeCommands.Ended ended = mqnode.run(arguments, MqnodeCommands.UNLIMITED);
+    MqnodeCommands.Ended ended = mqnode.run(arguments, MqnodeCommands.LONG_MILLIS);
     if (!ended.has(0) && !ended.has(INCOMPLETE)) {
       throw ClusterException.failed(ended.error());
     }

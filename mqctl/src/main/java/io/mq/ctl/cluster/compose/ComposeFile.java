@@ -3,6 +3,7 @@ package io.mq.ctl.cluster.compose;
 import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.config.ClusterFileReader;
 import io.mq.ctl.cluster.config.ClusterSource;
+import io.mq.ctl.support.ExternalCommand.Result;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.ConfigValue;
 import java.io.IOException;
@@ -127,14 +128,15 @@ public final class ComposeFile {
     }
     source.profiles().forEach(profile -> command.add("--profile=" + profile));
     source.envFiles().forEach(file -> command.add("--env-file=" + file.toAbsolutePath()));
-    Tools.Result resolved = tools.run(Tools.SHORT, command, "config");
+    Result resolved = tools.run(Tools.SHORT, command, "config");
     if (!resolved.isSuccess() && resolved.errors().contains("project name must not be empty")) {
       // Compose takes the name from the folder, which may have no Latin letter or digit.
       resolved = tools.run(Tools.SHORT, command, "--project-name=mq", "config");
     }
     if (!resolved.isSuccess()) {
       String files = String.join(" with ", source.files().stream().map(Path::toString).toList());
-      throw new ConfigException(files + " is not a valid compose file:" + resolved.lastLines());
+      throw new ConfigException(
+          files + " is not a valid compose file:" + Tools.lastLines(resolved));
     }
     // Docker Compose says here that a variable is not set.
     resolved

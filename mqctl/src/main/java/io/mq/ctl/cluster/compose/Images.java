@@ -3,6 +3,7 @@ package io.mq.ctl.cluster.compose;
 import io.mq.ctl.cluster.config.Container.Image;
 import io.mq.ctl.cluster.host.TemporaryFolder;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.ExternalCommand.Result;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.ConfigValue;
 import java.io.IOException;
@@ -90,7 +91,7 @@ final class Images {
       throw ClusterException.failed(missing + ", and pull_policy is never; build or pull it.");
     }
     progress.accept("Pulling " + name + ".");
-    Tools.Result pull;
+    Result pull;
     try (TemporaryFolder folder = tools.newFolder()) {
       pull = tools.runIn(folder, LONG, List.of(PODMAN, "pull", "--quiet", withRegistry(name)));
     } catch (IOException e) {
@@ -100,7 +101,7 @@ final class Images {
         .orElseThrow(
             () ->
                 ClusterException.failed(
-                    missing + ", and podman cannot pull it:" + pull.lastLines()));
+                    missing + ", and podman cannot pull it:" + Tools.lastLines(pull)));
   }
 
   /** A compose file means Docker Hub by a short name, where podman would ask or refuse. */
@@ -109,7 +110,7 @@ final class Images {
   }
 
   private Optional<Found> inspect(String engine, String name) throws ConfigException {
-    Tools.Result result = tools.run(Tools.SHORT, List.of(engine, "image", "inspect", name));
+    Result result = tools.run(Tools.SHORT, List.of(engine, "image", "inspect", name));
     if (!result.isSuccess()) {
       return Optional.empty();
     }
@@ -129,8 +130,7 @@ final class Images {
     try (TemporaryFolder folder = tools.newFolder()) {
       Path id = folder.path().resolve("id");
       List<String> options = options(build, id, folder.path().resolve("Dockerfile"));
-      Tools.Result podman =
-          tools.runIn(folder, LONG, concat(podmanBuild(build, folder.path()), options));
+      Result podman = tools.runIn(folder, LONG, concat(podmanBuild(build, folder.path()), options));
       boolean isBuilt =
           podman.isSuccess()
               || tools.runIn(folder, LONG, concat(List.of(DOCKER, "build"), options)).isSuccess();
@@ -146,7 +146,10 @@ final class Images {
           .orElseThrow(
               () ->
                   ClusterException.failed(
-                      "podman cannot build the image of " + service + ":" + podman.lastLines()));
+                      "podman cannot build the image of "
+                          + service
+                          + ":"
+                          + Tools.lastLines(podman)));
     } catch (IOException e) {
       throw ClusterException.failed(
           "cannot build the image of %s: %s.".formatted(service, e.getMessage()));

@@ -1,13 +1,13 @@
 package io.mq.ctl.cluster.compose;
 
 import io.mq.ctl.cluster.host.ChildProcess;
+import io.mq.ctl.cluster.host.FolderProcesses;
 import io.mq.ctl.cluster.host.TemporaryFolder;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.support.ClusterException;
-import java.io.File;
+import io.mq.ctl.support.ExternalCommand;
+import io.mq.ctl.support.ExternalCommand.Result;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.OptionalInt;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Finds and runs Docker Compose, podman and docker. */
@@ -24,23 +25,10 @@ public final class Tools {
   /** For commands that only look something up. */
   static final Duration SHORT = Duration.ofMinutes(1);
 
-  private static final int MAX_OUTPUT_BYTES = 4 << 20;
   private static final int ERROR_LINES = 12;
 
   /** A program that is missing, and how to get it. */
   public record Missing(String what, String remedy) {}
-
-  /** How a command ended. */
-  record Result(boolean isSuccess, String output, String errors) {
-
-    /** Returns the end of what it printed, indented for an error message. */
-    String lastLines() {
-      List<String> lines = (output + "\n" + errors).lines().filter(l -> !l.isBlank()).toList();
-      return "\n  "
-          + String.join(
-              "\n  ", lines.subList(Math.max(0, lines.size() - ERROR_LINES), lines.size()));
-    }
-  }
 
   private static final Missing COMPOSE =
       new Missing(
@@ -117,36 +105,40 @@ public final class Tools {
   Result run(Duration limit, List<String> start, String... more) {
     List<String> command = new ArrayList<>(start);
     command.addAll(List.of(more));
-    return run(command, builder -> await(builder.start(), limit));
+    return run(command, limit, ExternalCommand::new);
   }
 
   /**
    * Runs a command that changes the user's store of images, and must not be cut off: it gets no
-   * Ctrl-C, and has no pipe that could break. Closing the folder ends it in order.
+   * Ctrl-C, and has no pipe that could break. If it must end early, it is ended in order.
    */
   Result runIn(TemporaryFolder folder, Duration limit, List<String> command) {
-    return run(
-        command,
-        builder -> {
-          // Without this variable, rootless podman would look for its own state in TMPDIR.
-          if (variable("XDG_RUNTIME_DIR").isPresent()
-              || "root".equals(System.getProperty("user.name"))) {
-            builder.environment().put("TMPDIR", folder.path().toString());
-          }
-          Path log = folder.path().resolve("output");
-          Process process =
-              builder
-                  .command(ChildProcess.inNewSession(builder.command()))
-                  .redirectErrorStream(true)
-                  .redirectOutput(log.toFile())
-                  .start();
-          return process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)
-              ? new Result(
-                  process.exitValue() == 0,
-                  String.join("\n", new NodeLog(log).tail(0, 2 * ERROR_LINES)),
-                  "")
-              : timedOut(limit);
-        });
+    Path log = folder.path().resolve("output");
+    Result result =
+        run(
+            command,
+            limit,
+            builder -> {
+              // Without this variable, rootless podman would look for its own state in TMPDIR.
+              if (variable("XDG_RUNTIME_DIR").isPresent()
+                  || "root".equals(System.getProperty("user.name"))) {
+                builder.environment().put("TMPDIR", folder.path().toString());
+              }
+              builder.command(ChildProcess.inNewSession(builder.command()));
+              return new ExternalCommand(
+                      builder.redirectErrorStream(true).redirectOutput(log.toFile()))
+                  .beforeKill(() -> FolderProcesses.kill(folder.path()));
+            });
+    String output = String.join("\n", new NodeLog(log).tail(0, 2 * ERROR_LINES));
+    return new Result(result.exitCode(), output, result.errors());
+  }
+
+  /** Returns the end of what a command printed, indented for an error message. */
+  static String lastLines(Result result) {
+    List<String> lines =
+        (result.output() + "\n" + result.errors()).lines().filter(l -> !l.isBlank()).toList();
+    return "\n  "
+        + String.join("\n  ", lines.subList(Math.max(0, lines.size() - ERROR_LINES), lines.size()));
   }
 
   /** Returns a folder for {@link #runIn}. The layers of an image may not fit into {@code /tmp}. */
@@ -160,70 +152,24 @@ public final class Tools {
     return TemporaryFolder.create(parent, "mqctl-build-");
   }
 
-  private interface Execution {
-    Result of(ProcessBuilder builder) throws IOException, InterruptedException;
-  }
-
-  private Result run(List<String> words, Execution execution) {
+  private Result run(
+      List<String> words, Duration limit, Function<ProcessBuilder, ExternalCommand> prepare) {
     Optional<Path> program = find(words.getFirst());
     if (program.isEmpty()) {
-      return new Result(false, "", words.getFirst() + " is not installed");
+      return new Result(OptionalInt.empty(), "", words.getFirst() + " is not installed");
     }
     List<String> command = new ArrayList<>(words);
     command.set(0, program.get().toString());
-    ProcessBuilder builder = new ProcessBuilder(command).redirectInput(new File("/dev/null"));
+    ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().clear();
     builder.environment().putAll(environment);
     try {
-      return execution.of(builder);
+      Result ended = prepare.apply(builder).run(limit.toMillis());
+      return ended.exitCode().isPresent()
+          ? ended
+          : new Result(ended.exitCode(), "", "timed out after " + limit.toMinutes() + "m");
     } catch (IOException e) {
-      return new Result(false, "", e.getMessage());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw ClusterException.failed("interrupted while " + words.getFirst() + " ran.");
-    }
-  }
-
-  private static Result timedOut(Duration limit) {
-    return new Result(false, "", "timed out after " + limit.toMinutes() + "m");
-  }
-
-  private static Result await(Process process, Duration limit) throws InterruptedException {
-    try {
-      Tail output = new Tail(process.getInputStream());
-      Tail errors = new Tail(process.getErrorStream());
-      return process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)
-          ? new Result(process.exitValue() == 0, output.text(), errors.text())
-          : timedOut(limit);
-    } finally {
-      process.destroy();
-    }
-  }
-
-  /** Keeps the end of a stream. */
-  private static final class Tail {
-    private final Thread reader;
-    private volatile byte[] last = new byte[0];
-
-    Tail(InputStream in) {
-      reader = Thread.ofPlatform().daemon().name("tool-output").start(() -> read(in));
-    }
-
-    private void read(InputStream in) {
-      try (in) {
-        for (byte[] part = in.readNBytes(MAX_OUTPUT_BYTES);
-            part.length > 0;
-            part = in.readNBytes(MAX_OUTPUT_BYTES)) {
-          last = part;
-        }
-      } catch (IOException e) {
-        // The process was ended, which its caller reports.
-      }
-    }
-
-    String text() throws InterruptedException {
-      var _ = reader.join(SHORT);
-      return new String(last, StandardCharsets.UTF_8);
+      return new Result(OptionalInt.empty(), "", e.getMessage());
     }
   }
 }

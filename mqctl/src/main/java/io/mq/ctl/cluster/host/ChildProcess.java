@@ -2,6 +2,7 @@ package io.mq.ctl.cluster.host;
 
 import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.state.ProcessIdentity;
+import io.mq.ctl.support.ExternalCommand;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -56,11 +57,7 @@ public final class ChildProcess {
 
   /** Does the same, and also kills the processes whose folders in {@code /proc} pass a test. */
   public static void killWithOffspring(Process process, String variable, Predicate<Path> isOwn) {
-    if (process.isAlive()) {
-      List<ProcessHandle> descendants = process.descendants().toList();
-      process.toHandle().destroyForcibly();
-      descendants.forEach(ProcessHandle::destroyForcibly);
-    }
+    ExternalCommand.killTree(process);
     for (int round = 0; round < MAX_KILL_ROUNDS; round++) {
       List<ProcessHandle> left =
           LocalProcess.where(other -> has(other, variable) || isOwn.test(other)).toList();

@@ -12,8 +12,8 @@ import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.os.sandbox.SandboxConfig;
 import io.mq.ctl.os.sandbox.UserNamespace;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.ExternalCommand;
 import io.mq.shared.id.NodeId;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
@@ -51,7 +50,7 @@ public final class Containers {
   private static final String SCRIPT = "container.sh";
   private static final String FIND_NEW_FILE =
       "find \"$0\" -type f -size +0 -newer \"$0/.container-created\" -print -quit | grep -q ^";
-  private static final long LOAD_MINUTES = 30;
+  private static final long LOAD_MILLIS = 3_600_000;
   private static final long STOP_MILLIS = 10_000;
   private static final int LOG_LINES = 8;
 
@@ -341,8 +340,7 @@ public final class Containers {
   }
 
   /** The image is loaded inside the sandbox, so that its files get the ids that they have there. */
-  private void load(Container container, Map<String, String> environment)
-      throws IOException, InterruptedException {
+  private void load(Container container, Map<String, String> environment) throws IOException {
     Image image = container.image();
     Path log = common().resolve("load.log");
     ClusterFolder.writePrivately(log, "");
@@ -350,28 +348,20 @@ public final class Containers {
     ProcessBuilder save = new ProcessBuilder("env", image.engine(), "image", "save", image.id());
     save.environment().clear();
     save.environment().putAll(environment);
-    List<Process> pipeline =
-        ProcessBuilder.startPipeline(
-            List.of(
-                save.redirectInput(new File("/dev/null"))
-                    .redirectError(Redirect.appendTo(log.toFile())),
-                new ProcessBuilder(Inside.onClients(folder, state, load))
-                    .redirectErrorStream(true)
-                    .redirectOutput(Redirect.appendTo(log.toFile()))));
-    try {
-      for (Process process : pipeline) {
-        if (!process.waitFor(LOAD_MINUTES, TimeUnit.MINUTES) || process.exitValue() != 0) {
-          Files.deleteIfExists(loaded(image));
-          throw ClusterException.failed(
-              "cannot copy the image of %s from %s:\n  %s"
-                  .formatted(
-                      container.service(),
-                      image.engine(),
-                      String.join("\n  ", new NodeLog(log).tail(0, LOG_LINES))));
-        }
-      }
-    } finally {
-      pipeline.forEach(Process::destroy);
+    ExternalCommand pipeline =
+        new ExternalCommand(
+            save.redirectError(Redirect.appendTo(log.toFile())),
+            new ProcessBuilder(Inside.onClients(folder, state, load))
+                .redirectErrorStream(true)
+                .redirectOutput(Redirect.appendTo(log.toFile())));
+    if (!pipeline.run(LOAD_MILLIS).isSuccess()) {
+      Files.deleteIfExists(loaded(image));
+      throw ClusterException.failed(
+          "cannot copy the image of %s from %s:\n  %s"
+              .formatted(
+                  container.service(),
+                  image.engine(),
+                  String.join("\n  ", new NodeLog(log).tail(0, LOG_LINES))));
     }
   }
 }

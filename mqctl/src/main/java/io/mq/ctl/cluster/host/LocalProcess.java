@@ -5,6 +5,7 @@ import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.os.disk.Supervisor;
 import io.mq.ctl.os.sidecar.Sockets;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.ExternalCommand;
 import io.mq.ctl.support.Threads;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -175,17 +176,10 @@ record LocalProcess(ProcessIdentity identity) {
   private static boolean kill(Signal signal, String target) {
     try {
       // The kill built into sh: small images lack the program.
-      Process kill =
-          new ProcessBuilder("sh", "-c", "kill -" + signal + " " + target)
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      return kill.waitFor() == 0;
+      ProcessBuilder kill = new ProcessBuilder("sh", "-c", "kill -" + signal + " " + target);
+      return ExternalCommand.ask(kill).isSuccess();
     } catch (IOException e) {
       throw ClusterException.failed("kill -" + signal + " cannot be run: " + e.getMessage());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
     }
   }
 
@@ -204,9 +198,8 @@ record LocalProcess(ProcessIdentity identity) {
       return stat(pid()).map(LocalProcess::state).orElse(' ');
     }
     try {
-      Process ps = new ProcessBuilder("ps", "-o", "state=", "-p", Long.toString(pid())).start();
-      String text =
-          new String(ps.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip();
+      ProcessBuilder ps = new ProcessBuilder("ps", "-o", "state=", "-p", Long.toString(pid()));
+      String text = ExternalCommand.ask(ps).output().strip();
       return text.isEmpty() ? ' ' : text.charAt(0);
     } catch (IOException e) {
       return ' ';

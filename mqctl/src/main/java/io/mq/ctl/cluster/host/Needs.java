@@ -9,6 +9,7 @@ import io.mq.ctl.os.disk.Supervisor.Job;
 import io.mq.ctl.os.sandbox.Obstacle;
 import io.mq.ctl.os.sandbox.UserNamespace;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.ExternalCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,14 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Checks the field {@code needs} of a cluster file: programs, files and modules of Python. */
 public final class Needs {
 
   private static final String IMPORT = "import ";
-  private static final long IMPORT_TIMEOUT_SECONDS = 60;
+  private static final long IMPORT_MILLIS = 60_000;
 
   /** How a user gets the ids that containers need. */
   public static final String RANGE_REMEDY =
@@ -81,23 +81,12 @@ public final class Needs {
     String script =
         "import importlib, sys; sys.path = [p for p in sys.path if p];"
             + " importlib.import_module(sys.argv[1])";
-    ProcessBuilder builder =
-        new ProcessBuilder(python(program), "-c", script, module)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD);
+    ProcessBuilder builder = new ProcessBuilder(python(program), "-c", script, module);
     builder.environment().putAll(program.env());
     try {
-      Process python = builder.start();
-      try {
-        return python.waitFor(IMPORT_TIMEOUT_SECONDS, TimeUnit.SECONDS) && python.exitValue() == 0;
-      } finally {
-        python.destroyForcibly();
-      }
+      return new ExternalCommand(builder).run(IMPORT_MILLIS).isSuccess();
     } catch (IOException e) {
       return false;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw ClusterException.failed("interrupted while importing " + module + ".");
     }
   }
 

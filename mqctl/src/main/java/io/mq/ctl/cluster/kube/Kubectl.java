@@ -2,21 +2,14 @@ package io.mq.ctl.cluster.kube;
 
 import io.mq.ctl.cluster.state.HelmRelease;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.ExternalCommand;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,7 +21,6 @@ public final class Kubectl {
 
   private static final long KUBECTL_SECONDS = 60;
   private static final long HELM_SECONDS = 300;
-  private static final int MAX_OUTPUT_BYTES = 32 << 20;
   private static final int MAX_ERROR_LINES = 8;
 
   private final HelmRelease release;
@@ -91,56 +83,21 @@ public final class Kubectl {
   }
 
   private String execute(List<String> command, String action, String input, long seconds) {
-    Process process;
+    ExternalCommand.Result ended;
     try {
-      process = new ProcessBuilder(command).start();
+      ended = new ExternalCommand(new ProcessBuilder(command)).input(input).run(seconds * 1_000);
     } catch (IOException e) {
       throw ClusterException.failed(
           "cannot run " + command.getFirst() + "; install it, and put it on the PATH.");
     }
     String what = action + " in " + release.place();
-    try {
-      Thread.ofPlatform().daemon().name("kubectl-input").start(() -> feed(process, input));
-      Future<String> output = collect(process.getInputStream());
-      Future<String> errors = collect(process.getErrorStream());
-      if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
-        throw new TimeoutException();
-      }
-      if (process.exitValue() != 0) {
-        throw ClusterException.failed(
-            what + " failed: " + lastLines(errors.get(seconds, TimeUnit.SECONDS)));
-      }
-      return output.get(seconds, TimeUnit.SECONDS);
-    } catch (TimeoutException e) {
+    if (ended.exitCode().isEmpty()) {
       throw ClusterException.unknown(what + " did not end within " + seconds + " s.");
-    } catch (ExecutionException e) {
-      throw ClusterException.failed("cannot read the output of " + what + ".");
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw ClusterException.failed("interrupted");
-    } finally {
-      process.destroyForcibly();
     }
-  }
-
-  private static void feed(Process process, String input) {
-    try (OutputStream stream = process.getOutputStream()) {
-      stream.write(input.getBytes(StandardCharsets.UTF_8));
-    } catch (IOException e) {
-      // The program has ended, and its exit code says why.
+    if (!ended.isSuccess()) {
+      throw ClusterException.failed(what + " failed: " + lastLines(ended.errors()));
     }
-  }
-
-  private static Future<String> collect(InputStream stream) {
-    FutureTask<String> task =
-        new FutureTask<>(
-            () -> {
-              try (stream) {
-                return new String(stream.readNBytes(MAX_OUTPUT_BYTES), StandardCharsets.UTF_8);
-              }
-            });
-    Thread.ofPlatform().daemon().name("kubectl-output").start(task);
-    return task;
+    return ended.output();
   }
 
   /** Leaves out the lines of klog, which repeat the error with a time and a source file. */

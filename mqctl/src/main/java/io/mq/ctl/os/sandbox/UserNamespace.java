@@ -1,8 +1,7 @@
 package io.mq.ctl.os.sandbox;
 
+import io.mq.ctl.support.ExternalCommand;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +13,9 @@ import java.util.Optional;
  * @param launcher the words before a command that run it in a new namespace, with the same pid
  */
 public record UserNamespace(List<String> launcher) {
+
+  /** Some commands visit all files of a node. */
+  private static final long COMMAND_MILLIS = 3_600_000;
 
   /**
    * Root needs no entry in {@code /etc/subuid}, but newuidmap would ask for one. So a process that
@@ -73,23 +75,18 @@ public record UserNamespace(List<String> launcher) {
     return words;
   }
 
-  /** Runs a short command, and returns what it has printed if it fails. */
+  /** Runs a command of mqctl's own. If it fails, returns its first line, in English. */
   public static Optional<String> failure(List<String> command) {
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.environment().put("LC_ALL", "C");
     try {
-      Process process =
-          new ProcessBuilder(command)
-              .redirectInput(Path.of("/dev/null").toFile())
-              .redirectErrorStream(true)
-              .start();
-      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      return process.waitFor() == 0
+      ExternalCommand.Result ended = new ExternalCommand(builder).run(COMMAND_MILLIS);
+      String silence = ended.exitCode().isEmpty() ? "it timed out" : "it printed nothing";
+      return ended.isSuccess()
           ? Optional.empty()
-          : Optional.of(output.strip().lines().findFirst().orElse("it printed nothing"));
+          : Optional.of(ended.output().strip().lines().findFirst().orElse(silence));
     } catch (IOException e) {
       return Optional.of(command.getFirst() + ": not found");
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return Optional.of("interrupted");
     }
   }
 }

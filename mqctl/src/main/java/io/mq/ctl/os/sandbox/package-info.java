@@ -13,7 +13,7 @@
  *
  * <p>The sandbox keeps programs from colliding. It does not confine a hostile one.
  *
- * <p>Import rule: the JDK, {@code shared}, {@code linux} and {@code sidecar}; neither the cluster's
- * files nor the command line.
+ * <p>Import rule: the JDK, {@code shared}, {@code support}, {@code linux} and {@code sidecar};
+ * neither the cluster's files nor the command line.
  */
 package io.mq.ctl.os.sandbox;

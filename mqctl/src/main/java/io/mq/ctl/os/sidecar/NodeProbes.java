@@ -1,15 +1,15 @@
 package io.mq.ctl.os.sidecar;
 
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.ExternalCommand;
 import io.mq.shared.client.Http;
 import io.mq.shared.client.HttpRequest;
-import java.io.File;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -104,30 +104,21 @@ public record NodeProbes(String host, List<String> ready, List<String> leader, i
 
   private void run(List<String> command, Hosts hosts) throws IOException {
     ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .redirectInput(new File("/dev/null"))
-            .redirectErrorStream(true)
-            .redirectOutput(Redirect.DISCARD);
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(Redirect.DISCARD);
     builder.environment().put(SidecarConfig.CLIENT_VARIABLE, "mqctl");
-    Process process = builder.start();
-    hosts.noteProbe(process);
-    String line = String.join(" ", command.subList(launcherWords, command.size()));
+    OptionalInt exitCode;
     try {
-      if (!process.waitFor(COMMAND_MILLIS, TimeUnit.MILLISECONDS)) {
-        throw new IOException(line + " did not end within " + COMMAND_MILLIS + " ms");
-      }
-      if (process.exitValue() != 0) {
-        throw new IOException(line + " exited with " + process.exitValue());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw (IOException) new InterruptedIOException("interrupted").initCause(e);
-    } finally {
-      if (process.isAlive()) {
-        List<ProcessHandle> children = process.descendants().toList();
-        process.destroyForcibly();
-        children.forEach(ProcessHandle::destroyForcibly);
-      }
+      exitCode =
+          new ExternalCommand(builder).onStart(hosts::noteProbe).run(COMMAND_MILLIS).exitCode();
+    } catch (ClusterException e) {
+      throw new IOException("interrupted", e);
+    }
+    String line = String.join(" ", command.subList(launcherWords, command.size()));
+    if (exitCode.isEmpty()) {
+      throw new IOException(line + " did not end within " + COMMAND_MILLIS + " ms");
+    }
+    if (exitCode.getAsInt() != 0) {
+      throw new IOException(line + " exited with " + exitCode.getAsInt());
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.mq.ctl.os.sidecar;
 
-import java.io.BufferedReader;
+import io.mq.ctl.support.ExternalCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
@@ -192,11 +192,10 @@ public final class Sockets {
     }
     ProcessBuilder find =
         new ProcessBuilder("/bin/sh", "-c", FIND_AS_USER, socket.user(), socket.inode())
-            .directory(PROC.toFile())
-            .redirectError(ProcessBuilder.Redirect.DISCARD);
-    try (BufferedReader output = find.start().inputReader(StandardCharsets.US_ASCII)) {
-      return Optional.ofNullable(output.readLine())
-          .map(file -> Path.of(file).getParent().getParent());
+            .directory(PROC.toFile());
+    try {
+      String output = ExternalCommand.ask(find).output();
+      return output.lines().findFirst().map(file -> Path.of(file).getParent().getParent());
     } catch (IOException e) {
       return Optional.empty();
     }

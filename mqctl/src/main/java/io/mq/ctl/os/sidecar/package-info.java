@@ -6,7 +6,7 @@
  * <p>Its files are {@code proxies.json} and {@code proxies.log}, and its command has the alias
  * {@code proxies}, because clusters and programs from earlier releases rely on those names.
  *
- * <p>Import rule: the JDK, {@code shared}, {@code ctl.os.disk}, {@code ctl.os.point} and {@code
- * ctl.os.clock}; neither the cluster's files nor the command line.
+ * <p>Import rule: the JDK, {@code shared}, {@code ctl.support}, {@code ctl.os.disk}, {@code
+ * ctl.os.point} and {@code ctl.os.clock}; neither the cluster's files nor the command line.
  */
 package io.mq.ctl.os.sidecar;

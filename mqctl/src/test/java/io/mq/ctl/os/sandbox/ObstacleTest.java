@@ -3,6 +3,7 @@ package io.mq.ctl.os.sandbox;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -51,5 +52,12 @@ class ObstacleTest {
   void a_missing_program_is_not_taken_for_a_restriction() {
     assertEquals(
         "install or upgrade these packages", remedy("unshare: not found", Map.of(UBUNTU, "1")));
+  }
+
+  @Test
+  void the_programs_of_a_trial_are_asked_to_speak_english() {
+    List<String> trial = List.of("sh", "-c", "echo $LC_ALL; exit 1");
+
+    assertEquals(Optional.of("C"), UserNamespace.failure(trial));
   }
 }
