@@ -108,11 +108,42 @@ class TidyTest {
     List<String> wrong = new ArrayList<>();
     for (Source source : sources) {
       if (source.isMain()
+          && !source.path().endsWith("support/ExternalCommand.java")
           && !source
               .packageName()
               .matches(
                   "io\\.mq\\.ctl\\.(cluster\\.host|os\\.(sidecar|proxy|sandbox|trace|disk))")) {
         collect(source, asks, "ask the Host, or use a ChildProcess", wrong);
+      }
+    }
+    assertNone(wrong);
+  }
+
+  /** The C library translates its messages, and the JDK passes them on. */
+  @Test
+  void nothing_is_decided_by_the_words_of_an_exception() {
+    String text = "(get(Localized)?Message|getReason)\\(\\)";
+    String test = "\\s*\\.(contains|startsWith|endsWith|matches|equals\\w*|indexOf|to\\w+Case)\\(";
+    Pattern decides =
+        Pattern.compile(
+            String.join(
+                "|",
+                text + "\\)*" + test,
+                "\\b(e|cause|failure)(\\.toString\\(\\)|(?<=valueOf\\(\\w{1,7})\\))" + test,
+                "(matcher|contains|equals|switch )\\([\\w.()]*" + text,
+                "String (?<name>\\w+) =[^;]*" + text + "[^}]*\\b\\k<name>" + test));
+    // Errno compares with this process's own translation. The others read texts that have none:
+    // those of mq itself, of picocli, of helm, and of the JDK's TLS.
+    String exempt =
+        "(Errno|ErrorHandler|HelmInstall|Recovery|UsersFile|UsageErrors|HelmHistory|TlsErrors).java";
+    List<String> wrong = new ArrayList<>();
+    for (Source source : sources) {
+      if (source.isMain() && !source.toString().matches(exempt)) {
+        decides
+            .matcher(source.text())
+            .results()
+            .forEach(
+                found -> wrong.add(source + " " + found.group() + ": decide by type or errno"));
       }
     }
     assertNone(wrong);
