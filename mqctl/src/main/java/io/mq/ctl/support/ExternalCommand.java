@@ -2,6 +2,7 @@ package io.mq.ctl.support;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -84,6 +85,22 @@ public final class ExternalCommand {
       pipeline.getFirst().redirectInput(new File("/dev/null"));
     }
     List<Process> processes = ProcessBuilder.startPipeline(pipeline);
+    InputStream output = processes.getLast().getInputStream();
+    InputStream errors = processes.getLast().getErrorStream();
+    // When a process exits, the JDK locks each pipe and reads it into memory until it is empty,
+    // which a process that was left behind can prevent. So the pipes stay locked until closed.
+    synchronized (output instanceof BufferedInputStream ? output : this) {
+      synchronized (errors instanceof BufferedInputStream ? errors : this) {
+        try (output;
+            errors) {
+          return await(processes, timeoutMillis, isInterruptible);
+        }
+      }
+    }
+  }
+
+  private Result await(List<Process> processes, long timeoutMillis, boolean isInterruptible)
+      throws IOException {
     long start = System.nanoTime();
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     ByteArrayOutputStream errors = new ByteArrayOutputStream();
@@ -151,11 +168,8 @@ public final class ExternalCommand {
   }
 
   private void kill(List<Process> processes) {
-    try {
-      beforeKill.run();
-    } finally {
-      processes.forEach(ExternalCommand::killTree);
-    }
+    beforeKill.run();
+    processes.forEach(ExternalCommand::killTree);
   }
 
   /** Kills a running process and its descendants. Leaves its pipes open, and so never blocks. */

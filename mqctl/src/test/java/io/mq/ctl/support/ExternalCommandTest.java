@@ -96,6 +96,16 @@ class ExternalCommandTest {
   }
 
   @Test
+  void a_process_that_is_left_behind_cannot_flood_the_memory() throws IOException {
+    Result result = new ExternalCommand(sh("yes & echo $! >&2; sleep 0.1")).run(AMPLE);
+
+    assertTrue(result.isSuccess());
+    long flooder = Long.parseLong(result.errors().lines().findFirst().orElseThrow());
+    waitFor("its end by a closed pipe")
+        .until(() -> ProcessHandle.of(flooder).flatMap(it -> it.info().command()).isEmpty());
+  }
+
+  @Test
   void a_pipeline_fails_if_its_first_program_does() throws IOException {
     assertEquals(
         new Result(OptionalInt.of(0), "A\n", ""),
