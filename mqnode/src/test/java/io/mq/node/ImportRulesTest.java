@@ -3,7 +3,6 @@ package io.mq.node;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
-import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -104,13 +103,6 @@ class ImportRulesTest {
     slices().matching("io.mq.(**)").should().beFreeOfCycles().check(MAIN);
   }
 
-  /** The recorder calls the narrator, and both read the recorded nodes. Nothing leads back. */
-  @Test
-  void the_journal_of_the_simulator_has_no_cycle() {
-    usesOfSimulatorOnly("RecordedNode");
-    usesOfSimulatorOnly("Narrator", "RecordedNode", "FaultKind", "Scheduler");
-  }
-
   @Test
   void what_lies_below_the_ports_knows_no_http() {
     neverUses("io.mq.node.sim..", resideInAPackage("io.mq.node.server.."));
@@ -138,20 +130,6 @@ class ImportRulesTest {
         .resideOutsideOfPackage("io.mq.node.server.monitor")
         .should()
         .dependOnClassesThat(resideInAPackage("io.prometheus.."))
-        .check(MAIN);
-  }
-
-  private static void usesOfSimulatorOnly(String user, String... used) {
-    String named = "io\\.mq\\.node\\.sim\\.(%s)(\\$.*)?";
-    noClasses()
-        .that()
-        .haveNameMatching(named.formatted(user))
-        .should()
-        .dependOnClassesThat(
-            resideInAPackage("io.mq.node.sim")
-                .and(
-                    DescribedPredicate.not(
-                        nameMatching(named.formatted(user + "|" + String.join("|", used))))))
         .check(MAIN);
   }
 

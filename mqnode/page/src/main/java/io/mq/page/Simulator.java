@@ -1,11 +1,11 @@
 package io.mq.page;
 
 import io.mq.node.sim.BrokenRule;
-import io.mq.node.sim.InvariantViolation;
 import io.mq.node.sim.Run;
 import io.mq.node.sim.Shrinker;
-import io.mq.node.sim.SimOptions;
 import io.mq.node.sim.Simulation;
+import io.mq.node.sim.engine.InvariantViolation;
+import io.mq.node.sim.plan.SimOptions;
 import io.mq.shared.journal.JournalWriter;
 import java.util.Optional;
 import org.teavm.jso.JSExport;

@@ -1,5 +1,11 @@
 package io.mq.node.sim;
 
+import io.mq.node.sim.engine.Scheduler;
+import io.mq.node.sim.machine.Assembly;
+import io.mq.node.sim.plan.FaultKind;
+import io.mq.node.sim.plan.Intervention;
+import io.mq.node.sim.plan.Profile;
+import io.mq.node.sim.plan.SimOptions;
 import io.mq.shared.journal.JournalEvent;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,8 @@
 package io.mq.node.sim;
 
+import io.mq.node.sim.engine.Scheduler;
+import io.mq.node.sim.plan.FaultKind;
+import io.mq.node.sim.plan.SimOptions;
 import java.util.Optional;
 import java.util.function.Function;
 

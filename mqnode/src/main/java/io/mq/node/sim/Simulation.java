@@ -1,6 +1,23 @@
 package io.mq.node.sim;
 
 import io.mq.node.raft.Configuration;
+import io.mq.node.sim.clients.Clients;
+import io.mq.node.sim.cluster.Invariants;
+import io.mq.node.sim.cluster.SimCluster;
+import io.mq.node.sim.cluster.SimNode;
+import io.mq.node.sim.engine.InvariantViolation;
+import io.mq.node.sim.engine.Scheduler;
+import io.mq.node.sim.faults.DiskDamage;
+import io.mq.node.sim.faults.FaultInjector;
+import io.mq.node.sim.faults.Interventions;
+import io.mq.node.sim.journal.Narrator;
+import io.mq.node.sim.journal.Recorder;
+import io.mq.node.sim.machine.Assembly;
+import io.mq.node.sim.operator.OperatorRun;
+import io.mq.node.sim.plan.Counters;
+import io.mq.node.sim.plan.FaultKind;
+import io.mq.node.sim.plan.Profile;
+import io.mq.node.sim.plan.SimOptions;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.journal.JournalEvent;
 import java.util.Optional;

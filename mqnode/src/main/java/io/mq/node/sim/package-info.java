@@ -2,30 +2,11 @@
  * Job: simulates whole clusters, with faults in the network, disks, clocks and processes, in one
  * thread and in simulated time. Raft's and the queue's invariants are checked after every step.
  *
- * <p>Import rule: everything except HTTP ({@code api}, {@code peer}, {@code admin}, Javalin,
- * OkHttp), {@code main}, wall clocks and threads. The package {@code command} below runs many
- * seeds.
+ * <p>Import rule: the wings below {@code server}; no wall clocks and no threads, except in {@code
+ * command}, which runs many seeds.
  *
- * <p>The replicas are the real ones: {@code Replica}, {@code RaftCore}, {@code QueueState}, {@code
- * SegmentedLog} and the codecs. Only their environment is simulated: {@link
- * io.mq.node.sim.SimDisk}, {@link io.mq.node.sim.SimLinks} and {@link io.mq.node.sim.Scheduler}.
- * The same seed and program give the same run, to the byte.
- *
- * <p>Its parts refer back to {@link io.mq.node.sim.Simulation}, so they share one package:
- *
- * <ul>
- *   <li>The environment: {@code Scheduler}, {@code SimNode}, {@code SimProcess} and the simulated
- *       disk, links and threads.
- *   <li>Faults: {@code Profile}, {@code FaultInjector}, {@code DiskDamage}, {@code SimOperator} and
- *       the interventions of users.
- *   <li>Load: the {@code *Client} classes, the {@code *Work} that they do, and {@code
- *       SharedRequests}.
- *   <li>Checks: the {@code *Invariants} after each step, and the {@code *Checker} classes at the
- *       end.
- *   <li>The careless operator: {@code OperatorRun} with its servers, clients and checks, which
- *       share only the scheduler, the disks and the trace with the rest.
- *   <li>Explanation: {@code Recorder}, {@code Narrator} and {@code Shrinker}.
- * </ul>
+ * <p>The nodes are the real ones, from the creation of their files to their queues. Only their
+ * environment is simulated. The same seed and program give the same run, to the byte.
  *
  * <p>A run has these phases:
  *

@@ -1,6 +1,8 @@
 package io.mq.node.sim;
 
 import io.mq.node.replica.snapshot.SnapshotEvent;
+import io.mq.node.sim.machine.Assembly;
+import io.mq.node.sim.plan.Profile;
 import io.mq.node.storage.Damage;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogEnd;

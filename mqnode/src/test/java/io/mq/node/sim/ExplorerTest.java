@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.raft.Mutants;
 import io.mq.node.raft.Rules;
+import io.mq.node.sim.machine.Assembly;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

@@ -7,6 +7,8 @@ import io.mq.node.queue.QueueState;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.TopicSettings;
+import io.mq.node.sim.machine.Assembly;
+import io.mq.node.sim.plan.Profile;
 import io.mq.shared.wire.Formats;
 import java.util.Collection;
 import java.util.List;

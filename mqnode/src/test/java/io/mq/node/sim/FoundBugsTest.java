@@ -2,6 +2,9 @@ package io.mq.node.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.mq.node.sim.engine.Scheduler;
+import io.mq.node.sim.plan.Profile;
+import io.mq.node.sim.plan.SimOptions;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -14,6 +14,8 @@ import io.mq.node.replica.ReplicaEnvironment;
 import io.mq.node.replica.ReplicaEvent;
 import io.mq.node.replica.codec.MessageCodec;
 import io.mq.node.replica.snapshot.SnapshotPort;
+import io.mq.node.sim.machine.Assembly;
+import io.mq.node.sim.plan.Profile;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import java.nio.ByteBuffer;

@@ -1,5 +1,7 @@
 package io.mq.node.sim;
 
+import io.mq.node.sim.machine.Assembly;
+import io.mq.node.sim.plan.Profile;
 import java.util.function.Supplier;
 
 /**

@@ -9,6 +9,8 @@ import io.mq.node.queue.command.Message;
 import io.mq.node.queue.command.Result;
 import io.mq.node.raft.RaftSettings;
 import io.mq.node.replica.Answer;
+import io.mq.node.sim.machine.Assembly;
+import io.mq.node.sim.plan.Profile;
 import io.mq.shared.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,6 +2,8 @@ package io.mq.node.sim;
 
 import io.mq.node.raft.Mutants;
 import io.mq.node.raft.Rules;
+import io.mq.node.sim.machine.Assembly;
+import io.mq.node.sim.plan.Profile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -5,6 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.mq.node.Cases;
+import io.mq.node.sim.engine.Scheduler;
+import io.mq.node.sim.engine.Seeds;
+import io.mq.node.sim.machine.Assembly;
+import io.mq.node.sim.plan.Counters;
+import io.mq.node.sim.plan.FaultKind;
+import io.mq.node.sim.plan.Intervention;
+import io.mq.node.sim.plan.Profile;
+import io.mq.node.sim.plan.SimOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -6,6 +6,8 @@ import io.mq.node.replica.identity.AdmissionRules;
 import io.mq.node.replica.identity.Decision;
 import io.mq.node.replica.identity.DirectoryId;
 import io.mq.node.replica.identity.Refusal;
+import io.mq.node.sim.machine.Assembly;
+import io.mq.node.sim.plan.Profile;
 import io.mq.node.storage.FileNames;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogRefusedException;

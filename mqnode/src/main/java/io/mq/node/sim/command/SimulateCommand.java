@@ -1,17 +1,17 @@
 package io.mq.node.sim.command;
 
-import io.mq.node.sim.Assembly;
 import io.mq.node.sim.BrokenRule;
-import io.mq.node.sim.Counters;
 import io.mq.node.sim.Explorer;
-import io.mq.node.sim.FaultKind;
-import io.mq.node.sim.Intervention;
-import io.mq.node.sim.InvariantViolation;
-import io.mq.node.sim.Profile;
 import io.mq.node.sim.Run;
 import io.mq.node.sim.Shrinker;
-import io.mq.node.sim.SimOptions;
 import io.mq.node.sim.Simulation;
+import io.mq.node.sim.engine.InvariantViolation;
+import io.mq.node.sim.machine.Assembly;
+import io.mq.node.sim.plan.Counters;
+import io.mq.node.sim.plan.FaultKind;
+import io.mq.node.sim.plan.Intervention;
+import io.mq.node.sim.plan.Profile;
+import io.mq.node.sim.plan.SimOptions;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,0 +1,114 @@
+package io.mq.node.sim.clients;
+
+import io.mq.node.queue.command.TopicSettings;
+import io.mq.node.sim.cluster.SimCluster;
+import io.mq.node.sim.engine.Scheduler;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+
+/**
+ * The clients of a run that do more than put and get, on topics of their own. Half of the runs test
+ * leases, a quarter the settings of topics, an eighth limits and purges, and an eighth fan-out.
+ * Runs with little memory also test its limit.
+ */
+final class FeatureClients {
+
+  private static final long DRAIN_THINK_NANOS = 5 * Scheduler.MILLIS;
+
+  private final Clients all;
+  private final SimCluster sim;
+  private final Set<String> knownTopics;
+  private final List<LeaseClient> clients = new ArrayList<>();
+  private final List<LeaseChecker.Call> calls = new ArrayList<>();
+
+  /** The calls of clients that check their own answers. The checkers must not see them. */
+  private final List<LeaseChecker.Call> selfCheckedCalls = new ArrayList<>();
+
+  private Runnable drainAndCheck = () -> {};
+
+  FeatureClients(Clients all, Set<String> knownTopics) {
+    this.all = all;
+    this.sim = all.sim;
+    this.knownTopics = knownTopics;
+  }
+
+  /** Creates the clients that the seed selects. */
+  List<LeaseClient> create() {
+    RandomGenerator leases = sim.seeds.of("leases");
+    RandomGenerator jobs = sim.seeds.of("jobs");
+    RandomGenerator limits = sim.seeds.of("limits");
+    if (leases.nextBoolean()) {
+      addLeaseClients(leases);
+    } else if (!jobs.nextBoolean()) {
+      addJobClients(jobs);
+    } else if (limits.nextBoolean()) {
+      addOnlyClient("b1", new LimitWork(limits), sim.options.load().thinkNanos());
+    } else {
+      // It is faster than the others, because it has many topics to create and check.
+      FanOutWork work = new FanOutWork(sim.invariants, sim.seeds.of("fan-out"));
+      addOnlyClient("f1", work, sim.options.load().thinkNanos() / 4);
+    }
+    if (sim.settings.maxQueueBytes() < BurstWork.MIN_BYTES) {
+      addOnlyClient("m1", new BurstWork(), sim.options.load().thinkNanos());
+    }
+    return clients;
+  }
+
+  /** Its topics are not drained, so later checks must not use them as known, empty ones. */
+  private void addOnlyClient(String name, LeaseClient.Plan plan, long thinkNanos) {
+    clients.add(
+        new LeaseClient(all, name, true, plan, thinkNanos, selfCheckedCalls, new TreeSet<>()));
+  }
+
+  private void addLeaseClients(RandomGenerator random) {
+    int count = random.nextInt(2, 5);
+    for (int i = 1; i <= count; i++) {
+      String name = "l" + i;
+      add(name, random.nextInt(3) != 0, new LeaseClient.Work(name, sim.seeds.of("work " + name)));
+    }
+    drainAndCheck =
+        () ->
+            all.drain(
+                drainer("lend", new LeaseClient.Drain()),
+                drained -> LeaseChecker.check(calls, drained));
+  }
+
+  private void addJobClients(RandomGenerator random) {
+    TopicSettings topic = JobWork.settings(random);
+    for (int i = random.nextInt(2, 5); i > 0; i--) {
+      String name = "j" + i;
+      add(name, random.nextInt(3) != 0, new JobWork(name, topic, sim.seeds.of("work " + name)));
+    }
+    drainAndCheck =
+        () ->
+            all.drain(
+                drainer("jend", new JobWork.Drain()),
+                drained -> JobChecker.check(calls, topic, drained));
+  }
+
+  private void add(String name, boolean hasSession, LeaseClient.Plan plan) {
+    long thinkNanos = sim.options.load().thinkNanos();
+    clients.add(new LeaseClient(all, name, hasSession, plan, thinkNanos, calls, knownTopics));
+  }
+
+  private SimClient drainer(String name, LeaseClient.Plan plan) {
+    return new LeaseClient(all, name, true, plan, DRAIN_THINK_NANOS, calls, knownTopics);
+  }
+
+  /** Lets each client finish its current request and start no other. */
+  void stop() {
+    clients.forEach(LeaseClient::stop);
+  }
+
+  /** Takes the remaining messages and checks the history. */
+  void drainAndCheck() {
+    drainAndCheck.run();
+  }
+
+  int operations() {
+    return calls.size() + selfCheckedCalls.size();
+  }
+}

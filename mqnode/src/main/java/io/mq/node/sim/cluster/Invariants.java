@@ -1,0 +1,386 @@
+package io.mq.node.sim.cluster;
+
+import static io.mq.node.sim.engine.InvariantViolation.check;
+
+import io.mq.node.raft.Configuration;
+import io.mq.node.raft.Entry;
+import io.mq.node.raft.HardState;
+import io.mq.node.raft.Output;
+import io.mq.node.raft.RaftSettings;
+import io.mq.node.raft.RaftStatus;
+import io.mq.node.raft.RaftStatus.RoleName;
+import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.replica.Replica;
+import io.mq.node.sim.plan.Counters;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.id.Term;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Checks the properties of Raft figure 3, of the log and of the queue after every step. It observes
+ * what nodes write, force and send, and does not rely on their own status alone.
+ */
+public final class Invariants {
+
+  /** The entries of one term, as a hash of the log up to each index. */
+  private static final class TermLog {
+    private final long firstIndex;
+    private long[] hashes = new long[16];
+    private int size;
+
+    TermLog(long firstIndex) {
+      this.firstIndex = firstIndex;
+    }
+  }
+
+  /** An event is a step of the core, and another one for a batch of client commands. */
+  private static final int MAX_PAGES_AT_ONCE = 2;
+
+  private final List<SimNode> nodes;
+  private final Counters counters;
+  private final long quotaBytes;
+  private final Map<Long, NodeId> leaders = new TreeMap<>();
+  private final Map<Long, TermLog> termLogs = new TreeMap<>();
+  private final MessageInvariants messages;
+  private final MembershipInvariants membership;
+  private long[] committedHashes = new long[1024];
+  private long[] committedTerms = new long[1024];
+  private long[] committedTimes = new long[1024];
+  private long[] stateHashes = new long[1024];
+  private boolean[] stateHashKnown = new boolean[1024];
+  private long committed;
+  private long committedLogMillis;
+  private long newestLogMillis;
+  private final long[] seenTerm;
+  private final long[] seenCommit;
+  private final long[] seenApplied;
+
+  Invariants(List<SimNode> nodes, Configuration firstMembers, Counters counters, long quotaBytes) {
+    int nodeCount = nodes.size();
+    this.membership = new MembershipInvariants(firstMembers);
+    this.nodes = nodes;
+    this.counters = counters;
+    this.quotaBytes = quotaBytes;
+    this.messages = new MessageInvariants(nodeCount);
+    this.seenTerm = new long[nodeCount + 1];
+    this.seenCommit = new long[nodeCount + 1];
+    this.seenApplied = new long[nodeCount + 1];
+  }
+
+  /** Returns the hash of the committed log up to {@code index}. */
+  long committedHash(long index) {
+    check(
+        index <= committed,
+        "snapshots cover only committed entries",
+        () -> index + " is not committed");
+    return committedHashes[(int) index];
+  }
+
+  /** Returns the log time of the newest committed entry. */
+  public long committedLogMillis() {
+    return committedLogMillis;
+  }
+
+  /** Returns the latest log time of any node. */
+  public long newestLogMillis() {
+    return newestLogMillis;
+  }
+
+  /**
+   * Checks the disk of a node that restarts: it must hold everything that was forced, and may hold
+   * the pending batch (lessons 10, 11, 16).
+   */
+  void recovered(
+      SimNode node, LogMirror found, SnapshotPoint snapshot, List<Output.Write> underWay) {
+    check(
+        !snapshot.index().isBefore(node.contents().snapshot().index()),
+        "durable snapshots survive crashes",
+        () -> node.id() + " has " + snapshot + "; durable: " + node.contents().snapshot());
+    membership.recovered(node, snapshot);
+    int index = (int) snapshot.index().value();
+    long hash = committedHash(index);
+    check(
+        snapshot.timeMillis() == committedTimes[index],
+        "snapshots record the log time (lesson 32)",
+        () -> node.id() + " has " + snapshot + "; log time was " + committedTimes[index]);
+    LogMirror durable = node.contents().log().inLineWith(snapshot, hash);
+    if (!found.equalTo(durable)) {
+      LogMirror written = node.contents().log().copy();
+      underWay.forEach(written::write);
+      LogMirror withBatch = written.inLineWith(snapshot, hash);
+      check(
+          found.equalTo(withBatch),
+          "durable entries and votes survive crashes",
+          () -> node.id() + " has " + found + "; durable: " + durable);
+    }
+    forget(node);
+  }
+
+  /** Notes that a node starts with a damaged disk. */
+  void damaged(SimNode node) {
+    messages.damaged(node);
+    forget(node);
+  }
+
+  private void forget(SimNode node) {
+    int id = node.id().number();
+    seenTerm[id] = 0;
+    seenCommit[id] = 0;
+    seenApplied[id] = 0;
+  }
+
+  /** Checks the term and vote of a replica that has just started (lessons 10 and 11). */
+  void started(SimNode node) {
+    HardState durable = node.contents().inLine().hardState();
+    RaftStatus status = node.replica().core().status();
+    Term term = node.contents().term();
+    Optional<NodeId> vote = durable.term().equals(term) ? durable.vote() : Optional.empty();
+    check(
+        status.term().equals(term) && status.vote().equals(vote),
+        "a node starts with its durable term and vote",
+        () -> status.describe() + "; durable: " + node.contents().inLine());
+  }
+
+  /** Checks a write before it happens: leaders only append, and committed entries are kept. */
+  void writing(SimNode node, Output.Write write) {
+    LogMirror log = node.written();
+    if (write.entries().isEmpty()) {
+      return;
+    }
+    long index = write.entries().getFirst().index().value();
+    check(
+        index > log.lastIndex() || node.replica().core().role() != RoleName.LEADER,
+        "leaders only append",
+        () -> node.id() + " replaces " + index + " of " + log.lastIndex());
+    check(
+        index > seenCommit[node.id().number()],
+        "committed entries are not replaced",
+        () -> node.id() + " replaces " + index);
+    if (node.knownRole() == RoleName.LEADER) {
+      quota(node, write);
+    }
+  }
+
+  /** Checks written entries against those of other nodes (log matching). */
+  void written(SimNode node, Output.Write write) {
+    LogMirror log = node.written();
+    for (Entry entry : write.entries()) {
+      long index = entry.index().value();
+      long hash = log.hashAt(index);
+      TermLog known = termLogs.computeIfAbsent(entry.term().value(), _ -> new TermLog(index));
+      int at = (int) (index - known.firstIndex);
+      if (at == known.size) {
+        if (at == known.hashes.length) {
+          known.hashes = Arrays.copyOf(known.hashes, 2 * at);
+        }
+        known.hashes[at] = hash;
+        known.size++;
+      }
+      check(
+          at >= 0 && at < known.size && known.hashes[at] == hash,
+          "logs with the same entry are equal up to it",
+          () -> node.id() + " has a different entry " + entry.describe());
+      if (entry.kind() == Entry.Kind.CONFIGURATION) {
+        membership.written(node, entry);
+      }
+    }
+  }
+
+  /** Checks a message before it is sent. */
+  void sending(SimNode node, NodeId to, ByteBuffer bytes) {
+    messages.sending(node, to, bytes);
+  }
+
+  /** Checks a node after a step. */
+  void stepped(SimNode node) {
+    int id = node.id().number();
+    Replica replica = node.replica();
+    long term = replica.core().term().value();
+    RoleName role = replica.core().role();
+    newestLogMillis = Math.max(newestLogMillis, replica.core().logTimeMillis());
+    if (term != seenTerm[id]) {
+      check(term > seenTerm[id], "terms do not decrease", () -> node.id() + " is in term " + term);
+      check(
+          term >= node.contents().inLine().hardState().term().value(),
+          "terms do not decrease after a crash",
+          () -> node.id() + " is in term " + term + "; durable: " + node.contents().inLine());
+      seenTerm[id] = term;
+    }
+    if (role != node.knownRole()) {
+      node.knownRole(role);
+      if (role == RoleName.LEADER) {
+        elected(node, term);
+      }
+    }
+    long commit = replica.core().commitIndex().value();
+    if (commit != seenCommit[id]) {
+      committed(node, commit, term, role);
+    }
+    long applied = replica.appliedIndex().value();
+    if (applied != seenApplied[id]) {
+      applied(node, applied);
+    }
+    if (role == RoleName.LEADER) {
+      leads(node);
+    }
+  }
+
+  /** A leader has a working disk (lesson 9) and is a voter. */
+  private void leads(SimNode node) {
+    check(
+        node.process().diskOwesTicks()
+            <= RaftSettings.DEFAULT.electionTicksMax()
+                + Math.min(node.process().forceTicks(), RaftSettings.DEFAULT.maxForceTicks())
+                + 1,
+        "a node with a stalled disk does not lead (lesson 9)",
+        () ->
+            node.id()
+                + "'s disk has been stalled for "
+                + node.process().diskOwesTicks()
+                + " ticks");
+    membership.leads(node);
+  }
+
+  /** A leader limits its uncommitted entries (lesson 27). */
+  private void quota(SimNode node, Output.Write write) {
+    if (write.entries().getFirst().kind() != Entry.Kind.COMMAND) {
+      return;
+    }
+    long more = 0;
+    for (Entry entry : write.entries()) {
+      more += entry.sizeBytes();
+    }
+    long before = node.written().bytesBehind(node.replica().core().commitIndex().value());
+    long after = before + more;
+    check(
+        before == 0 || after <= quotaBytes,
+        "uncommitted entries stay within the limit",
+        () -> node.id() + " has " + after + " uncommitted bytes, limit " + quotaBytes);
+  }
+
+  private void elected(SimNode node, long term) {
+    counters.elections++;
+    NodeId known = leaders.putIfAbsent(term, node.id());
+    check(
+        known == null || known.equals(node.id()),
+        "one leader per term",
+        () -> known + " and " + node.id() + " lead in term " + term);
+    messages.elected(node, term);
+    long index = committed;
+    while (index > 0 && committedTerms[(int) index] >= term) {
+      index--;
+    }
+    long complete = index;
+    check(
+        complete == 0
+            || (node.written().covers(complete)
+                && node.written().hashAt(complete) == committedHashes[(int) complete]),
+        "a leader has all committed entries",
+        () -> node.id() + " leads term " + term + " and lacks " + complete);
+  }
+
+  private void committed(SimNode node, long commit, long term, RoleName role) {
+    int id = node.id().number();
+    long before = seenCommit[id];
+    LogMirror log = node.written();
+    check(
+        commit > before, "the commit index does not decrease", () -> node.id() + " from " + before);
+    check(
+        log.covers(commit), "only existing entries are committed", () -> node.id() + " " + commit);
+    while ((int) commit >= committedHashes.length) {
+      committedHashes = Arrays.copyOf(committedHashes, 2 * committedHashes.length);
+      committedTerms = Arrays.copyOf(committedTerms, 2 * committedTerms.length);
+      committedTimes = Arrays.copyOf(committedTimes, 2 * committedTimes.length);
+      stateHashes = Arrays.copyOf(stateHashes, 2 * stateHashes.length);
+      stateHashKnown = Arrays.copyOf(stateHashKnown, 2 * stateHashKnown.length);
+    }
+    if (commit > committed) {
+      onMajority(node, commit);
+      for (long index = committed + 1; index <= commit; index++) {
+        committedHashes[(int) index] = log.hashAt(index);
+        committedTerms[(int) index] = term;
+        committedTimes[(int) index] = log.timeMillisAt(index);
+      }
+      membership.committed(log, committed + 1, commit);
+      counters.committedEntries += commit - committed;
+      committed = commit;
+      committedLogMillis = log.timeMillisAt(commit);
+    }
+    check(
+        committedHashes[(int) commit] == log.hashAt(commit),
+        "all nodes commit the same entries",
+        () -> node.id() + " commits a different entry at " + commit);
+    check(
+        role != RoleName.LEADER || log.termAt(commit) == term,
+        "a leader commits with an entry of its own term",
+        () -> node.id() + " commits " + log.termAt(commit) + "/" + commit + " in " + term);
+    seenCommit[id] = commit;
+  }
+
+  /** Committed entries are durable on a majority (lessons 12, 15). */
+  private void onMajority(SimNode node, long commit) {
+    SortedSet<NodeId> holders = new TreeSet<>();
+    for (SimNode other : nodes) {
+      // A damaged disk may have had the entry when the node acknowledged it.
+      if (other.isDamaged() || other.contents().inLine().agreesWith(node.written(), commit)) {
+        holders.add(other.id());
+      }
+    }
+    Configuration members = membership.deciding(node, committed, commit);
+    check(
+        isMajority(members, holders),
+        "committed entries are durable on a majority",
+        () -> node.id() + " commits " + commit + ", durable on " + holders + " of " + members);
+  }
+
+  /** Returns true if the nodes are a majority of the voters, or of both sets while joint. */
+  public static boolean isMajority(Configuration members, SortedSet<NodeId> some) {
+    return isMajority(members.voters(), some)
+        && (!members.isJoint() || isMajority(members.outgoing(), some));
+  }
+
+  private static boolean isMajority(SortedSet<NodeId> voters, SortedSet<NodeId> some) {
+    return 2 * voters.stream().filter(some::contains).count() > voters.size();
+  }
+
+  /** A follower applies a large backlog in pieces (lesson 28). */
+  private void checkPages(SimNode node, long applied) {
+    LogMirror log = node.written();
+    long before = seenApplied[node.id().number()];
+    if (node.knownRole() == RoleName.LEADER || !log.covers(before)) {
+      return;
+    }
+    long bytes = log.bytesBehind(before) - log.bytesBehind(applied);
+    check(
+        bytes <= MAX_PAGES_AT_ONCE * SimCluster.MAX_APPLY_BYTES,
+        "a large backlog is applied in pieces (lesson 28)",
+        () -> node.id() + " applies " + bytes + " bytes at once");
+  }
+
+  private void applied(SimNode node, long applied) {
+    int id = node.id().number();
+    checkPages(node, applied);
+    check(
+        applied > seenApplied[id] && applied <= seenCommit[id],
+        "committed entries are applied in order",
+        () -> node.id() + " applies " + applied + " after " + seenApplied[id]);
+    seenApplied[id] = applied;
+    long hash = node.replica().queues().stateHash();
+    int at = (int) applied;
+    if (!stateHashKnown[at]) {
+      stateHashKnown[at] = true;
+      stateHashes[at] = hash;
+    }
+    check(
+        stateHashes[at] == hash,
+        "replicas have the same state at the same index",
+        () -> node.id() + " has a different state at " + applied);
+  }
+}

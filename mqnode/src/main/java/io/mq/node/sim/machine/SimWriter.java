@@ -1,0 +1,183 @@
+package io.mq.node.sim.machine;
+
+import io.mq.node.raft.Entry;
+import io.mq.node.raft.Output;
+import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.replica.LogTask;
+import io.mq.node.sim.engine.InvariantViolation;
+import io.mq.node.sim.engine.Scheduler;
+import io.mq.node.storage.SegmentedLog;
+import io.mq.node.storage.disk.DiskFullException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Runs the work of the log writer thread as events: writes all pending tasks, forces once, and
+ * reports the last sequence number. The node can crash between and during these steps.
+ */
+final class SimWriter {
+
+  private static final long IDLE_NANOS = 50 * Scheduler.MILLIS;
+  private static final long FULL_DISK_RETRY_NANOS = 100 * Scheduler.MILLIS;
+
+  private final Scheduler scheduler;
+  private final SegmentedLog log;
+
+  private final DiskTimes times;
+  private final SimProcess owner;
+  private final List<LogTask> waiting = new ArrayList<>();
+  private List<Output.Write> underWay = List.of();
+  private boolean busy;
+  private boolean idleTimerRuns;
+  private long batches;
+
+  SimWriter(Scheduler scheduler, SegmentedLog log, DiskTimes times, SimProcess owner) {
+    this.scheduler = scheduler;
+    this.log = log;
+
+    this.times = times;
+    this.owner = owner;
+  }
+
+  void submit(LogTask task) {
+    waiting.add(task);
+    if (!busy) {
+      busy = true;
+      scheduler.after(times.writeNanos(), this::write);
+    }
+  }
+
+  /** Returns true if the disk has room for new messages. */
+  boolean hasRoom() {
+    return ask(log::hasRoom);
+  }
+
+  /** Returns how many bytes of log files a snapshot could free. */
+  long reclaimableBytes() {
+    return ask(log::reclaimableBytes);
+  }
+
+  private interface Question<T> {
+    T ask() throws IOException;
+  }
+
+  private static <T> T ask(Question<T> question) {
+    try {
+      return question.ask();
+    } catch (IOException e) {
+      throw new InvariantViolation("the size of the log can be read", e.getMessage());
+    }
+  }
+
+  /** Returns the pending batch, which may or may not be on disk. */
+  List<Output.Write> underWay() {
+    return underWay;
+  }
+
+  private void write() {
+    if (!owner.isUp()) {
+      return;
+    }
+    if (underWay.isEmpty()) {
+      underWay = LogTask.firstWrites(waiting);
+      waiting.subList(0, underWay.size()).clear();
+    }
+    if (underWay.isEmpty()) {
+      carryOutOther();
+      return;
+    }
+    try {
+      log.write(underWay);
+    } catch (DiskFullException e) {
+      // Nothing was written. Retry the same batch later.
+      waiting.addAll(0, underWay.stream().map(LogTask.Append::new).toList());
+      underWay = List.of();
+      LogTask.putSnapshotFirst(waiting);
+      scheduler.after(FULL_DISK_RETRY_NANOS, this::write);
+      return;
+    } catch (IOException e) {
+      owner.failed(e);
+      return;
+    }
+    long hungNanos = times.hungForNanos();
+    scheduler.after(hungNanos + times.forceNanos(), this::force);
+  }
+
+  /** Runs a task other than an append. */
+  private void carryOutOther() {
+    try {
+      switch (waiting.getFirst()) {
+        case LogTask.StartAfter(SnapshotPoint point, boolean keepsSuffix) ->
+            log.startAfter(point, keepsSuffix);
+        case LogTask.Repaired() -> log.repaired();
+        case LogTask.Rewrite(List<Entry> entries) -> log.rewrite(entries);
+        case LogTask.Append _ -> throw new IllegalStateException("writes are taken before");
+      }
+    } catch (DiskFullException e) {
+      scheduler.after(FULL_DISK_RETRY_NANOS, this::write);
+      return;
+    } catch (IOException e) {
+      owner.failed(e);
+      return;
+    }
+    owner.finished(waiting.removeFirst());
+    batches++;
+    next();
+  }
+
+  private void force() {
+    if (!owner.isUp()) {
+      return;
+    }
+    if (times.hungForNanos() > 0) {
+      scheduler.after(times.hungForNanos(), this::force);
+      return;
+    }
+    try {
+      log.force();
+    } catch (IOException e) {
+      owner.failed(e);
+      return;
+    }
+    List<Output.Write> done = underWay;
+    underWay = List.of();
+    batches++;
+    owner.forced(done);
+    next();
+  }
+
+  private void next() {
+    busy = !waiting.isEmpty();
+    if (busy) {
+      scheduler.after(times.writeNanos(), this::write);
+    } else {
+      awaitIdle();
+    }
+  }
+
+  private void awaitIdle() {
+    if (idleTimerRuns) {
+      return;
+    }
+    idleTimerRuns = true;
+    long seen = batches;
+    scheduler.after(
+        IDLE_NANOS,
+        () -> {
+          idleTimerRuns = false;
+          if (!owner.isUp() || busy) {
+            return;
+          }
+          if (seen != batches) {
+            awaitIdle();
+            return;
+          }
+          try {
+            log.sealIdle();
+          } catch (IOException e) {
+            owner.failed(e);
+          }
+        });
+  }
+}
