@@ -52,12 +52,24 @@ final class Progress {
   /** A repair of the follower's disk, which ends when the follower has the barrier. */
   private record Repair(long id, LogIndex barrier) {}
 
+  /** The follower's disk has the leader's log up to here. Commits count only this. */
   private LogIndex matchIndex = LogIndex.ZERO;
+
+  /** The next entry to send. It is a guess while probing, and runs ahead while replicating. */
   private LogIndex nextIndex;
+
   private Mode mode = new Probe();
+
+  /** When the follower last replied in this term. Without a recent quorum, a leader steps down. */
   private long heardAtTick;
+
+  /** The newest read round that the follower has confirmed. It never decreases. */
   private long ackedRound;
+
+  /** Present while the follower repairs its disk, and so counts towards no quorum. */
   private Optional<Repair> repair = Optional.empty();
+
+  /** The repair that has ended last, so that a late reply from it does not begin another. */
   private OptionalLong endedRepair = OptionalLong.empty();
 
   /** Starts probing at {@code nextIndex}. The follower counts as heard at {@code nowTick}. */

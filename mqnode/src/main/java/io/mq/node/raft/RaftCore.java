@@ -28,6 +28,7 @@ public final class RaftCore {
    *
    * @param random draws election timeouts; must differ between replicas
    * @param rules {@link Rules#SOUND}, except in tests that plant a bug
+   * @param eligibility {@link Eligibility#ALL} gives the Raft of the paper
    * @throws IllegalStateException if the restored state contradicts itself
    */
   public RaftCore(

@@ -66,7 +66,7 @@ final class PeerMessages {
             .filter(type -> type.equals(MessageType.APPEND) && standing.hears(from))
             .ifPresent(_ -> routing.overheard(from));
       } else if (SnapshotCodec.isSnapshotMessage(bytes)) {
-        if (!comparison.hasDiverged()) {
+        if (!comparison.hasDiverged() && standing.hears(from)) {
           environment.snapshots().received(from, bytes);
         }
       } else if (DigestReport.isReport(bytes)) {

@@ -453,7 +453,8 @@ public final class Replica {
         catchUp.status(),
         comparison.divergence().map(Divergence::text),
         standing.awaitsOrder(),
-        queues.identity());
+        queues.identity(),
+        standing.ignored());
   }
 
   /** Returns the index of the last applied entry. */

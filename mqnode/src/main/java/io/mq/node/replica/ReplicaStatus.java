@@ -3,8 +3,10 @@ package io.mq.node.replica;
 import io.mq.node.queue.command.ClusterIdentity;
 import io.mq.node.raft.RaftStatus;
 import io.mq.shared.id.LogIndex;
+import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Formats;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -27,6 +29,7 @@ import java.util.Optional;
  * @param divergence why it does not serve, if its queues differ from those of other nodes
  * @param awaitsOrder whether its directory is empty, and founds a cluster only on an order
  * @param identity that of the queues at {@code appliedIndex}
+ * @param ignored the peers whose disks do not count for this node
  */
 public record ReplicaStatus(
     RaftStatus raft,
@@ -45,10 +48,19 @@ public record ReplicaStatus(
     CatchUpStatus catchUp,
     Optional<String> divergence,
     boolean awaitsOrder,
-    ClusterIdentity identity) {
+    ClusterIdentity identity,
+    List<NodeId> ignored) {
 
   /** What clients and probes are told while the node {@link #awaitsOrder}. */
   public static final String AWAITS_ORDER =
       "the data directory of this node is empty; if the cluster is new, found it with mqctl cluster"
           + " init, and if not, mount the disks or start the other nodes";
+
+  /**
+   * Returns true if snapshots and kept entries from a peer may be stored. They replace this node's
+   * own before the Raft core sees them.
+   */
+  public boolean takesSnapshotsFrom(NodeId peer) {
+    return divergence.isEmpty() && !ignored.contains(peer);
+  }
 }

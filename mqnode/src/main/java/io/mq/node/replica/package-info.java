@@ -5,8 +5,7 @@
  * <p>{@link io.mq.node.replica.Replica} does this without threads, clocks or files, so that the
  * simulator can run it. In production, {@code server.loop} drives it.
  *
- * <p>Import rule: {@code node.raft}, {@code node.queue}, {@code replica.codec}, {@code
- * replica.link}, {@code replica.snapshot}, {@code node.storage}, {@code shared}; no threads, clocks
- * or HTTP.
+ * <p>Import rule: the packages in this wing, the wings below it, and {@code shared}; no threads,
+ * clocks or HTTP.
  */
 package io.mq.node.replica;

@@ -12,7 +12,9 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Meets the peers of a running node, and stores what {@link Standing} decides about it. Nothing is
@@ -67,6 +69,9 @@ public final class Admission implements Greeter {
   /** The start of each peer from which its last greeting came. */
   private final Map<NodeId, Long> starts = new TreeMap<>();
 
+  /** The peers that have not answered since they greeted from two starts. */
+  private final Set<NodeId> inDoubt = new TreeSet<>();
+
   private boolean isClosed;
 
   /** Creates the admission for the start in which this directory was opened. */
@@ -96,12 +101,10 @@ public final class Admission implements Greeter {
       return Optional.of(new Objection(ErrorCode.NODE_REMOVED, reason));
     }
     if (text.isEmpty()) {
+      // Such a peer does not greet in its answers, so nothing else would shut out a stranger.
       Greeting bare = new Greeting(new DirectoryId(incarnation, List.of()), Optional.empty());
       return meet(peer, Optional.of(bare), true);
     }
-    // The request may have waited in a backlog since before the peer's last start. The peer must
-    // not
-    // be shut out for that; nothing arrives on a connection that is refused.
     return meet(peer, Greeting.decode(text.get()), false);
   }
 
@@ -137,23 +140,34 @@ public final class Admission implements Greeter {
     return conflict;
   }
 
-  private Optional<Objection> meet(
-      NodeId peer, Optional<Greeting> greeting, boolean reportsStranger) {
+  /**
+   * Takes a greeting.
+   *
+   * @param isCurrent false for a request, which may have waited in a backlog since before the
+   *     peer's last start. The peer must not be shut out for that; nothing arrives on a connection
+   *     that is refused
+   */
+  private Optional<Objection> meet(NodeId peer, Optional<Greeting> greeting, boolean isCurrent) {
     if (greeting.isEmpty()) {
       return Optional.of(UNREADABLE);
     }
     Optional<String> conflict;
     Meeting meeting;
-    boolean isInDoubt;
+    boolean asksAgain;
     synchronized (this) {
       if (isClosed) {
         return Optional.of(new Objection(ErrorCode.STOPPING, "this node is stopping"));
       }
       try {
-        isInDoubt = isFromAnotherStart(peer, greeting.get());
+        asksAgain = isFromAnotherStart(peer, greeting.get());
         conflict = conflict(peer, greeting.get());
         meeting = peers.meet(peer, greeting.get(), conflict.isPresent(), rules);
-        if (isInDoubt) {
+        if (asksAgain) {
+          inDoubt.add(peer);
+        } else if (isCurrent) {
+          inDoubt.remove(peer);
+        }
+        if (inDoubt.contains(peer)) {
           peers.forgetNewcomer(peer);
         }
       } catch (DiskFullException e) {
@@ -163,10 +177,10 @@ public final class Admission implements Greeter {
         return Optional.of(new Objection(ErrorCode.STOPPING, "the disk of this node has failed"));
       }
     }
-    if (reportsStranger || !meeting.isStranger()) {
+    if (isCurrent || !meeting.isStranger()) {
       host.met(meeting);
     }
-    if (isInDoubt) {
+    if (asksAgain) {
       host.greetAgain();
     }
     return object(peer, conflict.or(() -> describeStranger(meeting)));

@@ -20,6 +20,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * Decides who counts. The rule: <b>a member that does not have the directory with which it joined
@@ -159,6 +160,13 @@ public final class Standing implements Eligibility {
   @Override
   public boolean hears(NodeId peer) {
     return refusal.isEmpty() && !strangers.contains(peer) && !isForeign(peer);
+  }
+
+  /** Returns the peers that this node has met and does not hear. */
+  public List<NodeId> ignored() {
+    return Stream.concat(strangers.stream(), claims.keySet().stream())
+        .filter(peer -> !hears(peer))
+        .toList();
   }
 
   /** Not decided once, because this node may learn its founding while a connection is open. */

@@ -60,6 +60,7 @@ public final class SnapshotWorker implements Closeable {
   private static final int PIECE_BYTES = 128 << 10;
 
   private static final int ABANDONED_TICKS = 60_000 / TICK_MILLIS;
+  private static final int REANNOUNCE_TICKS = 10_000 / TICK_MILLIS;
 
   private final SnapshotStore store;
   private final SnapshotLinks links;
@@ -184,6 +185,10 @@ public final class SnapshotWorker implements Closeable {
       end(to, false);
     }
     ticksSinceReceived++;
+    if (ticksSinceReceived >= REANNOUNCE_TICKS) {
+      // The replica ignores a snapshot while it does not hear its sender, who then offers it again.
+      announced = Optional.empty();
+    }
     if (ticksSinceReceived >= ABANDONED_TICKS) {
       dropUnfinished();
     }
@@ -366,6 +371,7 @@ public final class SnapshotWorker implements Closeable {
       SnapshotFile newest = store.newest().orElseThrow();
       QueueState state = SnapshotFiles.load(store, newest);
       announced = Optional.of(piece);
+      ticksSinceReceived = 0;
       events.accept(new SnapshotEvent.Received(from, piece.term(), newest.point(), state));
     }
   }

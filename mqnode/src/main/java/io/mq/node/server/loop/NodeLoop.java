@@ -304,7 +304,7 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
   @Override
   public void received(NodeId from, ByteBuffer message) {
     if (SnapshotCodec.isSnapshotMessage(message)) {
-      if (status.divergence().isEmpty()) {
+      if (status.takesSnapshotsFrom(from)) {
         snapshots.received(from, message); // Too large for the event loop.
       }
       return;

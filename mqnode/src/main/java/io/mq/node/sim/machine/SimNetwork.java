@@ -210,7 +210,8 @@ public final class SimNetwork {
     String answer = greeting(dialed, from);
     Runnable arrival =
         () -> dialer.event(() -> answered(dialer, dialed, objection, answer, connects));
-    long late = lateness();
+    // The dialer gives up on an answer that takes as long as it waits between two attempts.
+    long late = lateness() * REDIAL_NANOS / LATE_NANOS;
     if (late == 0) {
       arrival.run();
     } else {

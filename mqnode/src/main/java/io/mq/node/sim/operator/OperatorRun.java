@@ -241,7 +241,11 @@ public final class OperatorRun {
     await(
         OperatorInvariants.SERVES,
         () -> {
-          cluster.leader().ifPresent(leader -> leader.query(all, reader));
+          // A put that is still pending may be acknowledged after the read.
+          cluster
+              .leader()
+              .filter(it -> it.replica().isIdle())
+              .ifPresent(it -> it.query(all, reader));
           return !answers.isEmpty();
         });
     site.invariants.drained(answers.getFirst());

@@ -86,6 +86,7 @@ final class ServerCluster {
   private boolean isReady(Server server) {
     return server.isUp()
         && !server.hasEntries()
+        && !server.mounted().isOfOtherCluster
         && (server.hasOwnDisk() || !isOrdered)
         // No check can tell that the only server, or each of them, has the wrong files.
         && (server.files.equals(files) || servers.stream().anyMatch(it -> it.files.equals(files)))

@@ -373,6 +373,26 @@ class SnapshotWorkerTest {
   }
 
   @Test
+  void a_snapshot_that_the_leader_keeps_offering_is_reported_again_later() throws Exception {
+    Node leader = new Node(1);
+    Node follower = new Node(2);
+    leader.worker.take(point(42), state(1_000).freeze(), entries);
+    for (int offer = 0; offer < 2; offer++) {
+      leader.worker.send(follower.id, TERM);
+      deliverAll(_ -> true);
+    }
+    assertEquals(1, follower.received.size());
+
+    for (int i = 0; i < TICKS_UNTIL_HOPELESS; i++) {
+      follower.worker.tick();
+    }
+    leader.worker.send(follower.id, TERM);
+    deliverAll(_ -> true);
+
+    assertEquals(2, follower.received.size());
+  }
+
+  @Test
   void messages_from_a_former_leader_are_ignored() throws Exception {
     Node past = new Node(1);
     Node present = new Node(2);

@@ -236,7 +236,8 @@ public final class FakeReplica implements ReplicaPort {
         new CatchUpStatus(true, new LogIndex(8), Optional.empty()),
         Optional.empty(),
         false,
-        ClusterIdentity.NONE);
+        ClusterIdentity.NONE,
+        List.of());
   }
 
   private Result apply(Command command) {

@@ -13,16 +13,21 @@ import io.mq.node.queue.command.Result;
 import io.mq.node.replica.Answer;
 import io.mq.node.replica.ReplicaSettings;
 import io.mq.node.replica.ReplicaSettings.SnapshotSettings;
+import io.mq.node.replica.identity.Founding;
+import io.mq.node.replica.identity.Meeting;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -97,6 +102,32 @@ class SnapshotsTest {
     cluster.stop(behind);
     cluster.start(behind);
     cluster.await(() -> applied(behind).equals(applied(leaderId())), "also after a restart");
+  }
+
+  @Test
+  void given_a_leader_on_a_wrong_disk_then_its_snapshot_is_not_stored() throws Exception {
+    done(new Command.CreateTopic("t"));
+    NodeId behind = cluster.anyFollower().status().raft().self();
+    cluster.stop(behind);
+    cluster.await(() -> isGivenUp(behind), "the leader no longer keeps the log for it");
+    putTogether(350);
+    cluster.await(
+        () -> leader().status().raft().firstIndex().value() > 200, "its entries are compacted");
+    cluster.loseSnapshots(true);
+    cluster.start(behind);
+    awaitEvent("sending the snapshot to " + behind);
+
+    NodeLoop follower = cluster.node(behind);
+    follower.met(
+        new Meeting(
+            leaderId(), true, Optional.empty(), Optional.empty(), Founding.Acquaintance.KNOWN));
+    cluster.await(() -> !follower.status().ignored().isEmpty(), "it ignores the leader");
+    cluster.loseSnapshots(false);
+    awaitEvent("to " + behind + " ");
+
+    try (Stream<Path> files = Files.list(cluster.data(behind))) {
+      assertEquals(List.of(), files.filter(it -> it.toString().contains("/snapshot-")).toList());
+    }
   }
 
   @Test
