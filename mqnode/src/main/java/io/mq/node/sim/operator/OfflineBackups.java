@@ -42,8 +42,9 @@ final class OfflineBackups {
       }
     } catch (IOException e) {
       site.trace("op", () -> "gets no backup: " + e.getMessage());
+      // Members that have all lost their id draw another, and a removed one keeps the first.
       boolean mayBeMixed =
-          volumes.stream().anyMatch(volume -> volume.isOfOtherCluster)
+          volumes.stream().anyMatch(volume -> volume.isOfOtherCluster || volume.wasErased)
               || cluster.servers.stream().anyMatch(server -> server.isAmbiguous);
       check(mayBeMixed, OperatorInvariants.WHOLE_BACKUP, e::getMessage);
     }

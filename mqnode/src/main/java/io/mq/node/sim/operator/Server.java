@@ -174,6 +174,7 @@ final class Server extends Machine {
     if (release != Release.WITHOUT_FOUNDING) {
       return data;
     }
+    mounted.wasErased |= data.peers().founding().id() != 0;
     data.peers().admitted(Founding.UNKNOWN);
     data.opened().log().close();
     return super.open(disk, setup, chance);

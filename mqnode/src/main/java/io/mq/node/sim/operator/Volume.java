@@ -16,6 +16,9 @@ final class Volume {
   /** A node has recorded on it that it counts. */
   boolean hasJoined;
 
+  /** An earlier release has erased the id of the founding from it. */
+  boolean wasErased;
+
   /** The number of voters in the last configuration of a node on it. */
   int voters;
 
