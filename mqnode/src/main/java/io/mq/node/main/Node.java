@@ -21,7 +21,6 @@ import io.mq.node.server.http.Limits;
 import io.mq.node.server.http.ListeningPort;
 import io.mq.node.server.http.Route;
 import io.mq.node.server.loop.NodeLoop;
-import io.mq.node.server.loop.StorageLog;
 import io.mq.node.server.peer.PeerIdentity;
 import io.mq.node.server.peer.PeerLinks;
 import io.mq.node.server.sqs.SqsApi;
@@ -240,11 +239,10 @@ final class Node {
     return new NodeLoop(
         config.self(),
         settings,
-        data.opened().restored(),
+        data.opened(),
         data.standing(),
-        data.opened().queues(),
-        parts.log(new StorageLog(data.opened().log(), monitor::forced)),
-        data.opened().snapshots(),
+        parts.log(data.opened().log()),
+        monitor::forced,
         new SecureRandom(),
         this::onReplicaEvent,
         this::onDiskFailure,

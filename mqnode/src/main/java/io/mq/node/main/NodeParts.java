@@ -5,8 +5,8 @@ import io.mq.node.replica.Build;
 import io.mq.node.replica.identity.AdmissionRules;
 import io.mq.node.replica.link.Links;
 import io.mq.node.server.loop.ReplicaPort;
-import io.mq.node.server.loop.WriteAheadLog;
 import io.mq.node.server.tls.NodeTls;
+import io.mq.node.storage.WriteAheadLog;
 import io.mq.node.storage.disk.Disk;
 import java.time.Duration;
 

@@ -200,7 +200,7 @@ final class DiskHealth {
     if (!damaged.isEmpty() && tick >= retryTick) {
       retryTick = tick + RETRY_TICKS;
       if (damaged.values().stream().anyMatch(Damage::isInLog)) {
-        environment.rewriteLog(core.entriesFrom(core.logStart().next()));
+        environment.submit(new LogTask.Rewrite(core.entriesFrom(core.logStart().next())));
       }
       if (!damaged.values().stream().allMatch(Damage::isInLog)) {
         compaction.want();

@@ -3,17 +3,23 @@ package io.mq.node.replica;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.storage.WriteAheadLog;
 import io.mq.shared.id.LogIndex;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
 /** A task for the log writer. Tasks run in the order in which they were submitted. */
 public sealed interface LogTask {
 
-  /** Makes a write durable. */
+  /** Makes a write durable, then has {@link Replica#persisted} called. */
   record Append(Output.Write write) implements LogTask {}
 
-  /** Deletes the log up to a durable snapshot. */
+  /**
+   * Deletes the log up to a durable snapshot.
+   *
+   * @param keepsSuffix whether to keep the later entries; if false, deletes the whole log
+   */
   record StartAfter(SnapshotPoint point, boolean keepsSuffix) implements LogTask {}
 
   /** Writes a damaged log again from the entries in memory. */
@@ -31,6 +37,26 @@ public sealed interface LogTask {
       }
       writes.add(write);
     }
+    return writes;
+  }
+
+  /**
+   * Carries out the first task, or all of the {@link #firstWrites}, and removes them from {@code
+   * waiting} unless that fails.
+   *
+   * @return the writes, which the caller must force; any other task is durable already
+   */
+  static List<Output.Write> carryOutFirst(List<LogTask> waiting, WriteAheadLog log)
+      throws IOException {
+    List<Output.Write> writes = firstWrites(waiting);
+    switch (waiting.getFirst()) {
+      case Append _ -> log.write(writes);
+      case StartAfter(SnapshotPoint point, boolean keepsSuffix) ->
+          log.startAfter(point, keepsSuffix);
+      case Rewrite(List<Entry> entries) -> log.rewrite(entries);
+      case Repaired() -> log.repaired();
+    }
+    waiting.subList(0, Math.max(1, writes.size())).clear();
     return writes;
   }
 

@@ -532,14 +532,14 @@ public final class Replica {
 
     @Override
     public void write(Output.Write write) {
-      environment.write(write);
+      environment.submit(new LogTask.Append(write));
     }
 
     @Override
     public void repaired() {
       if (isDamaged) {
         isDamaged = false;
-        environment.repaired();
+        environment.submit(new LogTask.Repaired());
         environment.observe(new ReplicaEvent.Repaired(core.term(), core.lastIndex()));
       }
     }

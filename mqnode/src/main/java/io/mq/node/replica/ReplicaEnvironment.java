@@ -2,9 +2,6 @@ package io.mq.node.replica;
 
 import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.StoredMessage;
-import io.mq.node.raft.Entry;
-import io.mq.node.raft.Output;
-import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.replica.snapshot.SnapshotPort;
 import io.mq.node.storage.Divergence;
 import io.mq.node.storage.snapshot.KeptEntries;
@@ -20,46 +17,23 @@ import java.util.function.Consumer;
  */
 public interface ReplicaEnvironment {
 
-  /** Makes a write durable after all earlier ones, then has {@link Replica#persisted} called. */
-  void write(Output.Write write);
-
-  /**
-   * Deletes the log on disk up to a durable snapshot, after all earlier writes.
-   *
-   * @param keepsSuffix whether to keep the later entries; if false, deletes the whole log
-   */
-  default void startLogAfter(SnapshotPoint point, boolean keepsSuffix) {
-    throw new IllegalStateException("this replica keeps its whole log");
-  }
+  /** Hands a task to the log writer, which carries it out after all earlier ones. */
+  void submit(LogTask task);
 
   /** Returns whether the disk has space for new messages. */
-  default boolean hasRoom() {
-    return true;
-  }
+  boolean hasRoom();
 
   /** Returns how many bytes of log files a snapshot could free; 0 while the disk has space. */
-  default long reclaimableLogBytes() {
-    return 0;
-  }
-
-  /** Writes a damaged log again, after all earlier writes, from all entries that are in memory. */
-  default void rewriteLog(List<Entry> entries) {}
-
-  /** Records that the disk is repaired, after all earlier writes. */
-  default void repaired() {}
+  long reclaimableLogBytes();
 
   /** Returns what {@link #record} had stored when the node started. */
-  default Optional<Divergence> divergence() {
-    return Optional.empty();
-  }
+  Optional<Divergence> divergence();
 
   /** Durably stores that the queues differ from those of other nodes, or no longer do. */
-  default void record(Optional<Divergence> divergence) {}
+  void record(Optional<Divergence> divergence);
 
   /** Returns the service that takes, sends and receives snapshots. */
-  default SnapshotPort snapshots() {
-    return SnapshotPort.NONE;
-  }
+  SnapshotPort snapshots();
 
   /**
    * Reads the bodies of messages whose log entries are no longer in memory.
@@ -67,14 +41,10 @@ public interface ReplicaEnvironment {
    * @param whenRead called on the replica's thread later, never during the call; with an empty list
    *     if a damaged file was not repaired in time
    */
-  default void readMessages(List<BodyRef> bodies, Consumer<List<StoredMessage>> whenRead) {
-    throw new IllegalStateException("this replica keeps its whole log");
-  }
+  void readMessages(List<BodyRef> bodies, Consumer<List<StoredMessage>> whenRead);
 
   /** Returns the entries that a snapshot has kept. The caller closes the view. */
-  default KeptEntries.View keptEntries() {
-    throw new IllegalStateException("this replica keeps its whole log");
-  }
+  KeptEntries.View keptEntries();
 
   /** Sends or drops a message. */
   void send(NodeId to, ByteBuffer message);

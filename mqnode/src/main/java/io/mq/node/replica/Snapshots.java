@@ -90,7 +90,7 @@ final class Snapshots {
   void installed(SnapshotPoint point) {
     SnapshotEvent.Received received = offered.orElseThrow();
     compaction.installed(point.index(), received.state().diskBytes());
-    environment.startLogAfter(point, false);
+    environment.submit(new LogTask.StartAfter(point, false));
     environment.observe(new ReplicaEvent.SnapshotInstalled(received.from(), point));
   }
 
@@ -98,7 +98,7 @@ final class Snapshots {
     switch (event) {
       case SnapshotEvent.Taken(LogIndex index, boolean leavesSparse) -> {
         if (compaction.finished(index, leavesSparse, tick)) {
-          environment.startLogAfter(core.snapshotPoint(index), true);
+          environment.submit(new LogTask.StartAfter(core.snapshotPoint(index), true));
           compactLog();
           environment.observe(new ReplicaEvent.SnapshotTaken(index));
         }

@@ -8,7 +8,6 @@ import io.mq.node.storage.LogRefusedException.Reason;
 import io.mq.node.storage.disk.Disk;
 import io.mq.node.storage.disk.DiskFullException;
 import io.mq.shared.id.LogIndex;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -46,7 +45,7 @@ import java.util.Optional;
  *
  * <p>Thread rule: used by one thread at a time, the writer. The {@link Scrubber} may run beside it.
  */
-public final class SegmentedLog implements Closeable {
+public final class SegmentedLog implements WriteAheadLog {
 
   private static final long MAX_BATCH_BYTES = 512 << 20;
 
@@ -175,6 +174,7 @@ public final class SegmentedLog implements Closeable {
    * Returns false when the disk is nearly full, well before writes fail with {@link
    * DiskFullException}.
    */
+  @Override
   public boolean hasRoom() throws IOException {
     return disk.usableBytes() >= minFreeBytes() && disk.canCreateFiles();
   }
@@ -185,6 +185,7 @@ public final class SegmentedLog implements Closeable {
   }
 
   /** Returns how much disk space would become free if the whole log were deleted. */
+  @Override
   public long reclaimableBytes() {
     long bytes = segments.files().stream().mapToLong(StoredFile::sizeBytes).sum();
     return Math.max(0, bytes - settings.growBytes());
@@ -217,6 +218,7 @@ public final class SegmentedLog implements Closeable {
    * @throws IllegalArgumentException if the entries do not continue the log; nothing was written
    * @throws IllegalStateException if the previous batch has not been forced
    */
+  @Override
   public void write(List<Output.Write> writes) throws IOException {
     checkContiguous(writes);
     List<Output.Write> part = new ArrayList<>();
@@ -268,6 +270,7 @@ public final class SegmentedLog implements Closeable {
    * @param keepsSuffix as for {@link #writeMark}
    * @throws DiskFullException if there is no room for the mark; nothing has changed
    */
+  @Override
   public void startAfter(SnapshotPoint mark, boolean keepsSuffix) throws IOException {
     writeMark(mark, keepsSuffix);
     force();
@@ -406,6 +409,7 @@ public final class SegmentedLog implements Closeable {
    *
    * @param known the entries in memory after all writes so far, which must have been forced
    */
+  @Override
   public void rewrite(List<Entry> known) throws IOException {
     checkUsable();
     if (unforced) {
@@ -461,6 +465,7 @@ public final class SegmentedLog implements Closeable {
   }
 
   /** Durably records that the log has everything again that it had lost. */
+  @Override
   public void repaired() throws IOException {
     end.repaired();
     RepairMarker.remove(disk);
@@ -472,6 +477,7 @@ public final class SegmentedLog implements Closeable {
    * @throws LogFailedException if this or an earlier operation failed; the node must stop, because
    *     a later force could succeed without the data (lesson 14)
    */
+  @Override
   public void force() throws IOException {
     checkUsable();
     if (!unforced) {
@@ -493,6 +499,7 @@ public final class SegmentedLog implements Closeable {
    *
    * @throws IllegalStateException if the last batch has not been forced
    */
+  @Override
   public void sealIdle() throws IOException {
     checkUsable();
     if (unforced) {

@@ -18,7 +18,6 @@ import io.mq.node.replica.identity.Decision;
 import io.mq.node.replica.link.Links;
 import io.mq.node.replica.link.SnapshotLinks;
 import io.mq.node.server.loop.NodeLoop;
-import io.mq.node.server.loop.StorageLog;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogSettings;
 import io.mq.node.storage.disk.Disk;
@@ -75,11 +74,10 @@ public final class CrashedNode implements AutoCloseable {
         new NodeLoop(
             SELF,
             ReplicaSettings.of(RaftTiming.settings(NodeTiming.DEFAULT, 1 << 20)),
-            data.opened().restored(),
+            data.opened(),
             data.standing(),
-            data.opened().queues(),
-            new StorageLog(data.opened().log(), _ -> {}),
-            data.opened().snapshots(),
+            data.opened().log(),
+            _ -> {},
             new SecureRandom(),
             event -> {
               if (event instanceof ReplicaEvent.Decided(Decision decision)) {
@@ -93,7 +91,7 @@ public final class CrashedNode implements AutoCloseable {
     recorder.complete(introductions);
     loop.onThreadDeath((_, cause) -> failure.completeExceptionally(cause));
     Links none = (_, _) -> {};
-    loop.start(none, SnapshotLinks.over(none));
+    loop.start(none, SnapshotLinks.over(none), System::nanoTime);
   }
 
   /** Takes "check", or "sound" or "unsynced" and then a folder and the steps to run in it. */

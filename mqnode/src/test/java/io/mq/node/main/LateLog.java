@@ -1,8 +1,9 @@
 package io.mq.node.main;
 
+import io.mq.node.raft.Entry;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.SnapshotPoint;
-import io.mq.node.server.loop.WriteAheadLog;
+import io.mq.node.storage.WriteAheadLog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,8 +56,21 @@ final class LateLog implements WriteAheadLog {
   }
 
   @Override
-  public void idle() throws IOException {
-    log.idle();
+  public void rewrite(List<Entry> entries) {}
+
+  @Override
+  public boolean hasRoom() {
+    return true;
+  }
+
+  @Override
+  public long reclaimableBytes() {
+    return 0;
+  }
+
+  @Override
+  public void sealIdle() throws IOException {
+    log.sealIdle();
   }
 
   @Override

@@ -26,7 +26,7 @@ import io.mq.node.replica.link.Links;
 import io.mq.node.replica.snapshot.Backup;
 import io.mq.node.replica.snapshot.LogExcerpt;
 import io.mq.node.server.loop.ReplicaPort;
-import io.mq.node.server.loop.WriteAheadLog;
+import io.mq.node.storage.WriteAheadLog;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;

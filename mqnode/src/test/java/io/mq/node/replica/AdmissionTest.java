@@ -25,7 +25,6 @@ import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Formats;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,17 +49,11 @@ class AdmissionTest {
   private long written;
   private int names;
 
-  private final class Environment implements ReplicaEnvironment {
+  private final class Environment extends BareEnvironment {
     @Override
     public void write(Output.Write write) {
       written = write.sequence();
     }
-
-    @Override
-    public void send(NodeId to, ByteBuffer message) {}
-
-    @Override
-    public void observe(ReplicaEvent event) {}
   }
 
   @Test

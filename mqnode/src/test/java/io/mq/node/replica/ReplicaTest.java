@@ -18,7 +18,6 @@ import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
 import io.mq.shared.wire.ErrorCode;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,18 +38,12 @@ class ReplicaTest {
   private long forced;
 
   /** Drops all messages. Writes are durable at once. */
-  private final class Environment implements ReplicaEnvironment {
+  private final class Environment extends BareEnvironment {
     @Override
     public void write(Output.Write write) {
       forced = write.sequence();
       writtenEntries.add(write.entries().size());
     }
-
-    @Override
-    public void send(NodeId to, ByteBuffer message) {}
-
-    @Override
-    public void observe(ReplicaEvent event) {}
   }
 
   @BeforeEach

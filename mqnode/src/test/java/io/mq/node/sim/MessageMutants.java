@@ -9,11 +9,9 @@ import io.mq.node.raft.Message.PreVoteReply;
 import io.mq.node.raft.Message.VoteReply;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.RaftSettings;
-import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.replica.LogTask;
 import io.mq.node.replica.ReplicaEnvironment;
-import io.mq.node.replica.ReplicaEvent;
 import io.mq.node.replica.codec.MessageCodec;
-import io.mq.node.replica.snapshot.SnapshotPort;
 import io.mq.node.sim.machine.Assembly;
 import io.mq.node.sim.plan.Profile;
 import io.mq.shared.id.LogIndex;
@@ -212,20 +210,13 @@ final class MessageMutants {
     @Override
     public ReplicaEnvironment environment(
         NodeId self, ReplicaEnvironment environment, LongConsumer persisted) {
-      return new ReplicaEnvironment() {
+      return new WrappedEnvironment(environment) {
         @Override
-        public void write(Output.Write handedOut) {
-          environment.write(write.change(handedOut, persisted));
-        }
-
-        @Override
-        public void startLogAfter(SnapshotPoint point, boolean keepsSuffix) {
-          environment.startLogAfter(point, keepsSuffix);
-        }
-
-        @Override
-        public SnapshotPort snapshots() {
-          return environment.snapshots();
+        public void submit(LogTask task) {
+          environment.submit(
+              task instanceof LogTask.Append(Output.Write handedOut)
+                  ? new LogTask.Append(write.change(handedOut, persisted))
+                  : task);
         }
 
         @Override
@@ -236,11 +227,6 @@ final class MessageMutants {
           } catch (MessageCodec.UnreadableException e) {
             environment.send(to, bytes);
           }
-        }
-
-        @Override
-        public void observe(ReplicaEvent event) {
-          environment.observe(event);
         }
       };
     }

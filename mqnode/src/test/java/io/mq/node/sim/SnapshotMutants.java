@@ -9,10 +9,9 @@ import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.StoredMessage;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Entry;
-import io.mq.node.raft.Output;
 import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.replica.LogTask;
 import io.mq.node.replica.ReplicaEnvironment;
-import io.mq.node.replica.ReplicaEvent;
 import io.mq.node.replica.codec.MessageCodec.UnreadableException;
 import io.mq.node.replica.codec.SnapshotCodec;
 import io.mq.node.replica.codec.SnapshotMessage;
@@ -26,11 +25,8 @@ import io.mq.node.sim.clients.LeaseClient;
 import io.mq.node.sim.machine.Assembly;
 import io.mq.node.sim.plan.Profile;
 import io.mq.node.storage.disk.Disk;
-import io.mq.node.storage.disk.DiskFile;
-import io.mq.node.storage.disk.ForwardingDisk;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -130,49 +126,6 @@ final class SnapshotMutants {
     @Override
     public boolean takesSnapshots() {
       return true;
-    }
-  }
-
-  static class WrappedEnvironment implements ReplicaEnvironment {
-    final ReplicaEnvironment environment;
-
-    WrappedEnvironment(ReplicaEnvironment environment) {
-      this.environment = environment;
-    }
-
-    @Override
-    public void write(Output.Write write) {
-      environment.write(write);
-    }
-
-    @Override
-    public void startLogAfter(SnapshotPoint point, boolean keepsSuffix) {
-      environment.startLogAfter(point, keepsSuffix);
-    }
-
-    @Override
-    public SnapshotPort snapshots() {
-      return environment.snapshots();
-    }
-
-    @Override
-    public void readMessages(List<BodyRef> bodies, Consumer<List<StoredMessage>> whenRead) {
-      environment.readMessages(bodies, whenRead);
-    }
-
-    @Override
-    public void send(NodeId to, ByteBuffer message) {
-      environment.send(to, message);
-    }
-
-    @Override
-    public void rewriteLog(List<Entry> entries) {
-      environment.rewriteLog(entries);
-    }
-
-    @Override
-    public void observe(ReplicaEvent event) {
-      environment.observe(event);
     }
   }
 
@@ -313,9 +266,9 @@ final class SnapshotMutants {
         NodeId self, ReplicaEnvironment environment, LongConsumer persisted) {
       return new WrappedEnvironment(environment) {
         @Override
-        public void startLogAfter(SnapshotPoint point, boolean keepsSuffix) {
-          if (!keepsSuffix) {
-            environment.startLogAfter(point, false);
+        public void submit(LogTask task) {
+          if (!(task instanceof LogTask.StartAfter start && start.keepsSuffix())) {
+            environment.submit(task);
           }
         }
 
@@ -324,7 +277,7 @@ final class SnapshotMutants {
           return new WrappedPort(environment.snapshots()) {
             @Override
             public void take(SnapshotPoint point, FrozenState state, List<Entry> entries) {
-              environment.startLogAfter(point, true);
+              environment.submit(new LogTask.StartAfter(point, true));
               port.take(point, state, entries);
             }
           };
@@ -342,18 +295,7 @@ final class SnapshotMutants {
 
     @Override
     public Disk disk(Disk disk) {
-      return new ForwardingDisk(disk) {
-        @Override
-        public DiskFile create(String name) throws IOException {
-          DiskFile file = super.create(name);
-          return !name.startsWith(prefix)
-              ? file
-              : new ForwardingFile(file) {
-                @Override
-                public void force() {}
-              };
-        }
-      };
+      return StorageMutants.unforced(disk, prefix);
     }
   }
 
@@ -369,8 +311,11 @@ final class SnapshotMutants {
         NodeId self, ReplicaEnvironment environment, LongConsumer persisted) {
       return new WrappedEnvironment(environment) {
         @Override
-        public void startLogAfter(SnapshotPoint point, boolean keepsSuffix) {
-          environment.startLogAfter(point, keeps.apply(keepsSuffix));
+        public void submit(LogTask task) {
+          environment.submit(
+              task instanceof LogTask.StartAfter start
+                  ? new LogTask.StartAfter(start.point(), keeps.apply(start.keepsSuffix()))
+                  : task);
         }
       };
     }

@@ -113,6 +113,22 @@ final class StorageMutants {
             });
   }
 
+  /** Returns a disk that never forces the new files with this prefix. */
+  static Disk unforced(Disk disk, String prefix) {
+    return new ForwardingDisk(disk) {
+      @Override
+      public DiskFile create(String name) throws IOException {
+        DiskFile file = super.create(name);
+        return !name.startsWith(prefix)
+            ? file
+            : new ForwardingFile(file) {
+              @Override
+              public void force() {}
+            };
+      }
+    };
+  }
+
   private static final class DoesNotSync extends Assembly {
     private final String prefix;
 
@@ -122,18 +138,7 @@ final class StorageMutants {
 
     @Override
     public Disk disk(Disk disk) {
-      return new ForwardingDisk(disk) {
-        @Override
-        public DiskFile create(String name) throws IOException {
-          DiskFile file = super.create(name);
-          return !name.startsWith(prefix)
-              ? file
-              : new ForwardingFile(file) {
-                @Override
-                public void force() {}
-              };
-        }
-      };
+      return unforced(disk, prefix);
     }
   }
 
@@ -142,7 +147,7 @@ final class StorageMutants {
     @Override
     public ReplicaEnvironment environment(
         NodeId self, ReplicaEnvironment real, LongConsumer persisted) {
-      return new SnapshotMutants.WrappedEnvironment(real) {
+      return new WrappedEnvironment(real) {
         private Optional<ReplicaEvent> joined = Optional.empty();
 
         @Override

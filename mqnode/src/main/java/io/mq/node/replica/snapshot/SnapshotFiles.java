@@ -26,6 +26,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Reads and writes queue states as snapshot files. Blocks on the disk. */
 public final class SnapshotFiles {
@@ -34,7 +35,7 @@ public final class SnapshotFiles {
   public static final int REREAD_MILLIS = 100;
 
   /** Number of such attempts. */
-  public static final int MAX_READS = 100;
+  static final int MAX_READS = 100;
 
   private static final int PIECE_BYTES = 64 << 10;
 
@@ -120,6 +121,39 @@ public final class SnapshotFiles {
       read.add(messageIn(kept.read(ref.index()), ref));
     }
     return read;
+  }
+
+  /**
+   * Reads messages and closes {@code kept}. Waits for the repair of a damaged file.
+   *
+   * @param later runs the next attempt after {@link #REREAD_MILLIS}
+   * @param whenRead gets an empty list if the repair takes too long
+   */
+  public static void readMessages(
+      KeptEntries.View kept,
+      List<BodyRef> refs,
+      Consumer<Runnable> later,
+      Consumer<List<StoredMessage>> whenRead) {
+    readMessages(kept, refs, later, whenRead, 1);
+  }
+
+  private static void readMessages(
+      KeptEntries.View kept,
+      List<BodyRef> refs,
+      Consumer<Runnable> later,
+      Consumer<List<StoredMessage>> whenRead,
+      int attempt) {
+    List<StoredMessage> read = List.of();
+    try {
+      read = readMessages(kept, refs);
+    } catch (KeptDamagedException e) {
+      if (attempt < MAX_READS) {
+        later.accept(() -> readMessages(kept, refs, later, whenRead, attempt + 1));
+        return;
+      }
+    }
+    kept.close();
+    whenRead.accept(read);
   }
 
   /** Returns a message in the entry of its put. */

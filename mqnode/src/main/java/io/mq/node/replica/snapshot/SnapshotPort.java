@@ -15,26 +15,6 @@ import java.util.List;
  */
 public interface SnapshotPort {
 
-  /** For replicas without snapshots. */
-  SnapshotPort NONE =
-      new SnapshotPort() {
-        @Override
-        public void take(SnapshotPoint point, FrozenState state, List<Entry> entries) {
-          throw new IllegalStateException("this replica cannot store snapshots");
-        }
-
-        @Override
-        public void send(NodeId to, Term term) {
-          throw new IllegalStateException("this replica has no snapshot to send");
-        }
-
-        @Override
-        public void stopSending() {}
-
-        @Override
-        public void received(NodeId from, ByteBuffer message) {}
-      };
-
   /**
    * Takes a snapshot. Reports {@code Taken}, {@code NotTaken} or {@code Postponed}.
    *
@@ -52,8 +32,8 @@ public interface SnapshotPort {
   void received(NodeId from, ByteBuffer message);
 
   /** Sends or drops a message about disks. */
-  default void tell(NodeId to, RepairMessage message) {}
+  void tell(NodeId to, RepairMessage message);
 
   /** Sets the peers that can send the entries of damaged files. */
-  default void repairFrom(List<NodeId> peers) {}
+  void repairFrom(List<NodeId> peers);
 }

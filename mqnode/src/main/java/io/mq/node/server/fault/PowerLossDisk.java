@@ -2,6 +2,7 @@ package io.mq.node.server.fault;
 
 import io.mq.node.storage.disk.Disk;
 import io.mq.node.storage.disk.DiskFile;
+import io.mq.node.storage.disk.ForwardingDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ import java.util.concurrent.locks.LockSupport;
  * <p>Thread rule: as for the wrapped disk. {@link #dropUnsynced} may be called by any thread; later
  * operations by any thread block forever.
  */
-public final class PowerLossDisk implements Disk {
+public final class PowerLossDisk extends ForwardingDisk {
 
   /** A directory change that is not durable yet. */
   private sealed interface Change {
@@ -37,6 +38,7 @@ public final class PowerLossDisk implements Disk {
 
   /** Wraps {@code disk}. */
   public PowerLossDisk(Disk disk) {
+    super(disk);
     this.disk = disk;
   }
 
@@ -61,11 +63,6 @@ public final class PowerLossDisk implements Disk {
       changes.clear();
     }
     return bytes;
-  }
-
-  @Override
-  public List<String> list() throws IOException {
-    return disk.list();
   }
 
   @Override
@@ -158,16 +155,6 @@ public final class PowerLossDisk implements Disk {
       }
     }
     throw blockForever();
-  }
-
-  @Override
-  public boolean canCreateFiles() throws IOException {
-    return disk.canCreateFiles();
-  }
-
-  @Override
-  public long usableBytes() throws IOException {
-    return disk.usableBytes();
   }
 
   /** After a power failure no operation may complete or report a result. */
@@ -266,24 +253,15 @@ public final class PowerLossDisk implements Disk {
     }
   }
 
-  private final class TrackedFile implements DiskFile {
+  private final class TrackedFile extends ForwardingFile {
 
     private final DiskFile file;
     private final Unforced unforced;
 
     TrackedFile(DiskFile file, Unforced unforced) {
+      super(file);
       this.file = file;
       this.unforced = unforced;
-    }
-
-    @Override
-    public long size() throws IOException {
-      return file.size();
-    }
-
-    @Override
-    public int read(long position, ByteBuffer target) throws IOException {
-      return file.read(position, target);
     }
 
     @Override

@@ -3,10 +3,10 @@ package io.mq.node.server.loop;
 import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.StoredMessage;
 import io.mq.node.replica.snapshot.SnapshotFiles;
-import io.mq.node.storage.snapshot.KeptDamagedException;
 import io.mq.node.storage.snapshot.KeptEntries;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +20,7 @@ final class BodyReader {
 
   private final KeptEntries entries;
   private final ExecutorService thread;
+  private final Executor delayed;
   private volatile Thread.UncaughtExceptionHandler onThreadDeath;
   private volatile boolean isClosed;
 
@@ -33,6 +34,9 @@ final class BodyReader {
               created.setUncaughtExceptionHandler(onThreadDeath);
               return created;
             });
+    this.delayed =
+        CompletableFuture.delayedExecutor(
+            SnapshotFiles.REREAD_MILLIS, TimeUnit.MILLISECONDS, thread);
   }
 
   /** Starts the thread now, because the host may refuse one later. */
@@ -51,32 +55,20 @@ final class BodyReader {
    */
   void read(List<BodyRef> bodies, Consumer<List<StoredMessage>> whenRead) {
     KeptEntries.View kept = entries.view();
-    thread.execute(() -> read(kept, bodies, whenRead, 1));
+    // Other reads go on meanwhile.
+    Consumer<Runnable> later = read -> run(delayed, kept, read);
+    run(thread, kept, () -> SnapshotFiles.readMessages(kept, bodies, later, whenRead));
   }
 
-  private void read(
-      KeptEntries.View kept,
-      List<BodyRef> bodies,
-      Consumer<List<StoredMessage>> whenRead,
-      int attempt) {
-    if (isClosed) {
-      kept.close();
-      return;
-    }
-    List<StoredMessage> read = List.of();
-    try {
-      read = SnapshotFiles.readMessages(kept, bodies);
-    } catch (KeptDamagedException e) {
-      if (attempt < SnapshotFiles.MAX_READS) {
-        // Other reads go on meanwhile.
-        CompletableFuture.delayedExecutor(
-                SnapshotFiles.REREAD_MILLIS, TimeUnit.MILLISECONDS, thread)
-            .execute(() -> read(kept, bodies, whenRead, attempt + 1));
-        return;
-      }
-    }
-    kept.close();
-    whenRead.accept(read);
+  private void run(Executor executor, KeptEntries.View kept, Runnable read) {
+    executor.execute(
+        () -> {
+          if (isClosed) {
+            kept.close();
+          } else {
+            read.run();
+          }
+        });
   }
 
   /** Finishes the current read and drops the others. */

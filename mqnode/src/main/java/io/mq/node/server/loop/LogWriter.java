@@ -1,9 +1,8 @@
 package io.mq.node.server.loop;
 
-import io.mq.node.raft.Entry;
 import io.mq.node.raft.Output;
-import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.replica.LogTask;
+import io.mq.node.storage.WriteAheadLog;
 import io.mq.node.storage.disk.DiskFullException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -30,6 +29,7 @@ final class LogWriter implements AutoCloseable {
   private static final long FULL_DISK_RETRY_MILLIS = 100;
 
   private final WriteAheadLog log;
+  private final LongConsumer onForced;
   private final LongConsumer onPersisted;
   private final Consumer<IOException> onFailure;
   private final Mailbox<LogTask> waiting = new Mailbox<>(MAX_WAITING);
@@ -42,13 +42,19 @@ final class LogWriter implements AutoCloseable {
   /**
    * Creates the writer without starting its thread.
    *
+   * @param onForced receives the nanoseconds that each fsync of writes took
    * @param onPersisted receives the sequence number of the last durable write, on the writer's
    *     thread
    * @param onFailure receives the first failure, on the writer's thread, which then stops
    */
   LogWriter(
-      String name, WriteAheadLog log, LongConsumer onPersisted, Consumer<IOException> onFailure) {
+      String name,
+      WriteAheadLog log,
+      LongConsumer onForced,
+      LongConsumer onPersisted,
+      Consumer<IOException> onFailure) {
     this.log = log;
+    this.onForced = onForced;
     this.onPersisted = onPersisted;
     this.onFailure = onFailure;
     this.diskCheckedNanos = System.nanoTime() - TimeUnit.SECONDS.toNanos(1);
@@ -73,27 +79,8 @@ final class LogWriter implements AutoCloseable {
     thread.start();
   }
 
-  /** Submits a write. Blocks while the queue is full. */
-  void submit(Output.Write write) {
-    submit(new LogTask.Append(write));
-  }
-
-  /** Deletes the log up to a durable snapshot, after all earlier writes. */
-  void startAfter(SnapshotPoint point, boolean keepsSuffix) {
-    submit(new LogTask.StartAfter(point, keepsSuffix));
-  }
-
-  /** Writes a damaged log again, after all earlier writes. */
-  void rewrite(List<Entry> entries) {
-    submit(new LogTask.Rewrite(entries));
-  }
-
-  /** Records that the disk is repaired, after all earlier writes. */
-  void repaired() {
-    submit(new LogTask.Repaired());
-  }
-
-  private void submit(LogTask task) {
+  /** Submits a task. Blocks while the queue is full. */
+  void submit(LogTask task) {
     try {
       while (!waiting.offer(task)) {
         if (!thread.isAlive()) {
@@ -133,7 +120,7 @@ final class LogWriter implements AutoCloseable {
             return;
           }
           if (!idle) {
-            log.idle();
+            log.sealIdle();
             idle = true;
           }
           continue;
@@ -163,7 +150,13 @@ final class LogWriter implements AutoCloseable {
   private void carryOut(List<LogTask> tasks) throws IOException, InterruptedException {
     while (!tasks.isEmpty()) {
       try {
-        tasks.subList(0, carryOutFirst(tasks)).clear();
+        List<Output.Write> batch = LogTask.carryOutFirst(tasks, log);
+        if (!batch.isEmpty()) {
+          long startNanos = System.nanoTime();
+          log.force();
+          onForced.accept(System.nanoTime() - startNanos);
+          onPersisted.accept(batch.getLast().sequence());
+        }
       } catch (DiskFullException e) {
         if (closing) {
           throw e;
@@ -171,24 +164,6 @@ final class LogWriter implements AutoCloseable {
         awaitRoom(tasks);
       }
     }
-  }
-
-  /** Runs the first task, or all writes up to the next other task. Returns the number of tasks. */
-  private int carryOutFirst(List<LogTask> tasks) throws IOException {
-    switch (tasks.getFirst()) {
-      case LogTask.Append _ -> {
-        List<Output.Write> batch = LogTask.firstWrites(tasks);
-        log.write(batch);
-        log.force();
-        onPersisted.accept(batch.getLast().sequence());
-        return batch.size();
-      }
-      case LogTask.StartAfter(SnapshotPoint point, boolean keepsSuffix) ->
-          log.startAfter(point, keepsSuffix);
-      case LogTask.Rewrite(List<Entry> entries) -> log.rewrite(entries);
-      case LogTask.Repaired() -> log.repaired();
-    }
-    return 1;
   }
 
   /**

@@ -1,18 +1,20 @@
 package io.mq.node.server.loop;
 
-import io.mq.node.queue.QueueState;
+import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Query;
+import io.mq.node.queue.command.StoredMessage;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.RaftStatus;
 import io.mq.node.raft.RaftStatus.RoleName;
-import io.mq.node.raft.Restored;
 import io.mq.node.raft.Rules;
 import io.mq.node.replica.AdminOutcome;
 import io.mq.node.replica.Answer;
 import io.mq.node.replica.AnswerMemory;
+import io.mq.node.replica.LogTask;
 import io.mq.node.replica.MemberChange;
 import io.mq.node.replica.Replica;
+import io.mq.node.replica.ReplicaEnvironment;
 import io.mq.node.replica.ReplicaEvent;
 import io.mq.node.replica.ReplicaSettings;
 import io.mq.node.replica.ReplicaStatus;
@@ -26,8 +28,13 @@ import io.mq.node.replica.link.LinkEvents;
 import io.mq.node.replica.link.Links;
 import io.mq.node.replica.link.SnapshotLinks;
 import io.mq.node.replica.snapshot.Backup;
+import io.mq.node.replica.snapshot.DiskRecovery;
 import io.mq.node.replica.snapshot.LogExcerpt;
+import io.mq.node.replica.snapshot.SnapshotPort;
 import io.mq.node.replica.snapshot.SnapshotWorker;
+import io.mq.node.storage.Divergence;
+import io.mq.node.storage.WriteAheadLog;
+import io.mq.node.storage.snapshot.KeptEntries;
 import io.mq.node.storage.snapshot.SnapshotStore;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
@@ -42,6 +49,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
@@ -79,8 +87,12 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
   private final SnapshotThread snapshots;
   private final BodyReader bodies;
   private final Thread thread;
-  private final LoopEnvironment environment;
-  private LongSupplier clock = System::nanoTime;
+  private final SnapshotStore store;
+  private final Consumer<ReplicaEvent> observer;
+  private final Consumer<IOException> onDiskFailure;
+  private volatile Links links = (to, message) -> {};
+  private volatile SnapshotLinks snapshotLinks = SnapshotLinks.over(links);
+  private LongSupplier clock;
   private long nextTick;
   private long reported;
   private int lingeringBatches;
@@ -93,8 +105,9 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
   /**
    * Creates the event loop without starting its threads.
    *
-   * @param queues the state of the newest snapshot
-   * @param log closed by {@link #close}
+   * @param opened what the node found on its disk
+   * @param log that of {@code opened}, which tests may wrap; closed by {@link #close}
+   * @param onForced receives the nanoseconds that each fsync of writes took
    * @param observer receives events on the event loop's thread
    * @param onDiskFailure receives the first disk error, after which the node must stop (lesson 14)
    * @param rules the rules of the Raft core, which tests may break
@@ -102,32 +115,37 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
   public NodeLoop(
       NodeId self,
       ReplicaSettings settings,
-      Restored restored,
+      DiskRecovery.Opened opened,
       Standing standing,
-      QueueState queues,
       WriteAheadLog log,
-      SnapshotStore snapshots,
+      LongConsumer onForced,
       RandomGenerator random,
       Consumer<ReplicaEvent> observer,
       Consumer<IOException> onDiskFailure,
       Rules rules) {
     this.tickNanos = TimeUnit.MILLISECONDS.toNanos(settings.raft().tickMillis());
-    this.writer = new LogWriter(self.toString(), log, this::onPersisted, onDiskFailure);
-    this.environment =
-        new LoopEnvironment(writer, snapshots, observer, onDiskFailure, this::postSurely);
+    this.store = opened.snapshots();
+    this.observer = observer;
+    this.onDiskFailure = onDiskFailure;
+    this.writer = new LogWriter(self.toString(), log, onForced, this::onPersisted, onDiskFailure);
     this.replica =
-        new Replica(self, settings, restored, standing, queues, random, environment, rules);
+        new Replica(
+            self,
+            settings,
+            opened.restored(),
+            standing,
+            opened.queues(),
+            random,
+            new Environment(),
+            rules);
     SnapshotLinks currentLinks =
         new SnapshotLinks(
-            (to, piece) -> environment.snapshotLinks.pieces().send(to, piece),
-            (to, answer) -> environment.snapshotLinks.answers().send(to, answer));
+            (to, piece) -> snapshotLinks.pieces().send(to, piece),
+            (to, answer) -> snapshotLinks.answers().send(to, answer));
     SnapshotWorker worker =
-        new SnapshotWorker(
-            snapshots, currentLinks, event -> postSurely(() -> replica.handle(event)));
+        new SnapshotWorker(store, currentLinks, event -> postSurely(() -> replica.handle(event)));
     this.snapshots = new SnapshotThread(self.toString(), worker, onDiskFailure);
-    this.environment.snapshots = this.snapshots;
-    this.bodies = new BodyReader(self.toString(), snapshots.kept());
-    this.environment.bodies = bodies;
+    this.bodies = new BodyReader(self.toString(), store.kept());
     this.status = replica.status();
     this.thread = Thread.ofPlatform().name(self + "-loop").unstarted(this::run);
   }
@@ -140,19 +158,14 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
     bodies.onThreadDeath(handler);
   }
 
-  /** Starts all threads. */
-  public void start(Links links, SnapshotLinks snapshotLinks) {
-    start(links, snapshotLinks, System::nanoTime);
-  }
-
   /**
    * Starts all threads.
    *
    * @param nanoClock the clock for all timers, which may jump
    */
   public void start(Links links, SnapshotLinks snapshotLinks, LongSupplier nanoClock) {
-    environment.links = links;
-    environment.snapshotLinks = snapshotLinks;
+    this.links = links;
+    this.snapshotLinks = snapshotLinks;
     clock = nanoClock;
     writer.start();
     snapshots.start();
@@ -465,6 +478,63 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Connects the replica to the other threads and to its peers. */
+  private final class Environment implements ReplicaEnvironment {
+    @Override
+    public void submit(LogTask task) {
+      writer.submit(task);
+    }
+
+    @Override
+    public boolean hasRoom() {
+      return writer.hasRoom();
+    }
+
+    @Override
+    public long reclaimableLogBytes() {
+      return writer.reclaimableBytes();
+    }
+
+    @Override
+    public Optional<Divergence> divergence() {
+      return store.divergence();
+    }
+
+    @Override
+    public void record(Optional<Divergence> divergence) {
+      try {
+        store.record(divergence);
+      } catch (IOException e) {
+        onDiskFailure.accept(e);
+      }
+    }
+
+    @Override
+    public SnapshotPort snapshots() {
+      return snapshots;
+    }
+
+    @Override
+    public void readMessages(List<BodyRef> refs, Consumer<List<StoredMessage>> whenRead) {
+      bodies.read(refs, read -> postSurely(() -> whenRead.accept(read)));
+    }
+
+    @Override
+    public KeptEntries.View keptEntries() {
+      return store.kept().view();
+    }
+
+    @Override
+    public void send(NodeId to, ByteBuffer message) {
+      links.send(to, message);
+    }
+
+    @Override
+    public void observe(ReplicaEvent event) {
+      observer.accept(event);
     }
   }
 }

@@ -4,12 +4,10 @@ import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.StoredMessage;
-import io.mq.node.raft.Entry;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.RaftCore;
 import io.mq.node.raft.RaftStatus;
 import io.mq.node.raft.Restored;
-import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.replica.Answer;
 import io.mq.node.replica.AnswerMemory;
 import io.mq.node.replica.Build;
@@ -351,33 +349,17 @@ public final class SimProcess implements ReplicaEnvironment, Admission.Host, Rec
     }
   }
 
-  private void submit(LogTask task) {
+  @Override
+  public void submit(LogTask task) {
+    if (task instanceof LogTask.Append(Output.Write write)) {
+      unforced.addLast(new long[] {write.sequence(), ticks, world.scheduler.cause()});
+    } else if (task instanceof LogTask.StartAfter start && !start.keepsSuffix()) {
+      world.counters.installations++;
+    }
     if (up) {
       machine.submits(task);
       writer.submit(task);
     }
-  }
-
-  @Override
-  public void write(Output.Write write) {
-    unforced.addLast(new long[] {write.sequence(), ticks, world.scheduler.cause()});
-    submit(new LogTask.Append(write));
-  }
-
-  @Override
-  public void startLogAfter(SnapshotPoint point, boolean keepsSuffix) {
-    world.counters.installations += keepsSuffix ? 0 : 1;
-    submit(new LogTask.StartAfter(point, keepsSuffix));
-  }
-
-  @Override
-  public void repaired() {
-    submit(new LogTask.Repaired());
-  }
-
-  @Override
-  public void rewriteLog(List<Entry> entries) {
-    submit(new LogTask.Rewrite(entries));
   }
 
   @Override
@@ -418,7 +400,7 @@ public final class SimProcess implements ReplicaEnvironment, Admission.Host, Rec
 
   @Override
   public KeptEntries.View keptEntries() {
-    return snapshotting.keptEntries();
+    return data.opened().snapshots().kept().view();
   }
 
   private void handle(SnapshotEvent event) {

@@ -15,7 +15,6 @@ import io.mq.node.replica.snapshot.SnapshotPort;
 import io.mq.node.replica.snapshot.SnapshotWorker;
 import io.mq.node.sim.engine.InvariantViolation;
 import io.mq.node.sim.engine.Scheduler;
-import io.mq.node.storage.snapshot.KeptDamagedException;
 import io.mq.node.storage.snapshot.KeptEntries;
 import io.mq.node.storage.snapshot.SnapshotStore;
 import io.mq.shared.id.NodeId;
@@ -115,38 +114,17 @@ final class SimSnapshots implements SnapshotPort {
     worker.repairFrom(peers);
   }
 
-  KeptEntries.View keptEntries() {
-    return kept.view();
-  }
-
   /** Reads bodies concurrently with snapshots. */
   void readMessages(List<BodyRef> bodies, Consumer<List<StoredMessage>> whenRead) {
     KeptEntries.View view = kept.view();
+    Consumer<Runnable> later =
+        read ->
+            scheduler.after(
+                SnapshotFiles.REREAD_MILLIS * Scheduler.MILLIS, () -> owner.event(read));
     boolean isSlow = random.nextInt(50) == 0;
     scheduler.after(
         random.nextLong(isSlow ? MAX_SLOW_READ_NANOS : MAX_READ_NANOS),
-        () -> owner.event(() -> read(view, bodies, whenRead, 1)));
-  }
-
-  /** Waits for the repair of a damaged file, as {@code BodyReader} does. */
-  private void read(
-      KeptEntries.View view,
-      List<BodyRef> bodies,
-      Consumer<List<StoredMessage>> whenRead,
-      int attempt) {
-    List<StoredMessage> read = List.of();
-    try {
-      read = SnapshotFiles.readMessages(view, bodies);
-    } catch (KeptDamagedException e) {
-      if (attempt < SnapshotFiles.MAX_READS) {
-        scheduler.after(
-            SnapshotFiles.REREAD_MILLIS * Scheduler.MILLIS,
-            () -> owner.event(() -> read(view, bodies, whenRead, attempt + 1)));
-        return;
-      }
-    }
-    view.close();
-    whenRead.accept(read);
+        () -> owner.event(() -> SnapshotFiles.readMessages(view, bodies, later, whenRead)));
   }
 
   /** Runs a job after all earlier ones and an additional delay. */

@@ -1,8 +1,6 @@
 package io.mq.node.sim.machine;
 
-import io.mq.node.raft.Entry;
 import io.mq.node.raft.Output;
-import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.replica.LogTask;
 import io.mq.node.sim.engine.InvariantViolation;
 import io.mq.node.sim.engine.Scheduler;
@@ -23,7 +21,6 @@ final class SimWriter {
 
   private final Scheduler scheduler;
   private final SegmentedLog log;
-
   private final DiskTimes times;
   private final SimProcess owner;
   private final List<LogTask> waiting = new ArrayList<>();
@@ -35,7 +32,6 @@ final class SimWriter {
   SimWriter(Scheduler scheduler, SegmentedLog log, DiskTimes times, SimProcess owner) {
     this.scheduler = scheduler;
     this.log = log;
-
     this.times = times;
     this.owner = owner;
   }
@@ -79,51 +75,28 @@ final class SimWriter {
     if (!owner.isUp()) {
       return;
     }
-    if (underWay.isEmpty()) {
-      underWay = LogTask.firstWrites(waiting);
-      waiting.subList(0, underWay.size()).clear();
-    }
-    if (underWay.isEmpty()) {
-      carryOutOther();
-      return;
-    }
+    LogTask first = waiting.getFirst();
+    underWay = LogTask.firstWrites(waiting);
     try {
-      log.write(underWay);
+      LogTask.carryOutFirst(waiting, log);
     } catch (DiskFullException e) {
-      // Nothing was written. Retry the same batch later.
-      waiting.addAll(0, underWay.stream().map(LogTask.Append::new).toList());
-      underWay = List.of();
-      LogTask.putSnapshotFirst(waiting);
-      scheduler.after(FULL_DISK_RETRY_NANOS, this::write);
-      return;
-    } catch (IOException e) {
-      owner.failed(e);
-      return;
-    }
-    long hungNanos = times.hungForNanos();
-    scheduler.after(hungNanos + times.forceNanos(), this::force);
-  }
-
-  /** Runs a task other than an append. */
-  private void carryOutOther() {
-    try {
-      switch (waiting.getFirst()) {
-        case LogTask.StartAfter(SnapshotPoint point, boolean keepsSuffix) ->
-            log.startAfter(point, keepsSuffix);
-        case LogTask.Repaired() -> log.repaired();
-        case LogTask.Rewrite(List<Entry> entries) -> log.rewrite(entries);
-        case LogTask.Append _ -> throw new IllegalStateException("writes are taken before");
+      // Nothing was written. Retry later.
+      if (first instanceof LogTask.Append) {
+        LogTask.putSnapshotFirst(waiting);
       }
-    } catch (DiskFullException e) {
+      underWay = List.of();
       scheduler.after(FULL_DISK_RETRY_NANOS, this::write);
       return;
     } catch (IOException e) {
       owner.failed(e);
       return;
     }
-    owner.finished(waiting.removeFirst());
-    batches++;
-    next();
+    if (first instanceof LogTask.Append) {
+      scheduler.after(times.hungForNanos() + times.forceNanos(), this::force);
+    } else {
+      owner.finished(first);
+      next();
+    }
   }
 
   private void force() {
@@ -142,12 +115,12 @@ final class SimWriter {
     }
     List<Output.Write> done = underWay;
     underWay = List.of();
-    batches++;
     owner.forced(done);
     next();
   }
 
   private void next() {
+    batches++;
     busy = !waiting.isEmpty();
     if (busy) {
       scheduler.after(times.writeNanos(), this::write);

@@ -18,15 +18,13 @@ import io.mq.node.raft.Restored;
 import io.mq.node.raft.Rules;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.replica.Answer;
+import io.mq.node.replica.BareEnvironment;
 import io.mq.node.replica.Replica;
-import io.mq.node.replica.ReplicaEnvironment;
-import io.mq.node.replica.ReplicaEvent;
 import io.mq.node.replica.ReplicaSettings;
 import io.mq.node.replica.ReplicaSettings.SnapshotSettings;
 import io.mq.node.replica.codec.MessageCodec;
 import io.mq.node.replica.identity.Standings;
 import io.mq.node.replica.snapshot.SnapshotEvent;
-import io.mq.node.replica.snapshot.SnapshotPort;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
@@ -52,7 +50,7 @@ class FullLogTest {
   private final List<LogIndex> acknowledged = new ArrayList<>();
   private long forced;
 
-  private final class Environment implements ReplicaEnvironment, SnapshotPort {
+  private final class Environment extends BareEnvironment {
     @Override
     public void write(Output.Write write) {
       forced = write.sequence();
@@ -70,29 +68,9 @@ class FullLogTest {
     }
 
     @Override
-    public void startLogAfter(SnapshotPoint point, boolean keepsSuffix) {}
-
-    @Override
-    public SnapshotPort snapshots() {
-      return this;
-    }
-
-    @Override
     public void take(SnapshotPoint point, FrozenState state, List<Entry> entries) {
       snapshots.add(point.index());
     }
-
-    @Override
-    public void send(NodeId to, Term term) {}
-
-    @Override
-    public void stopSending() {}
-
-    @Override
-    public void received(NodeId from, ByteBuffer message) {}
-
-    @Override
-    public void observe(ReplicaEvent event) {}
   }
 
   @Test

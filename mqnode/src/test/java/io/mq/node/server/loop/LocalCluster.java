@@ -21,6 +21,7 @@ import io.mq.node.replica.snapshot.DiskRecovery;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogSettings;
 import io.mq.node.storage.SegmentedLog;
+import io.mq.node.storage.WriteAheadLog;
 import io.mq.node.storage.disk.FileDisk;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.Formats;
@@ -159,8 +160,8 @@ final class LocalCluster {
     }
 
     @Override
-    public void idle() throws IOException {
-      log.idle();
+    public void sealIdle() throws IOException {
+      log.sealIdle();
     }
 
     @Override
@@ -219,11 +220,10 @@ final class LocalCluster {
         new NodeLoop(
             id,
             settings,
-            opened.restored(),
+            opened,
             Standings.member(),
-            opened.queues(),
-            new FillableLog(id, new StorageLog(opened.log(), _ -> {})),
-            opened.snapshots(),
+            new FillableLog(id, opened.log()),
+            _ -> {},
             new SplittableRandom(id.number()),
             event -> events.add(id + " " + event.describe()),
             failure -> fail("the disk of " + id + " failed", failure),
@@ -231,7 +231,7 @@ final class LocalCluster {
     running.put(id, loop);
     nextElectionNanos = OptionalLong.of(System.nanoTime());
     Links links = (to, message) -> deliver(id, to, message);
-    loop.start(links, SnapshotLinks.over(links));
+    loop.start(links, SnapshotLinks.over(links), System::nanoTime);
     for (NodeId other : running.keySet()) {
       if (!other.equals(id)) {
         loop.supports(other, Formats.NEWEST);

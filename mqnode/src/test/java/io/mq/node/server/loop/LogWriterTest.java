@@ -9,6 +9,8 @@ import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.replica.LogTask;
+import io.mq.node.storage.WriteAheadLog;
 import io.mq.node.storage.disk.DiskFullException;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
@@ -38,7 +40,8 @@ class LogWriterTest {
   private final FakeLog log = new FakeLog();
   private final BlockingQueue<Long> persisted = new LinkedBlockingQueue<>();
   private final BlockingQueue<IOException> failures = new LinkedBlockingQueue<>();
-  private final LogWriter writer = new LogWriter("test", log, persisted::add, failures::add);
+  private final LogWriter writer =
+      new LogWriter("test", log, _ -> {}, persisted::add, failures::add);
 
   @Test
   void writes_submitted_during_a_force_share_the_next_one() throws Exception {
@@ -124,19 +127,19 @@ class LogWriterTest {
     writer.close();
   }
 
-  private static Output.Write write(long sequence, long... indexes) {
+  private static LogTask write(long sequence, long... indexes) {
     List<Entry> entries =
         LongStream.of(indexes)
             .mapToObj(index -> Entry.of(new LogIndex(index), TERM, Entry.Kind.NO_OP, 0, NOTHING))
             .toList();
-    return new Output.Write(sequence, Optional.empty(), entries);
+    return new LogTask.Append(new Output.Write(sequence, Optional.empty(), entries));
   }
 
   @Test
   void the_log_is_deleted_up_to_a_snapshot_after_earlier_writes_are_durable() throws Exception {
     SnapshotPoint point = SnapshotPoint.initial(MEMBERS);
     writer.submit(write(1));
-    writer.startAfter(point, true);
+    writer.submit(new LogTask.StartAfter(point, true));
     writer.submit(write(2));
     writer.start();
 
@@ -155,7 +158,8 @@ class LogWriterTest {
     writer.submit(write(2, 3));
     waitFor("the writer").until(() -> !writer.hasRoom());
 
-    writer.startAfter(new SnapshotPoint(new LogIndex(2), TERM, 0, MEMBERS), true);
+    writer.submit(
+        new LogTask.StartAfter(new SnapshotPoint(new LogIndex(2), TERM, 0, MEMBERS), true));
 
     assertEquals(2, persisted.take());
     assertEquals(List.of(List.of(), List.of(1L, 2L)), log.batches);
@@ -212,7 +216,18 @@ class LogWriterTest {
     }
 
     @Override
-    public void idle() {
+    public long reclaimableBytes() {
+      return 0;
+    }
+
+    @Override
+    public void rewrite(List<Entry> known) {}
+
+    @Override
+    public void repaired() {}
+
+    @Override
+    public void sealIdle() {
       idle.countDown();
     }
 

@@ -8,9 +8,8 @@ import io.mq.node.raft.Output;
 import io.mq.node.raft.Restored;
 import io.mq.node.raft.Rules;
 import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.replica.BareEnvironment;
 import io.mq.node.replica.Replica;
-import io.mq.node.replica.ReplicaEnvironment;
-import io.mq.node.replica.ReplicaEvent;
 import io.mq.node.replica.ReplicaSettings;
 import io.mq.node.replica.codec.DigestReport;
 import io.mq.node.replica.identity.Standings;
@@ -107,7 +106,7 @@ final class Replicas {
     return IntStream.rangeClosed(1, replicas.size()).filter(number -> !paused.contains(number));
   }
 
-  private final class Environment implements ReplicaEnvironment {
+  private final class Environment extends BareEnvironment {
     private final NodeId self;
 
     Environment(NodeId self) {
@@ -128,8 +127,5 @@ final class Replicas {
         network.add(() -> node(to.number()).received(self, message));
       }
     }
-
-    @Override
-    public void observe(ReplicaEvent event) {}
   }
 }
