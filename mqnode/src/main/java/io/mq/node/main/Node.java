@@ -276,19 +276,9 @@ final class Node {
   /**
    * Starts a node, which accepts requests when this returns.
    *
+   * @param mark a file to create before the node meets a peer
    * @throws StartFailedException if it cannot start; ports and data directory are released
    */
-  static Node start(Options options, Consumer<String> log) throws StartFailedException {
-    return start(options, log, NodeParts.SOUND);
-  }
-
-  /** Starts a node with some parts replaced by a test. */
-  static Node start(Options options, Consumer<String> log, NodeParts parts)
-      throws StartFailedException {
-    return start(options, log, parts, Optional.empty());
-  }
-
-  /** Starts a node, and creates the file {@code mark} before the node meets a peer. */
   static Node start(Options options, Consumer<String> log, NodeParts parts, Optional<Path> mark)
       throws StartFailedException {
     NodeConfig config = options.config();
@@ -324,16 +314,13 @@ final class Node {
       }
       directory.data().opened().lost().ifPresent(what -> events.storage("under repair: " + what));
       return new Node(options, ports, users, events, book, faults, directory, log, parts);
-    } catch (IOException e) {
+    } catch (IOException | StartFailedException e) {
       closeQuietly(clients);
       closeQuietly(peers);
       metrics.ifPresent(Node::closeQuietly);
-      throw new StartFailedException(e.getMessage(), e);
-    } catch (StartFailedException e) {
-      closeQuietly(clients);
-      closeQuietly(peers);
-      metrics.ifPresent(Node::closeQuietly);
-      throw e;
+      throw e instanceof StartFailedException known
+          ? known
+          : new StartFailedException(e.getMessage(), e);
     }
   }
 

@@ -76,7 +76,8 @@ public final class Explorer {
     record Lose(int from, int to) implements Step {}
   }
 
-  private final RaftSettings settings = RaftSettings.DEFAULT;
+  private static final RaftSettings SETTINGS = RaftSettings.DEFAULT;
+
   private final Assembly assembly;
 
   /** Creates an explorer of cores with the rules of {@code assembly}. */
@@ -124,11 +125,8 @@ public final class Explorer {
 
   /** Cores cannot be copied, so each state is reached by repeating its steps. */
   private State replay(List<Step> path) {
-    State state = new State(settings, assembly.rules());
-    ArrayDeque<Step> left = new ArrayDeque<>(path);
-    while (!left.isEmpty()) {
-      state.take(left.removeFirst());
-    }
+    State state = new State(assembly.rules());
+    path.forEach(state::take);
     return state;
   }
 
@@ -181,7 +179,6 @@ public final class Explorer {
       public void repaired() {}
     }
 
-    private final RaftSettings settings;
     private final Rules rules;
     private final Configuration members;
     private final List<NodeId> ids = new ArrayList<>();
@@ -192,16 +189,13 @@ public final class Explorer {
     private int crashes = 1;
     private int proposals = 2;
 
-    State(RaftSettings settings, Rules rules) {
-      this.settings = settings;
+    State(Rules rules) {
       this.rules = rules;
       for (int i = 1; i <= NODES; i++) {
         ids.add(new NodeId(i));
+        nodes.add(new Node(i - 1));
       }
       this.members = Configuration.of(ids);
-      for (int i = 0; i < NODES; i++) {
-        nodes.add(new Node(i));
-      }
       for (int i = 0; i < NODES * NODES; i++) {
         links.add(new ArrayDeque<>());
       }
@@ -215,7 +209,7 @@ public final class Explorer {
       SnapshotPoint base = SnapshotPoint.initial(members);
       Restored disk = new Restored(node.hardState, base, node.entries);
       node.core =
-          new RaftCore(ids.get(node.number), settings, disk, shortest, rules, Eligibility.ALL);
+          new RaftCore(ids.get(node.number), SETTINGS, disk, shortest, rules, Eligibility.ALL);
       node.outputs = new OutputHandler(node);
     }
 
@@ -289,7 +283,7 @@ public final class Explorer {
 
     private void timeOut(int node) {
       boolean leads = nodes.get(node).core.role() == RoleName.LEADER;
-      int ticks = leads ? settings.heartbeatTicks() : settings.electionTicksMin();
+      int ticks = leads ? SETTINGS.heartbeatTicks() : SETTINGS.electionTicksMin();
       for (int i = 0; i < ticks; i++) {
         step(node, new Input.Tick());
       }

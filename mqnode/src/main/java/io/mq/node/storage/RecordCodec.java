@@ -57,9 +57,7 @@ public final class RecordCodec {
         || head.getInt(0) > MAX_HEADER_BYTES) {
       return Optional.empty();
     }
-    ByteBuffer frame = ByteBuffer.allocate(Frame.sizeAt(head, 0));
-    file.read(0, frame);
-    return Optional.of(frame.flip());
+    return Optional.of(file.read(0, Frame.sizeAt(head, 0)));
   }
 
   static ByteBuffer encode(LogRecord record) {

@@ -33,9 +33,8 @@ public final class RepairMarker {
           .map(_ -> "an earlier repair has not finished");
     }
     try (DiskFile file = disk.open(NAME)) {
-      ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.size(), MAX_BYTES));
-      file.read(0, bytes);
-      return Optional.of(StandardCharsets.UTF_8.decode(bytes.flip()).toString());
+      ByteBuffer bytes = file.read(0, (int) Math.min(file.size(), MAX_BYTES));
+      return Optional.of(StandardCharsets.UTF_8.decode(bytes).toString());
     }
   }
 

@@ -82,9 +82,7 @@ final class Segment implements Closeable {
   /** Returns true if the first segment contains only its header. */
   static boolean isFirstEmpty(Disk disk) throws IOException {
     try (DiskFile file = disk.open(FileNames.segment(1))) {
-      ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
-      file.read(0, bytes);
-      bytes.flip();
+      ByteBuffer bytes = file.read(0, Math.toIntExact(file.size()));
       if (!(RecordCodec.decode(bytes, 0).orElse(null) instanceof LogRecord.Header header)) {
         return false;
       }

@@ -42,9 +42,7 @@ public final class SmallFile {
       if (file.size() > MAX_BYTES) {
         return Optional.empty();
       }
-      ByteBuffer frame = ByteBuffer.allocate((int) file.size());
-      file.read(0, frame);
-      frame.flip();
+      ByteBuffer frame = file.read(0, (int) file.size());
       return Frame.isValidAt(frame, 0) && Frame.typeAt(frame, 0) == type
           ? Optional.of(Frame.payloadAt(frame, 0))
           : Optional.empty();
@@ -54,9 +52,8 @@ public final class SmallFile {
   /** Returns the damage of a file that must consist of one frame. */
   static Optional<Damage> verify(Disk disk, String name) {
     try (DiskFile file = disk.open(name)) {
-      ByteBuffer frame = ByteBuffer.allocate((int) Math.min(file.size(), MAX_BYTES));
-      file.read(0, frame);
-      return Frame.isValidAt(frame.flip(), 0)
+      ByteBuffer frame = file.read(0, (int) Math.min(file.size(), MAX_BYTES));
+      return Frame.isValidAt(frame, 0)
           ? Optional.empty()
           : Optional.of(new Damage(name, 0, "the file cannot be read"));
     } catch (IOException e) {

@@ -76,7 +76,8 @@ final class MqNodeTest {
               folder.resolve("c.json"),
               "{\"addresses\":[{\"ip\":\"127.0.0.1\",\"port\":%d,\"internal_port\":%d}]}"
                   .formatted(address.port(), address.internalPort()));
-      CommandLine command = MqNode.commandLine(Map.of(MqNode.SECRET_VARIABLE, secret)::get);
+      CommandLine command =
+          MqNode.commandLine(Map.of(MqNode.SECRET_VARIABLE, secret)::get, NodeParts.SOUND);
       command.setErr(new PrintWriter(err, true));
 
       int code =
@@ -103,7 +104,8 @@ final class MqNodeTest {
   }
 
   private int run(String... arguments) {
-    CommandLine command = MqNode.commandLine(name -> Map.<String, String>of().get(name));
+    CommandLine command =
+        MqNode.commandLine(name -> Map.<String, String>of().get(name), NodeParts.SOUND);
     command.setOut(new PrintWriter(out, true));
     command.setErr(new PrintWriter(err, true));
     return command.execute(arguments);

@@ -16,6 +16,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -122,7 +123,9 @@ final class NodeTest {
             return replica;
           }
         };
-    Node node = Node.start(TestCluster.withTimeouts(folder, 1).options(1), line -> {}, parts);
+    Node node =
+        Node.start(
+            TestCluster.withTimeouts(folder, 1).options(1), line -> {}, parts, Optional.empty());
 
     assertEquals(
         "thread n1-loop failed: java.lang.IllegalStateException: planted", node.failure().get());
@@ -274,7 +277,9 @@ final class NodeTest {
   }
 
   private static String startFails(Node.Options options) {
-    return assertThrows(StartFailedException.class, () -> Node.start(options, line -> {}))
+    return assertThrows(
+            StartFailedException.class,
+            () -> Node.start(options, line -> {}, NodeParts.SOUND, Optional.empty()))
         .getMessage();
   }
 }

@@ -127,7 +127,13 @@ final class TestCluster implements AutoCloseable {
             plain.monitor(),
             plain.users(),
             Bootstrap.NEW);
-    running.put(number, Node.start(joining, line -> log.add("n" + number + " " + line)));
+    running.put(
+        number,
+        Node.start(
+            joining,
+            line -> log.add("n" + number + " " + line),
+            NodeParts.SOUND,
+            Optional.empty()));
   }
 
   /** Returns the numbers of the running nodes. */
@@ -148,7 +154,7 @@ final class TestCluster implements AutoCloseable {
         mustExist,
         false,
         true,
-        NodeSecrets.of("secret", "token"),
+        new NodeSecrets(List.of("secret"), List.of("token"), Optional.of("secret")),
         Optional.empty(),
         Optional.ofNullable(tls.get(number)),
         monitor,
@@ -169,7 +175,9 @@ final class TestCluster implements AutoCloseable {
 
   void start(int number) throws StartFailedException {
     running.put(
-        number, Node.start(options(number), line -> log.add("n" + number + " " + line), parts));
+        number,
+        Node.start(
+            options(number), line -> log.add("n" + number + " " + line), parts, Optional.empty()));
     reconnect(number);
   }
 

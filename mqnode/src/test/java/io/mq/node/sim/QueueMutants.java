@@ -245,33 +245,20 @@ final class QueueMutants {
 
   /** Queues that make another command of some. */
   static class Changed extends QueueState {
-    private final UnaryOperator<TopicCommand> change;
+    private final UnaryOperator<Command> change;
 
     Changed(UnaryOperator<TopicCommand> change) {
-      this.change = change;
-    }
-
-    private Command changed(Command command) {
-      return switch (command) {
-        case InSession in -> in.with(change.apply(in.command()));
-        case TopicCommand bare -> change.apply(bare);
-        case Command.OpenSession open -> open;
-        case Command.CloseSession close -> close;
-        case Command.RemoveExpired removal -> removal;
-        case Command.ChangeFormat newer -> newer;
-        case Command.RetriablePut put -> put;
-        case Command.Once once -> once;
-      };
+      this.change = RequestMutants.inside(change);
     }
 
     @Override
     public Result apply(Command command, long index, long entryTimeMillis) {
-      return super.apply(changed(command), index, entryTimeMillis);
+      return super.apply(change.apply(command), index, entryTimeMillis);
     }
 
     @Override
     public Optional<Result> preview(Command command, long entryTimeMillis) {
-      return super.preview(changed(command), entryTimeMillis);
+      return super.preview(change.apply(command), entryTimeMillis);
     }
   }
 

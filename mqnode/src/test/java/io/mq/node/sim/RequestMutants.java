@@ -103,7 +103,8 @@ final class RequestMutants {
         : answer;
   }
 
-  private static UnaryOperator<Command> inside(UnaryOperator<TopicCommand> change) {
+  /** Applies a change to commands on topics, also within sessions. */
+  static UnaryOperator<Command> inside(UnaryOperator<TopicCommand> change) {
     return command ->
         switch (command) {
           case InSession in -> in.with(change.apply(in.command()));

@@ -8,7 +8,6 @@ import static io.mq.node.storage.StorageFixture.created;
 import static io.mq.node.storage.StorageFixture.describe;
 import static io.mq.node.storage.StorageFixture.entries;
 import static io.mq.node.storage.StorageFixture.entry;
-import static io.mq.node.storage.StorageFixture.flip;
 import static io.mq.node.storage.StorageFixture.hardState;
 import static io.mq.node.storage.StorageFixture.offsetOf;
 import static io.mq.node.storage.StorageFixture.openIntact;
@@ -22,7 +21,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.Frame;
 import io.mq.node.raft.Output;
-import io.mq.node.storage.disk.MemoryDisk;
+import io.mq.node.sim.machine.SimDisk;
+import io.mq.node.sim.machine.TestDisk;
 import io.mq.shared.id.LogIndex;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -41,8 +41,8 @@ final class CrashLeftoverTest {
   private static final String SECOND = FileNames.segment(2);
 
   /** Entries 1 and 2 forced, then a batch of 3 to 20 (two sectors and more) that never was. */
-  private static MemoryDisk withUnforcedBatch() throws IOException {
-    MemoryDisk disk = created();
+  private static TestDisk withUnforcedBatch() throws IOException {
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     append(log, vote(1, 2), entries(1, 1, 2));
     log.write(List.of(vote(2, 1), entries(2, 3, 20)));
@@ -50,7 +50,7 @@ final class CrashLeftoverTest {
     return disk;
   }
 
-  private static void assertOnlyForcedEntries(MemoryDisk disk) throws IOException {
+  private static void assertOnlyForcedEntries(TestDisk disk) throws IOException {
     Recovered.Intact found = openIntact(disk);
     assertEquals("1/1 1/2", describe(found.entries()));
     assertEquals(hardState(1, 2), found.hardState());
@@ -62,17 +62,17 @@ final class CrashLeftoverTest {
 
   @Test
   void givenATornRecordInTheLastBatch_whenOpened_thenTheBatchIsCut() throws IOException {
-    MemoryDisk disk = withUnforcedBatch();
+    TestDisk disk = withUnforcedBatch();
     byte[] bytes = disk.bytes(FIRST);
     int torn = offsetOf(bytes, Entry.FRAME_TYPE, 10);
-    Arrays.fill(bytes, torn + 20, bytes.length, (byte) 0);
+    disk.zero(FIRST, torn + 20, bytes.length);
     assertOnlyForcedEntries(disk);
   }
 
   @Test
   void givenASegmentThatAnEarlierReleaseHadNotExtendedDurably_whenOpened_thenTheBatchIsCut()
       throws IOException {
-    MemoryDisk disk = new MemoryDisk();
+    TestDisk disk = new TestDisk();
     SegmentedLog.create(disk, N1, LogSettings.DEFAULT, SALT);
     SegmentedLog log = ((Recovered.Intact) SegmentedLog.open(disk, N1, LogSettings.DEFAULT)).log();
     append(log, vote(1, 2), entries(1, 1, 2));
@@ -87,35 +87,34 @@ final class CrashLeftoverTest {
   @Test
   void givenSectorsOfTheLastBatchWrittenOutOfOrder_whenOpened_thenTheBatchIsCut()
       throws IOException {
-    MemoryDisk template = withUnforcedBatch();
+    TestDisk template = withUnforcedBatch();
     int start = offsetOf(template.bytes(FIRST), RecordCodec.BATCH, 1);
     // Each sector in turn is the one that did not reach the disk.
     for (int sector = start / 512; sector < (start + 1400) / 512; sector++) {
-      MemoryDisk disk = template.copy();
-      byte[] bytes = disk.bytes(FIRST);
-      Arrays.fill(bytes, Math.max(start, sector * 512), (sector + 1) * 512, (byte) 0);
+      TestDisk disk = template.copy();
+      disk.zero(FIRST, Math.max(start, sector * 512), (sector + 1) * 512);
       assertOnlyForcedEntries(disk);
     }
   }
 
   @Test
   void givenOnlyTheLastSectorOfTheLastBatch_whenOpened_thenTheBatchIsCut() throws IOException {
-    MemoryDisk disk = withUnforcedBatch();
+    TestDisk disk = withUnforcedBatch();
     byte[] bytes = disk.bytes(FIRST);
     int start = offsetOf(bytes, RecordCodec.BATCH, 1);
     int lastEntry = offsetOf(bytes, Entry.FRAME_TYPE, 19);
-    Arrays.fill(bytes, start, lastEntry / 512 * 512, (byte) 0);
+    disk.zero(FIRST, start, lastEntry / 512 * 512);
     assertOnlyForcedEntries(disk);
   }
 
   @Test
   void givenACutTail_whenShorterBatchesFollow_thenNoPartOfItReappears() throws IOException {
-    MemoryDisk template = withUnforcedBatch();
+    TestDisk template = withUnforcedBatch();
     int start = offsetOf(template.bytes(FIRST), RecordCodec.BATCH, 1);
-    flip(template.bytes(FIRST), start + 200);
+    template.flip(FIRST, start + 200);
     // No part of the old batch may remain, whatever the length of the next one.
     for (int payload = 1; payload < 200; payload += 7) {
-      MemoryDisk disk = template.copy();
+      TestDisk disk = template.copy();
       SegmentedLog log = openIntact(disk).log();
       append(
           log, new Output.Write(1, Optional.empty(), List.of(StorageFixture.entry(5, 3, payload))));
@@ -130,7 +129,7 @@ final class CrashLeftoverTest {
   void givenACutTail_whenABatchOfTheSameShapeIsTornThere_thenTheTwoAreNeverMixed()
       throws IOException {
     // The worst case: frames of exactly one sector, aligned to sectors.
-    MemoryDisk template = created();
+    TestDisk template = created();
     int header = Frame.sizeAt(ByteBuffer.wrap(template.bytes(FIRST)), 0);
     int entryBytes = entry(1, 1, 0).sizeBytes();
     SegmentedLog first = openIntact(template).log();
@@ -139,9 +138,9 @@ final class CrashLeftoverTest {
     int full = 512 - entryBytes;
     first.write(List.of(write(entry(2, 2, full), entry(2, 3, full), entry(2, 4, full))));
     template.killProcess();
-    flip(template.bytes(FIRST), offsetOf(template.bytes(FIRST), RecordCodec.BATCH, 1) + 20);
+    template.flip(FIRST, offsetOf(template.bytes(FIRST), RecordCodec.BATCH, 1) + 20);
     for (int seed = 0; seed < 200; seed++) {
-      MemoryDisk disk = template.copy();
+      TestDisk disk = template.copy();
       SegmentedLog log = openIntact(disk).log();
       log.write(List.of(write(entry(3, 2, full), entry(3, 3, full), entry(3, 4, full))));
       disk.crash(new SplittableRandom(seed));
@@ -156,12 +155,12 @@ final class CrashLeftoverTest {
 
   @Test
   void givenACrashWhileTheTailIsCut_whenOpenedAgain_thenItIsStillCut() throws IOException {
-    MemoryDisk template = withUnforcedBatch();
+    TestDisk template = withUnforcedBatch();
     int start = offsetOf(template.bytes(FIRST), RecordCodec.BATCH, 1);
-    flip(template.bytes(FIRST), start + 200);
+    template.flip(FIRST, start + 200);
     for (int seed = 0; seed < 50; seed++) {
-      MemoryDisk disk = template.copy();
-      disk.operationsUntilCrash = seed % 4;
+      TestDisk disk = template.copy();
+      disk.losePowerAfter(seed % 4);
       try {
         openIntact(disk).log().close();
       } catch (IOException crashed) {
@@ -175,7 +174,7 @@ final class CrashLeftoverTest {
   @Test
   void givenACompleteBatchWhoseForceIsUnknown_whenOpened_thenItIsKeptAndForced()
       throws IOException {
-    MemoryDisk disk = withUnforcedBatch();
+    TestDisk disk = withUnforcedBatch();
     assertEquals(20, openIntact(disk).entries().size());
     // It may be acknowledged from now on, so not even a power failure may lose it.
     for (int seed = 0; seed < 20; seed++) {
@@ -188,31 +187,32 @@ final class CrashLeftoverTest {
 
   @Test
   void givenATornSeal_whenOpened_thenTheLogIsIntact() throws IOException {
-    MemoryDisk template = created();
+    TestDisk template = created();
     SegmentedLog log = openIntact(template).log();
     append(log, entries(1, 1, 3));
     log.close();
     int seal = offsetOf(template.bytes(FIRST), RecordCodec.SEAL, 0);
     for (int cut = 0; cut < RecordCodec.FENCE_BYTES; cut++) {
-      MemoryDisk disk = template.copy();
-      Arrays.fill(disk.bytes(FIRST), seal + cut, seal + RecordCodec.FENCE_BYTES, (byte) 0);
+      TestDisk disk = template.copy();
+      disk.zero(FIRST, seal + cut, seal + RecordCodec.FENCE_BYTES);
       assertEquals("1/1 1/2 1/3", describe(openIntact(disk).entries()));
     }
   }
 
   @Test
   void givenASealHalfOverwrittenByTheNextBatch_whenOpened_thenThatBatchIsCut() throws IOException {
-    MemoryDisk template = created();
+    TestDisk template = created();
     SegmentedLog log = openIntact(template).log();
     append(log, vote(1, 2), entries(1, 1, 2));
     log.sealIdle();
     int seal = offsetOf(template.bytes(FIRST), RecordCodec.SEAL, 0);
-    byte[] sealed = template.bytes(FIRST).clone();
+    byte[] sealed = template.bytes(FIRST);
     log.write(List.of(entries(1, 3, 20)));
     template.killProcess();
     for (int kept = 1; kept <= RecordCodec.FENCE_BYTES; kept++) {
-      MemoryDisk disk = template.copy();
-      System.arraycopy(sealed, seal, disk.bytes(FIRST), seal, kept);
+      TestDisk disk = template.copy();
+      int length = kept;
+      disk.edit(FIRST, bytes -> System.arraycopy(sealed, seal, bytes, seal, length));
       String found = describe(openIntact(disk).entries());
       // Batch and seal have the same first bytes, so overwriting these changes nothing.
       assertTrue(found.equals("1/1 1/2") || kept <= 4, found);
@@ -221,7 +221,7 @@ final class CrashLeftoverTest {
 
   @Test
   void givenAHalfCreatedSegment_whenOpened_thenItIsDeleted() throws IOException {
-    MemoryDisk disk = withUnforcedBatch();
+    TestDisk disk = withUnforcedBatch();
     disk.put(SECOND + ".tmp", new byte[700]);
     disk.put("identity.tmp", new byte[3]);
     openIntact(disk).log().close();
@@ -230,16 +230,16 @@ final class CrashLeftoverTest {
 
   @Test
   void givenANewSegmentWithoutBatches_whenOpened_thenTheLogContinuesInIt() throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     append(log, entries(1, 1, 40));
     // The second segment exists, but the write of its first batch crashes.
-    disk.operationsUntilCrash = 7;
+    disk.losePowerAfter(7);
     assertThrows(LogFailedException.class, () -> log.write(List.of(entries(1, 41, 60))));
     byte[] second = disk.bytes(SECOND);
     int header = Frame.sizeAt(ByteBuffer.wrap(second), 0);
     disk.killProcess();
-    Arrays.fill(second, header, second.length, (byte) 0);
+    disk.zero(SECOND, header, second.length);
     SegmentedLog again = openIntact(disk).log();
     append(again, entries(1, 41, 42));
     again.close();
@@ -251,14 +251,14 @@ final class CrashLeftoverTest {
   void givenACrashAnywhereInARoll_whenOpened_thenNothingForcedIsLost() throws IOException {
     for (int operations = 0; operations < 12; operations++) {
       for (int seed = 0; seed < 30; seed++) {
-        MemoryDisk disk = created();
+        TestDisk disk = created();
         SegmentedLog log = openIntact(disk).log();
         append(log, vote(1, 3), entries(1, 1, 40));
-        disk.operationsUntilCrash = operations;
+        disk.losePowerAfter(operations);
         try {
           append(log, entries(1, 41, 60));
         } catch (LogFailedException crashed) {
-          assertEquals(MemoryDisk.Crashed.class, crashed.getCause().getClass());
+          assertEquals(SimDisk.PowerLost.class, crashed.getCause().getClass());
         }
         disk.crash(new SplittableRandom(seed));
         int found = openIntact(disk).entries().size();
@@ -269,19 +269,20 @@ final class CrashLeftoverTest {
 
   @Test
   void givenAPredecessorWithoutItsLastSeal_whenOpened_thenTheLogIsIntact() throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     append(log, entries(1, 1, 40));
     append(log, entries(1, 41, 60));
     log.close();
     int seal = offsetOf(disk.bytes(FIRST), RecordCodec.SEAL, 0);
-    Arrays.fill(disk.bytes(FIRST), seal + 3, seal + RecordCodec.FENCE_BYTES, (byte) 0x77);
+    disk.edit(
+        FIRST, bytes -> Arrays.fill(bytes, seal + 3, seal + RecordCodec.FENCE_BYTES, (byte) 0x77));
     assertEquals(60, openIntact(disk).entries().size());
   }
 
   @Test
   void givenZerosAfterTheEnd_whenOpened_thenTheyAreIgnored() throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     append(log, entries(1, 1, 3));
     disk.killProcess();
@@ -296,12 +297,12 @@ final class CrashLeftoverTest {
   void givenACrashAnywhereInCreation_whenCreatedAgain_thenItStartsOver() throws IOException {
     for (int operations = 0; operations < 14; operations++) {
       for (int seed = 0; seed < 30; seed++) {
-        MemoryDisk disk = new MemoryDisk();
-        disk.operationsUntilCrash = operations;
+        TestDisk disk = new TestDisk();
+        disk.losePowerAfter(operations);
         boolean finished = true;
         try {
           SegmentedLog.create(disk, N1, SMALL, SALT);
-        } catch (MemoryDisk.Crashed crashed) {
+        } catch (SimDisk.PowerLost crashed) {
           finished = false;
         }
         disk.crash(new SplittableRandom(seed));
@@ -319,18 +320,18 @@ final class CrashLeftoverTest {
   void givenACrashAnywhereInDeletePrefix_whenOpened_thenTheLogIsIntact() throws IOException {
     for (int operations = 0; operations < 8; operations++) {
       for (int seed = 0; seed < 20; seed++) {
-        MemoryDisk disk = created();
+        TestDisk disk = created();
         SegmentedLog log = openIntact(disk).log();
         for (int i = 0; i < 6; i++) {
           append(log, entries(1, i * 40 + 1, i * 40 + 40));
         }
         log.writeMark(StorageFixture.point(1, 200), true);
         log.force();
-        disk.operationsUntilCrash = operations;
+        disk.losePowerAfter(operations);
         try {
           log.deletePrefix(new LogIndex(200));
         } catch (LogFailedException crashed) {
-          assertEquals(MemoryDisk.Crashed.class, crashed.getCause().getClass());
+          assertEquals(SimDisk.PowerLost.class, crashed.getCause().getClass());
         }
         disk.crash(new SplittableRandom(seed));
         Recovered.Intact found = openIntact(disk);

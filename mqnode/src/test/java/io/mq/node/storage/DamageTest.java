@@ -6,7 +6,6 @@ import static io.mq.node.storage.StorageFixture.append;
 import static io.mq.node.storage.StorageFixture.created;
 import static io.mq.node.storage.StorageFixture.describe;
 import static io.mq.node.storage.StorageFixture.entries;
-import static io.mq.node.storage.StorageFixture.flip;
 import static io.mq.node.storage.StorageFixture.hardState;
 import static io.mq.node.storage.StorageFixture.offsetOf;
 import static io.mq.node.storage.StorageFixture.openDamaged;
@@ -23,8 +22,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.Frame;
 import io.mq.node.raft.Output;
+import io.mq.node.sim.machine.SimDisk;
+import io.mq.node.sim.machine.TestDisk;
 import io.mq.node.storage.disk.Disk;
-import io.mq.node.storage.disk.MemoryDisk;
 import io.mq.node.storage.inspect.LogInspector;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
@@ -47,8 +47,8 @@ final class DamageTest {
   private static final String SECOND = FileNames.segment(2);
 
   /** Four batches: vote and 1..3, 4..6, vote and 7..9, 10..12; closed in peace. */
-  private static MemoryDisk fourBatches() throws IOException {
-    MemoryDisk disk = created();
+  private static TestDisk fourBatches() throws IOException {
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     append(log, vote(1, 2), entries(1, 1, 3));
     append(log, entries(1, 4, 6));
@@ -61,10 +61,10 @@ final class DamageTest {
   @Test
   void givenADamagedEntryInTheMiddle_whenOpened_thenTheEntriesAroundItAreReported()
       throws IOException {
-    MemoryDisk disk = fourBatches();
+    TestDisk disk = fourBatches();
     int fifth = offsetOf(disk.bytes(FIRST), Entry.FRAME_TYPE, 4);
-    flip(disk.bytes(FIRST), fifth + 30);
-    byte[] before = disk.bytes(FIRST).clone();
+    disk.flip(FIRST, fifth + 30);
+    byte[] before = disk.bytes(FIRST);
 
     Recovered.Damaged found = openDamaged(disk);
     assertEquals(
@@ -85,9 +85,9 @@ final class DamageTest {
   @Test
   void givenACrashDuringSalvage_whenSalvagedAgain_thenTheUnfinishedFileIsReplaced()
       throws IOException {
-    MemoryDisk disk = fourBatches();
+    TestDisk disk = fourBatches();
     int fifth = offsetOf(disk.bytes(FIRST), Entry.FRAME_TYPE, 4);
-    flip(disk.bytes(FIRST), fifth + 30);
+    disk.flip(FIRST, fifth + 30);
     long next = FileNames.segments(disk.list()).getLast() + 1;
     disk.create(FileNames.segment(next) + FileNames.TEMPORARY).close();
     openDamaged(disk);
@@ -100,13 +100,13 @@ final class DamageTest {
   @Test
   void givenACrashBeforeADamagedSegmentWasSetAside_whenItIsReadableAgain_thenItIsStillSetAside()
       throws IOException {
-    MemoryDisk disk = fourBatches();
+    TestDisk disk = fourBatches();
     int fifth = offsetOf(disk.bytes(FIRST), Entry.FRAME_TYPE, 4);
-    flip(disk.bytes(FIRST), fifth + 30);
+    disk.flip(FIRST, fifth + 30);
     openDamaged(disk);
     LogSalvage.restart(disk, N1, SMALL, hardState(2, 3)).log().close();
     disk.rename("damaged-" + FIRST, FIRST);
-    flip(disk.bytes(FIRST), fifth + 30);
+    disk.flip(FIRST, fifth + 30);
 
     Recovered.Intact begun = openIntact(disk);
     assertEquals("", describe(begun.entries()));
@@ -120,7 +120,7 @@ final class DamageTest {
   @Test
   void givenADeletedPrefix_whenTheMarkAfterItIsCorrupt_thenDisconnectedEntriesAreDropped()
       throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     for (int i = 1; i <= 100; i++) {
       append(log, entries(1, i, i));
@@ -131,7 +131,7 @@ final class DamageTest {
     append(log, vote(2, 3), entries(2, 101, 101));
     log.close();
     String last = disk.list().getLast();
-    flip(disk.bytes(last), offsetOf(disk.bytes(last), RecordCodec.SNAPSHOT_MARK, 0) + 20);
+    disk.flip(last, offsetOf(disk.bytes(last), RecordCodec.SNAPSHOT_MARK, 0) + 20);
 
     Recovered.Damaged found = openDamaged(disk);
     assertEquals(Optional.empty(), found.mark());
@@ -144,9 +144,9 @@ final class DamageTest {
 
   @Test
   void givenADamagedLength_whenOpened_thenTheNextBatchIsFound() throws IOException {
-    MemoryDisk disk = fourBatches();
+    TestDisk disk = fourBatches();
     int fifth = offsetOf(disk.bytes(FIRST), Entry.FRAME_TYPE, 4);
-    flip(disk.bytes(FIRST), fifth + 1);
+    disk.flip(FIRST, fifth + 1);
     Recovered.Damaged found = openDamaged(disk);
     assertEquals("1/1 1/2 1/3 1/4", describe(found.before()));
     assertEquals("2/7 2/8 2/9 2/10 2/11 2/12", describe(found.after()));
@@ -154,9 +154,9 @@ final class DamageTest {
 
   @Test
   void givenADamagedLastVote_whenOpened_thenTheHardStateIsOnlyALowerBound() throws IOException {
-    MemoryDisk disk = fourBatches();
+    TestDisk disk = fourBatches();
     int secondVote = offsetOf(disk.bytes(FIRST), RecordCodec.HARD_STATE, 1);
-    flip(disk.bytes(FIRST), secondVote + 12);
+    disk.flip(FIRST, secondVote + 12);
     Recovered.Damaged found = openDamaged(disk);
     assertEquals(hardState(1, 2), found.hardState());
     assertFalse(found.hardStateCertain());
@@ -166,9 +166,9 @@ final class DamageTest {
 
   @Test
   void givenADamagedStartOfABatch_whenOpened_thenItIsReported() throws IOException {
-    MemoryDisk disk = fourBatches();
+    TestDisk disk = fourBatches();
     int batch = offsetOf(disk.bytes(FIRST), RecordCodec.BATCH, 1);
-    flip(disk.bytes(FIRST), batch + 9);
+    disk.flip(FIRST, batch + 9);
     Recovered.Damaged found = openDamaged(disk);
     assertEquals(batch, found.damages().getFirst().offset());
     assertEquals("1/1 1/2 1/3", describe(found.before()));
@@ -176,18 +176,18 @@ final class DamageTest {
 
   @Test
   void givenSectorsOfZerosInTheMiddle_whenOpened_thenTheLostWriteIsReported() throws IOException {
-    MemoryDisk disk = fourBatches();
+    TestDisk disk = fourBatches();
     int batch = offsetOf(disk.bytes(FIRST), RecordCodec.BATCH, 1);
     int end = offsetOf(disk.bytes(FIRST), RecordCodec.BATCH, 2);
-    Arrays.fill(disk.bytes(FIRST), batch, end, (byte) 0);
+    disk.zero(FIRST, batch, end);
     assertEquals(batch, openDamaged(disk).damages().getFirst().offset());
   }
 
   @Test
   void givenTwoDamagedPlaces_whenOpened_thenBothAreReported() throws IOException {
-    MemoryDisk disk = fourBatches();
-    flip(disk.bytes(FIRST), offsetOf(disk.bytes(FIRST), Entry.FRAME_TYPE, 1) + 30);
-    flip(disk.bytes(FIRST), offsetOf(disk.bytes(FIRST), Entry.FRAME_TYPE, 7) + 30);
+    TestDisk disk = fourBatches();
+    disk.flip(FIRST, offsetOf(disk.bytes(FIRST), Entry.FRAME_TYPE, 1) + 30);
+    disk.flip(FIRST, offsetOf(disk.bytes(FIRST), Entry.FRAME_TYPE, 7) + 30);
     Recovered.Damaged found = openDamaged(disk);
     assertEquals(2, found.damages().size());
     assertTrue(found.describe().contains("(and 1 more places)"), found.describe());
@@ -195,8 +195,8 @@ final class DamageTest {
 
   @Test
   void givenASealAfterTheLastBatch_whenThatBatchIsCorrupt_thenItIsReported() throws IOException {
-    MemoryDisk disk = fourBatches();
-    flip(disk.bytes(FIRST), offsetOf(disk.bytes(FIRST), Entry.FRAME_TYPE, 10) + 30);
+    TestDisk disk = fourBatches();
+    disk.flip(FIRST, offsetOf(disk.bytes(FIRST), Entry.FRAME_TYPE, 10) + 30);
     Recovered.Damaged found = openDamaged(disk);
     assertEquals(new LogIndex(11), found.firstDamagedIndex());
     assertEquals("2/12", describe(found.after()));
@@ -205,24 +205,24 @@ final class DamageTest {
   @Test
   void givenAnIdleNodeThatWasKilled_whenItsLastBatchIsCorrupt_thenTheSealRevealsIt()
       throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     append(log, entries(1, 1, 3));
     log.sealIdle();
     log.sealIdle();
     disk.killProcess();
-    flip(disk.bytes(FIRST), offsetOf(disk.bytes(FIRST), Entry.FRAME_TYPE, 1) + 30);
+    disk.flip(FIRST, offsetOf(disk.bytes(FIRST), Entry.FRAME_TYPE, 1) + 30);
     assertEquals("1/1", describe(openDamaged(disk).before()));
   }
 
   @Test
   void givenNoSealYet_whenTheLastBatchIsCorrupt_thenLogEndRevealsIt() throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     append(log, entries(1, 1, 3));
     append(log, entries(1, 4, 4));
     disk.killProcess();
-    flip(disk.bytes(FIRST), offsetOf(disk.bytes(FIRST), Entry.FRAME_TYPE, 3) + 30);
+    disk.flip(FIRST, offsetOf(disk.bytes(FIRST), Entry.FRAME_TYPE, 3) + 30);
     assertEquals("1/1 1/2 1/3", describe(openDamaged(disk).before()));
   }
 
@@ -230,14 +230,14 @@ final class DamageTest {
   @ValueSource(booleans = {true, false})
   void givenASegmentCutAtAnyOffset_whenOpened_thenItIsDamagedUnlessNothingIsLost(boolean hasLogEnd)
       throws IOException {
-    MemoryDisk template = fourBatches();
+    TestDisk template = fourBatches();
     if (!hasLogEnd) {
       template.remove(LogEnd.FILE);
     }
     byte[] whole = template.bytes(FIRST);
     int used = offsetOf(whole, RecordCodec.SEAL, 0) + RecordCodec.FENCE_BYTES;
     for (int size = 0; size < whole.length; size++) {
-      MemoryDisk disk = template.copy();
+      TestDisk disk = template.copy();
       disk.put(FIRST, Arrays.copyOf(whole, size));
       assertEquals(
           !hasLogEnd && size >= used, LogInspector.report(disk).isIntact(), "size " + size);
@@ -252,19 +252,19 @@ final class DamageTest {
   @Test
   void givenZerosFromAnyOffsetOn_whenOpened_thenTheLogEndsBeforeWhatWasDurable()
       throws IOException {
-    MemoryDisk template = fourBatches();
+    TestDisk template = fourBatches();
     int used = offsetOf(template.bytes(FIRST), RecordCodec.SEAL, 0);
     for (int from = 0; from < used; from++) {
-      MemoryDisk disk = template.copy();
-      Arrays.fill(disk.bytes(FIRST), from, disk.bytes(FIRST).length, (byte) 0);
+      TestDisk disk = template.copy();
+      disk.zero(FIRST, from, disk.bytes(FIRST).length);
       assertEquals(FIRST, openDamaged(disk).damages().getFirst().file());
     }
   }
 
   @Test
   void givenAnOlderCopyOfTheSegment_whenOpened_thenTheLostVoteIsReported() throws IOException {
-    MemoryDisk disk = fourBatches();
-    byte[] older = disk.bytes(FIRST).clone();
+    TestDisk disk = fourBatches();
+    byte[] older = disk.bytes(FIRST);
     append(openIntact(disk).log(), vote(3, 2));
     disk.killProcess();
     disk.put(FIRST, older);
@@ -276,7 +276,7 @@ final class DamageTest {
 
   @Test
   void givenALogUnderRepair_whenItsMarkerIsLost_thenItStaysUnderRepair() throws IOException {
-    MemoryDisk disk = fourBatches();
+    TestDisk disk = fourBatches();
     RepairMarker.write(disk, "lost");
     openIntact(disk).log().close();
     disk.remove("repair");
@@ -291,17 +291,17 @@ final class DamageTest {
       throws IOException {
     boolean finished = false;
     for (int operations = 0; !finished; operations++) {
-      MemoryDisk disk = created();
+      TestDisk disk = created();
       SegmentedLog log = openIntact(disk).log();
       append(log, vote(1, 2), entries(1, 1, 40), entries(1, 41, 100));
-      disk.operationsUntilCrash = operations;
+      disk.losePowerAfter(operations);
       try {
         log.rewrite(entries(1, 1, 100).entries());
         finished = true;
         assertEquals(Optional.empty(), RepairMarker.read(disk));
         assertFalse(disk.list().contains(FIRST));
       } catch (LogFailedException crashed) {
-        assertInstanceOf(MemoryDisk.Crashed.class, crashed.getCause());
+        assertInstanceOf(SimDisk.PowerLost.class, crashed.getCause());
       }
       disk.crash(new SplittableRandom(operations));
       Recovered.Intact found = openIntact(disk);
@@ -313,15 +313,15 @@ final class DamageTest {
   @Test
   void givenALaterSegment_whenTheLastBatchOfAnEarlierOneIsCorrupt_thenItIsReported()
       throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     append(log, vote(1, 2), entries(1, 1, 40));
     append(log, entries(1, 41, 60));
     disk.killProcess();
     byte[] first = disk.bytes(FIRST);
     int seal = offsetOf(first, RecordCodec.SEAL, 0);
-    Arrays.fill(first, seal, seal + RecordCodec.FENCE_BYTES, (byte) 0);
-    flip(first, offsetOf(first, Entry.FRAME_TYPE, 39) + 30);
+    disk.zero(FIRST, seal, seal + RecordCodec.FENCE_BYTES);
+    disk.flip(FIRST, offsetOf(first, Entry.FRAME_TYPE, 39) + 30);
     Recovered.Damaged found = openDamaged(disk);
     assertEquals(39, found.before().size());
     assertEquals(20, found.after().size());
@@ -331,12 +331,12 @@ final class DamageTest {
 
   @Test
   void givenADamagedSegmentHeader_whenOpened_thenItIsReported() throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     append(log, entries(1, 1, 40));
     append(log, entries(1, 41, 60));
     log.close();
-    flip(disk.bytes(SECOND), 20);
+    disk.flip(SECOND, 20);
     Recovered.Damaged found = openDamaged(disk);
     assertEquals(
         new Damage(SECOND, 0, "the segment's header cannot be read"), found.damages().getFirst());
@@ -346,8 +346,8 @@ final class DamageTest {
 
   @Test
   void givenADamagedIdentityFile_whenOpened_thenItIsReported() throws IOException {
-    MemoryDisk disk = fourBatches();
-    flip(disk.bytes("identity"), 20);
+    TestDisk disk = fourBatches();
+    disk.flip("identity", 20);
     Recovered.Damaged found = openDamaged(disk);
     assertEquals(12, found.before().size());
     assertTrue(found.hardStateCertain());
@@ -355,13 +355,13 @@ final class DamageTest {
 
   @Test
   void givenAMessageWithACopyOfALog_whenItsBatchIsTorn_thenItIsStillATornTail() throws IOException {
-    MemoryDisk other = new MemoryDisk();
+    TestDisk other = new TestDisk();
     SegmentedLog.create(other, N1, SMALL, 0x777);
     SegmentedLog otherLog = openIntact(other).log();
     for (int i = 1; i <= 20; i++) {
       append(otherLog, entries(1, i, i));
     }
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     append(log, entries(1, 1, 1));
     Entry copy =
@@ -374,9 +374,7 @@ final class DamageTest {
     log.write(List.of(new Output.Write(1, Optional.empty(), List.of(copy))));
     disk.killProcess();
     String name = disk.list().getLast();
-    flip(
-        disk.bytes(name),
-        offsetOf(disk.bytes(name), Entry.FRAME_TYPE, name.equals(FIRST) ? 1 : 0) + 40);
+    disk.flip(name, offsetOf(disk.bytes(name), Entry.FRAME_TYPE, name.equals(FIRST) ? 1 : 0) + 40);
     assertEquals("1/1", describe(openIntact(disk).entries()));
   }
 
@@ -387,7 +385,7 @@ final class DamageTest {
   @Test
   void givenAMissingSegment_whenOpened_thenItIsReported() throws IOException {
     for (int missing = 1; missing <= 3; missing++) {
-      MemoryDisk disk = created();
+      TestDisk disk = created();
       SegmentedLog log = openIntact(disk).log();
       append(log, entries(1, 1, 40));
       append(log, entries(1, 41, 80));
@@ -403,7 +401,7 @@ final class DamageTest {
 
   @Test
   void givenNoSegmentsAtAll_whenOpened_thenTheyAreNotCreated() throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     disk.remove(FIRST);
     assertEquals(List.of(Damage.missing(FIRST)), openDamaged(disk).damages());
     assertEquals(List.of("identity", "log-end"), disk.list());
@@ -412,7 +410,7 @@ final class DamageTest {
   @Test
   void givenDataWithoutAnIdentity_whenOpened_thenOnlyThatIsDamagedAndItIsNotCreatedAgain()
       throws IOException {
-    MemoryDisk disk = fourBatches();
+    TestDisk disk = fourBatches();
     disk.remove("identity");
     assertTrue(LogSalvage.isOnlyIdentity(openDamaged(disk)));
     assertEquals(
@@ -424,7 +422,7 @@ final class DamageTest {
 
   @Test
   void givenAnEmptyDirectory_whenOpened_thenItIsRefusedAndStaysEmpty() {
-    MemoryDisk disk = new MemoryDisk();
+    TestDisk disk = new TestDisk();
     assertEquals(LogRefusedException.Reason.NOT_CREATED, refused(disk, N1).reason());
     assertEquals(List.of(), disk.list());
   }
@@ -432,7 +430,7 @@ final class DamageTest {
   @Test
   void givenTheDirectoryOfAnotherClusterOrNode_whenOpened_thenTheErrorNamesTheOwner()
       throws IOException {
-    MemoryDisk disk = fourBatches();
+    TestDisk disk = fourBatches();
     LogRefusedException cluster = refused(disk, new Identity("c-18", new NodeId(1)));
     assertEquals(LogRefusedException.Reason.OTHER_CLUSTER, cluster.reason());
     assertEquals(
@@ -445,8 +443,8 @@ final class DamageTest {
 
   @Test
   void givenASegmentOfAnotherLog_whenOpened_thenItIsRefused() throws IOException {
-    MemoryDisk disk = fourBatches();
-    MemoryDisk other = new MemoryDisk();
+    TestDisk disk = fourBatches();
+    TestDisk other = new TestDisk();
     SegmentedLog.create(other, N1, SMALL, 4711);
     disk.put(FIRST, other.bytes(FIRST));
     assertEquals(LogRefusedException.Reason.OTHER_NODE, refused(disk, N1).reason());
@@ -455,12 +453,10 @@ final class DamageTest {
   @Test
   void givenAnotherLayout_whenOpened_thenItIsRefused() throws IOException {
     for (String name : List.of("identity", FIRST)) {
-      MemoryDisk disk = fourBatches();
-      byte[] bytes = disk.bytes(name);
-      ByteBuffer frame = ByteBuffer.wrap(bytes);
+      TestDisk disk = fourBatches();
       // The layout follows the magic number. seal() corrects the checksum.
-      frame.putInt(Frame.HEADER_BYTES + 1 + 8, 99);
-      Frame.seal(frame);
+      disk.edit(
+          name, bytes -> Frame.seal(ByteBuffer.wrap(bytes).putInt(Frame.HEADER_BYTES + 1 + 8, 99)));
       LogRefusedException refused = refused(disk, N1);
       assertEquals(LogRefusedException.Reason.OTHER_FORMAT, refused.reason());
       assertEquals(

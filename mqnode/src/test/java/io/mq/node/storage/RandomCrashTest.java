@@ -16,7 +16,8 @@ import io.mq.node.raft.Frame;
 import io.mq.node.raft.HardState;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.SnapshotPoint;
-import io.mq.node.storage.disk.MemoryDisk;
+import io.mq.node.sim.machine.SimDisk;
+import io.mq.node.sim.machine.TestDisk;
 import io.mq.shared.id.LogIndex;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -70,7 +71,7 @@ final class RandomCrashTest {
   /** A sequence of runs of a node on one disk. */
   private static final class History {
     final SplittableRandom random;
-    final MemoryDisk disk = new MemoryDisk();
+    final TestDisk disk = new TestDisk();
 
     /** The state after each batch that may have survived. The first one is durable. */
     final List<Model> possible = new ArrayList<>(List.of(Model.EMPTY));
@@ -83,16 +84,16 @@ final class RandomCrashTest {
     }
 
     void live(int steps, int crashWithin) {
-      disk.operationsUntilCrash = crashWithin < 0 ? -1 : random.nextInt(crashWithin);
+      disk.losePowerAfter(crashWithin < 0 ? -1 : random.nextInt(crashWithin));
       try (SegmentedLog log = recover()) {
         for (int i = 0; i < steps; i++) {
           step(log);
         }
         if (random.nextBoolean()) {
-          throw new MemoryDisk.Crashed();
+          throw new LogFailedException(new IOException("crash"));
         }
       } catch (IOException crashed) {
-        assertTrue(crashed instanceof LogFailedException || crashed instanceof MemoryDisk.Crashed);
+        assertTrue(crashed instanceof LogFailedException || crashed instanceof SimDisk.PowerLost);
       }
       if (random.nextInt(4) == 0) {
         disk.killProcess();
@@ -189,7 +190,7 @@ final class RandomCrashTest {
       for (int life = 0; life < 12; life++) {
         history.live(20, 60);
       }
-      history.disk.operationsUntilCrash = -1;
+      history.disk.losePowerAfter(-1);
       history.recover().close();
     }
   }
@@ -204,7 +205,7 @@ final class RandomCrashTest {
       history.recover().close();
       Model whole = history.possible.getFirst();
       for (int flip = 0; flip < 12; flip++) {
-        MemoryDisk disk = history.disk.copy();
+        TestDisk disk = history.disk.copy();
         // Damage in log-end costs the log nothing.
         List<String> names =
             disk.list().stream().filter(file -> !file.equals(LogEnd.FILE)).toList();
@@ -213,7 +214,7 @@ final class RandomCrashTest {
         int at = history.random.nextInt(bytes.length);
         boolean matters = at < usedBytes(bytes);
         bytes[at] ^= (byte) (1 << history.random.nextInt(8));
-        byte[] damaged = bytes.clone();
+        disk.put(name, bytes);
         switch (SegmentedLog.open(disk, N1, SMALL)) {
           case Recovered.Intact intact -> {
             assertFalse(matters, () -> "not reported: " + name + " at byte " + at);
@@ -222,7 +223,7 @@ final class RandomCrashTest {
           case Recovered.Damaged found -> {
             assertTrue(matters, found::describe);
             assertEquals(name, found.damages().getFirst().file());
-            assertEquals(ByteBuffer.wrap(damaged), ByteBuffer.wrap(disk.bytes(name)));
+            assertEquals(ByteBuffer.wrap(bytes), ByteBuffer.wrap(disk.bytes(name)));
             reported++;
           }
         }

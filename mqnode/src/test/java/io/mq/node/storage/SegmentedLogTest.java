@@ -21,8 +21,8 @@ import io.mq.node.raft.Configuration;
 import io.mq.node.raft.HardState;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.sim.machine.TestDisk;
 import io.mq.node.storage.disk.DiskFullException;
-import io.mq.node.storage.disk.MemoryDisk;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
@@ -45,7 +45,7 @@ final class SegmentedLogTest {
 
   @Test
   void givenEntriesAndVotes_whenReopened_thenTheyComeBackAsTheyWereWritten() throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     append(log, vote(1, 2), entries(1, 1, 3));
     append(log, vote(2, 3), entries(2, 4, 4));
@@ -62,7 +62,7 @@ final class SegmentedLogTest {
 
   @Test
   void givenSeveralWrites_whenWrittenTogether_thenOneForceCoversThem() throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     int before = disk.forces;
     append(log, vote(1, 1), entries(1, 1, 2), entries(1, 3, 5));
@@ -73,7 +73,7 @@ final class SegmentedLogTest {
 
   @Test
   void givenAConflict_whenAnEarlierIndexIsWritten_thenTheRestIsReplaced() throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     append(log, entries(1, 1, 6));
     append(log, entries(2, 3, 4));
@@ -85,7 +85,7 @@ final class SegmentedLogTest {
 
   @Test
   void givenManyBatches_whenASegmentIsFull_thenTheLogContinuesInTheNextOne() throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     for (int i = 1; i <= 200; i++) {
       append(log, vote(i, 1), entries(i, i, i));
@@ -100,7 +100,7 @@ final class SegmentedLogTest {
 
   @Test
   void givenABatchLargerThanASegment_whenWritten_thenItGetsASegmentOfItsOwn() throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     append(log, entries(1, 1, 1));
     append(log, new Output.Write(1, Optional.empty(), List.of(entry(1, 2, 20_000))));
@@ -120,7 +120,7 @@ final class SegmentedLogTest {
   @Test
   void givenWritesLargerThanASegmentTogether_whenWritten_thenTheyAreSplitBetweenWrites()
       throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     append(log, entries(1, 1, 40), vote(2, 1), entries(2, 41, 80), entries(2, 81, 120));
     log.close();
@@ -132,7 +132,7 @@ final class SegmentedLogTest {
 
   @Test
   void givenAMark_whenThePrefixIsDeleted_thenOnlyWholeOldSegmentsAreDeleted() throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     for (int i = 1; i <= 200; i++) {
       append(log, vote(i, 2), entries(1, i, i));
@@ -161,7 +161,7 @@ final class SegmentedLogTest {
   @Test
   void givenANearlyFullDisk_whenTheStartOfTheLogMoves_thenTheCurrentSegmentIsDeletedToo()
       throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     LogSettings settings = new LogSettings(4096, 1024, 1000);
     SegmentedLog log = ((Recovered.Intact) SegmentedLog.open(disk, N1, settings)).log();
     append(log, entries(1, 1, 25));
@@ -182,7 +182,7 @@ final class SegmentedLogTest {
   @Test
   void givenASnapshotFromTheLeader_whenTheSuffixIsDropped_thenTheLogStartsAfterIt()
       throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     append(log, vote(1, 1), entries(1, 1, 10));
     log.writeMark(point(3, 7), false);
@@ -198,7 +198,7 @@ final class SegmentedLogTest {
   @Test
   void givenAnOverwriteInALaterSegment_whenEarlierOnesAreDeleted_thenTheLogStaysIntact()
       throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     append(log, entries(1, 1, 40));
     append(log, entries(2, 30, 60));
@@ -212,7 +212,7 @@ final class SegmentedLogTest {
 
   @Test
   void givenEntriesThatDoNotContinueTheLog_whenWritten_thenTheyAreRejected() throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     append(log, entries(1, 1, 2));
     assertThrows(IllegalArgumentException.class, () -> log.write(List.of(entries(1, 4, 4))));
@@ -231,13 +231,13 @@ final class SegmentedLogTest {
 
   @Test
   void givenAForceThatFails_whenTriedAgain_thenTheLogRejectsEverything() throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     append(log, entries(1, 1, 1));
     log.write(List.of(entries(1, 2, 2)));
-    disk.failForces = true;
+    disk.failForces(true);
     LogFailedException first = assertThrows(LogFailedException.class, log::force);
-    disk.failForces = false;
+    disk.failForces(false);
     LogFailedException second = assertThrows(LogFailedException.class, log::force);
     assertSame(first.getCause(), second.getCause());
     assertThrows(LogFailedException.class, () -> log.write(List.of(entries(1, 2, 2))));
@@ -248,7 +248,7 @@ final class SegmentedLogTest {
 
   @Test
   void givenAWriteThatFails_whenTriedAgain_thenTheLogRejectsEverything() throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     disk.failWrites = true;
     assertThrows(LogFailedException.class, () -> log.write(List.of(entries(1, 1, 1))));
@@ -260,7 +260,7 @@ final class SegmentedLogTest {
 
   @Test
   void givenAFullDisk_whenSpaceReturns_thenTheSameWriteSucceeds() throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     append(log, entries(1, 1, 1));
     disk.usable = 100;
@@ -278,7 +278,7 @@ final class SegmentedLogTest {
   @Test
   void givenADiskThatFillsUpWhileASegmentGrows_whenSpaceReturns_thenTheSameWriteSucceeds()
       throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     disk.failGrowing = true;
     Output.Write write = entries(1, 1, 20);
@@ -293,7 +293,7 @@ final class SegmentedLogTest {
 
   @Test
   void givenADirectoryInUse_whenCreatedAgain_thenItIsRefused() throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     assertTrue(SegmentedLog.isCreated(disk));
     LogRefusedException refused =
         assertThrows(LogRefusedException.class, () -> SegmentedLog.create(disk, N1, SMALL, SALT));

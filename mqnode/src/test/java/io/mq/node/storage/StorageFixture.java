@@ -8,8 +8,8 @@ import io.mq.node.raft.Frame;
 import io.mq.node.raft.HardState;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.sim.machine.TestDisk;
 import io.mq.node.storage.disk.Disk;
-import io.mq.node.storage.disk.MemoryDisk;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
@@ -29,8 +29,8 @@ public final class StorageFixture {
 
   private StorageFixture() {}
 
-  public static MemoryDisk created() throws IOException {
-    MemoryDisk disk = new MemoryDisk();
+  public static TestDisk created() throws IOException {
+    TestDisk disk = new TestDisk();
     SegmentedLog.create(disk, N1, SMALL, SALT);
     return disk;
   }
@@ -98,10 +98,6 @@ public final class StorageFixture {
       }
     }
     throw new AssertionError("no record " + nth + " of type " + type);
-  }
-
-  public static void flip(byte[] file, int offset) {
-    file[offset] ^= 0x10;
   }
 
   public static ByteBuffer utf8(String text) {

@@ -187,13 +187,18 @@ public final class MessageCodec {
     LogIndex commit = index(in);
     long round = in.getLong();
     long timeMillis = in.getLong();
+    return new AppendRequest(term, prevIndex, prevTerm, readEntries(in), commit, round, timeMillis);
+  }
+
+  /** Reads entries up to the end of the buffer. */
+  static List<Entry> readEntries(ByteBuffer in) {
     List<Entry> entries = new ArrayList<>();
     while (in.hasRemaining()) {
       Entry entry = Entry.read(in, in.position());
       entries.add(entry);
       in.position(in.position() + entry.sizeBytes());
     }
-    return new AppendRequest(term, prevIndex, prevTerm, entries, commit, round, timeMillis);
+    return entries;
   }
 
   private static ByteBuffer repairing(Repairing message) {

@@ -12,7 +12,6 @@ import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.Term;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Encodes each snapshot message as one {@link Frame}, like {@link MessageCodec}. Stateless. */
@@ -100,7 +99,7 @@ public final class SnapshotCodec {
                 new LogIndex(in.getLong()),
                 new LogIndex(in.getLong()),
                 new LogIndex(in.getLong()),
-                readEntries(in));
+                MessageCodec.readEntries(in));
         case WANTED ->
             new Wanted(
                 new Term(in.getLong()),
@@ -108,7 +107,8 @@ public final class SnapshotCodec {
                 new LogIndex(in.getLong()),
                 in.getLong());
         case FETCH -> new RepairMessage.Fetch(in.getLong(), in.getLong());
-        case FETCHED -> new RepairMessage.Fetched(in.getLong(), in.getLong(), readEntries(in));
+        case FETCHED ->
+            new RepairMessage.Fetched(in.getLong(), in.getLong(), MessageCodec.readEntries(in));
         case HEALTH_QUERY -> new RepairMessage.HealthQuery();
         case HEALTH -> new RepairMessage.Health(in.get() == 1, in.get() == 1);
         default -> throw new UnreadableException("unknown message type " + type);
@@ -118,17 +118,6 @@ public final class SnapshotCodec {
     } catch (IllegalArgumentException e) {
       throw new UnreadableException(e.getMessage());
     }
-  }
-
-  private static List<Entry> readEntries(ByteBuffer in) {
-    List<Entry> entries = new ArrayList<>();
-    int offset = in.position();
-    while (offset < in.limit()) {
-      Entry entry = Entry.read(in, offset);
-      entries.add(entry);
-      offset += entry.sizeBytes();
-    }
-    return entries;
   }
 
   private static Piece readPiece(ByteBuffer in) {

@@ -171,27 +171,16 @@ public final class AdminApi {
    */
   public static Route redirect(Supplier<String> peerUrl) {
     String path = "/admin/state";
-    return new Route(
+    return Route.blocking(
         GET,
         path,
         ErrorResponses.OPEN_API,
         0,
-        Route.Admission.COUNTED,
-        Route.Serving.JAVALIN,
-        Route.Handler.blocking(
-            request ->
-                HttpResponse.empty(307).header("Location", request.urlOf(peerUrl.get()) + path)));
+        request -> HttpResponse.empty(307).header("Location", request.urlOf(peerUrl.get()) + path));
   }
 
   private Route route(Route.Method method, String path, Route.BlockingHandler handler) {
-    return new Route(
-        method,
-        path,
-        token,
-        MAX_BODY_BYTES,
-        Route.Admission.COUNTED,
-        Route.Serving.JAVALIN,
-        Route.Handler.blocking(handler));
+    return Route.blocking(method, path, token, MAX_BODY_BYTES, handler);
   }
 
   /** Responds with some log entries: their terms, what they do, and the beginning of messages. */

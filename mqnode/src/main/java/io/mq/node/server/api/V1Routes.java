@@ -74,44 +74,19 @@ final class V1Routes {
     Access manage = new Access.OnTopic(Right.MANAGE, Requests::topic);
     Access anyRight = new Access.AnyRight(Requests::topic);
     return List.of(
-        route(
-            POST,
-            "/v1/sessions",
-            ANY_USER,
-            JAVALIN,
-            blocking(this::openSession),
-            V1Descriptions.OPEN_SESSION),
-        route(
+        blockingRoute(
+            POST, "/v1/sessions", ANY_USER, this::openSession, V1Descriptions.OPEN_SESSION),
+        blockingRoute(
             DELETE,
             "/v1/sessions/{session}",
             ANY_USER,
-            JAVALIN,
-            blocking(this::closeSession),
+            this::closeSession,
             V1Descriptions.CLOSE_SESSION),
-        route(
-            GET,
-            "/v1/topics",
-            ANY_USER,
-            JAVALIN,
-            blocking(this::listTopics),
-            V1Descriptions.LIST_TOPICS),
-        route(GET, topic, anyRight, JAVALIN, blocking(this::showTopic), V1Descriptions.SHOW_TOPIC),
-        route(
-            PUT, topic, manage, JAVALIN, blocking(this::createTopic), V1Descriptions.CREATE_TOPIC),
-        route(
-            PATCH,
-            topic,
-            manage,
-            JAVALIN,
-            blocking(this::changeTopic),
-            V1Descriptions.CHANGE_TOPIC),
-        route(
-            DELETE,
-            topic,
-            manage,
-            JAVALIN,
-            blocking(this::deleteTopic),
-            V1Descriptions.DELETE_TOPIC));
+        blockingRoute(GET, "/v1/topics", ANY_USER, this::listTopics, V1Descriptions.LIST_TOPICS),
+        blockingRoute(GET, topic, anyRight, this::showTopic, V1Descriptions.SHOW_TOPIC),
+        blockingRoute(PUT, topic, manage, this::createTopic, V1Descriptions.CREATE_TOPIC),
+        blockingRoute(PATCH, topic, manage, this::changeTopic, V1Descriptions.CHANGE_TOPIC),
+        blockingRoute(DELETE, topic, manage, this::deleteTopic, V1Descriptions.DELETE_TOPIC));
   }
 
   private List<Route> messageRoutes() {
@@ -128,7 +103,7 @@ final class V1Routes {
             HOT,
             blocking(subscriptions::subscribe),
             V1Descriptions.SUBSCRIBE),
-        route(GET, messages, consume, JAVALIN, blocking(this::peek), V1Descriptions.PEEK),
+        blockingRoute(GET, messages, consume, this::peek, V1Descriptions.PEEK),
         route(POST, messages, produce, HOT, this::put, V1Descriptions.PUT),
         route(DELETE, messages, manage, JAVALIN, this::purge, V1Descriptions.PURGE),
         route(POST, messages + "/take", consume, HOT, this::take, V1Descriptions.TAKE),
@@ -142,13 +117,16 @@ final class V1Routes {
             V1Descriptions.ACKNOWLEDGE),
         route(POST, messages + "/return", consume, HOT, this::giveBack, V1Descriptions.RETURN),
         route(POST, messages + "/extend", consume, HOT, this::extend, V1Descriptions.EXTEND),
-        route(
-            POST,
-            messages + "/redrive",
-            consume,
-            JAVALIN,
-            blocking(this::redrive),
-            V1Descriptions.REDRIVE));
+        blockingRoute(POST, messages + "/redrive", consume, this::redrive, V1Descriptions.REDRIVE));
+  }
+
+  private Route blockingRoute(
+      Route.Method method,
+      String path,
+      Access access,
+      Route.BlockingHandler handler,
+      Description description) {
+    return route(method, path, access, JAVALIN, blocking(handler), description);
   }
 
   private Route route(

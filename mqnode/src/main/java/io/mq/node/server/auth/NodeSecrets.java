@@ -24,11 +24,6 @@ public record NodeSecrets(
   private static final String NEXT_ADMIN_TOKEN = "MQ_NEXT_ADMIN_TOKEN";
   private static final String SESSION_KEY = "MQ_SESSION_KEY";
 
-  /** Returns the secrets of a node that has never rotated them. */
-  public static NodeSecrets of(String clusterSecret, String adminToken) {
-    return new NodeSecrets(List.of(clusterSecret), List.of(adminToken), Optional.of(clusterSecret));
-  }
-
   /** Reads the environment, which returns null for a variable that is not set. */
   public static NodeSecrets read(UnaryOperator<String> environment) {
     Optional<String> secret = value(environment, CLUSTER_SECRET);

@@ -197,12 +197,8 @@ public final class PowerLossDisk extends ForwardingDisk {
     void willWrite(DiskFile open, long position, long length) throws IOException {
       long end = Math.min(position + length, durableSize);
       if (position < end) {
-        ByteBuffer old = null;
-        if (position < zerosFrom) {
-          old = ByteBuffer.allocate(Math.toIntExact(end - position));
-          open.read(position, old);
-          old.flip();
-        }
+        ByteBuffer old =
+            position < zerosFrom ? open.read(position, Math.toIntExact(end - position)) : null;
         replaced.add(new Replaced(position, end - position, old));
       }
       zerosFrom = Math.max(zerosFrom, position + length);

@@ -53,6 +53,19 @@ public record Route(
         Access.ALL_RIGHTS);
   }
 
+  /** Returns such a route for a handler that may block. Its requests count as in flight. */
+  public static Route blocking(
+      Method method, String path, Api api, int maxBodyBytes, BlockingHandler handler) {
+    return new Route(
+        method,
+        path,
+        api,
+        maxBodyBytes,
+        Admission.COUNTED,
+        Serving.JAVALIN,
+        Handler.blocking(handler));
+  }
+
   /** Returns a copy that other users may call. */
   public Route allowing(Access other) {
     return new Route(

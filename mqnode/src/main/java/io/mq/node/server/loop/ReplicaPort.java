@@ -56,11 +56,6 @@ public interface ReplicaPort {
   /** Runs a linearizable query, or answers BUSY if there is no memory for its messages. */
   CompletableFuture<Answer> query(Query query, AnswerMemory memory);
 
-  /** Runs a linearizable query that returns no messages. */
-  default CompletableFuture<Answer> query(Query query) {
-    return query(query, AnswerMemory.UNLIMITED);
-  }
-
   /** Runs a query on this node's state, which may be stale. */
   CompletableFuture<Answer> queryLocally(Query query, AnswerMemory memory);
 

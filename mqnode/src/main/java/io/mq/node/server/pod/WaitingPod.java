@@ -79,14 +79,7 @@ public final class WaitingPod {
 
   private static Route route(
       Route.Method method, String path, Route.Api api, Route.BlockingHandler handler) {
-    return new Route(
-        method,
-        path,
-        api,
-        MAX_BODY_BYTES,
-        Route.Admission.COUNTED,
-        Route.Serving.JAVALIN,
-        Route.Handler.blocking(handler));
+    return Route.blocking(method, path, api, MAX_BODY_BYTES, handler);
   }
 
   private static HttpResponse text(int status, String line) {

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /** Finds queues, and remembers them for a short time. Thread-safe. */
 final class Queues {
@@ -145,13 +146,9 @@ final class Queues {
     return find(() -> replica.query(show, TopicInfo.class));
   }
 
-  private interface Lookup {
-    TopicInfo topic() throws ApiException;
-  }
-
-  private static Optional<Queue> find(Lookup lookup) throws ApiException {
+  private static Optional<Queue> find(Supplier<TopicInfo> lookup) throws ApiException {
     try {
-      return Optional.of(new Queue(lookup.topic()));
+      return Optional.of(new Queue(lookup.get()));
     } catch (ApiException e) {
       if (e.code() == ErrorCode.TOPIC_UNKNOWN) {
         return Optional.empty();

@@ -72,8 +72,7 @@ final class FeatureClients {
     drainAndCheck =
         () ->
             all.drain(
-                drainer("lend", new LeaseClient.Drain()),
-                drained -> LeaseChecker.check(calls, drained));
+                drainer("lend", LeaseClient.TOPIC), drained -> LeaseChecker.check(calls, drained));
   }
 
   private void addJobClients(RandomGenerator random) {
@@ -85,7 +84,7 @@ final class FeatureClients {
     drainAndCheck =
         () ->
             all.drain(
-                drainer("jend", new JobWork.Drain()),
+                drainer("jend", JobWork.JOBS, JobWork.FAILED, JobWork.COPIES),
                 drained -> JobChecker.check(calls, topic, drained));
   }
 
@@ -94,7 +93,8 @@ final class FeatureClients {
     clients.add(new LeaseClient(all, name, hasSession, plan, thinkNanos, calls, knownTopics));
   }
 
-  private SimClient drainer(String name, LeaseClient.Plan plan) {
+  private SimClient drainer(String name, String... topics) {
+    LeaseClient.Plan plan = new LeaseDrain(topics);
     return new LeaseClient(all, name, true, plan, DRAIN_THINK_NANOS, calls, knownTopics);
   }
 

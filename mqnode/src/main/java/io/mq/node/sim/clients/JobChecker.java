@@ -4,7 +4,6 @@ import io.mq.node.queue.command.Command.Acknowledge;
 import io.mq.node.queue.command.Command.Extend;
 import io.mq.node.queue.command.Command.Lease;
 import io.mq.node.queue.command.Command.Put;
-import io.mq.node.queue.command.Command.Return;
 import io.mq.node.queue.command.DeadLetter;
 import io.mq.node.queue.command.Message;
 import io.mq.node.queue.command.Receipt;
@@ -210,19 +209,10 @@ final class JobChecker {
         .filter(
             call ->
                 call.command().topic().equals(one.topic())
-                    && receipts(call).contains(one.message().receipt()))
+                    && call.receipts().contains(one.message().receipt()))
         .mapToLong(Call::fromNanos)
         .min()
         .orElse(Long.MAX_VALUE);
-  }
-
-  private static List<Receipt> receipts(Call call) {
-    return switch (call.command()) {
-      case Acknowledge settled -> settled.receipts();
-      case Return settled -> settled.receipts();
-      case Extend settled -> settled.receipts();
-      default -> List.of();
-    };
   }
 
   /** An earlier message that was ready comes first, unless it was delivered before. */

@@ -4,7 +4,6 @@ import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Command.TopicCommand;
 import io.mq.node.queue.command.Message;
-import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.TopicSettings;
@@ -145,49 +144,6 @@ public final class JobWork implements LeaseClient.Plan {
         if (fate < 6) { // Otherwise its lease expires.
           held.add(new Held(last.topic(), message.receipt(), fate));
         }
-      }
-    }
-  }
-
-  /** Acknowledges all messages of all topics, including those that are ready later. */
-  static final class Drain implements LeaseClient.Plan {
-
-    private static final int AT_ONCE = 5;
-    private static final long DRAIN_LEASE_MILLIS = 10_000;
-
-    private final Deque<String> topics = new ArrayDeque<>(List.of(JOBS, FAILED, COPIES));
-    private List<Receipt> leased = List.of();
-    private boolean foundEmpty;
-
-    @Override
-    public Optional<SimClient.Request> next(long nowNanos) {
-      if (topics.isEmpty()) {
-        return Optional.empty();
-      }
-      String topic = topics.peek();
-      if (foundEmpty) {
-        return Optional.of(new SimClient.Request.Read(new Query.ShowTopic(topic)));
-      }
-      return Optional.of(
-          new SimClient.Request.Write(
-              leased.isEmpty()
-                  ? new Command.Lease(topic, AT_ONCE, DRAIN_LEASE_MILLIS)
-                  : new Command.Acknowledge(topic, leased)));
-    }
-
-    @Override
-    public void answered(Result result, long nowNanos) {
-      foundEmpty = result.equals(new Result.Refused(Result.Refusal.QUEUE_EMPTY));
-      leased =
-          result instanceof Result.Messages(List<Result.Delivered> messages)
-              ? messages.stream().map(Result.Delivered::receipt).toList()
-              : List.of();
-      boolean isOver =
-          result instanceof Result.TopicInfo info
-              ? info.messages() == 0
-              : result.equals(new Result.Refused(Result.Refusal.TOPIC_UNKNOWN));
-      if (isOver) {
-        topics.remove();
       }
     }
   }

@@ -2,6 +2,7 @@ package io.mq.node.sim.clients;
 
 import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.Command.Acknowledge;
+import io.mq.node.queue.command.Command.Extend;
 import io.mq.node.queue.command.Command.Lease;
 import io.mq.node.queue.command.Command.Put;
 import io.mq.node.queue.command.Command.Return;
@@ -75,6 +76,16 @@ final class LeaseChecker {
       return result.orElse(null) instanceof Result.Messages(List<Result.Delivered> messages)
           ? messages
           : List.of();
+    }
+
+    /** Returns the receipts in the command. */
+    List<Receipt> receipts() {
+      return switch (command) {
+        case Acknowledge settled -> settled.receipts();
+        case Return settled -> settled.receipts();
+        case Extend settled -> settled.receipts();
+        default -> List.of();
+      };
     }
 
     /** Returns the accepted receipts. */
@@ -181,7 +192,7 @@ final class LeaseChecker {
     answered.addAll(call.stale());
     InvariantViolation.check(
         answered.isEmpty()
-            || new TreeSet<>(texts(answered)).equals(new TreeSet<>(texts(receipts(call)))),
+            || new TreeSet<>(texts(answered)).equals(new TreeSet<>(texts(call.receipts()))),
         "every receipt is answered",
         () -> "wrong receipts in " + call);
     boolean acknowledges = call.command() instanceof Acknowledge;
@@ -195,7 +206,7 @@ final class LeaseChecker {
           "a receipt is accepted once (lesson 35)",
           () -> receipt + " was accepted from " + other.client() + " and " + call.client());
     }
-    for (Receipt receipt : receipts(call)) {
+    for (Receipt receipt : call.receipts()) {
       if (call.isUnknown() || call.honoured().contains(receipt)) {
         message(receipt.messageId())
             .naming
@@ -207,15 +218,6 @@ final class LeaseChecker {
 
   private static List<String> texts(List<Receipt> receipts) {
     return receipts.stream().map(Receipt::toString).toList();
-  }
-
-  private static List<Receipt> receipts(Call call) {
-    if (call.command() instanceof Acknowledge(String ignored, List<Receipt> receipts)) {
-      return receipts;
-    }
-    return call.command() instanceof Return(String ignored, List<Receipt> receipts)
-        ? receipts
-        : List.of();
   }
 
   private void checkBody(long id, Message message) {

@@ -121,54 +121,6 @@ public final class LeaseClient extends SimClient {
     }
   }
 
-  /** Leases and acknowledges all messages, including those whose leases expire later. */
-  static final class Drain implements Plan {
-
-    private static final int AT_ONCE = 5;
-    private static final long LEASE_MILLIS = 10_000;
-
-    private List<Receipt> held = List.of();
-    private boolean foundEmpty;
-    private boolean isOver;
-
-    @Override
-    public Optional<Request> next(long nowNanos) {
-      if (isOver) {
-        return Optional.empty();
-      }
-      if (foundEmpty) {
-        return Optional.of(new Request.Read(new Query.ShowTopic(TOPIC)));
-      }
-      return Optional.of(
-          new Request.Write(
-              held.isEmpty()
-                  ? new Command.Lease(TOPIC, AT_ONCE, LEASE_MILLIS)
-                  : new Command.Acknowledge(TOPIC, held)));
-    }
-
-    @Override
-    public void answered(Result result, long nowNanos) {
-      foundEmpty = false;
-      switch (result) {
-        case Result.Messages(List<Result.Delivered> messages) ->
-            held = messages.stream().map(Result.Delivered::receipt).toList();
-        case Result.ReceiptsChecked _ -> held = List.of();
-        case Result.TopicInfo info -> isOver = info.messages() == 0;
-        case Result.Refused(Result.Refusal reason) -> {
-          foundEmpty = reason == Result.Refusal.QUEUE_EMPTY;
-          isOver = reason == Result.Refusal.TOPIC_UNKNOWN;
-        }
-        case Result.TopicChanged _,
-            Result.Appended _,
-            Result.Counted _,
-            Result.SessionOpened _,
-            Result.SessionClosed _,
-            Result.Topics _,
-            Result.References _ -> {}
-      }
-    }
-  }
-
   private final Plan plan;
   private final List<LeaseChecker.Call> history;
   private final Set<String> knownTopics;

@@ -46,24 +46,16 @@ final class SimWriter {
 
   /** Returns true if the disk has room for new messages. */
   boolean hasRoom() {
-    return ask(log::hasRoom);
+    try {
+      return log.hasRoom();
+    } catch (IOException e) {
+      throw new InvariantViolation("the size of the log can be read", e.getMessage());
+    }
   }
 
   /** Returns how many bytes of log files a snapshot could free. */
   long reclaimableBytes() {
-    return ask(log::reclaimableBytes);
-  }
-
-  private interface Question<T> {
-    T ask() throws IOException;
-  }
-
-  private static <T> T ask(Question<T> question) {
-    try {
-      return question.ask();
-    } catch (IOException e) {
-      throw new InvariantViolation("the size of the log can be read", e.getMessage());
-    }
+    return log.reclaimableBytes();
   }
 
   /** Returns the pending batch, which may or may not be on disk. */

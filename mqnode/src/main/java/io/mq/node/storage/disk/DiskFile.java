@@ -22,6 +22,13 @@ public interface DiskFile extends Closeable {
    */
   int read(long position, ByteBuffer target) throws IOException;
 
+  /** Returns {@code length} bytes from {@code position} on, or fewer if the file ends before. */
+  default ByteBuffer read(long position, int length) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(length);
+    read(position, bytes);
+    return bytes.flip();
+  }
+
   /** Writes all buffers in order, starting at {@code position}. */
   void write(long position, List<ByteBuffer> buffers) throws IOException;
 

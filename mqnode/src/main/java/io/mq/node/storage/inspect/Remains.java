@@ -152,16 +152,14 @@ public final class Remains {
   /** Reads a whole file. */
   public ByteBuffer read(String name) throws IOException {
     try (DiskFile file = disk.open(name)) {
-      return read(name, 0, Math.toIntExact(file.size()));
+      return file.read(0, Math.toIntExact(file.size()));
     }
   }
 
   /** Reads a part of a file. */
   public ByteBuffer read(String name, int offset, int length) throws IOException {
     try (DiskFile file = disk.open(name)) {
-      ByteBuffer bytes = ByteBuffer.allocate(length);
-      file.read(offset, bytes);
-      return bytes.flip();
+      return file.read(offset, length);
     }
   }
 

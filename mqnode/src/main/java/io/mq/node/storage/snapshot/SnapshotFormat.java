@@ -72,7 +72,7 @@ public final class SnapshotFormat {
   /** Reads chunk {@code number} at {@code position}. Returns empty if it is damaged. */
   static Optional<ByteBuffer> readChunk(DiskFile file, long position, int number, int bytes)
       throws IOException {
-    ByteBuffer frame = read(file, position, CHUNK_OVERHEAD_BYTES + bytes);
+    ByteBuffer frame = file.read(position, CHUNK_OVERHEAD_BYTES + bytes);
     if (!Frame.isValidAt(frame, 0)
         || Frame.typeAt(frame, 0) != CHUNK
         || Frame.sizeAt(frame, 0) != CHUNK_OVERHEAD_BYTES + bytes) {
@@ -91,7 +91,7 @@ public final class SnapshotFormat {
     if (file.size() < END_BYTES) {
       return Optional.empty();
     }
-    ByteBuffer frame = read(file, file.size() - END_BYTES, END_BYTES);
+    ByteBuffer frame = file.read(file.size() - END_BYTES, END_BYTES);
     if (!Frame.isValidAt(frame, 0) || Frame.typeAt(frame, 0) != END) {
       return Optional.empty();
     }
@@ -103,11 +103,5 @@ public final class SnapshotFormat {
   static long fileBytes(int headerBytes, long payloadBytes) {
     long chunks = (payloadBytes + CHUNK_BYTES - 1) / CHUNK_BYTES;
     return headerBytes + payloadBytes + chunks * CHUNK_OVERHEAD_BYTES + END_BYTES;
-  }
-
-  private static ByteBuffer read(DiskFile file, long position, int size) throws IOException {
-    ByteBuffer bytes = ByteBuffer.allocate(size);
-    file.read(position, bytes);
-    return bytes.flip();
   }
 }

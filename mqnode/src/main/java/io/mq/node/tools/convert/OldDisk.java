@@ -1,9 +1,9 @@
 package io.mq.node.tools.convert;
 
 import io.mq.node.raft.Frame;
-import io.mq.node.storage.disk.Disk;
 import io.mq.node.storage.disk.DiskFile;
 import io.mq.node.storage.disk.FileDisk;
+import io.mq.node.storage.disk.ForwardingDisk;
 import io.mq.shared.wire.DataLayout;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * A read-only view in which the files of layout 1 look like those of layout 6. They differ only in
  * their first record: it has another layout number, and that of a snapshot lists no kept files.
  */
-final class OldDisk implements Disk {
+final class OldDisk extends ForwardingDisk {
 
   private static final int SHOWN_LAYOUT = 6;
 
@@ -28,29 +28,28 @@ final class OldDisk implements Disk {
   private static final int MAX_FIRST_RECORD_BYTES = 64 << 10;
 
   private final Path directory;
-  private final Disk disk;
 
   OldDisk(Path directory) throws IOException {
+    super(FileDisk.openReadOnly(directory));
     this.directory = directory;
-    this.disk = FileDisk.openReadOnly(directory);
   }
 
   @Override
   public List<String> list() throws IOException {
-    return disk.list().stream().filter(name -> NAME.matcher(name).matches()).toList();
+    return super.list().stream().filter(name -> NAME.matcher(name).matches()).toList();
   }
 
   @Override
   public DiskFile open(String name) throws IOException {
     if (!name.matches("identity|.*\\.(log|snap)")) {
-      return disk.open(name);
+      return super.open(name);
     }
-    ByteBuffer start = ByteBuffer.allocate(MAX_FIRST_RECORD_BYTES);
-    try (DiskFile file = disk.open(name)) {
-      file.read(0, start);
+    ByteBuffer start;
+    try (DiskFile file = super.open(name)) {
+      start = file.read(0, MAX_FIRST_RECORD_BYTES);
     }
-    if (!Frame.isValidAt(start.flip(), 0)) {
-      return disk.open(name); // The reader finds the damage.
+    if (!Frame.isValidAt(start, 0)) {
+      return super.open(name); // The reader finds the damage.
     }
     if (start.getInt(DataLayout.OFFSET) != DataLayout.FIRST) {
       throw new IOException(
@@ -62,14 +61,23 @@ final class OldDisk implements Disk {
     int addedBytes = name.endsWith(".snap") ? Integer.BYTES : 0; // A count of 0.
     ByteBuffer shown = Frame.allocate(Frame.typeAt(start, 0), payload.remaining() + addedBytes);
     shown.put(payload).putInt(DataLayout.OFFSET, SHOWN_LAYOUT);
-    return new OldFile(disk.open(name), Frame.seal(shown), addedBytes);
+    return new OldFile(super.open(name), Frame.seal(shown), addedBytes);
   }
 
   /** A file whose first record is replaced by one that is {@code addedBytes} longer. */
-  private record OldFile(DiskFile file, ByteBuffer first, int addedBytes) implements DiskFile {
+  private static final class OldFile extends ForwardingFile {
+    private final ByteBuffer first;
+    private final int addedBytes;
+
+    OldFile(DiskFile file, ByteBuffer first, int addedBytes) {
+      super(file);
+      this.first = first;
+      this.addedBytes = addedBytes;
+    }
+
     @Override
     public long size() throws IOException {
-      return file.size() + addedBytes;
+      return super.size() + addedBytes;
     }
 
     @Override
@@ -79,57 +87,8 @@ final class OldDisk implements Disk {
         target.put(first.slice((int) position, count));
       }
       return target.hasRemaining()
-          ? count + file.read(position + count - addedBytes, target)
+          ? count + super.read(position + count - addedBytes, target)
           : count;
     }
-
-    @Override
-    public void write(long position, List<ByteBuffer> buffers) throws IOException {
-      throw readOnly();
-    }
-
-    @Override
-    public void force() throws IOException {
-      throw readOnly();
-    }
-
-    @Override
-    public void resize(long size) throws IOException {
-      throw readOnly();
-    }
-
-    @Override
-    public void close() throws IOException {
-      file.close();
-    }
-  }
-
-  @Override
-  public DiskFile create(String name) throws IOException {
-    throw readOnly();
-  }
-
-  @Override
-  public void rename(String from, String to) throws IOException {
-    throw readOnly();
-  }
-
-  @Override
-  public void delete(String name) throws IOException {
-    throw readOnly();
-  }
-
-  @Override
-  public void forceDirectory() throws IOException {
-    throw readOnly();
-  }
-
-  @Override
-  public long usableBytes() {
-    return 0;
-  }
-
-  private static IOException readOnly() {
-    return new IOException("the files of layout 1 are read-only");
   }
 }

@@ -32,7 +32,9 @@ final class AuthenticatorTest {
   }
 
   private static Authenticator node(String clusterSecret, User... users) {
-    return node(NodeSecrets.of(clusterSecret, "admin"), users);
+    return node(
+        new NodeSecrets(List.of(clusterSecret), List.of("admin"), Optional.of(clusterSecret)),
+        users);
   }
 
   private static Authenticator started(Map<String, String> environment) {

@@ -3,8 +3,8 @@ package io.mq.node.server.fault;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.mq.node.sim.machine.TestDisk;
 import io.mq.node.storage.disk.DiskFile;
-import io.mq.node.storage.disk.MemoryDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** What remains after a simulated power failure, on a disk that itself loses nothing. */
 final class PowerLossDiskTest {
 
-  private final MemoryDisk backing = new MemoryDisk();
+  private final TestDisk backing = new TestDisk();
   private final PowerLossDisk disk = new PowerLossDisk(backing);
 
   @Test
@@ -103,7 +103,7 @@ final class PowerLossDiskTest {
   @Test
   void given_random_operations_then_exactly_the_forced_contents_remain() throws IOException {
     for (int seed = 0; seed < 200; seed++) {
-      MemoryDisk plain = new MemoryDisk();
+      TestDisk plain = new TestDisk();
       PowerLossDisk forgetful = new PowerLossDisk(plain);
       SplittableRandom random = new SplittableRandom(seed);
       TreeMap<String, byte[]> durable = new TreeMap<>();
@@ -120,7 +120,7 @@ final class PowerLossDiskTest {
           case 0 -> file.resize(random.nextInt(60));
           case 1 -> {
             file.force();
-            durable.put(name, plain.bytes(name).clone());
+            durable.put(name, plain.bytes(name));
           }
           default -> {
             byte[] bytes = new byte[random.nextInt(12)];

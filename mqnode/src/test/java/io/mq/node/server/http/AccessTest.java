@@ -29,7 +29,10 @@ final class AccessTest {
 
   @Test
   void a_route_that_states_nothing_needs_all_rights() throws Exception {
-    Authenticator users = new Authenticator(NodeSecrets.of("secret", "admin"), Optional.empty());
+    Authenticator users =
+        new Authenticator(
+            new NodeSecrets(List.of("secret"), List.of("admin"), Optional.of("secret")),
+            Optional.empty());
     users.setUsers(
         UsersFile.parse(
             Path.of("users.yaml"),

@@ -293,6 +293,6 @@ class NodeLoopTest {
   }
 
   private static Result query(NodeLoop node, Query query) throws Exception {
-    return ((Answer.Done) node.query(query).get()).result();
+    return ((Answer.Done) node.query(query, AnswerMemory.UNLIMITED).get()).result();
   }
 }

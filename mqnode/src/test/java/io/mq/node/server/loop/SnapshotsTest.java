@@ -11,6 +11,7 @@ import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Result;
 import io.mq.node.replica.Answer;
+import io.mq.node.replica.AnswerMemory;
 import io.mq.node.replica.ReplicaSettings;
 import io.mq.node.replica.ReplicaSettings.SnapshotSettings;
 import io.mq.node.replica.identity.Founding;
@@ -239,7 +240,8 @@ class SnapshotsTest {
   }
 
   private Result.TopicInfo topic() throws Exception {
-    Answer answer = cluster.awaitLeader().query(new Query.ShowTopic("t")).get();
+    Answer answer =
+        cluster.awaitLeader().query(new Query.ShowTopic("t"), AnswerMemory.UNLIMITED).get();
     return (Result.TopicInfo) ((Answer.Done) answer).result();
   }
 

@@ -5,7 +5,6 @@ import static io.mq.node.storage.StorageFixture.SMALL;
 import static io.mq.node.storage.StorageFixture.append;
 import static io.mq.node.storage.StorageFixture.created;
 import static io.mq.node.storage.StorageFixture.entries;
-import static io.mq.node.storage.StorageFixture.flip;
 import static io.mq.node.storage.StorageFixture.offsetOf;
 import static io.mq.node.storage.StorageFixture.openIntact;
 import static io.mq.node.storage.StorageFixture.point;
@@ -18,10 +17,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.raft.Entry;
+import io.mq.node.sim.machine.TestDisk;
 import io.mq.node.storage.FileNames;
 import io.mq.node.storage.LogRefusedException;
 import io.mq.node.storage.SegmentedLog;
-import io.mq.node.storage.disk.MemoryDisk;
 import io.mq.node.storage.snapshot.SnapshotFormat;
 import io.mq.node.storage.snapshot.SnapshotStore;
 import io.mq.node.storage.snapshot.SnapshotWriter;
@@ -33,8 +32,8 @@ import org.junit.jupiter.api.Test;
 
 final class LogInspectorTest {
 
-  private static MemoryDisk example() throws IOException {
-    MemoryDisk disk = created();
+  private static TestDisk example() throws IOException {
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     append(log, vote(1, 2), entries(1, 1, 2));
     append(log, entries(1, 3, 3));
@@ -48,7 +47,7 @@ final class LogInspectorTest {
     return disk;
   }
 
-  private static String inspect(MemoryDisk disk, boolean everyRecord, boolean intact)
+  private static String inspect(TestDisk disk, boolean everyRecord, boolean intact)
       throws IOException {
     StringWriter text = new StringWriter();
     assertEquals(intact, LogInspector.inspect(disk, everyRecord, new PrintWriter(text)));
@@ -87,11 +86,11 @@ final class LogInspectorTest {
 
   @Test
   void givenDamage_whenInspected_thenItIsReportedAndNothingIsChanged() throws IOException {
-    MemoryDisk disk = example();
+    TestDisk disk = example();
     String segment = FileNames.segment(1);
     int second = offsetOf(disk.bytes(segment), Entry.FRAME_TYPE, 1);
-    flip(disk.bytes(segment), second + 30);
-    byte[] before = disk.bytes(segment).clone();
+    disk.flip(segment, second + 30);
+    byte[] before = disk.bytes(segment);
     String text = inspect(disk, false, false);
     assertTrue(
         text.startsWith("DAMAGED " + segment + " at byte " + second + ": a record of batch 1"),
@@ -103,10 +102,9 @@ final class LogInspectorTest {
 
   @Test
   void givenADamagedSnapshot_whenInspected_thenItIsReported() throws IOException {
-    MemoryDisk disk = example();
+    TestDisk disk = example();
     String name = disk.list().getLast();
-    byte[] bytes = disk.bytes(name);
-    flip(bytes, bytes.length - SnapshotFormat.END_BYTES - 2);
+    disk.flip(name, disk.bytes(name).length - SnapshotFormat.END_BYTES - 2);
     String text = inspect(disk, false, false);
     assertTrue(text.contains("DAMAGED " + name + " at byte "), text);
     assertFalse(text.contains("voters"), text);
@@ -115,7 +113,7 @@ final class LogInspectorTest {
   @Test
   void givenNoDataDirectory_whenInspected_thenItIsRefused() {
     LogRefusedException refused =
-        assertThrows(LogRefusedException.class, () -> inspect(new MemoryDisk(), false, true));
+        assertThrows(LogRefusedException.class, () -> inspect(new TestDisk(), false, true));
     assertEquals(LogRefusedException.Reason.NOT_CREATED, refused.reason());
   }
 }

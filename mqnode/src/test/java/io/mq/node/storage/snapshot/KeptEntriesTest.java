@@ -2,16 +2,15 @@ package io.mq.node.storage.snapshot;
 
 import static io.mq.node.storage.StorageFixture.N1;
 import static io.mq.node.storage.StorageFixture.entry;
-import static io.mq.node.storage.StorageFixture.flip;
 import static io.mq.node.storage.StorageFixture.point;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.raft.Entry;
+import io.mq.node.sim.machine.TestDisk;
 import io.mq.node.storage.FileNames;
 import io.mq.node.storage.LogSettings;
-import io.mq.node.storage.disk.MemoryDisk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +21,7 @@ final class KeptEntriesTest {
 
   private static final LogSettings SETTINGS = new LogSettings(300_000, 1024, 0);
 
-  private final MemoryDisk disk = new MemoryDisk();
+  private final TestDisk disk = new TestDisk();
 
   private SnapshotStore open() throws IOException {
     return SnapshotStore.open(disk, N1, SETTINGS);
@@ -148,9 +147,7 @@ final class KeptEntriesTest {
     SnapshotStore store = open();
     take(store, 10, List.of(), List.of(entry(1, 3), entry(1, 4)));
     String name = disk.list().stream().filter(FileNames::isKept).findFirst().orElseThrow();
-    byte[] bytes = disk.bytes(name);
-    flip(bytes, 50);
-    disk.put(name, bytes);
+    disk.flip(name, 50);
 
     try (KeptEntries.View kept = store.kept().view()) {
       assertTrue(assertThrows(IOException.class, () -> kept.read(3)).getMessage().startsWith(name));
@@ -172,7 +169,7 @@ final class KeptEntriesTest {
   @Test
   void givenAnyDamagedByteOfAnEntry_whenRead_thenItIsReportedAsDamage() throws IOException {
     for (int at = 0; at < entry(1, 3).sizeBytes(); at++) {
-      MemoryDisk damaged = new MemoryDisk();
+      TestDisk damaged = new TestDisk();
       SnapshotStore store = SnapshotStore.open(damaged, N1, SETTINGS);
       take(store, 10, List.of(), List.of(entry(1, 3), entry(1, 4)));
       String name = damaged.list().stream().filter(FileNames::isKept).findFirst().orElseThrow();

@@ -16,6 +16,7 @@ import io.mq.node.replica.identity.Bootstrap;
 import io.mq.node.replica.identity.Founding;
 import io.mq.node.replica.identity.KnownPeers;
 import io.mq.node.replica.identity.Origin;
+import io.mq.node.sim.machine.TestDisk;
 import io.mq.node.storage.Damage;
 import io.mq.node.storage.FileNames;
 import io.mq.node.storage.RecordCodec;
@@ -24,7 +25,6 @@ import io.mq.node.storage.StorageFixture;
 import io.mq.node.storage.disk.Disk;
 import io.mq.node.storage.disk.DiskFile;
 import io.mq.node.storage.disk.ForwardingDisk;
-import io.mq.node.storage.disk.MemoryDisk;
 import io.mq.node.storage.inspect.LogInspector;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -41,8 +41,8 @@ final class ScrubberTest {
   private static final String KEPT = FileNames.kept(1);
 
   /** Returns a directory with a file of each kind. */
-  private static MemoryDisk directory(int messageBytes) throws IOException {
-    MemoryDisk disk = created();
+  private static TestDisk directory(int messageBytes) throws IOException {
+    TestDisk disk = created();
     new Origin(7, point(1, 1).configuration()).create(disk);
     KnownPeers.create(disk, Bootstrap.NEW, new Founding(1, 2, 3));
     SnapshotStore store = SnapshotStore.open(disk, N1, SMALL);
@@ -72,7 +72,7 @@ final class ScrubberTest {
   @ValueSource(strings = {"flipped", "cut", "deleted"})
   void givenDamageAtAnyByteOfAnyFile_whenScrubbed_thenThatFileIsReported(String how)
       throws IOException {
-    MemoryDisk template = directory(40);
+    TestDisk template = directory(40);
     assertEquals(9, template.list().size());
     for (String name : template.list()) {
       byte[] whole = template.bytes(name);
@@ -81,10 +81,14 @@ final class ScrubberTest {
               ? StorageFixture.offsetOf(whole, RecordCodec.SEAL, 0)
               : whole.length;
       for (int at = 0; at < (how.equals("deleted") ? 1 : used); at++) {
-        MemoryDisk disk = template.copy();
+        TestDisk disk = template.copy();
         Scrubber scrubber = scrubber(disk);
         switch (how) {
-          case "flipped" -> disk.bytes(name)[at] ^= (byte) (1 << (at % 8));
+          case "flipped" -> {
+            byte[] flipped = whole.clone();
+            flipped[at] ^= (byte) (1 << (at % 8));
+            disk.put(name, flipped);
+          }
           case "cut" -> disk.put(name, Arrays.copyOf(whole, at));
           default -> disk.remove(name);
         }
@@ -106,7 +110,7 @@ final class ScrubberTest {
   @Test
   void givenALargeFile_whenScrubbed_thenEachStepReadsLittleAndLaterPassesFindNewDamage()
       throws IOException {
-    MemoryDisk disk = directory(3 * Scrubber.STEP_BYTES);
+    TestDisk disk = directory(3 * Scrubber.STEP_BYTES);
     long[] read = {0};
     Scrubber scrubber =
         scrubber(
@@ -125,7 +129,7 @@ final class ScrubberTest {
     for (int step = 0; step < 2 * Scrubber.ROUND_STEPS; step++) {
       if (step == Scrubber.ROUND_STEPS) {
         assertEquals(List.of(), scrubber.damages());
-        disk.bytes(KEPT)[3 * Scrubber.STEP_BYTES] ^= 1;
+        disk.flip(KEPT, 3 * Scrubber.STEP_BYTES);
       }
       read[0] = 0;
       assertEquals(List.of(), scrubber.step());
@@ -139,8 +143,10 @@ final class ScrubberTest {
   @Test
   void givenDataOfAnEarlierRelease_whenInspected_thenTheFilesThatItNeverHadAreNotMissed()
       throws IOException {
-    MemoryDisk disk = directory(40);
-    List.of("log-end", "origin-copy", "peers-copy").forEach(disk::remove);
+    TestDisk disk = directory(40);
+    for (String name : List.of("log-end", "origin-copy", "peers-copy")) {
+      disk.remove(name);
+    }
 
     assertEquals(List.of(), LogInspector.report(disk).damages());
     disk.remove("origin");

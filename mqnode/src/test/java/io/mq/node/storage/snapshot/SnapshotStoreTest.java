@@ -6,7 +6,6 @@ import static io.mq.node.storage.StorageFixture.append;
 import static io.mq.node.storage.StorageFixture.created;
 import static io.mq.node.storage.StorageFixture.describe;
 import static io.mq.node.storage.StorageFixture.entries;
-import static io.mq.node.storage.StorageFixture.flip;
 import static io.mq.node.storage.StorageFixture.openIntact;
 import static io.mq.node.storage.StorageFixture.point;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -14,13 +13,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.node.sim.machine.SimDisk;
+import io.mq.node.sim.machine.TestDisk;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogRefusedException;
 import io.mq.node.storage.Recovered;
 import io.mq.node.storage.SegmentedLog;
 import io.mq.node.storage.disk.Disk;
 import io.mq.node.storage.disk.DiskFullException;
-import io.mq.node.storage.disk.MemoryDisk;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -71,7 +71,7 @@ final class SnapshotStoreTest {
   void givenStatesOfAllSizes_whenReadFromAnyOffset_thenTheyAreUnchanged() throws IOException {
     int chunk = SnapshotFormat.CHUNK_BYTES;
     for (int size : new int[] {0, 1, chunk - 1, chunk, chunk + 1, 3 * chunk + 17}) {
-      MemoryDisk disk = new MemoryDisk();
+      TestDisk disk = new TestDisk();
       byte[] state = state(size, size);
       SnapshotFile taken = take(open(disk), 7, state);
       assertEquals(new SnapshotFile(AT_7, point(1, 7), List.of(), size), taken);
@@ -89,7 +89,7 @@ final class SnapshotStoreTest {
   void givenTwoUnfinishedSnapshotsOfOneIndex_whenOneIsDiscarded_thenTheOtherIsIntact()
       throws IOException {
     // A node can take a snapshot while it receives one for the same index.
-    MemoryDisk disk = new MemoryDisk();
+    TestDisk disk = new TestDisk();
     SnapshotStore store = open(disk);
     byte[] state = state(3, 40_000);
     SnapshotWriter own = store.begin(point(1, 7), List.of());
@@ -107,7 +107,7 @@ final class SnapshotStoreTest {
 
   @Test
   void givenANewerSnapshot_whenCommitted_thenTheOlderOneIsDeleted() throws IOException {
-    MemoryDisk disk = new MemoryDisk();
+    TestDisk disk = new TestDisk();
     SnapshotStore store = open(disk);
     take(store, 7, state(1, 100));
     SnapshotFile newer = take(store, 9, state(2, 100));
@@ -119,7 +119,7 @@ final class SnapshotStoreTest {
   @Test
   void givenAReader_whenANewerSnapshotIsCommitted_thenTheOldFileStaysUntilItIsClosed()
       throws IOException {
-    MemoryDisk disk = new MemoryDisk();
+    TestDisk disk = new TestDisk();
     SnapshotStore store = open(disk);
     byte[] state = state(1, 200_000);
     SnapshotReader reader = store.read(take(store, 7, state), 0);
@@ -132,7 +132,7 @@ final class SnapshotStoreTest {
 
   @Test
   void givenAnUnfinishedSnapshot_whenClosed_thenItIsDeleted() throws IOException {
-    MemoryDisk disk = new MemoryDisk();
+    TestDisk disk = new TestDisk();
     SnapshotStore store = open(disk);
     try (SnapshotWriter writer = store.begin(point(1, 7), List.of())) {
       writer.write(ByteBuffer.wrap(state(1, 100_000)));
@@ -147,14 +147,14 @@ final class SnapshotStoreTest {
     byte[] second = state(2, 140_000);
     for (int operations = 0; operations < 14; operations++) {
       for (int seed = 0; seed < 20; seed++) {
-        MemoryDisk disk = new MemoryDisk();
+        TestDisk disk = new TestDisk();
         take(open(disk), 7, first);
-        disk.operationsUntilCrash = operations;
+        disk.losePowerAfter(operations);
         boolean committed = false;
         try {
           take(open(disk), 9, second);
           committed = true;
-        } catch (MemoryDisk.Crashed crashed) {
+        } catch (SimDisk.PowerLost crashed) {
           assertTrue(operations < 12, crashed::toString);
         }
         disk.crash(new SplittableRandom(seed));
@@ -169,13 +169,12 @@ final class SnapshotStoreTest {
   @Test
   void givenAFlippedBitAnywhere_whenRead_thenItIsReportedAndNoCorruptDataIsReturned()
       throws IOException {
-    MemoryDisk template = new MemoryDisk();
+    TestDisk template = new TestDisk();
     take(open(template), 7, state(1, 150_000));
     SplittableRandom random = new SplittableRandom(3);
     for (int i = 0; i < 200; i++) {
-      MemoryDisk disk = template.copy();
-      byte[] bytes = disk.bytes(AT_7);
-      flip(bytes, i < 120 ? i : random.nextInt(bytes.length));
+      TestDisk disk = template.copy();
+      disk.flip(AT_7, i < 120 ? i : random.nextInt(disk.bytes(AT_7).length));
       SnapshotDamagedException damaged =
           assertThrows(SnapshotDamagedException.class, () -> read(open(disk), 0));
       assertEquals(AT_7, damaged.damage().file());
@@ -184,7 +183,7 @@ final class SnapshotStoreTest {
 
   @Test
   void givenATruncatedFile_whenOpened_thenItIsReportedAndNotDeleted() throws IOException {
-    MemoryDisk disk = new MemoryDisk();
+    TestDisk disk = new TestDisk();
     take(open(disk), 7, state(1, 150_000));
     disk.put(AT_7, Arrays.copyOf(disk.bytes(AT_7), 100_000));
     SnapshotDamagedException damaged =
@@ -195,7 +194,7 @@ final class SnapshotStoreTest {
 
   @Test
   void givenTheSnapshotOfAnotherNode_whenOpened_thenItIsRefused() throws IOException {
-    MemoryDisk disk = new MemoryDisk();
+    TestDisk disk = new TestDisk();
     take(open(disk), 7, state(1, 10));
     LogRefusedException refused =
         assertThrows(
@@ -206,7 +205,7 @@ final class SnapshotStoreTest {
 
   @Test
   void givenAFullDisk_whenASnapshotIsTaken_thenItFailsAndLeavesNothing() throws IOException {
-    MemoryDisk disk = new MemoryDisk();
+    TestDisk disk = new TestDisk();
     SnapshotStore store = open(disk);
     disk.usable = 1000;
     assertThrows(DiskFullException.class, () -> take(store, 7, state(1, 150_000)));
@@ -216,7 +215,7 @@ final class SnapshotStoreTest {
   @Test
   void givenASnapshotWithoutItsMark_whenAligned_thenTheLogStartsAfterItAndKeepsTheRest()
       throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     append(log, entries(1, 1, 12));
     take(open(disk), 9, state(1, 10));
@@ -234,7 +233,7 @@ final class SnapshotStoreTest {
   @Test
   void givenASnapshotThatContradictsTheLog_whenAligned_thenTheLogIsDropped() throws IOException {
     for (long last : new long[] {5, 12}) {
-      MemoryDisk disk = created();
+      TestDisk disk = created();
       SegmentedLog log = openIntact(disk).log();
       append(log, entries(4, 1, last));
       take(open(disk), 9, state(1, 10));
@@ -250,7 +249,7 @@ final class SnapshotStoreTest {
 
   @Test
   void givenAMarkWithoutItsSnapshot_whenAligned_thenItIsRefused() throws IOException {
-    MemoryDisk disk = created();
+    TestDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     append(log, entries(1, 1, 12));
     log.writeMark(point(1, 9), true);
