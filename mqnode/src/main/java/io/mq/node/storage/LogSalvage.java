@@ -86,7 +86,7 @@ public final class LogSalvage {
    */
   public static void rewriteIdentity(Disk disk, Identity identity) throws IOException {
     LogRecord.Owner owner = LogReader.owner(disk, identity);
-    SegmentedLog.writeIdentity(disk, owner);
+    SmallFile.replace(disk, FileNames.IDENTITY, RecordCodec.encode(owner));
   }
 
   static LogRefusedException unknownOwner() {

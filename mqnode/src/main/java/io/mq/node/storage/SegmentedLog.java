@@ -141,13 +141,9 @@ public final class SegmentedLog implements WriteAheadLog {
         new LogRecord.Header(
             salt, identity, 1, 0, LogIndex.ZERO, HardState.INITIAL, RecordCodec.NO_MARK);
     Segment.create(disk, settings, header).close();
-    writeIdentity(disk, new LogRecord.Owner(salt, identity));
+    ByteBuffer owner = RecordCodec.encode(new LogRecord.Owner(salt, identity));
+    SmallFile.replace(disk, FileNames.IDENTITY, owner);
     new LogEnd(disk, new LogEnd.Position(salt, 1, 0, 0, false)).close();
-  }
-
-  /** Writes or replaces the identity file. */
-  static void writeIdentity(Disk disk, LogRecord.Owner owner) throws IOException {
-    SmallFile.replace(disk, FileNames.IDENTITY, RecordCodec.encode(owner));
   }
 
   /**
@@ -330,10 +326,7 @@ public final class SegmentedLog implements WriteAheadLog {
 
   /** Writes a batch. The first element of {@code frames} is replaced by the batch record. */
   private void writeBatch(List<ByteBuffer> frames, LogSettings settings) throws IOException {
-    checkUsable();
-    if (unforced) {
-      throw new IllegalStateException("the previous batch has not been forced");
-    }
+    checkForced();
     long body = 0;
     for (ByteBuffer frame : frames) {
       body += frame.remaining();
@@ -411,10 +404,7 @@ public final class SegmentedLog implements WriteAheadLog {
    */
   @Override
   public void rewrite(List<Entry> known) throws IOException {
-    checkUsable();
-    if (unforced) {
-      throw new IllegalStateException("the last batch has not been forced");
-    }
+    checkForced();
     List<Output.Write> writes = new ArrayList<>();
     long bytes = settings.reserveBytes() + 2L * settings.growBytes();
     for (Entry entry : known) {
@@ -437,10 +427,8 @@ public final class SegmentedLog implements WriteAheadLog {
     }
     try {
       replaceSegments(writes);
-    } catch (LogFailedException e) {
-      throw e;
     } catch (IOException e) {
-      throw failed(e);
+      throw e instanceof LogFailedException noted ? noted : failed(e);
     }
   }
 
@@ -501,10 +489,7 @@ public final class SegmentedLog implements WriteAheadLog {
    */
   @Override
   public void sealIdle() throws IOException {
-    checkUsable();
-    if (unforced) {
-      throw new IllegalStateException("the last batch has not been forced");
-    }
+    checkForced();
     if (sealed || forcedBatch == 0) {
       return;
     }
@@ -532,6 +517,13 @@ public final class SegmentedLog implements WriteAheadLog {
       segments.deleteUpTo(upTo);
     } catch (IOException e) {
       throw failed(e);
+    }
+  }
+
+  private void checkForced() throws LogFailedException {
+    checkUsable();
+    if (unforced) {
+      throw new IllegalStateException("the last batch has not been forced");
     }
   }
 
