@@ -27,9 +27,6 @@ final class Introductions implements Admission.Host, FoundingPort, AutoCloseable
   private final DataDirectory data;
   private final NodeLoop loop;
   private final Runnable greetAgain;
-  private final Consumer<String> onRefusal;
-  private final Consumer<IOException> onDiskFailure;
-  private final Consumer<String> log;
 
   /** Keeps a slow disk away from the replica's thread. Gets a few tasks in a node's life. */
   private final ExecutorService recorder =
@@ -39,16 +36,12 @@ final class Introductions implements Admission.Host, FoundingPort, AutoCloseable
       DataDirectory data,
       NodeLoop loop,
       Runnable greetAgain,
-      Consumer<String> onRefusal,
       Consumer<IOException> onDiskFailure,
       Consumer<String> log) {
     this.data = data;
     this.loop = loop;
     this.greetAgain = greetAgain;
-    this.onRefusal = onRefusal;
-    this.onDiskFailure = onDiskFailure;
-    this.log = log;
-    this.admission = new Admission(data, this);
+    this.admission = new Admission(data, this, onDiskFailure, log);
   }
 
   @Override
@@ -79,21 +72,6 @@ final class Introductions implements Admission.Host, FoundingPort, AutoCloseable
   @Override
   public void greetAgain() {
     greetAgain.run();
-  }
-
-  @Override
-  public void refused(String reason) {
-    onRefusal.accept(reason);
-  }
-
-  @Override
-  public void failed(IOException failure) {
-    onDiskFailure.accept(failure);
-  }
-
-  @Override
-  public void log(String line) {
-    log.accept(line);
   }
 
   @Override

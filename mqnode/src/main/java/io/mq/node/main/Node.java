@@ -139,9 +139,7 @@ final class Node {
     this.tls = ports.tls();
     monitor.watch(loop, tls);
     PeerLinks links = new PeerLinks(tls);
-    this.introductions =
-        new Introductions(
-            data, loop, links::greetAgain, failure::complete, this::onDiskFailure, log);
+    this.introductions = new Introductions(data, loop, links::greetAgain, this::onDiskFailure, log);
     this.memberLinks =
         new MemberLinks(config, data.origin().initial(), introductions.admission, links, book);
     this.connections =
@@ -425,6 +423,9 @@ final class Node {
     monitor.observe(event);
     if (event instanceof ReplicaEvent.Decided(Decision decision)) {
       introductions.admission.record(decision);
+      if (decision instanceof Decision.Refused(String reason)) {
+        failure.complete(reason);
+      }
     }
     if (event instanceof ReplicaEvent.RoleChanged changed) {
       changed.stepDown().ifPresent(reason -> log.accept("stepped down: " + reason));

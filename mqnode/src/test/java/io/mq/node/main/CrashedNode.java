@@ -87,7 +87,7 @@ public final class CrashedNode implements AutoCloseable {
             failure::completeExceptionally,
             Rules.SOUND);
     introductions =
-        new Introductions(data, loop, () -> {}, _ -> {}, failure::completeExceptionally, _ -> {});
+        new Introductions(data, loop, () -> {}, failure::completeExceptionally, _ -> {});
     recorder.complete(introductions);
     loop.onThreadDeath((_, cause) -> failure.completeExceptionally(cause));
     Links none = (_, _) -> {};

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * Meets the peers of a running node, and stores what {@link Standing} decides about it. Nothing is
@@ -41,15 +42,6 @@ public final class Admission implements Greeter {
 
     /** Sends the current greeting to all peers, and takes their answers. Does not block. */
     void greetAgain();
-
-    /** Stops the node, which a peer has refused. */
-    void refused(String reason);
-
-    /** Stops the node, whose disk has failed. */
-    void failed(IOException failure);
-
-    /** Adds a line to the node's log. */
-    void log(String line);
   }
 
   /** Why a peer may not connect. */
@@ -62,6 +54,8 @@ public final class Admission implements Greeter {
   private final KnownPeers peers;
   private final AdmissionRules rules;
   private final Host host;
+  private final Consumer<IOException> onDiskFailure;
+  private final Consumer<String> log;
 
   /** The last reason for which each peer was refused. Has a lock of its own, for a slow disk. */
   private final Map<NodeId, String> objections = new TreeMap<>();
@@ -75,7 +69,10 @@ public final class Admission implements Greeter {
   private boolean isClosed;
 
   /** Creates the admission for the start in which this directory was opened. */
-  public Admission(DataDirectory data, Host host) {
+  public Admission(
+      DataDirectory data, Host host, Consumer<IOException> onDiskFailure, Consumer<String> log) {
+    this.onDiskFailure = onDiskFailure;
+    this.log = log;
     this.data = data;
     this.peers = data.peers();
     this.rules = data.setup().rules();
@@ -173,7 +170,7 @@ public final class Admission implements Greeter {
       } catch (DiskFullException e) {
         return Optional.of(new Objection(ErrorCode.DISK_FULL, e.getMessage())); // It dials again.
       } catch (IOException e) {
-        host.failed(e);
+        onDiskFailure.accept(e);
         return Optional.of(new Objection(ErrorCode.STOPPING, "the disk of this node has failed"));
       }
     }
@@ -215,7 +212,7 @@ public final class Admission implements Greeter {
       if (reason.isEmpty()) {
         objections.remove(peer);
       } else if (!reason.get().equals(objections.put(peer, reason.get()))) {
-        host.log("refuses " + peer + ": " + reason.get());
+        log.accept("refuses " + peer + ": " + reason.get());
       }
     }
     return reason.map(text -> new Objection(ErrorCode.DATA_LOST, text));
@@ -231,7 +228,7 @@ public final class Admission implements Greeter {
   /**
    * Stores a decision. Runs on the replica's thread, so that the node's first vote is sent only
    * after it has joined durably. An admission comes with every start and promises nothing, so the
-   * replica does not wait for the disk then.
+   * replica does not wait for the disk then. After a refusal, the caller must stop the node.
    *
    * @throws UncheckedIOException if the disk has failed; the replica must not go on
    */
@@ -243,13 +240,10 @@ public final class Admission implements Greeter {
           host.later(host::greetAgain);
         }
         case Decision.Admitted(Founding founding) -> host.later(() -> recordAdmission(founding));
-        case Decision.Refused(String reason) -> {
-          Refusal.write(data.disk(), reason);
-          host.refused(reason);
-        }
+        case Decision.Refused(String reason) -> Refusal.write(data.disk(), reason);
       }
     } catch (IOException e) {
-      host.failed(e);
+      onDiskFailure.accept(e);
       throw new UncheckedIOException(e);
     }
   }
@@ -259,7 +253,7 @@ public final class Admission implements Greeter {
       peers.admitted(founding);
       host.greetAgain();
     } catch (IOException e) {
-      host.failed(e);
+      onDiskFailure.accept(e);
     }
   }
 

@@ -83,7 +83,7 @@ public final class SimProcess implements ReplicaEnvironment, Admission.Host, Rec
     this.id = machine.id();
     this.disk = machine.disk();
     this.data = data;
-    this.admission = new Admission(data, this);
+    this.admission = new Admission(data, this, this::failed, line -> world.trace(id, () -> line));
     this.incarnation = incarnation;
     this.batchNanos = world.seeds.of("batches").nextLong(100) * Scheduler.MICROS;
   }
@@ -336,8 +336,7 @@ public final class SimProcess implements ReplicaEnvironment, Admission.Host, Rec
     machine.finished(task);
   }
 
-  @Override
-  public void failed(IOException failure) {
+  void failed(IOException failure) {
     if (!up) {
       return;
     }
@@ -432,6 +431,10 @@ public final class SimProcess implements ReplicaEnvironment, Admission.Host, Rec
     world.trace(id, event::describe);
     if (machine.observed(event) instanceof ReplicaEvent.Decided(Decision decision)) {
       admission.record(decision);
+      if (decision instanceof Decision.Refused) {
+        world.admissions.refused(disk);
+        machine.exited(false, "refused");
+      }
     } else if (event instanceof ReplicaEvent.MembersChanged) {
       world.network.membersChanged(this);
     }
@@ -465,16 +468,5 @@ public final class SimProcess implements ReplicaEnvironment, Admission.Host, Rec
   @Override
   public void greetAgain() {
     world.network.greetAgain(this);
-  }
-
-  @Override
-  public void refused(String reason) {
-    world.admissions.refused(disk);
-    machine.exited(false, "refused");
-  }
-
-  @Override
-  public void log(String line) {
-    world.trace(id, () -> line);
   }
 }

@@ -73,9 +73,7 @@ final class SimWriter {
       LogTask.carryOutFirst(waiting, log);
     } catch (DiskFullException e) {
       // Nothing was written. Retry later.
-      if (first instanceof LogTask.Append) {
-        LogTask.putSnapshotFirst(waiting);
-      }
+      LogTask.putSnapshotFirst(waiting);
       underWay = List.of();
       scheduler.after(FULL_DISK_RETRY_NANOS, this::write);
       return;
