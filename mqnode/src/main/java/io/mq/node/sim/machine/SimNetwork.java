@@ -96,10 +96,10 @@ public final class SimNetwork {
     links.dropLinks(one, other);
   }
 
-  private void reportClosed(NodeId node, NodeId peer) {
+  private void reportClosed(NodeId told, NodeId gone) {
     scheduler.after(
         links.delayNanos(),
-        () -> Optional.ofNullable(running.get(node)).ifPresent(it -> it.linkDown(peer)));
+        () -> Optional.ofNullable(running.get(told)).ifPresent(it -> it.linkDown(gone)));
   }
 
   /** Lets a process dial its new members, and soon hang up on those that were removed. */
