@@ -8,14 +8,17 @@ import io.mq.node.raft.Rules;
 import io.mq.node.sim.machine.Assembly;
 import io.mq.node.sim.plan.Names;
 import io.mq.node.sim.plan.Profile;
+import io.mq.node.storage.FileNames;
 import io.mq.node.storage.disk.Disk;
 import io.mq.node.storage.disk.DiskFile;
 import io.mq.node.storage.disk.ForwardingDisk;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
+import java.io.IOException;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Rules that a simulated cluster can leave out, to see which promise breaks. Nodes outside the
@@ -120,23 +123,12 @@ public enum BrokenRule {
     }
   },
 
-  SKIP_FSYNC("Nodes never force their disks.", Profile.CRASH) {
+  SKIP_FSYNC("Nodes never force their logs to disk.", Profile.CRASH) {
     @Override
     public Assembly assembly() {
-      return new Assembly() {
-        @Override
-        public Disk disk(Disk disk) {
-          return new ForwardingDisk(disk) {
-            @Override
-            protected DiskFile wrap(DiskFile file) {
-              return new ForwardingFile(file) {
-                @Override
-                public void force() {}
-              };
-            }
-          };
-        }
-      };
+      // Without these two, a node would break a promise before it had a log.
+      return neverForcing(
+          name -> !name.startsWith(FileNames.ORIGIN) && !name.startsWith(FileNames.PEERS));
     }
   },
 
@@ -194,6 +186,35 @@ public enum BrokenRule {
   /** Returns the faults under which a promise breaks soonest. */
   public Profile profile() {
     return profile;
+  }
+
+  /** Returns nodes that never force these files. */
+  static Assembly neverForcing(Predicate<String> files) {
+    return new Assembly() {
+      @Override
+      public Disk disk(Disk disk) {
+        return new ForwardingDisk(disk) {
+          @Override
+          public DiskFile create(String name) throws IOException {
+            return unforced(name, super.create(name));
+          }
+
+          @Override
+          public DiskFile open(String name) throws IOException {
+            return unforced(name, super.open(name));
+          }
+
+          private DiskFile unforced(String name, DiskFile file) {
+            return !files.test(name)
+                ? file
+                : new ForwardingFile(file) {
+                  @Override
+                  public void force() {}
+                };
+          }
+        };
+      }
+    };
   }
 
   /** Returns the rules of the Raft core. */

@@ -295,7 +295,7 @@ final class SnapshotMutants {
 
     @Override
     public Disk disk(Disk disk) {
-      return StorageMutants.unforced(disk, prefix);
+      return BrokenRule.neverForcing(name -> name.startsWith(prefix)).disk(disk);
     }
   }
 

@@ -15,7 +15,6 @@ import io.mq.node.storage.LogSettings;
 import io.mq.node.storage.Recovered;
 import io.mq.node.storage.SegmentedLog;
 import io.mq.node.storage.disk.Disk;
-import io.mq.node.storage.disk.DiskFile;
 import io.mq.node.storage.disk.ForwardingDisk;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
@@ -82,12 +81,12 @@ final class StorageMutants {
             "answers before the record of a peer is synced",
             LESSON,
             Profile.SWAP,
-            () -> new DoesNotSync(FileNames.PEERS)),
+            () -> BrokenRule.neverForcing(name -> name.startsWith(FileNames.PEERS))),
         new Mutant(
             "completes a new directory before its origin is synced",
             LESSON,
             Profile.SWAP,
-            () -> new DoesNotSync(FileNames.ORIGIN)),
+            () -> BrokenRule.neverForcing(name -> name.startsWith(FileNames.ORIGIN))),
         new Mutant(
             "votes before it has recorded that it joined", LESSON, Profile.SWAP, JoinsLate::new),
         new Mutant(
@@ -111,35 +110,6 @@ final class StorageMutants {
                 return broken;
               }
             });
-  }
-
-  /** Returns a disk that never forces the new files with this prefix. */
-  static Disk unforced(Disk disk, String prefix) {
-    return new ForwardingDisk(disk) {
-      @Override
-      public DiskFile create(String name) throws IOException {
-        DiskFile file = super.create(name);
-        return !name.startsWith(prefix)
-            ? file
-            : new ForwardingFile(file) {
-              @Override
-              public void force() {}
-            };
-      }
-    };
-  }
-
-  private static final class DoesNotSync extends Assembly {
-    private final String prefix;
-
-    DoesNotSync(String prefix) {
-      this.prefix = prefix;
-    }
-
-    @Override
-    public Disk disk(Disk disk) {
-      return unforced(disk, prefix);
-    }
   }
 
   /** Stores that it has joined after its next message, instead of before. */
