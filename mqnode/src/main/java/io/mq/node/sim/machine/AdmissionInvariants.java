@@ -69,6 +69,11 @@ public final class AdmissionInvariants {
             && status.claim().founding().equals(durable.founding()),
         "a greeting says only what is durable",
         () -> node.id() + " tells " + peer + ": " + text);
+    // A peer that recorded the start of an old copy would take the right disk for a stranger.
+    check(
+        node.mayHaveTakenPart() || said.directory().sighting().start().nonce() != status.start(),
+        "a start leaves no trace until the node takes part",
+        node.id()::toString);
   }
 
   private static KnownPeers durablePeers(SimProcess node) {

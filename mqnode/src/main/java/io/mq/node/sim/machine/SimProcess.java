@@ -68,6 +68,7 @@ public final class SimProcess implements ReplicaEnvironment, Admission.Host, Rec
   private boolean up = true;
   private boolean batchEndPlanned;
   private boolean hasCounted;
+  private boolean wasLinked;
   private long ticks;
   private long forcedAtTick;
   private long forceTicks;
@@ -159,6 +160,11 @@ public final class SimProcess implements ReplicaEnvironment, Admission.Host, Rec
 
   Admission admission() {
     return admission;
+  }
+
+  /** Returns false while the node has had neither a connection nor an election of its own. */
+  boolean mayHaveTakenPart() {
+    return wasLinked || core().term().isAfter(data.opened().restored().hardState().term());
   }
 
   Formats formats() {
@@ -300,6 +306,7 @@ public final class SimProcess implements ReplicaEnvironment, Admission.Host, Rec
   }
 
   void linkUp(SimProcess peer) {
+    wasLinked = true;
     event(
         () -> {
           replica.supports(peer.id, peer.newestFormat);
