@@ -11,18 +11,22 @@ import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Runs a program to its end. At the time limit, kills it and its descendants. What a program leaves
- * behind when it exits is neither awaited nor killed.
+ * behind when it exits is not killed, and has a few seconds to finish its output.
  */
 public final class ExternalCommand {
 
   static final int MAX_OUTPUT_BYTES = 32 << 20;
   private static final long QUICK_MILLIS = 60_000;
-  private static final long POLL_MILLIS = 20;
+
+  /** A wrapper may print through tee, which ends just after it. A daemon never closes the pipe. */
+  private static final long LAST_OUTPUT_MILLIS = 5_000;
 
   /**
    * How a command ended, and the first 32 MiB of each stream that was not redirected.
@@ -85,78 +89,99 @@ public final class ExternalCommand {
       pipeline.getFirst().redirectInput(new File("/dev/null"));
     }
     List<Process> processes = ProcessBuilder.startPipeline(pipeline);
-    InputStream output = processes.getLast().getInputStream();
-    InputStream errors = processes.getLast().getErrorStream();
-    // When a process exits, the JDK locks each pipe and reads it into memory until it is empty,
-    // which a process that was left behind can prevent. So the pipes stay locked until closed.
-    synchronized (output instanceof BufferedInputStream ? output : this) {
-      synchronized (errors instanceof BufferedInputStream ? errors : this) {
-        try (output;
-            errors) {
-          return await(processes, timeoutMillis, isInterruptible);
-        }
-      }
-    }
-  }
-
-  private Result await(List<Process> processes, long timeoutMillis, boolean isInterruptible)
-      throws IOException {
-    long start = System.nanoTime();
-    ByteArrayOutputStream output = new ByteArrayOutputStream();
-    ByteArrayOutputStream errors = new ByteArrayOutputStream();
-    boolean isInterrupted = false;
+    Output output = new Output(processes.getLast().getInputStream());
+    List<Output> errors = processes.stream().map(it -> new Output(it.getErrorStream())).toList();
+    OptionalInt code = OptionalInt.of(0);
     try {
       processes.forEach(onStart);
       if (!input.isEmpty()) {
         Thread.ofPlatform().daemon().name("command-input").start(() -> feed(processes.getFirst()));
       }
-      while (true) {
-        // Asked before the pipes are read, so that they hold all that an ended program has written.
-        OptionalInt code = exitCode(processes);
-        int count = read(processes.getLast().getInputStream(), output);
-        for (Process process : processes) {
-          count += read(process.getErrorStream(), errors);
-        }
-        if (code.isPresent() || (System.nanoTime() - start) / 1_000_000 >= timeoutMillis) {
-          return new Result(code, output.toString(UTF_8), errors.toString(UTF_8));
-        }
-        try {
-          for (Process process : processes) {
-            process.waitFor(count > 0 ? 1 : POLL_MILLIS, TimeUnit.MILLISECONDS);
-          }
-        } catch (InterruptedException e) {
-          isInterrupted = true;
-          if (isInterruptible) {
-            throw ClusterException.failed("interrupted.");
-          }
+      Wait running = new Wait(timeoutMillis, isInterruptible);
+      for (Process process : processes) {
+        if (code.equals(OptionalInt.of(0))) {
+          boolean hasEnded = running.until(nanos -> process.waitFor(nanos, TimeUnit.NANOSECONDS));
+          code = hasEnded ? OptionalInt.of(process.exitValue()) : OptionalInt.empty();
         }
       }
     } finally {
       if (processes.stream().anyMatch(Process::isAlive)) {
         Threads.finish(() -> kill(processes));
       }
-      if (isInterrupted) {
-        Thread.currentThread().interrupt();
+    }
+    Wait ending = new Wait(LAST_OUTPUT_MILLIS, isInterruptible);
+    return new Result(
+        code,
+        output.text(ending),
+        errors.stream().map(it -> it.text(ending)).collect(Collectors.joining()));
+  }
+
+  /** A time limit that several waits share. */
+  private static final class Wait {
+    interface Condition {
+      boolean await(long nanos) throws InterruptedException;
+    }
+
+    private final long startNanos = System.nanoTime();
+    private final long limitNanos;
+    private final boolean isInterruptible;
+
+    Wait(long millis, boolean isInterruptible) {
+      this.limitNanos = TimeUnit.MILLISECONDS.toNanos(millis);
+      this.isInterruptible = isInterruptible;
+    }
+
+    /** Returns false if the time is over first. */
+    boolean until(Condition condition) {
+      try {
+        return condition.await(limitNanos - (System.nanoTime() - startNanos));
+      } catch (InterruptedException e) {
+        try {
+          if (isInterruptible) {
+            throw ClusterException.failed("interrupted.");
+          }
+          return until(condition);
+        } finally {
+          Thread.currentThread().interrupt();
+        }
       }
     }
   }
 
-  private static OptionalInt exitCode(List<Process> processes) {
-    for (Process process : processes) {
-      if (process.isAlive()) {
-        return OptionalInt.empty();
-      } else if (process.exitValue() != 0) {
-        return OptionalInt.of(process.exitValue());
+  /** Reads a stream to its end, and keeps the beginning. */
+  private static final class Output {
+    private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private volatile boolean isWanted = true;
+
+    Output(InputStream stream) {
+      if (stream instanceof BufferedInputStream pipe) {
+        Thread.ofPlatform().daemon().name("command-output").start(() -> read(pipe));
+      } else {
+        ended.countDown(); // It is redirected.
       }
     }
-    return OptionalInt.of(0);
-  }
 
-  /** Never blocks: a process that was left behind may keep the pipe open forever. */
-  private static int read(InputStream pipe, ByteArrayOutputStream kept) throws IOException {
-    byte[] bytes = pipe.readNBytes(pipe.available());
-    kept.write(bytes, 0, Math.min(bytes.length, MAX_OUTPUT_BYTES - kept.size()));
-    return bytes.length;
+    private void read(InputStream pipe) {
+      // When the process exits, the JDK takes this lock and closes the pipe, whoever still writes.
+      synchronized (pipe) {
+        byte[] bytes = new byte[8 << 10];
+        try (pipe) {
+          for (int count = 0; count >= 0 && isWanted; count = pipe.read(bytes)) {
+            kept.write(bytes, 0, Math.min(count, MAX_OUTPUT_BYTES - kept.size()));
+          }
+        } catch (IOException e) {
+          // The program was killed, which the result says.
+        }
+      }
+      ended.countDown();
+    }
+
+    String text(Wait wait) {
+      wait.until(nanos -> ended.await(nanos, TimeUnit.NANOSECONDS));
+      isWanted = false;
+      return kept.toString(UTF_8);
+    }
   }
 
   private void feed(Process process) {

@@ -4,6 +4,7 @@ import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.mq.ctl.support.ExternalCommand.Result;
 import java.io.IOException;
@@ -12,8 +13,10 @@ import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
 
 @Timeout(300)
+@Execution(CONCURRENT)
 class ExternalCommandTest {
 
   private static final long AMPLE = Long.MAX_VALUE;
@@ -87,12 +90,21 @@ class ExternalCommandTest {
   }
 
   @Test
-  void a_process_that_is_left_behind_with_the_pipes_is_neither_awaited_nor_killed()
+  void a_process_that_is_left_behind_with_the_pipes_is_not_awaited_for_long_nor_killed()
       throws IOException {
     Result result = new ExternalCommand(sh("cat; sleep 600 & echo $!")).run(AMPLE);
 
     assertTrue(result.isSuccess());
     assertTrue(ProcessHandle.of(Long.parseLong(result.output().strip())).orElseThrow().destroy());
+  }
+
+  @Test
+  void what_a_wrapper_prints_just_after_its_exit_is_kept() throws IOException {
+    // The first part fills the pipe, so the shell cannot exit before anything is read.
+    String script =
+        "head -c 200000 /dev/zero; (while kill -0 $$; do :; done; sleep 0.2; echo late) &";
+
+    assertTrue(new ExternalCommand(sh(script)).run(AMPLE).output().endsWith("late\n"));
   }
 
   @Test
