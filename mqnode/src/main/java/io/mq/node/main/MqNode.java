@@ -90,7 +90,7 @@ public final class MqNode implements Callable<Integer> {
     }
     int exitCode =
         command == null
-            ? commandLine(System::getenv, NodeParts.SOUND).execute(arguments)
+            ? commandLine(System::getenv).execute(arguments)
             : namingWhatIsMissing(command)
                 .setExpandAtFiles(false)
                 .execute(Arrays.copyOfRange(arguments, 1, arguments.length));
@@ -108,6 +108,10 @@ public final class MqNode implements Callable<Integer> {
       case "pod" -> tool(new PodCommand());
       default -> null;
     };
+  }
+
+  static CommandLine commandLine(UnaryOperator<String> environment) {
+    return commandLine(environment, NodeParts.SOUND);
   }
 
   static CommandLine commandLine(UnaryOperator<String> environment, NodeParts parts) {

@@ -110,6 +110,7 @@ class MutantTest {
     List<Mutant> all = new ArrayList<>(DiskMutants.all());
     all.addAll(DamageMutants.all());
     all.addAll(StorageMutants.all());
+    all.addAll(StorageMutants.ofAdmission());
     all.addAll(MessageMutants.all());
     all.addAll(RequestMutants.all());
     all.addAll(QueueMutants.all());

@@ -60,7 +60,12 @@ final class StorageMutants {
               public boolean isStranger(DirectoryId presented, DirectoryId.Sighting recorded) {
                 return false;
               }
-            }),
+            }));
+  }
+
+  /** Bugs in how a node opens its directory, meets its peers and records the result. */
+  static List<Mutant> ofAdmission() {
+    return List.of(
         breaking(
             "admits a replaced disk",
             new AdmissionRules() {
