@@ -1,6 +1,7 @@
 package io.mq.node.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.queue.QueueState;
 import io.mq.node.queue.command.Command;
@@ -13,15 +14,19 @@ import io.mq.node.raft.Restored;
 import io.mq.node.raft.Rules;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.replica.codec.MessageCodec;
+import io.mq.node.replica.identity.Founding;
 import io.mq.node.replica.identity.Standings;
+import io.mq.node.replica.link.MemberAddress;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
 import io.mq.shared.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -48,10 +53,10 @@ class ReplicaTest {
 
   @BeforeEach
   void start() {
-    start(LEADER, OTHER, SELF);
+    start(Founding.UNKNOWN, LEADER, OTHER, SELF);
   }
 
-  private void start(NodeId... members) {
+  private void start(Founding founding, NodeId... members) {
     Restored empty =
         new Restored(
             HardState.INITIAL,
@@ -62,7 +67,7 @@ class ReplicaTest {
             SELF,
             ReplicaSettings.DEFAULT,
             empty,
-            Standings.member(),
+            Standings.member(founding),
             new QueueState(),
             new Random(1),
             new Environment(),
@@ -124,11 +129,7 @@ class ReplicaTest {
 
   @Test
   void given_many_commands_being_replicated_then_the_next_ones_wait_and_share_a_write() {
-    start(SELF);
-    while (replica.core().role() != RoleName.LEADER) {
-      replica.tick();
-      replica.persisted(forced);
-    }
+    leadAlone(Founding.UNKNOWN);
     replica.tick(); // The leader changes the format.
     replica.endBatch();
     replica.persisted(forced);
@@ -147,6 +148,33 @@ class ReplicaTest {
     replica.endBatch();
 
     assertEquals(List.of(3, 2), writtenEntries);
+  }
+
+  @Test
+  void given_a_restored_cluster_whose_members_change_at_once_then_it_gets_its_identity_first() {
+    long backup = 0xbac;
+    leadAlone(Founding.of(Configuration.of(List.of(SELF)), backup));
+    replica.persisted(forced); // The first entry of its term is committed.
+
+    NodeId added = new NodeId(4);
+    MemberAddress address = new MemberAddress("http://n4:1", "http://n4:2");
+    replica.changeMembers(new MemberChange.Add(new TreeMap<>(Map.of(added, address))), _ -> {});
+    put();
+    replica.persisted(forced);
+    replica.endBatch();
+
+    assertTrue(replica.core().configuration().isMember(added), "the members have changed");
+    assertEquals(1, answers.size(), "a client was served");
+    assertTrue(replica.queues().identity().isSuccessor(), "it tells its receipts from older ones");
+  }
+
+  /** Starts a cluster of one, and returns before the first tick of its leader. */
+  private void leadAlone(Founding founding) {
+    start(founding, SELF);
+    while (replica.core().role() != RoleName.LEADER) {
+      replica.tick();
+      replica.persisted(forced);
+    }
   }
 
   private void heartbeat(NodeId from, long term) {

@@ -13,9 +13,20 @@ import org.junit.jupiter.params.provider.CsvSource;
  * back. A change to what seeds draw can take that away from a seed: then put the bug back and look
  * for another. Bugs that few seeds show have a test of their own as well, named behind the seed.
  *
- * <p>Not here, because no seed shows them soon, but found in the same way: two unfinished snapshots
- * of one index shared a file (SnapshotStoreTest), and a voter that an uncommitted change removes
- * did not campaign though nobody else could win (transcript membership-uncommitted-removal).
+ * <p>Few seeds show these bugs, so only a test of their own guards against them:
+ *
+ * <ul>
+ *   <li>Two unfinished snapshots of one index shared a file (SnapshotStoreTest).
+ *   <li>A voter that an uncommitted change removes did not campaign though no other could win
+ *       (transcript membership-uncommitted-removal).
+ *   <li>A refusal in a session was not remembered, so a late first try took effect
+ *       (QueueStateTest).
+ *   <li>What a crash left of a restarted log kept the node from starting (DamageTest).
+ *   <li>Damage seen once hid a restarted log behind the old one (DamageTest).
+ *   <li>A crash right after a snapshot deleted the messages that it refers to (KeptSelectionTest).
+ *   <li>A restored cluster whose members changed before its first tick accepted the receipts of its
+ *       predecessor (ReplicaTest).
+ * </ul>
  */
 class FoundBugsTest {
 
@@ -23,12 +34,9 @@ class FoundBugsTest {
   @CsvSource({
     "NETWORK, 1, 30, an answer in a later term vouched for reads asked for in an earlier one:"
         + " transcript read-round-of-earlier-term",
-    "NETWORK, 12, 60, a refusal in a session was not remembered: a late first try took effect",
-    "DISK, 40, 20, what a crash left of a restarted log kept the node from starting: DamageTest",
-    "DEFAULT, 707, 60, a rotten mark left entries that follow on nothing, and no start: DamageTest",
-    "DISK, 2205, 60, damage seen once hid a restarted log behind the old one: DamageTest",
-    "CRASH, 300, 60, a crash right after a snapshot deleted the messages that it refers to",
-    "NETWORK, 394, 60, the simulator drained a topic while a delayed put was still on its way"
+    "DISK, 160, 20, a rotten mark left a gap before the entries and prevented a start: DamageTest",
+    "NETWORK, 1200, 4, the simulator drained a topic while a delayed put was still on its way",
+    "OPERATOR, 40, 15, a late greeting made a founder record the wrong empty disk: OperatorTest"
   })
   void a_seed_that_found_a_bug_stays_clean(
       Profile profile, long seed, long seconds, String whatWasWrong) {

@@ -18,7 +18,9 @@ import io.mq.node.raft.Entry;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogSettings;
+import io.mq.node.storage.disk.Disk;
 import io.mq.node.storage.disk.FileDisk;
+import io.mq.node.storage.disk.ForwardingDisk;
 import io.mq.node.storage.snapshot.KeptEntries;
 import io.mq.node.storage.snapshot.KeptFile;
 import io.mq.node.storage.snapshot.SnapshotStore;
@@ -50,9 +52,7 @@ class KeptSelectionTest {
   @BeforeEach
   void open(@TempDir Path directory) throws IOException {
     disk = FileDisk.open(directory);
-    store =
-        SnapshotStore.open(
-            disk, new Identity("test", new NodeId(1)), new LogSettings(FILE_BYTES, 1 << 10, 0));
+    store = openStore(disk);
     apply(new Command.CreateTopic("t"));
     apply(new Command.CreateTopic("rare"));
   }
@@ -173,6 +173,34 @@ class KeptSelectionTest {
     sinceSnapshot.remove(3);
 
     assertThrows(IllegalStateException.class, this::snapshot);
+  }
+
+  @Test
+  void given_a_failure_right_after_a_snapshot_got_its_name_then_its_messages_stay()
+      throws IOException {
+    put("t", 3);
+    store =
+        openStore(
+            new ForwardingDisk(disk) {
+              @Override
+              public void rename(String from, String to) throws IOException {
+                super.rename(from, to);
+                if (to.endsWith(".snap")) {
+                  throw new IOException("the disk has failed");
+                }
+              }
+            });
+    assertThrows(IOException.class, this::snapshot);
+
+    store = openStore(disk);
+
+    assertEquals(1, files().size());
+    assertReadable();
+  }
+
+  private static SnapshotStore openStore(Disk disk) throws IOException {
+    return SnapshotStore.open(
+        disk, new Identity("test", new NodeId(1)), new LogSettings(FILE_BYTES, 1 << 10, 0));
   }
 
   private Result apply(Command command) {
