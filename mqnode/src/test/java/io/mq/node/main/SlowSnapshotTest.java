@@ -86,7 +86,7 @@ final class SlowSnapshotTest {
 
       assertTrue(readsMeanwhile > 0, "reads that the follower vouched for: " + readsMeanwhile);
       assertEquals(term, cluster.state(leader).term());
-      List<String> since = List.copyOf(cluster.log).subList(begun, cluster.log.size());
+      List<String> since = cluster.log.stream().skip(begun).toList();
       assertTrue(since.stream().noneMatch(line -> line.contains("candidate")), since.toString());
     }
   }
@@ -110,7 +110,7 @@ final class SlowSnapshotTest {
       int begun = (int) cluster.log.stream().takeWhile(line -> !line.contains(sending)).count();
       cluster.awaitLog("n" + behind + " installed snapshot");
 
-      List<String> since = List.copyOf(cluster.log).subList(begun, cluster.log.size());
+      List<String> since = cluster.log.stream().skip(begun).toList();
       String broken = "n" + leader + " snapshot connection to n" + behind + " down";
       assertTrue(since.contains(broken), since.toString());
       assertTrue(
