@@ -86,7 +86,7 @@ final class OperatorActions {
     Server victim = any();
     boolean isDone =
         switch (action) {
-          case GROW -> !isPastMounted() && cluster.grow();
+          case GROW -> !isPastMounted() && (hasId() || !hasBootScripts()) && cluster.grow();
           case SHRINK -> cluster.shrink(victim);
           case MISCONFIGURE -> misconfigure(victim);
           case EMPTY_DISK -> empty(victim);
@@ -282,11 +282,30 @@ final class OperatorActions {
   private boolean installBootScripts() {
     if (!site.invariants.isFounded()
         || !cluster.founders().stream().allMatch(it -> it.own.hasJoined || it.isLost)
-        || !cluster.servers.stream().allMatch(it -> it.release == Release.CURRENT)) {
+        || !cluster.servers.stream().allMatch(it -> it.release == Release.CURRENT)
+        || !cluster.servers.stream().allMatch(this::wouldNoticeSecondFounding)) {
       return false;
     }
     cluster.servers.forEach(server -> server.hasBootScript = true);
     return true;
+  }
+
+  private boolean hasBootScripts() {
+    return cluster.servers.getFirst().hasBootScript;
+  }
+
+  private boolean hasId() {
+    return cluster.leader().filter(it -> it.data().peers().founding().id() != 0).isPresent();
+  }
+
+  /** A node without an id tells a second founding only by the disks that it has met before. */
+  private boolean wouldNoticeSecondFounding(Server server) {
+    Volume own = server.own;
+    return own.hasId
+        || (!own.hasJoined && hasId())
+        || cluster.founders().stream()
+            .allMatch(
+                it -> it.equals(server) || site.admissions.knows(own.disk, it.id(), it.own.disk));
   }
 
   /** The founders boot first after a power cut, without their disks, and then meet the others. */

@@ -30,7 +30,6 @@ final class SecondFoundings {
 
   /** Checks that no two nodes keep serving for different clusters while they greet each other. */
   void watch() {
-    cluster.servers.forEach(this::noteMistakes);
     List<SimProcess> now = findRivals();
     if (now.isEmpty() || !now.equals(rivals)) {
       rivals = now;
@@ -40,24 +39,6 @@ final class SecondFoundings {
         site.scheduler.nowNanos() - sinceNanos < GRACE_NANOS,
         OperatorInvariants.ONE_STOPS,
         () -> String.join("; ", now.stream().map(it -> it.core().status().describe()).toList()));
-  }
-
-  /**
-   * A node whose cluster has no id yet takes a disk of the second cluster for the right one, if it
-   * has never met that server. The operator may then have to replace either of the two.
-   */
-  private void noteMistakes(Server first) {
-    if (first.isUp()
-        && !first.mounted().isOfOtherCluster
-        && first.process().data().peers().founding().id() == 0) {
-      for (Server second : cluster.servers) {
-        if (second.mounted().isOfOrderedCluster
-            && site.admissions.knows(first.disk(), second.id(), second.disk())) {
-          first.isAmbiguous = true;
-          second.isAmbiguous = true;
-        }
-      }
-    }
   }
 
   private List<SimProcess> findRivals() {
@@ -86,7 +67,7 @@ final class SecondFoundings {
       return;
     }
     check(
-        own.votersWhenDisplaced <= cluster.founders().size() || server.isAmbiguous,
+        own.votersWhenDisplaced <= cluster.founders().size(),
         OperatorInvariants.ONE_STOPS,
         () -> server.id() + " of the larger cluster has stopped");
     server.mount(own);

@@ -175,6 +175,7 @@ final class Server extends Machine {
       return data;
     }
     mounted.wasErased |= data.peers().founding().id() != 0;
+    mounted.hasId = false;
     data.peers().admitted(Founding.UNKNOWN);
     data.opened().log().close();
     return super.open(disk, setup, chance);
@@ -232,6 +233,7 @@ final class Server extends Machine {
   @Override
   protected void stepped() {
     RaftCore core = process().core();
+    mounted.hasId = process().data().peers().founding().id() != 0;
     mounted.voters = core.configuration().voters().size();
     if (!mounted.hasJoined) {
       if (core.leader().map(servers).filter(Server::isInOrderedCluster).isPresent()) {

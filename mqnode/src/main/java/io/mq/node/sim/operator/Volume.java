@@ -16,6 +16,9 @@ final class Volume {
   /** A node has recorded on it that it counts. */
   boolean hasJoined;
 
+  /** It has the id of its founding. */
+  boolean hasId;
+
   /** An earlier release has erased the id of the founding from it. */
   boolean wasErased;
 
