@@ -6,6 +6,7 @@ import io.mq.node.sim.engine.Scheduler;
 import io.mq.node.sim.journal.Narrator;
 import io.mq.node.sim.machine.SimDisk;
 import io.mq.node.sim.plan.FaultKind;
+import io.mq.node.sim.plan.Profile;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.journal.JournalEvent.Detail;
 import java.util.ArrayList;
@@ -83,7 +84,10 @@ public final class FaultInjector {
       case MEMBER_CHANGE, OLD_COPY -> mean / 2;
       case UPGRADE -> mean / 4;
       case HUNG_DISK, FAILING_FORCE, FULL_DISK, STALL, DELAY -> 2 * mean;
-      case RESTART_SEVERAL, BIT_ROT, CUT_FILE, DELETED_FILE -> 5 * mean;
+      case RESTART_SEVERAL -> 5 * mean;
+      // About half of the damage hits small files, which a node restores without a repair.
+      case BIT_ROT, CUT_FILE, DELETED_FILE ->
+          (sim.options.profile() == Profile.DISK ? 2 : 5) * mean;
     };
   }
 

@@ -188,6 +188,9 @@ public final class OperatorRun {
     await(
         OperatorInvariants.SERVES,
         () -> {
+          if (!cluster.isOrdered() && cluster.servers.stream().anyMatch(Server::isRefused)) {
+            cluster.startOver(); // An empty disk has recorded those of an earlier cluster.
+          }
           cluster.init();
           return cluster.leader().filter(this::isFollowedByAllWhole).isPresent();
         });

@@ -49,7 +49,9 @@ final class SecondFoundings {
             && (site.network.reaches(first.id(), second.id())
                 || site.network.reaches(second.id(), first.id()))
             && second.serves()
-            && first.serves()) {
+            && first.serves()
+            // A founder that has committed nothing yet may still follow the first cluster.
+            && !first.process().core().leader().equals(second.process().core().leader())) {
           return List.of(first.process(), second.process());
         }
       }
