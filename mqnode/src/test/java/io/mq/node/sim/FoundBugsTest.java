@@ -21,8 +21,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  *       (transcript membership-uncommitted-removal).
  *   <li>A refusal in a session was not remembered, so a late first try took effect
  *       (QueueStateTest).
- *   <li>What a crash left of a restarted log kept the node from starting (DamageTest).
- *   <li>Damage seen once hid a restarted log behind the old one (DamageTest).
  *   <li>A crash right after a snapshot deleted the messages that it refers to (KeptSelectionTest).
  *   <li>A restored cluster whose members changed before its first tick accepted the receipts of its
  *       predecessor (ReplicaTest).
@@ -34,7 +32,9 @@ class FoundBugsTest {
   @CsvSource({
     "NETWORK, 1, 30, an answer in a later term vouched for reads asked for in an earlier one:"
         + " transcript read-round-of-earlier-term",
-    "DISK, 160, 20, a rotten mark left a gap before the entries and prevented a start: DamageTest",
+    "DISK, 112, 20, what a crash left of a restarted log kept the node from starting: DamageTest",
+    "DISK, 2, 20, damage seen once hid a restarted log behind the old one: DamageTest",
+    "DISK, 4, 20, a rotten mark left a gap before the entries and prevented a start: DamageTest",
     "NETWORK, 1200, 4, the simulator drained a topic while a delayed put was still on its way",
     "OPERATOR, 40, 15, a late greeting made a founder record the wrong empty disk: OperatorTest"
   })
