@@ -32,9 +32,12 @@ public record AssertionFolder(Path path) {
    */
   public AssertionFolder create() {
     try {
-      if (!Files.exists(path)) {
-        Files.setPosixFilePermissions(
-            Files.createDirectory(path), PosixFilePermissions.fromString("rwxrwxrwx"));
+      // Tests that run side by side share a folder, and none may use it before it is writable.
+      synchronized (AssertionFolder.class) {
+        if (!Files.exists(path)) {
+          Files.setPosixFilePermissions(
+              Files.createDirectory(path), PosixFilePermissions.fromString("rwxrwxrwx"));
+        }
       }
       return this;
     } catch (IOException e) {
