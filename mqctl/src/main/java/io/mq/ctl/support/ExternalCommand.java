@@ -163,7 +163,8 @@ public final class ExternalCommand {
     }
 
     private void read(InputStream pipe) {
-      // When the process exits, the JDK takes this lock and closes the pipe, whoever still writes.
+      // When the process exits, the JDK takes this lock and closes the pipe, even if a child is
+      // still writing. Holding the lock keeps the pipe open.
       synchronized (pipe) {
         byte[] bytes = new byte[8 << 10];
         try (pipe) {

@@ -25,7 +25,7 @@ import java.util.random.RandomGenerator;
  * The files of a node, from their creation to each start.
  *
  * @param standing who counts; the replica of this start takes it over
- * @param opened the recovered data; whoever runs the replica closes the log
+ * @param opened the recovered data; the caller must close the log
  */
 public record DataDirectory(
     Disk disk,

@@ -40,7 +40,7 @@ public final class Scheduler {
     return steps;
   }
 
-  /** Returns the id of the journal event that led to the current event, 0 if there is none. */
+  /** Returns the id of the journal event that caused the current one, or 0. */
   public long cause() {
     return cause;
   }

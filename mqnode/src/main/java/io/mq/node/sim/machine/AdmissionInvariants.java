@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Checks what nodes say and whom they admit, against the disks on which they really run (lesson
+ * Checks the greetings and admissions of nodes against the disks that they really run on (lesson
  * 26). Several safeguards keep a wrong disk from doing harm, so the loss of one would not show in
  * lost messages.
  */
@@ -26,7 +26,7 @@ public final class AdmissionInvariants {
   /** A node with less free space does not record the starts of its peers. */
   private static final long ROOM_BYTES = 64 << 10;
 
-  /** The disk with which a node has admitted a member, and the latest start that it was told of. */
+  /** An admitted member's disk, and the latest start that the member has reported. */
   private record Admitted(SimDisk disk, DirectoryId.Sighting seen) {
     boolean excludes(DirectoryId other) {
       DirectoryId.Start last = other.sighting().start();

@@ -23,7 +23,7 @@ import java.util.random.RandomGenerator;
  */
 public final class SimLinks {
 
-  /** Takes a message at its destination. Returns false if nobody is there to get it. */
+  /** Delivers a message. Returns false if the two nodes are not connected. */
   interface Receiver {
     boolean receive(ByteBuffer message);
   }
