@@ -92,10 +92,10 @@ public record DataDirectory(
    * Like {@link #create}, with a backup as the first snapshot. The nodes treat that as committed,
    * so its digest becomes a part of their founding.
    */
-  public static boolean restore(Disk disk, Setup setup, Backup backup, RandomGenerator random)
+  public static void restore(Disk disk, Setup setup, Backup backup, RandomGenerator random)
       throws IOException {
     if (SegmentedLog.isCreated(disk)) {
-      return false;
+      return;
     }
     for (String name : disk.list()) {
       if (name.startsWith("snapshot-")) {
@@ -115,7 +115,6 @@ public record DataDirectory(
       SnapshotFiles.save(snapshots, point, state.freeze(), kept.finish(), kept);
     }
     create(disk, setup, digest, random);
-    return true;
   }
 
   /**

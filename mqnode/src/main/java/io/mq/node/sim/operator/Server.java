@@ -157,7 +157,9 @@ final class Server extends Machine {
     isStarting = false;
     if (isOn) {
       ReplicaSettings settings = SETTINGS.with(site.assembly.build(release.build()));
-      boot(files.initial(), Bootstrap.ORDERED, settings, site.links.has(FaultKind.DELAY));
+      // The links lose their only fault when the operator starts to put things right.
+      boolean hasFaults = site.links.has(FaultKind.DELAY);
+      boot(files.initial(), Bootstrap.ORDERED, settings, hasFaults);
     }
   }
 
