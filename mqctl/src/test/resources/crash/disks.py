@@ -21,7 +21,7 @@ import random_program
 from random_program import PAGE, call, walk
 
 MKFS = {
-    "ext4": (32, ["mkfs.ext4", "-q", "-b4096", "-I256", "-Elazy_itable_init=0,lazy_journal_init=0"]),
+    "ext4": (32, ["mkfs.ext4", "-q", "-b4096", "-m0", "-I256", "-Elazy_itable_init=0,lazy_journal_init=0"]),
     "xfs": (300, ["mkfs.xfs", "-q"]),
     "btrfs": (128, ["mkfs.btrfs", "-q"]),
     "outer": (512, ["mkfs.ext4", "-q", "-b4096", "-O^has_journal", "-N16"]),

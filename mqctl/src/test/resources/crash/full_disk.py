@@ -61,10 +61,12 @@ def real():
     filler = os.open("filler", os.O_WRONLY | os.O_CREAT)
 
     def fill():
-        call("syncfs", filler)
-        with contextlib.suppress(OSError):
-            while True:
+        # ext4 counts a freed block at once, but refuses to give it out until a moment after its next commit.
+        while os.statvfs(place).f_bavail > 0:
+            try:
                 call("fallocate", filler, 0, os.fstat(filler).st_size, PAGE)
+            except OSError:
+                call("syncfs", filler)
 
     calls(fill)
 
