@@ -1,5 +1,7 @@
 package io.mq.node.queue;
 
+import io.mq.node.queue.command.AheadLeases;
+import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.Result.Reference;
@@ -14,21 +16,37 @@ final class Delivery {
   static final int MAX_BYTES = 1 << 20;
 
   private final int max;
+  private final int maxBytes;
   private final List<Reference> messages = new ArrayList<>();
   private long bytes;
 
   Delivery(int max) {
+    this(max, MAX_BYTES);
+  }
+
+  Delivery(int max, int maxBytes) {
     this.max = max;
+    this.maxBytes = maxBytes;
+  }
+
+  static int maxBytes(Command.Lease lease) {
+    return lease.ahead().map(Command.Ahead::maxBytes).orElse(MAX_BYTES);
   }
 
   boolean hasRoomFor(QueuedMessage message) {
     return messages.size() < max
-        && (messages.isEmpty() || bytes + message.body().size() <= MAX_BYTES);
+        && (messages.isEmpty() || bytes + message.body().size() <= maxBytes);
   }
 
   void add(QueuedMessage message, int attempt) {
     Receipt receipt = new Receipt(message.id(), attempt);
-    messages.add(new Reference(receipt, message.body(), message.deadLetter(), message.times()));
+    messages.add(
+        new Reference(
+            receipt,
+            message.body(),
+            message.deadLetter(),
+            message.times(),
+            attempt == 0 ? AheadLeases.NONE : message.ahead()));
     bytes += message.body().size();
   }
 

@@ -48,7 +48,7 @@ record Faithful(long seed, long firstId) {
 
   /** Returns true if an acknowledged message is delivered again. That happens to it only once. */
   boolean repeats(QueuedMessage message) {
-    return message.attempts() == 1 && draw(message, 2, REPEAT_ONE_IN) == 0;
+    return message.deliveries() == 1 && draw(message, 2, REPEAT_ONE_IN) == 0;
   }
 
   /** Returns a number below {@code bound} that looks random, and differs by its purpose. */

@@ -23,6 +23,7 @@ import io.mq.node.queue.command.Command.TopicCommand;
 import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.Hashes;
 import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.MessageTimes;
 import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Query.FindDelivered;
 import io.mq.node.queue.command.Query.ListTopics;
@@ -190,8 +191,8 @@ public class QueueState {
           remembered(in)
               .map(Result::deliveredBytes)
               .orElseGet(() -> maxDeliveredBytes(in.command()));
-      case Get(String name, int max) -> maxDeliveredBytes(name, max);
-      case Lease(String name, int max, _, _) -> maxDeliveredBytes(name, max);
+      case Get(String name, int max) -> maxDeliveredBytes(name, max, Delivery.MAX_BYTES);
+      case Lease lease -> maxDeliveredBytes(lease.topic(), lease.max(), Delivery.maxBytes(lease));
       case RemoveExpired _,
           ChangeFormat _,
           OpenSession _,
@@ -254,6 +255,21 @@ public class QueueState {
   /** Returns true if a session remembers the answer to a command. */
   public boolean isRepeat(Command command) {
     return command instanceof InSession in && remembered(in).isPresent();
+  }
+
+  /**
+   * Returns the answer to the request that a command {@linkplain InSession#after follows}; empty if
+   * that has none yet. A request that the client has confirmed counts as done.
+   */
+  public Optional<Result> answerBefore(InSession in, long atMillis) {
+    Optional<Sessions.Session> session =
+        sessions.find(in.session(), Math.max(timeMillis, atMillis));
+    if (session.isEmpty()) {
+      return refused(Refusal.SESSION_UNKNOWN);
+    }
+    return in.after() <= in.confirmed() || session.get().isConfirmed(in.after())
+        ? Optional.of(new Result.TopicChanged())
+        : session.get().answer(in.after());
   }
 
   /** Answers a query as of a log time. */
@@ -430,9 +446,9 @@ public class QueueState {
     return retriablePuts;
   }
 
-  private long maxDeliveredBytes(String name, int max) {
+  private long maxDeliveredBytes(String name, int max, int maxBytes) {
     TopicQueue topic = topics.get(name);
-    return topic == null ? 0 : topic.maxDeliveredBytes(max);
+    return topic == null ? 0 : topic.maxDeliveredBytes(max, maxBytes);
   }
 
   private Optional<Result> remembered(InSession in) {
@@ -511,7 +527,14 @@ public class QueueState {
     return result instanceof Result.References(List<Result.Reference> messages)
         ? new Result.References(
             messages.stream()
-                .map(each -> new Result.Reference(each.receipt(), each.body(), each.deadLetter()))
+                .map(
+                    each ->
+                        new Result.Reference(
+                            each.receipt(),
+                            each.body(),
+                            each.deadLetter(),
+                            MessageTimes.NONE,
+                            each.ahead()))
                 .toList())
         : result;
   }

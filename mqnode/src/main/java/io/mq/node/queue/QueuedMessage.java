@@ -1,5 +1,6 @@
 package io.mq.node.queue;
 
+import io.mq.node.queue.command.AheadLeases;
 import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.DeadLetter;
 import io.mq.node.queue.command.Fingerprint;
@@ -12,7 +13,7 @@ import java.util.Optional;
  * A message in a topic.
  *
  * @param id position in the topic, from 1 on
- * @param attempts number of leases so far
+ * @param attempts number of leases so far, which makes each receipt different
  * @param sinceMillis log time from which on its time to live counts, see {@link TopicQueue}
  * @param group of the group's name; {@link Fingerprint#NONE} without one, or if the message was put
  *     to a topic that is not ordered. Dead letters keep it for their way back
@@ -24,7 +25,20 @@ record QueuedMessage(
     long sinceMillis,
     Fingerprint group,
     Optional<DeadLetter> deadLetter,
-    MessageTimes times) {
+    MessageTimes times,
+    AheadLeases ahead) {
+
+  /** Creates a message that was never leased ahead. */
+  QueuedMessage(
+      long id,
+      BodyRef body,
+      int attempts,
+      long sinceMillis,
+      Fingerprint group,
+      Optional<DeadLetter> deadLetter,
+      MessageTimes times) {
+    this(id, body, attempts, sinceMillis, group, deadLetter, times, AheadLeases.NONE);
+  }
 
   /** Creates a message that was never delivered. */
   QueuedMessage(long id, BodyRef body, long sinceMillis, Fingerprint group) {
@@ -38,16 +52,26 @@ record QueuedMessage(
 
   /** Returns the message with another fingerprint of its group. */
   QueuedMessage in(Fingerprint sameGroup) {
-    return new QueuedMessage(id, body, attempts, sinceMillis, sameGroup, deadLetter, times);
+    return new QueuedMessage(id, body, attempts, sinceMillis, sameGroup, deadLetter, times, ahead);
   }
 
   /** Returns the message with one more attempt. */
-  QueuedMessage delivered() {
-    return new QueuedMessage(id, body, attempts + 1, sinceMillis, group, deadLetter, times);
+  QueuedMessage leased(boolean isAhead) {
+    return new QueuedMessage(
+        id, body, attempts + 1, sinceMillis, group, deadLetter, times, ahead.leased(isAhead));
+  }
+
+  /** Returns how many of its leases count toward the limit for dead letters. */
+  int deliveries() {
+    return attempts - ahead.uncounted();
+  }
+
+  QueuedMessage with(AheadLeases leases) {
+    return new QueuedMessage(id, body, attempts, sinceMillis, group, deadLetter, times, leases);
   }
 
   QueuedMessage with(MessageTimes others) {
-    return new QueuedMessage(id, body, attempts, sinceMillis, group, deadLetter, others);
+    return new QueuedMessage(id, body, attempts, sinceMillis, group, deadLetter, others, ahead);
   }
 
   /** Returns a hash of everything that can affect a later command. */
@@ -59,6 +83,7 @@ record QueuedMessage(
           Hashes.of(
               hash, times.enqueuedMillis(), times.firstLeaseMillis(), times.lastLeaseMillis());
     }
+    hash = ahead.addTo(hash);
     return deadLetter.isEmpty() ? hash : Hashes.of(hash, Hashes.of(deadLetter.get()));
   }
 }

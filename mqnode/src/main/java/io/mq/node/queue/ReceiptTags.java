@@ -32,7 +32,8 @@ record ReceiptTags(ClusterIdentity identity) {
     return switch (settle) {
       case Acknowledge(String topic, _) -> new Acknowledge(topic, own);
       case Return(String topic, _) -> new Return(topic, own);
-      case Extend(String topic, _, long leaseMillis) -> new Extend(topic, own, leaseMillis);
+      case Extend extend ->
+          new Extend(extend.topic(), own, extend.leaseMillis(), extend.handling());
     };
   }
 
@@ -53,7 +54,8 @@ record ReceiptTags(ClusterIdentity identity) {
         message.receipt().withTag(identity.tag()),
         message.body(),
         message.deadLetter(),
-        message.times());
+        message.times(),
+        message.ahead());
   }
 
   /** Relies on the topic to list the receipts that it has honoured in the order of the command. */

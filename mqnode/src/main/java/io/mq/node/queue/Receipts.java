@@ -1,6 +1,8 @@
 package io.mq.node.queue;
 
 import io.mq.node.queue.TimedMessages.Timed;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Command.Handling;
 import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result;
 import io.mq.shared.wire.Formats;
@@ -27,24 +29,39 @@ record Receipts(
         receipts,
         acceptsExpired,
         message -> {
-          if (comesBack.test(message)) {
-            messages.add(message);
+          // A message that was handled has had its delivery, just like one that has failed.
+          QueuedMessage handled = reported(message, Handling.FAILED);
+          if (comesBack.test(handled)) {
+            messages.add(handled);
           }
         });
   }
 
   Result giveBack(List<Receipt> receipts) {
-    return settle(receipts, changesExpired(), messages::add);
+    return settle(
+        receipts,
+        changesExpired(),
+        message -> messages.add(message.with(message.ahead().givenBack())));
   }
 
   /** Lets leases end at another time. */
-  Result extend(List<Receipt> receipts, long timeMillis, long leaseMillis) {
-    if (leaseMillis <= 0) {
-      return giveBack(receipts);
-    }
-    long untilMillis = timeMillis + Math.min(leaseMillis, TopicQueue.MAX_WAIT_MILLIS);
+  Result extend(Command.Extend extend, long timeMillis) {
+    long untilMillis = timeMillis + Math.min(extend.leaseMillis(), TopicQueue.MAX_WAIT_MILLIS);
     return settle(
-        receipts, changesExpired(), message -> messages.lease(new Timed(message, untilMillis)));
+        extend.receipts(),
+        changesExpired(),
+        leased -> {
+          QueuedMessage message = reported(leased, extend.handling());
+          if (extend.leaseMillis() > 0) {
+            messages.lease(new Timed(message, untilMillis));
+          } else {
+            messages.add(message.with(message.ahead().givenBack()));
+          }
+        });
+  }
+
+  private static QueuedMessage reported(QueuedMessage message, Handling handling) {
+    return message.ahead().isOpen() ? message.with(message.ahead().after(handling)) : message;
   }
 
   /** Returns true if {@link #acknowledge} would honour no receipt. */

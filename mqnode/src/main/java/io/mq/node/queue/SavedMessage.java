@@ -57,7 +57,7 @@ final class SavedMessage {
               options.put(DEAD_LETTER_ID, Long.toString(origin.messageId()));
               options.put(DELIVERIES, Integer.toString(origin.deliveries()));
             });
-    return new BackupMessage(queued.id(), queued.attempts(), stored.putMillis(), options);
+    return new BackupMessage(queued.id(), queued.deliveries(), stored.putMillis(), options);
   }
 
   static Message message(BackupMessage saved, byte[] body) {

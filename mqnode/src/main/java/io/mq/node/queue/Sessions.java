@@ -264,7 +264,7 @@ final class Sessions {
           case Command.Lease lease -> lease.max() * (long) MESSAGE_BYTES;
           case Command.Acknowledge(_, List<Receipt> all) -> all.size() * (long) RECEIPT_BYTES;
           case Command.Return(_, List<Receipt> all) -> all.size() * (long) RECEIPT_BYTES;
-          case Command.Extend(_, List<Receipt> all, _) -> all.size() * (long) RECEIPT_BYTES;
+          case Command.Extend(_, List<Receipt> all, _, _) -> all.size() * (long) RECEIPT_BYTES;
           case Command.CreateTopic _,
               Command.ChangeSettings _,
               Command.DeleteTopic _,

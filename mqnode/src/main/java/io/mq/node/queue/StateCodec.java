@@ -2,6 +2,7 @@ package io.mq.node.queue;
 
 import io.mq.node.queue.TimedMessages.Request;
 import io.mq.node.queue.TimedMessages.Timed;
+import io.mq.node.queue.command.AheadLeases;
 import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.DeadLetter;
 import io.mq.node.queue.command.Fingerprint;
@@ -165,6 +166,15 @@ final class StateCodec {
         putLong(message.times().firstLeaseMillis());
         putLong(message.times().lastLeaseMillis());
       }
+      ahead(message.ahead());
+    }
+
+    private void ahead(AheadLeases leases) throws E {
+      if (format >= Formats.LEASES_AHEAD) {
+        putInt(leases.returned());
+        putInt(leases.lost());
+        putByte(leases.latest().ordinal());
+      }
     }
 
     private void freshMessage(QueuedMessage message) throws E {
@@ -219,6 +229,7 @@ final class StateCodec {
             receipt(message.receipt());
             body(message.body());
             deadLetter(message.deadLetter());
+            ahead(message.ahead());
           }
         }
         case Result.ReceiptsChecked(List<Receipt> honoured, List<Receipt> stale) -> {

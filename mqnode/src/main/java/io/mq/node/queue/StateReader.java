@@ -4,6 +4,7 @@ import io.mq.node.queue.QueueState.DamagedException;
 import io.mq.node.queue.TimedMessages.Request;
 import io.mq.node.queue.TimedMessages.Timed;
 import io.mq.node.queue.TopicQueue.Clock;
+import io.mq.node.queue.command.AheadLeases;
 import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.ClusterIdentity;
 import io.mq.node.queue.command.DeadLetter;
@@ -184,7 +185,19 @@ final class StateReader<E extends Exception> {
         deadLetter(),
         format >= Formats.MESSAGE_TIMES
             ? MessageTimes.of(getLong(), getLong(), getLong())
-            : MessageTimes.NONE);
+            : MessageTimes.NONE,
+        ahead());
+  }
+
+  private AheadLeases ahead() throws E, DamagedException {
+    if (format < Formats.LEASES_AHEAD) {
+      return AheadLeases.NONE;
+    }
+    try {
+      return AheadLeases.of(getInt(), getInt(), AheadLeases.Latest.values()[number(1).get(0)]);
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      throw new DamagedException("the leases of a message are invalid");
+    }
   }
 
   private QueuedMessage freshMessage() throws E, DamagedException {
@@ -222,7 +235,7 @@ final class StateReader<E extends Exception> {
       case StateCodec.MESSAGES -> {
         List<Reference> messages = new ArrayList<>();
         for (int left = getCount(); left > 0; left--) {
-          messages.add(new Reference(receipt(), body(), deadLetter()));
+          messages.add(new Reference(receipt(), body(), deadLetter(), MessageTimes.NONE, ahead()));
         }
         yield new Result.References(messages);
       }

@@ -148,6 +148,16 @@ final class TopicMessages {
     ready.continueWith(group);
   }
 
+  /** Holds a group back, and goes on with the others, until {@link #offerAgain}. */
+  void passOver(Fingerprint group) {
+    ready.continueWith(Optional.empty());
+    ready.hold(group);
+  }
+
+  void offerAgain(Fingerprint group) {
+    ready.release(group);
+  }
+
   /** Appends a message that was never delivered. It must follow all others that were appended. */
   void append(QueuedMessage message) {
     QueuedMessage joined = ready.joined(message);

@@ -155,9 +155,9 @@ final class TopicQueue {
   }
 
   /** Returns an upper bound for the bytes of {@code max} messages; it may differ between nodes. */
-  long maxDeliveredBytes(int max) {
+  long maxDeliveredBytes(int max, int maxBytes) {
     int largest = messages.largestBytes();
-    return Math.min((long) max * largest, Math.max(Delivery.MAX_BYTES, largest));
+    return Math.min((long) max * largest, Math.max(maxBytes, largest));
   }
 
   /** Returns the number of messages, leased ones included. */
@@ -343,7 +343,7 @@ final class TopicQueue {
     long askedMillis =
         lease.leaseMillis() == Lease.OF_TOPIC ? settings.leaseMillis() : lease.leaseMillis();
     long untilMillis = timeMillis + Math.clamp(askedMillis, 1, MAX_WAIT_MILLIS);
-    Delivery delivery = new Delivery(lease.max());
+    Delivery delivery = new Delivery(lease.max(), Delivery.maxBytes(lease));
     List<Timed> earlier = messages.leasedBy(lease, timeMillis);
     if (!earlier.isEmpty()) {
       for (Timed each : earlier.subList(0, Math.min(lease.max(), earlier.size()))) {
@@ -352,19 +352,7 @@ final class TopicQueue {
       }
       return delivery.result();
     }
-    List<QueuedMessage> taken = new ArrayList<>();
-    while (hasNext(transfer) && delivery.hasRoomFor(messages.first())) {
-      QueuedMessage next = takeForLease(delivery).delivered();
-      if (format >= Formats.MESSAGE_TIMES) {
-        next = next.with(next.times().leasedAt(timeMillis));
-      }
-      taken.add(next);
-      delivery.add(next, next.attempts());
-      if (format >= Formats.LIKE_SQS) {
-        messages.continueWith(Optional.of(next.group()));
-      }
-    }
-    messages.continueWith(Optional.empty());
+    List<QueuedMessage> taken = takeAll(lease, delivery, timeMillis, format, transfer);
     Optional<Request> request =
         lease.requestKey().equals(Fingerprint.NONE)
             ? Optional.empty()
@@ -372,6 +360,33 @@ final class TopicQueue {
     // Last, because a lease holds back its group, of which this client may get several messages.
     taken.forEach(message -> messages.lease(new Timed(message, untilMillis, request)));
     return delivery.result();
+  }
+
+  /** Removes the messages of a new lease, and adds them to its answer. */
+  private List<QueuedMessage> takeAll(
+      Lease lease, Delivery delivery, long timeMillis, int format, Transfer transfer) {
+    int perGroup = lease.ahead().map(Command.Ahead::perGroup).orElse(Integer.MAX_VALUE);
+    List<QueuedMessage> taken = new ArrayList<>();
+    List<Fingerprint> passed = new ArrayList<>();
+    int ofGroup = 0;
+    while (hasNext(transfer) && delivery.hasRoomFor(messages.first())) {
+      QueuedMessage next = takeForLease(delivery).leased(lease.ahead().isPresent());
+      if (format >= Formats.MESSAGE_TIMES) {
+        next = next.with(next.times().leasedAt(timeMillis));
+      }
+      ofGroup = !taken.isEmpty() && taken.getLast().group().equals(next.group()) ? ofGroup + 1 : 1;
+      taken.add(next);
+      delivery.add(next, next.attempts());
+      if (settings.ordered() && ofGroup >= perGroup) {
+        passed.add(next.group());
+        messages.passOver(next.group());
+      } else if (format >= Formats.LIKE_SQS) {
+        messages.continueWith(Optional.of(next.group()));
+      }
+    }
+    messages.continueWith(Optional.empty());
+    passed.forEach(messages::offerAgain);
+    return taken;
   }
 
   private Faithful faithful() {
@@ -403,14 +418,14 @@ final class TopicQueue {
     return isSpent(message)
         && transfer.move(
             message,
-            Optional.of(new DeadLetter(name, message.id(), message.attempts())),
+            Optional.of(new DeadLetter(name, message.id(), message.deliveries())),
             settings.deadLetters().orElseThrow().topic());
   }
 
   /** Returns true if a message has had all deliveries that the rule for dead letters allows. */
   private boolean isSpent(QueuedMessage message) {
     Optional<DeadLetters> rule = settings.deadLetters();
-    return rule.isPresent() && message.attempts() >= rule.get().afterDeliveries();
+    return rule.isPresent() && message.deliveries() >= rule.get().afterDeliveries();
   }
 
   /** See {@link Command.Redrive}. */

@@ -206,8 +206,7 @@ final class Topics {
       case Lease lease -> topic.lease(lease, timeMillis, format, transferFrom(topic, format));
       case Acknowledge(_, List<Receipt> receipts) -> topic.receipts(format).acknowledge(receipts);
       case Return(_, List<Receipt> receipts) -> topic.receipts(format).giveBack(receipts);
-      case Extend(_, List<Receipt> receipts, long leaseMillis) ->
-          topic.receipts(format).extend(receipts, timeMillis, leaseMillis);
+      case Extend extend -> topic.receipts(format).extend(extend, timeMillis);
       case ChangeSettings(_, TopicSettings expected, TopicSettings settings) -> {
         subscribers.remove(topic);
         Result changed = topic.change(expected, settings, timeMillis);
@@ -305,7 +304,7 @@ final class Topics {
           stale(topic.receipts(format).nothingToAcknowledge(receipts, atMillis), receipts);
       case Return(_, List<Receipt> receipts) ->
           stale(topic.receipts(format).nothingToChange(receipts, atMillis), receipts);
-      case Extend(_, List<Receipt> receipts, _) ->
+      case Extend(_, List<Receipt> receipts, _, _) ->
           stale(topic.receipts(format).nothingToChange(receipts, atMillis), receipts);
     };
   }

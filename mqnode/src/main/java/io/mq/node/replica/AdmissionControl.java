@@ -151,8 +151,7 @@ final class AdmissionControl {
   private static Command upTo(int max, Command command) {
     return switch (command) {
       case Command.InSession in -> in.with((Command.TopicCommand) upTo(max, in.command()));
-      case Command.Lease lease ->
-          new Command.Lease(lease.topic(), max, lease.leaseMillis(), lease.requestKey());
+      case Command.Lease lease -> lease.upTo(max);
       case Command.Redrive redrive ->
           new Command.Redrive(redrive.topic(), redrive.target(), max, redrive.takesAll());
       case Command _ -> command;

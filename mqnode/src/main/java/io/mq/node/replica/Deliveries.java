@@ -105,7 +105,8 @@ final class Deliveries {
               message.receipt(),
               stored[i] == null ? others.next() : stored[i],
               message.deadLetter(),
-              message.times()));
+              message.times(),
+              message.ahead()));
     }
     return new Answer.Done(new Result.Messages(delivered));
   }

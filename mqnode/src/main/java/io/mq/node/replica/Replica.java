@@ -56,6 +56,7 @@ public final class Replica {
   private final PendingReads reads = new PendingReads();
   private final Deliveries deliveries;
   private final WaitingRequests waiting;
+  private final ChainedPuts chained;
   private final RequestRouting routing;
   private final MemberChanges members;
   private final RoleChanges roles;
@@ -109,6 +110,7 @@ public final class Replica {
     this.core = standing.start(self, settings.raft(), restored, random, rules);
     this.deliveries = new Deliveries(core, environment);
     this.waiting = new WaitingRequests(settings.maxWaitingRequests(), this::execute, this::propose);
+    this.chained = new ChainedPuts(settings.maxHeldRequests(), settings.raft().tickMillis());
     int electionTicks = settings.raft().electionTicksMax();
     this.comparison =
         new StateComparison(
@@ -277,6 +279,10 @@ public final class Replica {
     if (!routing.admit(() -> execute(command, memory, client), client)) {
       return;
     }
+    if (command instanceof Command.InSession in && in.after() > 0) {
+      chained.add(in, tick, () -> execute(in.following(0), memory, client), client);
+      return;
+    }
     // A command that would change nothing is not logged (lesson 29). A new leader may not have
     // applied a change of format yet, but a read waits for it.
     if (queues.preview(command, core.logTimeMillis()).isPresent()
@@ -383,7 +389,10 @@ public final class Replica {
   /** Ends a batch of events: proposes the collected commands, and takes a snapshot if due. */
   public void endBatch() {
     if (routing.serves()) {
+      chained.release(queues, tick, core.logTimeMillis());
       waiting.serve(queues, core.logTimeMillis());
+    } else {
+      chained.failAll(ErrorCode.NO_LEADER);
     }
     // Commands wait while more than they are being replicated, so that under load few large batches
     // share messages and fsyncs.
@@ -414,6 +423,7 @@ public final class Replica {
     proposals.failAll(ErrorCode.OUTCOME_UNKNOWN);
     members.close();
     routing.close();
+    chained.failAll(ErrorCode.STOPPING);
     reads.failAll(ErrorCode.STOPPING);
     deliveries.close();
     compaction.close();
@@ -422,7 +432,7 @@ public final class Replica {
 
   /** Returns true if no request is pending. */
   public boolean isIdle() {
-    return pendingRequests() + routing.heldRequests() == 0;
+    return pendingRequests() + routing.heldRequests() + chained.size() == 0;
   }
 
   private int pendingRequests() {

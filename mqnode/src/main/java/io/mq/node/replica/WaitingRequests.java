@@ -87,6 +87,10 @@ final class WaitingRequests {
       return (TopicCommand) command.bare();
     }
 
+    private Optional<Command.Ahead> ahead() {
+      return topicCommand() instanceof Command.Lease lease ? lease.ahead() : Optional.empty();
+    }
+
     private int max() {
       return switch (topicCommand()) {
         case Command.Get get -> get.max();
@@ -271,7 +275,14 @@ final class WaitingRequests {
     while (!byDeadline.isEmpty()
         && byDeadline.first().deadlineTick <= tick
         && hasRoom.getAsBoolean()) {
-      execute(byDeadline.first());
+      Request first = byDeadline.first();
+      if (first.ahead().isPresent()) {
+        // Its client asks again with the same sequence number, so the log need not record this.
+        end(first);
+        first.client.accept(new Answer.Done(EMPTY));
+      } else {
+        execute(first);
+      }
     }
     if (nextReadyMillis <= logTimeMillis) {
       nextReadyMillis = Long.MAX_VALUE;
@@ -336,6 +347,10 @@ final class WaitingRequests {
   private void propose(Line line, Request request) {
     // The queues do not know the size of expected messages.
     long expectedBytes = Math.min(line.expected, request.max()) * line.expectedSize;
+    if (request.ahead().isPresent()) {
+      expectedBytes =
+          Math.min(expectedBytes, Math.max(request.ahead().get().maxBytes(), line.expectedSize));
+    }
     if (!request.reserveInTotal(expectedBytes)) {
       request.client.accept(Answer.failed(ErrorCode.BUSY));
       return;

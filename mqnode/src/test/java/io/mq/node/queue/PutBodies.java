@@ -2,6 +2,7 @@ package io.mq.node.queue;
 
 import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.MessageTimes;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.Result.Delivered;
 import io.mq.node.queue.command.StoredMessage;
@@ -38,7 +39,11 @@ final class PutBodies implements BodyRef.Reader<RuntimeException> {
                 .map(
                     message ->
                         new Delivered(
-                            message.receipt(), read(message.body()), message.deadLetter()))
+                            message.receipt(),
+                            read(message.body()),
+                            message.deadLetter(),
+                            MessageTimes.NONE,
+                            message.ahead()))
                 .toList())
         : result;
   }

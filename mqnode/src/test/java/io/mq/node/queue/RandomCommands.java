@@ -167,12 +167,28 @@ final class RandomCommands {
               drawsLikeAws());
       case 4, 5, 6, 7, 8 -> new Command.Put(topic, messages());
       case 9, 10, 11 -> new Command.Get(topic, 1 + random.nextInt(3));
-      case 12, 13, 14, 15 ->
-          new Command.Lease(topic, 1 + random.nextInt(3), random.nextInt(300), requestKey());
+      case 12, 13, 14, 15 -> lease(topic);
       case 16, 17 -> new Command.Acknowledge(topic, someReceipts());
-      case 18 -> new Command.Extend(topic, someReceipts(), random.nextInt(300));
+      case 18 ->
+          new Command.Extend(
+              topic,
+              someReceipts(),
+              random.nextInt(300),
+              Command.Handling.values()[drawsAhead() ? random.nextInt(3) : 0]);
       default -> new Command.Return(topic, someReceipts());
     };
+  }
+
+  private Command.Lease lease(String topic) {
+    int max = 1 + random.nextInt(3);
+    return drawsAhead()
+        ? new Command.Lease(topic, max, random.nextInt(300))
+            .with(new Command.Ahead(1 + random.nextInt(20), 1 + random.nextInt(2)))
+        : new Command.Lease(topic, max, random.nextInt(300), requestKey());
+  }
+
+  private boolean drawsAhead() {
+    return !isForReference && format >= Formats.LEASES_AHEAD && random.nextBoolean();
   }
 
   private Fingerprint requestKey() {

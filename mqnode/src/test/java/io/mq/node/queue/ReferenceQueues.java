@@ -211,7 +211,7 @@ final class ReferenceQueues {
       case Command.Acknowledge(String ignored, List<Receipt> receipts) ->
           check(topic, receipts, acceptsExpired(topic), topic.entries::remove);
       case Command.Return(String ignored, List<Receipt> receipts) -> extend(topic, receipts, 0);
-      case Command.Extend(String ignored, List<Receipt> receipts, long leaseMillis) ->
+      case Command.Extend(String ignored, List<Receipt> receipts, long leaseMillis, _) ->
           extend(topic, receipts, leaseMillis);
       case Command.Purge ignored -> {
         long count = topic.entries.size();

@@ -198,13 +198,13 @@ final class QueueMutants {
   }
 
   private static TopicCommand forADay(TopicCommand command) {
-    return command instanceof Lease(String topic, int max, _, _)
+    return command instanceof Lease(String topic, int max, _, _, _)
         ? new Lease(topic, max, Long.MAX_VALUE)
         : command;
   }
 
   private static TopicCommand forHalf(TopicCommand command) {
-    return command instanceof Lease(String topic, int max, long leaseMillis, _)
+    return command instanceof Lease(String topic, int max, long leaseMillis, _, _)
         ? new Lease(topic, max, leaseMillis / 2)
         : command;
   }
@@ -233,7 +233,7 @@ final class QueueMutants {
   }
 
   private static TopicCommand halfExtended(TopicCommand command) {
-    return command instanceof Extend(String topic, List<Receipt> receipts, long leaseMillis)
+    return command instanceof Extend(String topic, List<Receipt> receipts, long leaseMillis, _)
         ? new Extend(topic, receipts, leaseMillis / 2)
         : command;
   }

@@ -47,11 +47,17 @@ public record Formats(int current, int newest) {
    */
   public static final int IDENTITY = 10;
 
+  /**
+   * From this format on, consumers can lease messages ahead without counting a delivery, and every
+   * node keeps chained puts in order.
+   */
+  public static final int LEASES_AHEAD = Pipelining.FORMAT;
+
   /** Every release that can be a member of a cluster supports this format. */
   public static final int OF_ALL_RELEASES = RETRIED_LEASES;
 
   /** The newest format that this version supports. */
-  public static final int NEWEST = IDENTITY;
+  public static final int NEWEST = LEASES_AHEAD;
 
   private static final Pattern TEXT =
       Pattern.compile("\\(formats? ([0-9]{1,9})(?: to ([0-9]{1,9}))?\\)$");

@@ -154,14 +154,28 @@ public sealed interface Command {
    * @param requestKey the same in all attempts at one request, or {@link Fingerprint#NONE}. For
    *     five minutes, a retry renews and returns the leases of the first attempt, except those that
    *     have ended or were extended
+   * @param ahead present if the messages may wait for a handler
    */
-  record Lease(String topic, int max, long leaseMillis, Fingerprint requestKey)
+  record Lease(
+      String topic, int max, long leaseMillis, Fingerprint requestKey, Optional<Ahead> ahead)
       implements TopicCommand {
 
     /** Selects the duration in the topic's settings. */
     public static final long OF_TOPIC = 0;
 
     private static final Feature RETRIES = new Feature("retried leases", Formats.RETRIED_LEASES);
+
+    /** Rejects a combination that the log cannot store. */
+    public Lease {
+      if (ahead.isPresent() && !requestKey.equals(Fingerprint.NONE)) {
+        throw new IllegalArgumentException("a lease ahead has no request key");
+      }
+    }
+
+    /** Creates an ordinary lease, which counts as a delivery. */
+    public Lease(String topic, int max, long leaseMillis, Fingerprint requestKey) {
+      this(topic, max, leaseMillis, requestKey, Optional.empty());
+    }
 
     /** Creates a command that takes other messages each time. */
     public Lease(String topic, int max, long leaseMillis) {
@@ -170,20 +184,50 @@ public sealed interface Command {
 
     /** Returns a copy whose retries are recognized by an id. */
     public Lease withRequestId(String id) {
-      return new Lease(topic, max, leaseMillis, Fingerprint.of(id, Formats.NEWEST));
+      return new Lease(topic, max, leaseMillis, Fingerprint.of(id, Formats.NEWEST), ahead);
+    }
+
+    /** Returns a copy that leases ahead. */
+    public Lease with(Ahead how) {
+      return new Lease(topic, max, leaseMillis, requestKey, Optional.of(how));
+    }
+
+    /** Returns a copy for another number of messages. */
+    public Lease upTo(int messages) {
+      return new Lease(topic, messages, leaseMillis, requestKey, ahead);
     }
 
     /** Returns the command with no more of its key than a format of the cluster can store. */
     public Lease inFormat(int format) {
       return format >= Formats.STRONG_HASHES
           ? this
-          : new Lease(topic, max, leaseMillis, Fingerprint.ofWeak(requestKey.weak()));
+          : new Lease(topic, max, leaseMillis, Fingerprint.ofWeak(requestKey.weak()), ahead);
     }
 
     @Override
     public Feature feature() {
+      if (ahead.isPresent()) {
+        return Ahead.FEATURE;
+      }
       return requestKey.equals(Fingerprint.NONE) ? Feature.BASE : RETRIES;
     }
+  }
+
+  /**
+   * How a consumer leases messages ahead of its handlers; see {@link AheadLeases}.
+   *
+   * @param maxBytes limit for the messages together, which the first one may exceed
+   * @param perGroup the most messages of one group of an ordered topic
+   */
+  record Ahead(int maxBytes, int perGroup) {
+    private static final Feature FEATURE = new Feature("leases ahead", Formats.LEASES_AHEAD);
+  }
+
+  /** What a consumer reports about messages that it has leased ahead. The log has the ordinals. */
+  enum Handling {
+    UNREPORTED,
+    STARTED,
+    FAILED
   }
 
   /** Removes leased messages. Stale receipts are rejected individually (lesson 35). */
@@ -203,10 +247,21 @@ public sealed interface Command {
   }
 
   /** Lets leases end {@code leaseMillis} from now; 0 returns the messages at once. */
-  record Extend(String topic, List<Receipt> receipts, long leaseMillis) implements ReceiptCommand {
+  record Extend(String topic, List<Receipt> receipts, long leaseMillis, Handling handling)
+      implements ReceiptCommand {
     /** Copies the list. */
     public Extend {
       receipts = List.copyOf(receipts);
+    }
+
+    /** Creates a command that reports nothing. */
+    public Extend(String topic, List<Receipt> receipts, long leaseMillis) {
+      this(topic, receipts, leaseMillis, Handling.UNREPORTED);
+    }
+
+    @Override
+    public Feature feature() {
+      return handling == Handling.UNREPORTED ? ReceiptCommand.super.feature() : Ahead.FEATURE;
     }
   }
 
@@ -278,6 +333,8 @@ public sealed interface Command {
    *     it, so that all replicas decide alike whatever their heap size
    * @param waits true if the client keeps waiting while the topic is empty: this is not an answer,
    *     so it is not remembered, and the same request can take messages later
+   * @param after the sequence number of a request that must have succeeded first, or 0. The leader
+   *     checks that before it proposes the command, so the log does not have this field
    */
   record InSession(
       long session,
@@ -285,6 +342,7 @@ public sealed interface Command {
       long confirmed,
       long maxAnswerBytes,
       boolean waits,
+      long after,
       TopicCommand command)
       implements Command {
 
@@ -294,6 +352,17 @@ public sealed interface Command {
     /** Confirms answers older than the window. */
     public InSession {
       confirmed = Math.max(confirmed, sequence - WINDOW);
+    }
+
+    /** Creates a command as the log has it. */
+    public InSession(
+        long session,
+        long sequence,
+        long confirmed,
+        long maxAnswerBytes,
+        boolean waits,
+        TopicCommand command) {
+      this(session, sequence, confirmed, maxAnswerBytes, waits, 0, command);
     }
 
     /** A command whose client does not wait for messages. */
@@ -314,17 +383,22 @@ public sealed interface Command {
 
     /** Returns a copy with another command. */
     public InSession with(TopicCommand other) {
-      return new InSession(session, sequence, confirmed, maxAnswerBytes, waits, other);
+      return new InSession(session, sequence, confirmed, maxAnswerBytes, waits, after, other);
     }
 
     /** Returns a copy with another limit on remembered answers. */
     public InSession withMaxAnswerBytes(long bytes) {
-      return new InSession(session, sequence, confirmed, bytes, waits, command);
+      return new InSession(session, sequence, confirmed, bytes, waits, after, command);
     }
 
     /** Returns a copy whose client keeps waiting while the topic is empty. */
     public InSession waiting() {
-      return new InSession(session, sequence, confirmed, maxAnswerBytes, true, command);
+      return new InSession(session, sequence, confirmed, maxAnswerBytes, true, after, command);
+    }
+
+    /** Returns a copy that follows another request, or none for 0. */
+    public InSession following(long earlier) {
+      return new InSession(session, sequence, confirmed, maxAnswerBytes, waits, earlier, command);
     }
   }
 
@@ -337,12 +411,25 @@ public sealed interface Command {
       case Put(String topic, List<Message> messages) -> "put " + topic + " " + messages;
       case RetriablePut(_, Put put) -> put.describe() + " (retriable)";
       case Get(String topic, int max) -> "get " + topic + " up to " + max;
-      case Lease(String topic, int max, long leaseMillis, _) ->
-          "lease " + topic + " up to " + max + " for " + leaseMillis + " ms";
+      case Lease(String topic, int max, long leaseMillis, _, Optional<Ahead> ahead) ->
+          (ahead.isPresent() ? "lease ahead " : "lease ")
+              + topic
+              + " up to "
+              + max
+              + " for "
+              + leaseMillis
+              + " ms";
       case Acknowledge(String topic, List<Receipt> receipts) -> "ack " + topic + " " + receipts;
       case Return(String topic, List<Receipt> receipts) -> "return " + topic + " " + receipts;
-      case Extend(String topic, List<Receipt> receipts, long leaseMillis) ->
-          "extend " + topic + " " + receipts + " to " + leaseMillis + " ms";
+      case Extend(String topic, List<Receipt> receipts, long leaseMillis, Handling handling) ->
+          "extend "
+              + topic
+              + " "
+              + receipts
+              + " to "
+              + leaseMillis
+              + " ms"
+              + (handling == Handling.UNREPORTED ? "" : " as " + handling);
       case Purge(String topic) -> "purge " + topic;
       case Once once -> once.command().describe() + " (once)";
       case Redrive(String topic, Optional<String> target, int max, _) ->

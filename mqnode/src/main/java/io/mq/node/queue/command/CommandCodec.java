@@ -60,6 +60,8 @@ public final class CommandCodec {
   private static final byte RETRIABLE_PUT = 21;
   private static final byte ONCE = 22;
   private static final byte REDRIVE_ALL = 23;
+  private static final byte LEASE_AHEAD = 24;
+  private static final byte EXTEND_WITH_REPORT = 25;
 
   // Which options a message has.
   private static final int GROUP = 1;
@@ -213,10 +215,12 @@ public final class CommandCodec {
             yield bytes;
           }
           case Get _ -> 4;
+          case Lease lease when lease.ahead().isPresent() -> 20;
           case Lease lease ->
               12 + (tag(lease) == LEASE ? 0 : 8) + (tag(lease) == LEASE_WITH_KEY ? 16 : 0);
           case ReceiptCommand settle ->
               (settle instanceof Extend ? 12 : 4)
+                  + (tag(settle) == EXTEND_WITH_REPORT ? 1 : 0)
                   + (settle.hasTags() ? 16 : 12) * settle.receipts().size();
           case Redrive(_, Optional<String> target, _, _) -> 8 + utf8(target.orElse("")).length;
         };
@@ -247,7 +251,9 @@ public final class CommandCodec {
       case Get(_, int max) -> out.putInt(max);
       case Lease lease -> {
         out.putInt(lease.max()).putLong(lease.leaseMillis());
-        if (tag(lease) != LEASE) {
+        if (lease.ahead().isPresent()) {
+          out.putInt(lease.ahead().get().maxBytes()).putInt(lease.ahead().get().perGroup());
+        } else if (tag(lease) != LEASE) {
           out.putLong(lease.requestKey().weak());
         }
         if (tag(lease) == LEASE_WITH_KEY) {
@@ -257,6 +263,9 @@ public final class CommandCodec {
       case Extend extend -> {
         writeReceipts(extend, out);
         out.putLong(extend.leaseMillis());
+        if (tag(extend) == EXTEND_WITH_REPORT) {
+          out.put((byte) extend.handling().ordinal());
+        }
       }
       case ReceiptCommand settle -> writeReceipts(settle, out);
       case Redrive(_, Optional<String> target, int max, _) -> {
@@ -273,10 +282,12 @@ public final class CommandCodec {
       case DeleteTopic _ -> DELETE_TOPIC;
       case Put put -> hasOptions(put) ? PUT_WITH_OPTIONS : PUT;
       case ChangeSettings _ -> CHANGE_SETTINGS;
-      case Extend _ -> EXTEND;
+      case Extend extend ->
+          extend.handling() == Command.Handling.UNREPORTED ? EXTEND : EXTEND_WITH_REPORT;
       case Purge _ -> PURGE;
       case Redrive redrive -> redrive.takesAll() ? REDRIVE_ALL : REDRIVE;
       case Get _ -> GET;
+      case Lease lease when lease.ahead().isPresent() -> LEASE_AHEAD;
       case Lease lease when lease.requestKey().equals(Fingerprint.NONE) -> LEASE;
       case Lease lease -> lease.requestKey().isWeak() ? LEASE_WITH_WEAK_KEY : LEASE_WITH_KEY;
       case Acknowledge _ -> ACKNOWLEDGE;
@@ -311,6 +322,11 @@ public final class CommandCodec {
               in.getInt(),
               in.getLong(),
               new Fingerprint(in.getLong(), in.getLong(), in.getLong()));
+      case LEASE_AHEAD ->
+          new Lease(topic, in.getInt(), in.getLong())
+              .with(new Command.Ahead(in.getInt(), in.getInt()));
+      case EXTEND_WITH_REPORT ->
+          new Extend(topic, readReceipts(in), in.getLong(), Command.Handling.values()[in.get()]);
       case ACKNOWLEDGE -> new Acknowledge(topic, readReceipts(in));
       case RETURN -> new Return(topic, readReceipts(in));
       case EXTEND -> new Extend(topic, readReceipts(in), in.getLong());

@@ -57,6 +57,7 @@ public final class Hashes {
           Receipt receipt = message.receipt();
           hash = of(hash, receipt.messageId(), delivery(receipt), of(message.body()));
           hash = message.deadLetter().isPresent() ? of(hash, of(message.deadLetter().get())) : hash;
+          hash = message.ahead().addTo(hash);
         }
         yield hash;
       }
@@ -94,7 +95,8 @@ public final class Hashes {
           case Command.Lease _ -> 6;
           case Command.Acknowledge acknowledge -> of(7, of(acknowledge.receipts()));
           case Command.Return back -> of(8, of(back.receipts()));
-          case Command.Extend extend -> of(9, of(extend.receipts()), extend.leaseMillis());
+          case Command.Extend extend ->
+              of(9, of(extend.receipts()), extend.leaseMillis()) + extend.handling().ordinal();
           case Command.Purge _ -> 10;
           case Command.Redrive redrive -> of(11, of(redrive.target().orElse("")));
         };

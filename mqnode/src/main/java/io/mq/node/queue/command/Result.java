@@ -60,10 +60,14 @@ public sealed interface Result {
 
   /** A delivered message that is in the log. */
   record Reference(
-      Receipt receipt, BodyRef body, Optional<DeadLetter> deadLetter, MessageTimes times) {
-    /** Creates a reference without times. */
+      Receipt receipt,
+      BodyRef body,
+      Optional<DeadLetter> deadLetter,
+      MessageTimes times,
+      AheadLeases ahead) {
+    /** Creates a reference without times, to a message that was never leased ahead. */
     public Reference(Receipt receipt, BodyRef body, Optional<DeadLetter> deadLetter) {
-      this(receipt, body, deadLetter, MessageTimes.NONE);
+      this(receipt, body, deadLetter, MessageTimes.NONE, AheadLeases.NONE);
     }
 
     /** Creates a reference to a message that is no dead letter. */
@@ -82,10 +86,19 @@ public sealed interface Result {
 
   /** A delivered message. Attempt 0 means that it was removed, not leased. */
   record Delivered(
-      Receipt receipt, StoredMessage stored, Optional<DeadLetter> deadLetter, MessageTimes times) {
-    /** Creates a message without times. */
+      Receipt receipt,
+      StoredMessage stored,
+      Optional<DeadLetter> deadLetter,
+      MessageTimes times,
+      AheadLeases ahead) {
+    /** Creates a message without times that was never leased ahead. */
     public Delivered(Receipt receipt, StoredMessage stored, Optional<DeadLetter> deadLetter) {
-      this(receipt, stored, deadLetter, MessageTimes.NONE);
+      this(receipt, stored, deadLetter, MessageTimes.NONE, AheadLeases.NONE);
+    }
+
+    /** Returns the number of this attempt, without the leases that were returned unhandled. */
+    public int attempt() {
+      return receipt.attempt() - ahead.returned();
     }
 
     /** Returns the body. */

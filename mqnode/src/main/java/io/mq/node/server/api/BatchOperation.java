@@ -16,10 +16,10 @@ import java.util.stream.Stream;
 enum BatchOperation {
   PUT("", Right.PRODUCE, "messages", "messagesBase64"),
   TAKE("/take", Right.CONSUME, "max", "waitMillis"),
-  LEASE("/lease", Right.CONSUME, "max", "waitMillis", "leaseMillis"),
+  LEASE("/lease", Right.CONSUME, "max", "waitMillis", "leaseMillis", "aheadBytes", "perGroup"),
   ACKNOWLEDGE("/acknowledge", Right.CONSUME, "receipts"),
   RETURN("/return", Right.CONSUME, "receipts"),
-  EXTEND("/extend", Right.CONSUME, "receipts", "leaseMillis");
+  EXTEND("/extend", Right.CONSUME, "receipts", "leaseMillis", "handling");
 
   private static final List<BatchOperation> ALL = List.of(values());
 
@@ -71,31 +71,26 @@ enum BatchOperation {
             Requests.checkPut(json, fields);
             yield new Command.Put(topic, Requests.messages(json, unknown));
           }
-          case TAKE -> new Command.Get(topic, max(json));
-          case LEASE -> new Command.Lease(topic, max(json), leaseMillis(json));
+          case TAKE -> new Command.Get(topic, LeaseFields.of(withoutWait(json)).max());
+          case LEASE -> LeaseFields.of(withoutWait(json)).lease(topic);
           case ACKNOWLEDGE -> new Command.Acknowledge(topic, Requests.receipts(json));
           case RETURN -> new Command.Return(topic, Requests.receipts(json));
           case EXTEND ->
               new Command.Extend(
                   topic,
                   Requests.receipts(json),
-                  json.number("leaseMillis", 0, V1Routes.MAX_LEASE_MILLIS));
+                  json.number("leaseMillis", 0, V1Routes.MAX_LEASE_MILLIS),
+                  LeaseFields.handling(json.text("handling", null)));
         };
     return inSession(json, caller, command);
   }
 
-  private static int max(JsonObject json) throws JsonException {
+  private static JsonObject withoutWait(JsonObject json) throws JsonException {
     if (json.has("waitMillis") && json.number("waitMillis") != 0) {
       throw ApiException.badRequest(
           "an operation of a batch cannot wait for messages; send it in a request of its own");
     }
-    return json.has("max") ? (int) json.number("max", 1, Requests.MAX_TAKEN_MESSAGES) : 1;
-  }
-
-  private static long leaseMillis(JsonObject json) throws JsonException {
-    return json.has("leaseMillis")
-        ? json.number("leaseMillis", V1Routes.MIN_LEASE_MILLIS, V1Routes.MAX_LEASE_MILLIS)
-        : Command.Lease.OF_TOPIC;
+    return json;
   }
 
   private static Command inSession(JsonObject json, Caller caller, TopicCommand command)

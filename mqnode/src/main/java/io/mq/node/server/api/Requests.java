@@ -293,12 +293,14 @@ final class Requests {
     }
     long number = positive(Headers.SEQUENCE, sequence);
     String confirmed = request.header(Headers.CONFIRMED);
+    String after = command instanceof Command.Put ? request.header(Headers.AFTER) : null;
     return new Command.InSession(
-        request.caller().sessionId(positive(Headers.SESSION, session)),
-        number,
-        confirmed == null ? 0 : confirmed(confirmed, number),
-        Long.MAX_VALUE,
-        command);
+            request.caller().sessionId(positive(Headers.SESSION, session)),
+            number,
+            confirmed == null ? 0 : confirmed(confirmed, number),
+            Long.MAX_VALUE,
+            command)
+        .following(after == null ? 0 : number(Headers.AFTER, after, 0, number - 1));
   }
 
   /** A client that confirms responses may have at most as many others as a session remembers. */

@@ -164,7 +164,10 @@ final class Responses {
     out.writeStartObject();
     out.writeNumberField("id", receipt.messageId());
     if (withReceipt && isLease(receipt)) {
-      out.writeNumberField("attempt", receipt.attempt());
+      out.writeNumberField("attempt", message.attempt());
+      if (message.ahead().isOpen() && message.ahead().lost() > 1) {
+        out.writeNumberField("lostLeases", message.ahead().lost() - 1);
+      }
       out.writeStringField("receipt", text(receipt));
     }
     byte[] body = message.body().bytes();

@@ -100,7 +100,13 @@ final class Schemas {
     all.put("NewSession", object("idleMillis?", idle));
     all.put(
         "Session",
-        object("session", count("The value of the header Mq-Session."), "idleMillis", idle));
+        object(
+            "session",
+            count("The value of the header Mq-Session."),
+            "idleMillis",
+            idle,
+            "format",
+            count("The format of the cluster, which says what all its nodes support.")));
     all.put(
         "Problem",
         object(
@@ -234,6 +240,7 @@ final class Schemas {
         message(
             "id", count("Increases within the topic."),
             "attempt?", count("1 for the first lease."),
+            "lostLeases?", count("In a lease ahead: how many earlier ones have expired."),
             "receipt?", receipt,
             "deadLetter?", ref("DeadLetter"));
     Map<String, Object> deadLetter =
@@ -261,6 +268,9 @@ final class Schemas {
             "messagesBase64?", list(BASE64, Requests.MAX_PUT_MESSAGES),
             "max?", number(1, Requests.MAX_TAKEN_MESSAGES, "For take and lease. Default: 1."),
             "leaseMillis?", number(0, V1Routes.MAX_LEASE_MILLIS, "For lease and extend."),
+            "aheadBytes?", LeaseFields.AHEAD_BYTES,
+            "perGroup?", LeaseFields.PER_GROUP,
+            "handling?", LeaseFields.HANDLING,
             "receipts?", list(text("For acknowledge, return, extend."), Requests.MAX_RECEIPTS));
     Map<String, Object> result =
         object(

@@ -94,6 +94,13 @@ final class V1Descriptions {
                   "text/plain",
                   Schemas.text("One message.")),
               true)
+          .with(
+              parameter(
+                  "header",
+                  Headers.AFTER,
+                  Schemas.count(
+                      "Take effect only after the request with this sequence number has"
+                          + " succeeded.")))
           .returns(Schemas.json("Appended"))
           .failsWith(TOPIC_FULL, QUEUES_FULL, DISK_FULL);
   static final Description PURGE =
@@ -106,6 +113,8 @@ final class V1Descriptions {
       delivers(command("lease", 200, "Lease the first messages"))
           .with(LEASE_MILLIS)
           .with(WAIT_MILLIS)
+          .with(query("aheadBytes", LeaseFields.AHEAD_BYTES))
+          .with(query("perGroup", LeaseFields.PER_GROUP))
           .sets(Headers.RECEIPT, "The receipt of a raw message.")
           .failsWith(QUEUES_FULL);
   static final Description ACKNOWLEDGE = settles("acknowledge", "Remove leased messages");
@@ -120,6 +129,7 @@ final class V1Descriptions {
                       Schemas.number(0, V1Routes.MAX_LEASE_MILLIS, "The time from now on.")),
                   "required",
                   true))
+          .with(query("handling", LeaseFields.HANDLING))
           .failsWith(QUEUES_FULL);
   static final Description REDRIVE =
       command("redrive", 200, "Move dead letters out of a topic")

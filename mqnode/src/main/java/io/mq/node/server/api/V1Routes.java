@@ -164,7 +164,14 @@ final class V1Routes {
     long id =
         replica.execute(new Command.OpenSession(idleMillis), Result.SessionOpened.class).session();
     long session = request.caller().sessionNumber(id);
-    return json(201, "session", session, "idleMillis", idleMillis)
+    return json(
+            201,
+            "session",
+            session,
+            "idleMillis",
+            idleMillis,
+            "format",
+            replica.status().formats().current())
         .header("Location", "/v1/sessions/" + session);
   }
 
@@ -309,10 +316,9 @@ final class V1Routes {
     return receive(request, new Command.Get(Requests.topic(request), Requests.max(request)));
   }
 
-  private CompletableFuture<HttpResponse> lease(HttpRequest request) throws ApiException {
-    return receive(
-        request,
-        new Command.Lease(Requests.topic(request), Requests.max(request), leaseMillis(request)));
+  private CompletableFuture<HttpResponse> lease(HttpRequest request)
+      throws ApiException, JsonException {
+    return receive(request, LeaseFields.of(request).lease(Requests.topic(request)));
   }
 
   static long leaseMillis(HttpRequest request) throws ApiException {
@@ -354,7 +360,11 @@ final class V1Routes {
     }
     return settle(
         request,
-        new Command.Extend(Requests.topic(request), Requests.receipts(request), leaseMillis));
+        new Command.Extend(
+            Requests.topic(request),
+            Requests.receipts(request),
+            leaseMillis,
+            LeaseFields.handling(request.queryParam("handling"))));
   }
 
   private CompletableFuture<HttpResponse> settle(HttpRequest request, Command.TopicCommand command)

@@ -221,7 +221,7 @@ final class ReceiveOperations {
     all.put("SenderId", Queue.ACCOUNT);
     all.put(
         "SentTimestamp", Long.toString(Math.max(putMillis, times.enqueuedMillis()) + toTimeOfDay));
-    all.put("ApproximateReceiveCount", Integer.toString(earlier + delivered.receipt().attempt()));
+    all.put("ApproximateReceiveCount", Integer.toString(earlier + delivered.attempt()));
     all.put("ApproximateFirstReceiveTimestamp", Long.toString(firstReceive));
     message.group().ifPresent(group -> all.put("MessageGroupId", group));
     if (queue.isFifo()) {

@@ -296,9 +296,10 @@ final class V1ApiTest {
   @Test
   void sessions_are_opened_and_closed() throws Exception {
     assertEquals(
-        "201 {\"session\":42,\"idleMillis\":300000}", answer("POST", "/v1/sessions", null));
+        "201 {\"session\":42,\"idleMillis\":300000,\"format\":6}",
+        answer("POST", "/v1/sessions", null));
     assertEquals(
-        "201 {\"session\":42,\"idleMillis\":5000}",
+        "201 {\"session\":42,\"idleMillis\":5000,\"format\":6}",
         answer("POST", "/v1/sessions", "{\"idleMillis\":5000}"));
     assertEquals("204 ", answer("DELETE", "/v1/sessions/42", null));
     assertEquals(new Command.CloseSession(42), node.replica.commands.getLast());
@@ -313,6 +314,20 @@ final class V1ApiTest {
         List.of(
             new Command.InSession(42, 1, new Command.CreateTopic("a")),
             new Command.InSession(42, 2, Command.Put.of("a", List.of(Body.of("one"))))),
+        node.replica.commands);
+  }
+
+  @Test
+  void a_put_can_follow_an_earlier_request_of_its_session() throws Exception {
+    answer("POST", MESSAGES, "one", "Mq-Session", "42", "Mq-Sequence", "2", "Mq-After", "1");
+    String itself =
+        answer("POST", MESSAGES, "one", "Mq-Session", "42", "Mq-Sequence", "2", "Mq-After", "2");
+
+    assertTrue(itself.startsWith("400") && itself.contains("from 0 to 1"), itself);
+    assertEquals(
+        List.of(
+            new Command.InSession(42, 2, Command.Put.of("a", List.of(Body.of("one"))))
+                .following(1)),
         node.replica.commands);
   }
 
@@ -355,6 +370,10 @@ final class V1ApiTest {
         "POST   | /v1/topics/a/messages/take?max=x  | {}",
         "POST   | /v1/topics/a/messages/take?max=257 | {}",
         "POST   | /v1/topics/a/messages/lease?leaseMillis=1 | {}",
+        "POST   | /v1/topics/a/messages/lease?max=257 | {}",
+        "POST   | /v1/topics/a/messages/lease?max=1001&aheadBytes=1 | {}",
+        "POST   | /v1/topics/a/messages/lease?aheadBytes=0 | {}",
+        "POST   | /v1/topics/a/messages/extend?leaseMillis=1&handling=x | {\"receipts\":[\"1-1\"]}",
         "POST   | /v1/topics/a/messages/acknowledge | {}",
         "POST   | /v1/topics/a/messages/acknowledge | {\"receipts\":[]}",
         "POST   | /v1/topics/a/messages/acknowledge | {\"receipts\":[\"1\"]}",

@@ -97,7 +97,8 @@ final class QueueReplica implements ReplicaPort {
             put.messages().get(message.body().position()),
             times.get((int) message.body().index() - 1)),
         message.deadLetter(),
-        message.times());
+        message.times(),
+        message.ahead());
   }
 
   @Override

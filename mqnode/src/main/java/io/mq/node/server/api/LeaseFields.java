@@ -1,0 +1,72 @@
+package io.mq.node.server.api;
+
+import io.mq.node.queue.command.Command;
+import io.mq.node.server.http.ApiException;
+import io.mq.node.server.http.HttpRequest;
+import io.mq.shared.json.JsonException;
+import io.mq.shared.json.JsonObject;
+import io.mq.shared.wire.Pipelining;
+import java.util.List;
+import java.util.Map;
+
+/** The numbers of a lease, which a request has in its query and a batch in an operation. */
+@FunctionalInterface
+interface LeaseFields {
+
+  Map<String, Object> AHEAD_BYTES =
+      Schemas.number(
+          1,
+          Pipelining.MAX_BYTES,
+          "Leases ahead, up to this many bytes of messages. max may then be "
+              + Pipelining.MAX_MESSAGES
+              + ".");
+  Map<String, Object> PER_GROUP =
+      Schemas.number(
+          1, Pipelining.MAX_MESSAGES, "With aheadBytes: the most messages of one group.");
+  Map<String, Object> HANDLING =
+      Schemas.choice(
+          "What has become of messages that were leased ahead.", List.of("started", "failed"));
+
+  /** Returns a number, or {@code absent} if there is none. */
+  long number(String name, long min, long max, long absent) throws ApiException, JsonException;
+
+  static LeaseFields of(HttpRequest request) {
+    return (name, min, max, absent) -> Requests.number(request, name, min, max, absent);
+  }
+
+  static LeaseFields of(JsonObject json) {
+    return (name, min, max, absent) -> json.has(name) ? json.number(name, min, max) : absent;
+  }
+
+  default int max() throws ApiException, JsonException {
+    return (int) number("max", 1, Requests.MAX_TAKEN_MESSAGES, 1);
+  }
+
+  default Command.Lease lease(String topic) throws ApiException, JsonException {
+    long millis =
+        number(
+            "leaseMillis",
+            V1Routes.MIN_LEASE_MILLIS,
+            V1Routes.MAX_LEASE_MILLIS,
+            Command.Lease.OF_TOPIC);
+    int bytes = (int) number("aheadBytes", 1, Pipelining.MAX_BYTES, 0);
+    if (bytes == 0) {
+      return new Command.Lease(topic, max(), millis);
+    }
+    int max = (int) number("max", 1, Pipelining.MAX_MESSAGES, 1);
+    int perGroup = (int) number("perGroup", 1, Pipelining.MAX_MESSAGES, max);
+    return new Command.Lease(topic, max, millis).with(new Command.Ahead(bytes, perGroup));
+  }
+
+  /** Reads the field {@code handling} of an extension, which may be null. */
+  static Command.Handling handling(String word) throws ApiException {
+    if (word == null) {
+      return Command.Handling.UNREPORTED;
+    }
+    return switch (word) {
+      case "started" -> Command.Handling.STARTED;
+      case "failed" -> Command.Handling.FAILED;
+      default -> throw ApiException.badRequest("handling must be started or failed; got " + word);
+    };
+  }
+}
