@@ -46,6 +46,7 @@
             <include>io/mq/shared/wire/Batches.java</include>
             <include>io/mq/shared/wire/Definiteness.java</include>
             <include>io/mq/shared/wire/ErrorCode.java</include>
+            <include>io/mq/shared/wire/Pipelining.java</include>
             <include>io/mq/shared/wire/Headers.java</include>
           </includes>
           <excludes>

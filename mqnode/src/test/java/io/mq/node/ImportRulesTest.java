@@ -99,6 +99,24 @@ class ImportRulesTest {
   }
 
   @Test
+  void the_decisions_of_the_client_need_no_thread_clock_or_socket() {
+    String pure =
+        "Call|Route|Link|Deadline|Numbering|PutQueue|PutWindow|SessionClock|Consumption|Fetches"
+            + "|Leases|Prefetch|RetryPauses";
+    String drivers = "Clock|Background|Http|Caller|Transfers|Lane|PutBuffer|MqClient|MqConsumer";
+    noClasses()
+        .that()
+        .haveNameMatching("io.mq.shared.client.(" + pure + ")([$].*)?")
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching(
+            "io.mq.shared.client.("
+                + drivers
+                + ")|java.lang.(Thread|System)|java.net.Socket|java.util.concurrent.locks.*")
+        .check(MAIN);
+  }
+
+  @Test
   void no_packages_form_a_cycle() {
     slices().matching("io.mq.(**)").should().beFreeOfCycles().check(MAIN);
   }

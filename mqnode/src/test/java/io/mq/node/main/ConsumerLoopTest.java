@@ -142,19 +142,19 @@ final class ConsumerLoopTest {
 
   @Test
   void closing_returns_what_has_not_started_and_waits_for_the_rest() {
-    done(session.putAll("t", numbers(20)));
-    MqConsumer consumer = client.consume("t", LONG.withMaxUnacknowledged(5), this::block);
+    done(session.createTopic("fifo", Map.of("ordered", true)));
+    done(session.putAll("fifo", numbers(20)));
+    MqConsumer consumer = client.consume("fifo", LONG.withThreads(5), this::block);
     waitFor("the handler").until(() -> !seen.isEmpty());
-    assertEquals(5, done(session.topic("t")).leased());
 
     CompletableFuture<Void> closed = CompletableFuture.runAsync(() -> consumer.close(120_000));
-    waitFor("the return").until(() -> done(session.topic("t")).ready() == 19);
+    waitFor("the return").until(() -> done(session.topic("fifo")).ready() == 19);
     assertFalse(closed.isDone());
     mayFinish.countDown();
     closed.join();
 
-    assertEquals(0, done(session.topic("t")).leased());
-    assertEquals(numbers(20).subList(1, 20), done(session.getAll("t", 20)));
+    assertEquals(0, done(session.topic("fifo")).leased());
+    assertEquals(numbers(20).subList(1, 20), done(session.getAll("fifo", 20)));
   }
 
   @Test
@@ -176,6 +176,25 @@ final class ConsumerLoopTest {
     assertInstanceOf(Outcome.Unknown.class, consumer.await());
     waitFor("the interrupt").until(() -> seen.contains("interrupted"));
     assertEquals(1, done(session.topic("t")).leased());
+  }
+
+  @Test
+  void idle_consumers_need_no_threads_and_closed_ones_take_no_message() throws Exception {
+    List<MqConsumer> idle =
+        numbers(50).stream().map(_ -> client.consume("t", LONG, this::block)).toList();
+
+    waitFor("few threads")
+        .until(
+            () ->
+                Thread.getAllStackTraces().keySet().stream()
+                        .filter(thread -> thread.getName().matches("mq-(sender|handler).*"))
+                        .count()
+                    < 10);
+    idle.forEach(MqConsumer::close);
+
+    done(session.put("t", "m"));
+    assertEquals("m", done(session.get("t")));
+    assertEquals(0, done(idle.getFirst().await()));
   }
 
   @Test

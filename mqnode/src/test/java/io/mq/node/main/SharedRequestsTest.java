@@ -106,6 +106,25 @@ final class SharedRequestsTest {
   }
 
   @Test
+  void puts_that_change_their_topic_all_the_time_stay_in_order_around_a_refusal() throws Exception {
+    start(UnaryOperator.identity());
+    done(session.createTopic("other"));
+    List<String> topics = List.of("t", "other", "t", "other", "t", "other", "missing");
+    List<CompletableFuture<Outcome<Boolean>>> puts = new ArrayList<>();
+    for (String number : numbers(40)) {
+      topics.forEach(topic -> puts.add(session.putAsync(topic, number)));
+    }
+
+    session.flush();
+
+    assertEquals(40, puts.stream().filter(put -> put.join() instanceof Outcome.Refused).count());
+    List<String> thrice =
+        numbers(40).stream().flatMap(each -> List.of(each, each, each).stream()).toList();
+    assertEquals(thrice, drain("t"));
+    assertEquals(thrice, drain("other"));
+  }
+
+  @Test
   void retries_of_half_applied_requests_lose_and_repeat_nothing() throws Exception {
     start(port -> halves = new NodeMutants.HalfApplying(port, command -> command));
     AtomicInteger next = new AtomicInteger();

@@ -18,8 +18,8 @@ record BufferedPut(
     AtomicBoolean seriesFailed,
     CompletableFuture<Outcome<Boolean>> future) {
 
-  /** Puts share a command, and so a deadline, only if theirs are this close. */
-  private static final long DEADLINE_SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  /** Puts share a command, and so a deadline, only if theirs differ by a tenth, or by this. */
+  private static final long MIN_SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   String topic() {
     return call.topic();
@@ -35,8 +35,9 @@ record BufferedPut(
   }
 
   boolean canJoin(BufferedPut first) {
+    long slack = Math.max(MIN_SLACK_NANOS, Math.min(call.timeout(), first.call.timeout()) / 10);
     return topic().equals(first.topic())
-        && Math.abs(call.deadline() - first.call.deadline()) <= DEADLINE_SLACK_NANOS
+        && Math.abs(call.deadline() - first.call.deadline()) <= slack
         && !isWithdrawn();
   }
 }

@@ -144,13 +144,14 @@ final class Callbacks {
   /**
    * Queues the completion of a future.
    *
+   * @param nanosLeft until the deadline of its put
    * @return work that the caller must run or start, or null. A thread that has nothing else to do
    *     saves a switch of threads by running it
    */
-  Runnable add(CompletableFuture<?> future, Runnable complete, long putDeadline) {
+  Runnable add(CompletableFuture<?> future, Runnable complete, long nanosLeft) {
     long now = System.nanoTime();
-    long deadline = now + Math.max(putDeadline - now, GRACE_NANOS);
-    long startBy = now + Math.max(putDeadline - GRACE_NANOS - now, GRACE_NANOS);
+    long deadline = now + Math.max(nanosLeft, GRACE_NANOS);
+    long startBy = now + Math.max(nanosLeft - GRACE_NANOS, GRACE_NANOS);
     lock.lock();
     try {
       for (Iterator<Completion> earlier = waiting.descendingIterator(); earlier.hasNext(); ) {
@@ -169,7 +170,7 @@ final class Callbacks {
         return current;
       }
       if (!isWatched) {
-        client.inBackground(this::watch);
+        client.background().execute(this::watch);
         isWatched = true;
       }
       return null;
@@ -187,7 +188,7 @@ final class Callbacks {
       changed.signalAll();
     } else {
       Runner next = new Runner();
-      client.inBackground(next);
+      client.background().execute(next);
       runners.add(next);
       current = next;
     }
@@ -255,7 +256,7 @@ final class Callbacks {
       runners.add(runner);
       lock.unlock();
       try {
-        client.inBackground(runner);
+        client.background().execute(runner);
       } finally {
         lock.lock();
       }

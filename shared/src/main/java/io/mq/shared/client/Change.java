@@ -29,13 +29,29 @@ record Change(HttpRequest request, String operation, Piggyback piggyback) {
   static Change shared(HttpRequest request, String kind, String topic, String fields) {
     return fields.length() + topic.length() > MAX_SHARED_CHARS
         ? alone(request)
-        : new Change(
-            request, "\"op\":\"" + kind + "\",\"topic\":" + Json.quote(topic) + "," + fields, null);
+        : of(request, kind, topic, fields);
   }
 
-  /** Returns this command with another one in its request, unless one of them must travel alone. */
+  /** Like {@link #shared}, for a command whose size is bounded. */
+  static Change of(HttpRequest request, String kind, String topic, String fields) {
+    return new Change(
+        request, "\"op\":\"" + kind + "\",\"topic\":" + Json.quote(topic) + "," + fields, null);
+  }
+
+  /** Returns this command with another one in its request. */
   Change carrying(Piggyback other) {
-    return other.change.operation() == null ? this : new Change(request, operation, other);
+    return new Change(request, operation, other);
+  }
+
+  /** Returns this put in a session, to take effect only after the request before it. */
+  Change chained(long session, long sequence, long confirmed) {
+    return alone(
+        request.withHeaders(
+            Map.of(
+                Headers.SESSION, Long.toString(session),
+                Headers.SEQUENCE, Long.toString(sequence),
+                Headers.CONFIRMED, Long.toString(confirmed),
+                Headers.AFTER, Long.toString(sequence - 1))));
   }
 
   /** Returns this command in a session. It confirms the responses to all commands before it. */

@@ -3,9 +3,11 @@ package io.mq.shared.client;
 /**
  * The timeouts and other settings of a client.
  *
- * @param tryTimeoutMillis timeout of the first attempt, doubled after each timeout. Keep it well
- *     below the deadline, so that the client soon leaves a node that hangs
- * @param deadlineMillis timeout of a request with all its attempts
+ * @param tryTimeoutMillis how long the first attempt may be silent, beyond the time that the way
+ *     and its bytes take; doubled after each timeout. Keep it well below the deadline, so that the
+ *     client soon leaves a node that hangs
+ * @param deadlineMillis timeout of a request with all its attempts. Only with the default does the
+ *     time in which a transfer makes progress not count
  * @param asksForLeader find the leader with {@code GET /status}, for programs that do not redirect
  * @param credentials for TLS, and for nodes that have users
  * @param dialer for nodes behind a tunnel or a port mapping
@@ -21,7 +23,8 @@ public record ClientSettings(
     Dialer dialer) {
 
   /** 300 ms to connect, 700 ms for the first attempt, 10 s for a request; follows redirects. */
-  public static final ClientSettings DEFAULT = new ClientSettings(300, 700, 10_000, true, 5, false);
+  public static final ClientSettings DEFAULT =
+      new ClientSettings(300, 700, 10_000, true, 20, false);
 
   /** Creates settings without credentials. */
   public ClientSettings(

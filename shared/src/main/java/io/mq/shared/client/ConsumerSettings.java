@@ -3,8 +3,11 @@ package io.mq.shared.client;
 /** The settings of an {@link MqConsumer}. Immutable. */
 public final class ConsumerSettings {
 
-  /** One thread, 32 unacknowledged messages, leases of 30 s, and 1 s until a retry. */
-  public static final ConsumerSettings DEFAULT = new ConsumerSettings(1, 0, 30_000, 1_000);
+  /** Stands for pauses that grow with each attempt. */
+  static final long GROWING = -1;
+
+  /** One thread, leases of 30 s, and pauses before a retry that grow from a second to a minute. */
+  public static final ConsumerSettings DEFAULT = new ConsumerSettings(1, 0, 30_000, GROWING);
 
   private static final int MAX_THREADS = 1_000;
 
@@ -13,13 +16,13 @@ public final class ConsumerSettings {
 
   private static final int USUAL_UNACKNOWLEDGED = 32;
   private static final long MIN_LEASE_MILLIS = 1_000;
-  private static final long MAX_LEASE_MILLIS = 43_200_000;
+  static final long MAX_LEASE_MILLIS = 43_200_000;
 
   final int threads;
   final long leaseMillis;
   final long retryDelayMillis;
 
-  /** 0 if it follows the threads. */
+  /** 0 if the user has set none. */
   private final int maxUnacknowledged;
 
   private ConsumerSettings(
@@ -38,7 +41,7 @@ public final class ConsumerSettings {
 
   /**
    * Returns a copy that holds at most this many messages, from 1 to 1000, including those that are
-   * being handled. The default is 32, or two for each thread if that is more.
+   * being handled. Within that limit, a consumer holds only as many as keep its threads busy.
    */
   public ConsumerSettings withMaxUnacknowledged(int messages) {
     check("maxUnacknowledged", messages, 1, MAX_UNACKNOWLEDGED);
@@ -54,15 +57,26 @@ public final class ConsumerSettings {
     return new ConsumerSettings(threads, maxUnacknowledged, millis, retryDelayMillis);
   }
 
-  /** Returns a copy that waits this long, up to 12 hours, before a failed message comes again. */
+  /**
+   * Returns a copy that waits this long, up to 12 hours, after every failed attempt. It waits
+   * longer only if failing messages would otherwise take more than half of the handler's time.
+   */
   public ConsumerSettings withRetryDelayMillis(long millis) {
     check("retryDelayMillis", millis, 0, MAX_LEASE_MILLIS);
     return new ConsumerSettings(threads, maxUnacknowledged, leaseMillis, millis);
   }
 
-  int maxUnacknowledged() {
-    return maxUnacknowledged > 0
-        ? maxUnacknowledged
+  /**
+   * Returns the most messages to hold.
+   *
+   * @param leasesAhead false if each of them counts as a delivery, so that few are better
+   */
+  int maxUnacknowledged(boolean leasesAhead) {
+    if (maxUnacknowledged > 0) {
+      return maxUnacknowledged;
+    }
+    return leasesAhead
+        ? MAX_UNACKNOWLEDGED
         : Math.clamp(2L * threads, USUAL_UNACKNOWLEDGED, MAX_UNACKNOWLEDGED);
   }
 

@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
+import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,11 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
+import okhttp3.ResponseBody;
+import okio.Buffer;
+import okio.ForwardingSource;
+import okio.Okio;
+import okio.Source;
 
 /**
  * An HTTP client without redirects and automatic retries. Thread-safe. An interrupt ends requests
@@ -43,6 +49,21 @@ public final class Http implements AutoCloseable {
    * The header has this name while the response passes that step.
    */
   private static final String HIDDEN_RETRY_AFTER = "Mq-Hidden-Retry-After";
+
+  static final long NO_TIMEOUT = Long.MAX_VALUE;
+
+  /** Follows one request. Its methods are called on any thread. */
+  interface Observer {
+    int connectMillis();
+
+    /** Gets what cuts the request off. */
+    default void started(Runnable cancel) {}
+
+    default void connected() {}
+
+    /** Hears that bytes of the response have arrived. */
+    default void received() {}
+  }
 
   private final OkHttpClient client;
   private final Credentials credentials;
@@ -77,9 +98,42 @@ public final class Http implements AutoCloseable {
             .fastFallback(false)
             .addNetworkInterceptor(chain -> rename(chain, RETRY_AFTER, HIDDEN_RETRY_AFTER))
             .addInterceptor(chain -> rename(chain, HIDDEN_RETRY_AFTER, RETRY_AFTER))
+            .addInterceptor(Http::observe)
             .eventListenerFactory(Http::sentFlag)
             .build();
     calls = new HttpCalls(client, credentials);
+  }
+
+  private static Response observe(Interceptor.Chain chain) throws IOException {
+    SentFlag flag = chain.request().tag(SentFlag.class);
+    if (flag == null || flag.observer == null) {
+      return chain.proceed(chain.request());
+    }
+    Observer observer = flag.observer;
+    Response response =
+        chain
+            .withConnectTimeout(observer.connectMillis(), TimeUnit.MILLISECONDS)
+            .proceed(chain.request());
+    observer.received();
+    ResponseBody body = response.body();
+    Source observed =
+        new ForwardingSource(body.source()) {
+          @Override
+          public long read(Buffer sink, long max) throws IOException {
+            long count = super.read(sink, max);
+            observer.received();
+            return count;
+          }
+        };
+    return response
+        .newBuilder()
+        .body(ResponseBody.create(Okio.buffer(observed), body.contentType(), body.contentLength()))
+        .build();
+  }
+
+  /** Replaces the bearer token of later requests. */
+  void setToken(String token) {
+    calls.setToken(token);
   }
 
   private static Response rename(Interceptor.Chain chain, String from, String to)
@@ -103,9 +157,14 @@ public final class Http implements AutoCloseable {
    */
   public HttpResponse send(String baseUrl, HttpRequest request, long timeoutMillis)
       throws NoResponseException {
+    return send(baseUrl, request, timeoutMillis, null);
+  }
+
+  HttpResponse send(String baseUrl, HttpRequest request, long timeoutMillis, Observer observer)
+      throws NoResponseException {
     boolean ignoresInterrupts = request.waits() && !Thread.currentThread().isVirtual();
     Execution execution = ignoresInterrupts ? Http::executeInterruptibly : Call::execute;
-    return call(convert(baseUrl, request), timeoutMillis, execution, Http::read);
+    return call(convert(baseUrl, request, observer), timeoutMillis, execution, Http::read);
   }
 
   /**
@@ -114,10 +173,14 @@ public final class Http implements AutoCloseable {
    * @return the response if it has another status
    */
   Optional<HttpResponse> stream(
-      String baseUrl, HttpRequest request, long timeoutMillis, BodyReader<?> reader)
+      String baseUrl,
+      HttpRequest request,
+      long timeoutMillis,
+      Observer observer,
+      BodyReader<?> reader)
       throws NoResponseException {
     return call(
-        convert(baseUrl, request),
+        convert(baseUrl, request, observer),
         timeoutMillis,
         Call::execute,
         response -> {
@@ -153,7 +216,7 @@ public final class Http implements AutoCloseable {
         new Request.Builder()
             .url(url)
             .headers(okhttp3.Headers.of(headers))
-            .tag(SentFlag.class, new SentFlag())
+            .tag(SentFlag.class, new SentFlag(null))
             .method(method, method.equals("GET") ? null : RequestBody.create(body))
             .build();
     return call(
@@ -193,16 +256,21 @@ public final class Http implements AutoCloseable {
   private <T> T call(
       Request request, long timeoutMillis, Execution execution, ResponseReader<T> reader)
       throws NoResponseException {
+    SentFlag flag = request.tag(SentFlag.class);
     try {
       Call running = calls.newCall(request);
-      running.timeout().timeout(Math.max(1, timeoutMillis), TimeUnit.MILLISECONDS);
+      if (timeoutMillis != NO_TIMEOUT) {
+        running.timeout().timeout(Math.max(1, timeoutMillis), TimeUnit.MILLISECONDS);
+      }
+      if (flag.observer != null) {
+        flag.observer.started(running::cancel);
+      }
       try (Response response = execution.execute(running)) {
         return reader.read(response);
       }
     } catch (IOException e) {
       boolean timeout =
           e instanceof InterruptedIOException && !Thread.currentThread().isInterrupted();
-      SentFlag flag = request.tag(SentFlag.class);
       // In TLS 1.3, a client learns that its certificate was refused after it has sent a request.
       Optional<String> refusal = TlsErrors.explain(e);
       throw new NoResponseException(
@@ -237,7 +305,7 @@ public final class Http implements AutoCloseable {
         new HttpCalls(
             client.newBuilder().readTimeout(idleMillis, TimeUnit.MILLISECONDS).build(),
             credentials);
-    try (Response response = patient.newCall(convert(baseUrl, request)).execute()) {
+    try (Response response = patient.newCall(convert(baseUrl, request, null)).execute()) {
       if (!response.isSuccessful()) {
         throw errors.apply(read(response));
       }
@@ -253,9 +321,11 @@ public final class Http implements AutoCloseable {
         response.body().string());
   }
 
-  private static Request convert(String baseUrl, HttpRequest request) {
+  private static Request convert(String baseUrl, HttpRequest request, Observer observer) {
     Request.Builder builder =
-        new Request.Builder().url(baseUrl + request.path()).tag(SentFlag.class, new SentFlag());
+        new Request.Builder()
+            .url(baseUrl + request.path())
+            .tag(SentFlag.class, new SentFlag(observer));
     for (Map.Entry<String, String> header : request.headers().entrySet()) {
       builder.header(header.getKey(), header.getValue());
     }
@@ -271,10 +341,11 @@ public final class Http implements AutoCloseable {
       case UnknownHostException unknown -> "unknown host";
       case NoRouteToHostException unrouted -> "no route to host";
       case ConnectException refused -> "connection refused";
+      case SocketTimeoutException late when timeoutMillis == NO_TIMEOUT -> "no connection in time";
       case InterruptedIOException late ->
           Thread.currentThread().isInterrupted()
               ? "interrupted"
-              : "no response within " + timeoutMillis + " ms";
+              : NoResponseException.noResponseWithin(timeoutMillis);
       default -> "connection lost";
     };
   }
@@ -286,8 +357,13 @@ public final class Http implements AutoCloseable {
 
   /** Records whether OkHttp has reached the node, and has started to send the request. */
   private static final class SentFlag extends EventListener {
+    private final Observer observer;
     private volatile boolean connected;
     private volatile boolean sent;
+
+    SentFlag(Observer observer) {
+      this.observer = observer;
+    }
 
     @Override
     public void secureConnectStart(Call call) {
@@ -298,6 +374,9 @@ public final class Http implements AutoCloseable {
     public void requestHeadersStart(Call call) {
       connected = true;
       sent = true;
+      if (observer != null) {
+        observer.connected();
+      }
     }
   }
 

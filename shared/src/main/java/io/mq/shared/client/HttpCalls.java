@@ -4,6 +4,7 @@ import io.mq.shared.tls.TlsContext;
 import io.mq.shared.tls.TlsFileException;
 import io.mq.shared.tls.TlsSockets;
 import java.io.IOException;
+import java.util.Optional;
 import okhttp3.Call;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
@@ -18,6 +19,7 @@ public final class HttpCalls {
 
   private final OkHttpClient plain;
   private final Credentials credentials;
+  private volatile Optional<String> token;
   private volatile OkHttpClient secure;
   private TlsContext context;
 
@@ -25,6 +27,11 @@ public final class HttpCalls {
   public HttpCalls(OkHttpClient plain, Credentials credentials) {
     this.plain = plain;
     this.credentials = credentials;
+    this.token = credentials.token();
+  }
+
+  void setToken(String secret) {
+    token = credentials.withToken(secret).token();
   }
 
   /**
@@ -34,11 +41,12 @@ public final class HttpCalls {
    */
   public Call newCall(Request request) throws IOException {
     OkHttpClient client = request.isHttps() ? secure() : plain;
-    if (credentials.token().isEmpty() || request.header(AUTHORIZATION) != null) {
+    Optional<String> secret = token;
+    if (secret.isEmpty() || request.header(AUTHORIZATION) != null) {
       return client.newCall(request);
     }
     return client.newCall(
-        request.newBuilder().header(AUTHORIZATION, "Bearer " + credentials.token().get()).build());
+        request.newBuilder().header(AUTHORIZATION, "Bearer " + secret.get()).build());
   }
 
   private OkHttpClient secure() throws IOException {

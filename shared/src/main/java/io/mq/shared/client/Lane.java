@@ -58,17 +58,17 @@ final class Lane {
     final Thread thread = Thread.currentThread();
     final HttpRequest request;
     final String operation;
-    final long deadline;
+    final Patience patience;
 
     /** Set under the lane's lock when it leaves the queue. From then on, it may take effect. */
     volatile boolean hasLeft;
 
     volatile End end;
 
-    Waiter(HttpRequest request, String operation, long deadline) {
+    Waiter(HttpRequest request, String operation, Patience patience) {
       this.request = request;
       this.operation = operation;
-      this.deadline = deadline;
+      this.patience = patience;
     }
 
     /** Called by one thread. The first end counts. */
@@ -87,7 +87,7 @@ final class Lane {
   }
 
   private final String url;
-  private final Http http;
+  private final Transfers transfers;
   private final Executor senders;
   private final long maxStallNanos;
   private final long fallbackNanos;
@@ -101,16 +101,16 @@ final class Lane {
 
   private volatile long sharesFrom = System.nanoTime();
 
-  Lane(String url, Http http, Executor senders) {
-    this(url, http, senders, MAX_STALL_NANOS, FALLBACK_NANOS);
+  Lane(String url, Transfers transfers, Executor senders) {
+    this(url, transfers, senders, MAX_STALL_NANOS, FALLBACK_NANOS);
   }
 
-  Lane(String url, Http http, Executor senders, long maxStallNanos, long fallbackNanos) {
+  Lane(String url, Transfers transfers, Executor senders, long maxStallNanos, long fallbackNanos) {
     this.maxStallNanos = maxStallNanos;
     this.stallNanos = maxStallNanos;
     this.fallbackNanos = fallbackNanos;
     this.url = url;
-    this.http = http;
+    this.transfers = transfers;
     this.senders = senders;
   }
 
@@ -120,14 +120,13 @@ final class Lane {
   }
 
   /** Makes one attempt at an operation of a session, together with its piggyback if it has one. */
-  Reply send(Change change, long timeoutMillis) throws NoResponseException {
+  Reply send(Change change, Patience patience) throws NoResponseException {
     Piggyback piggyback = change.piggyback();
     if (piggyback == null || piggyback.isAnswered()) {
-      return send(change.request(), change.operation(), timeoutMillis);
+      return send(change.request(), change.operation(), patience);
     }
-    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-    Waiter carried = new Waiter(piggyback.change.request(), piggyback.change.operation(), deadline);
-    Waiter own = new Waiter(change.request(), change.operation(), deadline);
+    Waiter carried = new Waiter(piggyback.change.request(), piggyback.change.operation(), patience);
+    Waiter own = new Waiter(change.request(), change.operation(), patience);
     deliver(List.of(carried, own));
     if (carried.end instanceof Answered(Reply reply)) {
       piggyback.received(reply);
@@ -141,29 +140,28 @@ final class Lane {
    * @param request the operation as a request of its own
    * @param operation its fields in a shared request
    */
-  Reply send(HttpRequest request, String operation, long timeoutMillis) throws NoResponseException {
+  Reply send(HttpRequest request, String operation, Patience patience) throws NoResponseException {
     long now = System.nanoTime();
     if (now - sharesFrom < 0) {
-      return http.send(url, request, timeoutMillis);
+      return transfers.send(url, request, patience);
     }
-    Waiter waiter =
-        new Waiter(request, operation, now + TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
+    Waiter waiter = new Waiter(request, operation, patience);
     Flight own = startOrQueue(waiter);
     if (own != null) {
       try {
-        return http.send(url, request, timeoutMillis);
+        return transfers.send(url, request, patience);
       } finally {
         sendInBackground(next(own));
       }
     }
-    return reply(waiter, await(waiter, timeoutMillis));
+    return reply(waiter, await(waiter));
   }
 
   private Reply reply(Waiter waiter, End end) throws NoResponseException {
     return switch (end) {
       case Answered(Reply reply) -> reply;
       case Lost(NoResponseException failure) -> throw failure;
-      case SendAlone() -> http.send(url, waiter.request, millisUntil(waiter.deadline));
+      case SendAlone() -> transfers.send(url, waiter.request, waiter.patience);
     };
   }
 
@@ -219,17 +217,23 @@ final class Lane {
   }
 
   /** Like a request of its own, one that has left is interrupted only on a virtual thread. */
-  private End await(Waiter waiter, long timeoutMillis) {
+  private End await(Waiter waiter) {
+    long start = Clock.now();
     boolean interrupted = false;
     try {
       while (waiter.end == null) {
-        long left = waiter.deadline - System.nanoTime();
+        // Otherwise the link decides how long the request may take.
+        boolean hasLimit = waiter.patience.isStrict() || !waiter.hasLeft;
+        long left = hasLimit ? waiter.patience.deadline() - Clock.now() : Long.MAX_VALUE;
         interrupted |= Thread.interrupted();
         if (left <= 0 || interrupted) {
           boolean sent = !withdraw(waiter);
           if (left <= 0 || !sent || waiter.thread.isVirtual()) {
             String why =
-                interrupted ? "interrupted" : "no response within " + timeoutMillis + " ms";
+                interrupted
+                    ? "interrupted"
+                    : NoResponseException.noResponseWithin(
+                        TimeUnit.NANOSECONDS.toMillis(Clock.now() - start));
             return new Lost(new NoResponseException(why, true, sent, !interrupted, null));
           }
         }
@@ -274,12 +278,12 @@ final class Lane {
 
   /** Sends a request, and returns the end of the operations that got no result of their own. */
   private End exchange(List<Waiter> waiters) throws NoResponseException {
-    long timeoutMillis = 0;
+    Patience patience = waiters.getFirst().patience;
     for (Waiter waiter : waiters) {
-      timeoutMillis = Math.max(timeoutMillis, millisUntil(waiter.deadline));
+      patience = patience.or(waiter.patience);
     }
     if (waiters.size() == 1) {
-      return new Answered(http.send(url, waiters.getFirst().request, timeoutMillis));
+      return new Answered(transfers.send(url, waiters.getFirst().request, patience));
     }
     if (System.nanoTime() - sharesFrom < 0) {
       return new SendAlone();
@@ -291,7 +295,7 @@ final class Lane {
     body.setLength(body.length() - 1);
     HttpRequest request = HttpRequest.json("POST", Batches.PATH, body.append("]}").toString());
     Optional<HttpResponse> other =
-        http.stream(url, request, timeoutMillis, results -> distribute(results, waiters));
+        transfers.stream(url, request, patience, results -> distribute(results, waiters));
     int status = other.map(HttpResponse::status).orElse(200);
     if (status / 100 == 4 || status == 501) {
       // A node of an earlier release, a lower limit on bodies, or a proxy that knows no such path.
@@ -322,9 +326,5 @@ final class Lane {
 
   private void fallBack() {
     sharesFrom = System.nanoTime() + fallbackNanos;
-  }
-
-  private static long millisUntil(long deadline) {
-    return Math.ceilDiv(deadline - System.nanoTime(), 1_000_000);
   }
 }

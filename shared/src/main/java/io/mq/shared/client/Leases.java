@@ -1,249 +1,414 @@
 package io.mq.shared.client;
 
+import io.mq.shared.wire.Pipelining;
 import java.util.ArrayDeque;
-import java.util.Collection;
-import java.util.Comparator;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * The messages that one consumer holds, and what is due for each. It has no threads and no clock;
- * times are those of {@link System#nanoTime}. Not thread-safe.
+ * The messages that one consumer holds, and what the cluster has to be told about each. Pure; not
+ * thread-safe.
  *
  * <p>Invariants: a message is started at most once, and only while its lease certainly lasts. It is
  * acknowledged only after its handler has returned. In an ordered topic, it is started only after
  * the handler has succeeded with all earlier messages of its group.
+ *
+ * <p>A message whose leases keep expiring is a <em>suspect</em>: it may crash its process. Its
+ * start is announced, so that the next expiry counts against it. Only one suspect is on trial at a
+ * time, so that a crash counts against no other.
  */
 final class Leases {
 
-  /** How long an acknowledgement waits for a request for messages that could carry it. */
-  static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-
-  /** The most messages that a node leases at once. */
-  private static final int MAX_FETCH = 256;
-
-  /** A lease is renewed after this part of its length, which leaves the rest for an election. */
-  private static final int RENEWAL_PART = 3;
+  /** One expiry is usual after any crash, and announcing all those messages would be slow. */
+  private static final int SUSPECT_LOSSES = 2;
 
   /** What the cluster can be told about leases. */
   enum Step {
     RENEW,
+    /** The handler is about to get a suspect. */
+    ANNOUNCE,
     ACKNOWLEDGE,
-    /** Deliver the messages again after the retry delay. */
+    /** The handler has failed. Deliver the messages again after a pause. */
     RETRY,
-    /** Deliver the messages again at once. */
+    /** No handler has seen the messages. */
     RETURN
   }
 
-  /** One step for some messages. */
-  record Update(Step step, List<String> receipts) {}
-
-  /** A request for up to {@code max} messages, which also acknowledges those that are finished. */
-  record Fetch(int max, Update finished) {}
-
-  private static final class Lease {
-    final MqMessage message;
-
-    /** The lease began no earlier than this. */
-    long start;
-
-    /** How it must end; null while it is waiting or being handled. */
-    Step end;
-
-    long endsSince;
-    boolean isEndUnderWay;
-
-    Lease(MqMessage message, long start) {
-      this.message = message;
-      this.start = start;
+  /**
+   * One step for some messages.
+   *
+   * @param pauseMillis for {@link Step#RETRY}
+   */
+  record Update(Step step, List<Lease> leases, long pauseMillis) {
+    List<String> receipts() {
+      return leases.stream().map(lease -> lease.receipt).toList();
     }
   }
 
-  private final int limit;
+  private enum State {
+    WAITING,
+    /** A thread is set aside for it, and the cluster has not confirmed that yet. */
+    ANNOUNCING,
+    ANNOUNCED,
+    RUNNING,
+    ENDED
+  }
+
+  /** One message on lease. */
+  static final class Lease {
+    /** False if the lease counts as a delivery, whatever becomes of it. */
+    final boolean isAhead;
+
+    /** Null once the handler is done with it, so that it takes no memory. */
+    MqMessage message;
+
+    long startedAt;
+
+    private final String receipt;
+    private final Optional<String> group;
+    private final boolean isSuspect;
+    private final long arrivedAt;
+    private State state = State.WAITING;
+
+    /** The lease certainly lasts until then. */
+    private long expires;
+
+    /** Whether an extension is under way, which a second one could overtake. */
+    private boolean isBeingExtended;
+
+    private Step end;
+    private long pauseMillis;
+
+    private Lease(MqMessage message, boolean isAhead, long expires, long now) {
+      this.message = message;
+      this.isAhead = isAhead;
+      this.receipt = message.receipt;
+      this.group = message.group();
+      this.isSuspect = isAhead && message.lostLeases >= SUSPECT_LOSSES;
+      this.arrivedAt = now;
+      this.expires = expires;
+    }
+  }
+
+  private final int threads;
   private final long leaseNanos;
-  private final Map<String, Lease> held = new LinkedHashMap<>();
+  private final Set<Lease> held = new LinkedHashSet<>();
   private final ArrayDeque<Lease> waiting = new ArrayDeque<>();
-  private final Set<Optional<String>> runningGroups = new HashSet<>();
-  private boolean isOrdered;
-  private boolean isStopping;
-  private boolean isPolling;
-  private int running;
 
   /** The leases whose acknowledgement is due and not under way. */
-  private int finished;
+  private final List<Lease> finished = new ArrayList<>();
 
-  Leases(ConsumerSettings settings) {
-    this.limit = settings.maxUnacknowledged();
-    this.leaseNanos = TimeUnit.MILLISECONDS.toNanos(settings.leaseMillis);
+  /** The same for those to retry or return. */
+  private final List<Lease> unfinished = new ArrayList<>();
+
+  /** In an ordered topic, how many messages of each group wait or have a thread. */
+  private final Map<Optional<String>, Integer> groups = new HashMap<>();
+
+  private final Set<Optional<String>> busyGroups = new HashSet<>();
+  private boolean isOrdered;
+  private int busyThreads;
+  private int waitingSuspects;
+  private int returning;
+  private long waitingBytes;
+  private long finishedSince;
+
+  /** No lease has to be renewed earlier. */
+  private long renewAt = Long.MAX_VALUE;
+
+  private boolean isRenewing;
+
+  /** The suspect whose start is announced, until its end is confirmed. Null without one. */
+  private Lease onTrial;
+
+  Leases(int threads, long leaseNanos) {
+    this.threads = threads;
+    this.leaseNanos = leaseNanos;
   }
 
   void setOrdered(boolean ordered) {
     isOrdered = ordered;
   }
 
-  /** Returns true if a thread may be idle, or there is room for a batch that is worth a request. */
-  boolean wantsMore() {
-    return room() > 0 && (waiting.isEmpty() || 2 * room() >= limit);
+  boolean isOrdered() {
+    return isOrdered;
   }
 
-  private int room() {
-    return limit - held.size() + finished;
+  /** Returns the number of leases, without those that the next request can acknowledge. */
+  int unacknowledged() {
+    return held.size() - finished.size();
   }
 
-  /** Begins a request for messages. One without acknowledgements may wait for them. */
-  Fetch fetch() {
-    Fetch fetch = new Fetch(Math.min(room(), MAX_FETCH), begin(Step.ACKNOWLEDGE));
-    isPolling = fetch.finished().receipts().isEmpty();
-    return fetch;
+  /** Returns the number of messages that have a thread, or wait for nothing else. */
+  int work() {
+    return busyThreads + waiting.size() - (onTrial == null ? 0 : waitingSuspects);
   }
 
-  /** Ends a request for messages that was sent at {@code sent}. */
-  void fetched(List<MqMessage> messages, long sent) {
-    isPolling = false;
-    for (MqMessage message : messages) {
-      Lease lease = new Lease(message, sent);
-      if (held.putIfAbsent(message.receipt, lease) == null) {
-        waiting.add(lease);
-      }
-    }
-    if (isStopping) {
-      stop(sent);
-    }
+  long waitingBytes() {
+    return waitingBytes;
   }
 
-  /** Returns the next message for the handler, or null if none may start now. */
-  MqMessage start(long now) {
-    for (Iterator<Lease> each = waiting.iterator(); each.hasNext(); ) {
-      Lease lease = each.next();
-      if (now - lease.start >= leaseNanos) {
-        return null; // Another consumer may have it by now. The renewal will tell.
-      }
-      if (!isOrdered || runningGroups.add(lease.message.group())) {
-        each.remove();
-        running++;
-        return lease.message;
-      }
-    }
-    return null;
+  int groups() {
+    return groups.size();
   }
 
   boolean hasWaiting() {
     return !waiting.isEmpty();
   }
 
-  /** Notes that the handler has returned or thrown. */
-  void handled(MqMessage message, boolean succeeded, long now) {
-    running--;
-    runningGroups.remove(message.group());
-    Lease lease = held.get(message.receipt);
-    if (lease != null) {
-      end(lease, succeeded ? Step.ACKNOWLEDGE : Step.RETRY, now);
-    }
-    if (!succeeded) {
-      returnRestOfGroup(message, now);
-    }
+  boolean hasIdleThread() {
+    return busyThreads < threads;
   }
 
-  /** The message will come again, and those behind it must not overtake it. */
-  private void returnRestOfGroup(MqMessage first, long now) {
-    if (isOrdered) {
-      returnWaiting(other -> other.message.group().equals(first.group()), now);
-    }
-  }
-
-  private void returnWaiting(Predicate<Lease> which, long now) {
-    waiting.stream().filter(which).forEach(lease -> end(lease, Step.RETURN, now));
-    waiting.removeIf(which);
-  }
-
-  private void end(Lease lease, Step step, long now) {
-    lease.end = step;
-    lease.endsSince = now;
-    finished += isDue(lease, Step.ACKNOWLEDGE) ? 1 : 0;
-  }
-
-  /** Releases the messages that have not started, and any that arrive later. */
-  void stop(long now) {
-    isStopping = true;
-    returnWaiting(lease -> true, now);
-  }
-
-  /** Returns true if no message is held or being handled. */
-  boolean isEmpty() {
-    return held.isEmpty() && running == 0;
+  /** Returns true if messages are on their way back, which later ones could overtake. */
+  boolean isReturning() {
+    return returning > 0;
   }
 
   /** Returns true if the handler has nothing left to do. */
   boolean isAllHandled() {
-    return running == 0 && waiting.isEmpty();
+    return busyThreads == 0 && waiting.isEmpty();
   }
 
-  /** Returns true if waiting would not let an acknowledgement share a request. */
-  boolean isPressing() {
-    return isStopping || (isPolling && isAllHandled());
+  boolean isEmpty() {
+    return held.isEmpty() && busyThreads == 0;
   }
 
-  /** Returns the time until {@link #update} has something to do, unless anything changes. */
-  long nanosUntilUpdate(long now) {
-    long nanos = Long.MAX_VALUE;
-    for (Lease lease : held.values()) {
-      nanos = Math.min(nanos, Math.min(untilRenewal(lease, now), untilEnd(lease, now)));
+  void add(List<MqMessage> messages, boolean areAhead, long expires, long now) {
+    for (MqMessage message : messages) {
+      Lease lease = new Lease(message, areAhead, expires, now);
+      held.add(lease);
+      waiting.add(lease);
+      countWaiting(lease, 1);
+      if (isOrdered) {
+        groups.merge(lease.group, 1, Integer::sum);
+      }
+      renewAt = Math.min(renewAt, renewalTime(lease));
     }
-    return nanos;
   }
 
-  private long untilRenewal(Lease lease, long now) {
-    // An acknowledgement that is under way may hang at a former leader.
-    return lease.end == null || lease.isEndUnderWay
-        ? lease.start + leaseNanos / RENEWAL_PART - now
-        : Long.MAX_VALUE;
+  private void countWaiting(Lease lease, int sign) {
+    waitingBytes += sign * lease.message.size;
+    waitingSuspects += lease.isSuspect ? sign : 0;
   }
 
-  private long untilEnd(Lease lease, long now) {
-    if (lease.end == null || lease.isEndUnderWay) {
-      return Long.MAX_VALUE;
+  /** A lease is renewed after a third of its length, which leaves the rest for an election. */
+  private long renewalTime(Lease lease) {
+    return lease.expires - leaseNanos * 2 / 3;
+  }
+
+  /** Returns true if {@link #start} has something to do. */
+  boolean canStart(long now) {
+    return isAnnounced(now) || nextToStart(now) != null;
+  }
+
+  private boolean isAnnounced(long now) {
+    return onTrial != null && onTrial.state == State.ANNOUNCED && now < onTrial.expires;
+  }
+
+  private Lease nextToStart(long now) {
+    if (!hasIdleThread() || (isOrdered && busyGroups.size() == groups.size())) {
+      return null;
     }
-    return lease.endsSince + (isPressing() ? 0 : LINGER_NANOS) - now;
-  }
-
-  /** Begins the update that is most overdue. Requires that one is due. */
-  Update update(long now) {
-    long soonest = nanosUntilUpdate(now);
-    for (Lease lease : held.values()) {
-      if (untilEnd(lease, now) == soonest) {
-        return begin(lease.end);
+    // A suspect that hangs must not keep the others waiting for ever.
+    boolean isCourtFree =
+        onTrial == null || (onTrial.state == State.RUNNING && now - onTrial.startedAt > leaseNanos);
+    Set<Optional<String>> passedGroups = waitingSuspects > 0 ? new HashSet<>() : Set.of();
+    for (Lease lease : waiting) {
+      if (now >= lease.expires) {
+        return null; // Another consumer may have it by now. The renewal will tell.
+      }
+      if (lease.isSuspect && !isCourtFree) {
+        passedGroups.add(lease.group);
+      } else if (!isOrdered
+          || !(busyGroups.contains(lease.group) || passedGroups.contains(lease.group))) {
+        return lease;
       }
     }
-    // All together, so that there are three requests in the length of a lease.
-    return new Update(
-        Step.RENEW,
-        held.values().stream()
-            .sorted(Comparator.comparingLong(lease -> lease.start - now))
-            .limit(ConsumerSettings.MAX_UNACKNOWLEDGED)
-            .map(lease -> lease.message.receipt)
-            .toList());
+    return null;
   }
 
-  private Update begin(Step step) {
-    List<Lease> due =
-        held.values().stream()
-            .filter(lease -> isDue(lease, step))
-            .limit(ConsumerSettings.MAX_UNACKNOWLEDGED)
-            .toList();
-    due.forEach(lease -> lease.isEndUnderWay = true);
-    finished -= step == Step.ACKNOWLEDGE ? due.size() : 0;
-    return new Update(step, due.stream().map(lease -> lease.message.receipt).toList());
+  /** Returns the next message for the handler, or null if none may start now. */
+  Lease start(long now) {
+    if (isAnnounced(now)) {
+      return run(onTrial, now);
+    }
+    Lease lease = nextToStart(now);
+    if (lease == null) {
+      return null;
+    }
+    waiting.remove(lease);
+    countWaiting(lease, -1);
+    busyThreads++;
+    if (isOrdered) {
+      busyGroups.add(lease.group);
+    }
+    if (!lease.isSuspect) {
+      return run(lease, now);
+    }
+    lease.state = State.ANNOUNCING;
+    onTrial = lease;
+    return start(now);
   }
 
-  private static boolean isDue(Lease lease, Step step) {
-    return lease.end == step && !lease.isEndUnderWay;
+  private static Lease run(Lease lease, long now) {
+    lease.state = State.RUNNING;
+    lease.startedAt = now;
+    return lease;
+  }
+
+  /** Notes that the handler has returned. Returns true if that was the last of its group here. */
+  boolean succeeded(Lease lease, long now) {
+    end(lease, Step.ACKNOWLEDGE, now);
+    return isOrdered && !groups.containsKey(lease.group);
+  }
+
+  void failed(Lease lease, long pauseMillis, long now) {
+    lease.pauseMillis = pauseMillis;
+    end(lease, Step.RETRY, now);
+    returnRestOfGroup(lease, now);
+  }
+
+  /** The message will come again, and those behind it must not overtake it. */
+  private void returnRestOfGroup(Lease first, long now) {
+    if (isOrdered) {
+      returnWaiting(other -> other.group.equals(first.group), now);
+    }
+  }
+
+  private void returnWaiting(Predicate<Lease> which, long now) {
+    List<Lease> chosen = waiting.stream().filter(which).toList();
+    waiting.removeIf(which);
+    chosen.forEach(lease -> end(lease, Step.RETURN, now));
+  }
+
+  /** Returns all messages that no handler has started to the topic. */
+  void returnAll(long now) {
+    returnWaiting(lease -> true, now);
+    if (onTrial != null
+        && (onTrial.state == State.ANNOUNCING || onTrial.state == State.ANNOUNCED)) {
+      end(onTrial, Step.RETURN, now);
+    }
+  }
+
+  /** Returns since when the first message has waited, if it can be returned without harm. */
+  long waitingSince() {
+    return waiting.isEmpty() || !waiting.getFirst().isAhead
+        ? Long.MAX_VALUE
+        : waiting.getFirst().arrivedAt;
+  }
+
+  /** Returns the messages that have waited since a time to the topic, with their groups. */
+  void returnOverdue(long since, long now) {
+    Set<Optional<String>> overdue = new HashSet<>();
+    waiting.stream()
+        .filter(each -> each.arrivedAt <= since)
+        .forEach(each -> overdue.add(each.group));
+    returnWaiting(each -> isOrdered ? overdue.contains(each.group) : each.arrivedAt <= since, now);
+  }
+
+  /** Lets the leases of the messages that are being handled expire. */
+  void abandonRunning() {
+    held.removeIf(lease -> lease.state == State.RUNNING);
+    busyThreads = 0;
+  }
+
+  /** Ends the handler's part. A lease that is not held any more has nothing to report. */
+  private void end(Lease lease, Step step, long now) {
+    if (lease.state == State.WAITING) {
+      countWaiting(lease, -1);
+    } else {
+      busyThreads--;
+      busyGroups.remove(lease.group);
+    }
+    if (isOrdered) {
+      groups.computeIfPresent(lease.group, (group, count) -> count == 1 ? null : count - 1);
+    }
+    lease.state = State.ENDED;
+    lease.message = null;
+    lease.end = step;
+    if (held.contains(lease)) {
+      returning += step == Step.RETURN ? 1 : 0;
+      queue(lease, now);
+    } else if (lease.equals(onTrial)) {
+      onTrial = null;
+    }
+  }
+
+  private void queue(Lease ended, long now) {
+    if (ended.end != Step.ACKNOWLEDGE) {
+      unfinished.add(ended);
+      return;
+    }
+    finishedSince = finished.isEmpty() ? now : finishedSince;
+    finished.add(ended);
+  }
+
+  /** Returns since when an acknowledgement has been due, or {@link Long#MAX_VALUE}. */
+  long finishedSince() {
+    return finished.isEmpty() ? Long.MAX_VALUE : finishedSince;
+  }
+
+  /** Begins to acknowledge the messages that are finished. There may be none. */
+  Update acknowledgement() {
+    List<Lease> first = finished.subList(0, Math.min(finished.size(), Pipelining.MAX_MESSAGES));
+    Update update = new Update(Step.ACKNOWLEDGE, List.copyOf(first), 0);
+    first.clear();
+    return update;
+  }
+
+  long renewAt() {
+    return isRenewing ? Long.MAX_VALUE : renewAt;
+  }
+
+  /** Begins the renewal if it is due, for all leases together. Returns null otherwise. */
+  Update renewal(long now) {
+    if (now < renewAt()) {
+      return null;
+    }
+    List<Lease> live =
+        held.stream().filter(each -> each.state != State.ENDED && !each.isBeingExtended).toList();
+    renewAt = live.stream().mapToLong(this::renewalTime).min().orElse(Long.MAX_VALUE);
+    if (now < renewAt) {
+      return null;
+    }
+    isRenewing = true;
+    return extension(Step.RENEW, live.subList(0, Math.min(live.size(), Pipelining.MAX_MESSAGES)));
+  }
+
+  private static Update extension(Step step, List<Lease> leases) {
+    leases.forEach(lease -> lease.isBeingExtended = true);
+    return new Update(step, leases, 0);
+  }
+
+  /** Begins an announcement, retry or return. Returns null if none can leave now. */
+  Update report() {
+    if (onTrial != null && onTrial.state == State.ANNOUNCING && !onTrial.isBeingExtended) {
+      return extension(Step.ANNOUNCE, List.of(onTrial));
+    }
+    List<Lease> alike = new ArrayList<>();
+    for (Iterator<Lease> all = unfinished.iterator(); all.hasNext(); ) {
+      Lease lease = all.next();
+      Lease first = alike.isEmpty() ? lease : alike.getFirst();
+      if (!lease.isBeingExtended
+          && lease.end == first.end
+          && lease.pauseMillis == first.pauseMillis
+          && lease.isAhead == first.isAhead
+          && alike.size() < Pipelining.MAX_MESSAGES) {
+        alike.add(lease);
+        all.remove();
+      }
+    }
+    return alike.isEmpty()
+        ? null
+        : new Update(alike.getFirst().end, alike, alike.getFirst().pauseMillis);
   }
 
   /**
@@ -251,31 +416,53 @@ final class Leases {
    *
    * @return how many leases turned out to have expired before their messages were handled
    */
-  int updated(Update update, Collection<String> stale, long sent) {
+  int updated(Update update, Set<String> stale, long sent, long now) {
     int lost = 0;
-    for (String receipt : update.receipts()) {
-      Lease lease = held.get(receipt);
-      if (update.step() != Step.RENEW) {
-        held.remove(receipt);
-      } else if (lease != null && lease.end == null && stale.contains(receipt)) {
-        held.remove(receipt);
-        waiting.remove(lease);
-        returnRestOfGroup(lease.message, sent);
+    for (Lease lease : update.leases()) {
+      if (!isExtension(update)) {
+        held.remove(lease);
+        returning -= lease.end == Step.RETURN ? 1 : 0;
+        onTrial = lease.equals(onTrial) ? null : onTrial;
+      } else if (lease.state != State.ENDED && stale.contains(lease.receipt)) {
+        lose(lease, now);
         lost++;
-      } else if (lease != null) {
-        lease.start = sent;
+      } else {
+        lease.expires = Math.max(lease.expires, sent + leaseNanos);
+        boolean isAnnounced = update.step() == Step.ANNOUNCE && lease.state == State.ANNOUNCING;
+        lease.state = isAnnounced ? State.ANNOUNCED : lease.state;
       }
     }
+    extended(update);
     return lost;
   }
 
+  private void lose(Lease lease, long now) {
+    held.remove(lease);
+    if (lease.state != State.RUNNING) {
+      waiting.remove(lease);
+      end(lease, Step.RETURN, now);
+    }
+    returnRestOfGroup(lease, now);
+  }
+
   /** Ends an update without an answer. It is due again, and repeating it is harmless. */
-  void failed(Update update) {
-    if (update.step() != Step.RENEW) {
-      for (String receipt : update.receipts()) {
-        Lease lease = held.get(receipt);
-        lease.isEndUnderWay = false;
-        end(lease, lease.end, lease.endsSince);
+  void unanswered(Update update, long now) {
+    if (!isExtension(update)) {
+      update.leases().forEach(lease -> queue(lease, now));
+    }
+    extended(update);
+  }
+
+  private static boolean isExtension(Update update) {
+    return update.step() == Step.RENEW || update.step() == Step.ANNOUNCE;
+  }
+
+  private void extended(Update update) {
+    if (isExtension(update)) {
+      isRenewing &= update.step() != Step.RENEW;
+      for (Lease lease : update.leases()) {
+        lease.isBeingExtended = false;
+        renewAt = Math.min(renewAt, renewalTime(lease));
       }
     }
   }

@@ -1,23 +1,14 @@
 package io.mq.shared.client;
 
-import io.mq.shared.json.JsonObject;
-import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * A client of a cluster. It keeps the nodes' URLs, the last known leader and the connections; use
@@ -29,26 +20,21 @@ public final class MqClient implements AutoCloseable {
   /** Sessions that are not closed in time expire later. */
   private static final long CLOSE_TIMEOUT_MILLIS = 100;
 
-  private static final long STATUS_TIMEOUT_MILLIS = 500;
+  /** How many of them are closed at once. */
+  private static final int CLOSERS = 16;
 
-  /** Far more than a cluster has nodes. Redirects may name any number of them over time. */
-  private static final int MAX_LANES = 256;
-
-  private static final long IDLE_THREAD_SECONDS = 2;
-
-  private volatile List<String> urls;
-  private final ClientSettings settings;
+  private final Route route;
   private final Http http;
-  private final AtomicReference<String> leader = new AtomicReference<>();
-  private final AtomicInteger next = new AtomicInteger();
-  private final Set<Long> sessions = ConcurrentHashMap.newKeySet();
-  private final Map<String, Lane> lanes = new ConcurrentHashMap<>();
+  private final Background background = new Background();
+  private final Caller caller;
   private final Set<PutBuffer> sendingBuffers = ConcurrentHashMap.newKeySet();
   private final Set<Callbacks> runningCallbacks = ConcurrentHashMap.newKeySet();
   private final Set<MqConsumer> consumers = ConcurrentHashMap.newKeySet();
   private boolean takesConsumers = true;
   private volatile boolean isClosed;
-  private Executor senders;
+
+  /** Lives while there are consumers, and keeps the JVM alive for them. */
+  private Thread keeper;
 
   /**
    * Creates a client, which connects on demand.
@@ -56,22 +42,28 @@ public final class MqClient implements AutoCloseable {
    * @param urls of the client ports, without a trailing slash, at least one
    */
   public MqClient(List<String> urls, ClientSettings settings) {
-    this.settings = settings;
+    this.route = new Route(urls, settings);
     this.http =
         new Http(
             settings.connectTimeoutMillis(),
             settings.maxIdleConnections(),
             settings.credentials(),
             settings.dialer());
-    setUrls(urls);
+    this.caller = new Caller(http, route, background);
   }
 
   /** Replaces the URLs of the nodes, after the cluster has changed. */
   public void setUrls(List<String> newUrls) {
-    if (newUrls.isEmpty()) {
-      throw new IllegalArgumentException("a client needs the URL of at least one node");
-    }
-    urls = List.copyOf(newUrls);
+    route.setUrls(newUrls);
+  }
+
+  /**
+   * Replaces the bearer token. Sessions and consumers use it from their next request on.
+   *
+   * @throws IllegalArgumentException if the token does not fit in a header
+   */
+  public void setToken(String token) {
+    http.setToken(token);
   }
 
   /**
@@ -95,31 +87,46 @@ public final class MqClient implements AutoCloseable {
    *
    * @throws IllegalStateException if this client is closed
    */
-  public synchronized MqConsumer consume(
-      String topic, ConsumerSettings how, MqConsumer.Handler handler) {
-    if (!takesConsumers) {
-      throw new IllegalStateException("the client is closed");
-    }
+  public MqConsumer consume(String topic, ConsumerSettings how, MqConsumer.Handler handler) {
     MqConsumer consumer =
         new MqConsumer(this, Objects.requireNonNull(topic), how, Objects.requireNonNull(handler));
-    consumers.add(consumer);
+    synchronized (this) {
+      if (!takesConsumers) {
+        throw new IllegalStateException("the client is closed");
+      }
+      consumers.add(consumer);
+      if (keeper == null) {
+        keeper = Thread.ofPlatform().daemon(false).name("mq-consumers").start(this::awaitConsumers);
+      }
+    }
     consumer.start();
     return consumer;
   }
 
-  /** Returns the consumers that have not ended. */
-  Set<MqConsumer> consumers() {
-    return consumers;
+  private synchronized void awaitConsumers() {
+    while (!consumers.isEmpty()) {
+      try {
+        wait();
+      } catch (InterruptedException e) {
+        background.execute(() -> consumers.forEach(consumer -> consumer.close(0)));
+      }
+    }
+    keeper = null;
+  }
+
+  synchronized void ended(MqConsumer consumer) {
+    consumers.remove(consumer);
+    notifyAll();
   }
 
   /** Returns a session, whose requests take effect exactly once. */
   public MqSession session() {
-    return session(settings.deadlineMillis());
+    return new MqSession(this, route.settings.deadlineMillis(), route.hasStrictDeadline(), true);
   }
 
-  /** Returns a session with another timeout. */
+  /** Returns a session with another timeout, which also ends transfers that make progress. */
   public MqSession session(int timeoutMillis) {
-    return new MqSession(this, timeoutMillis, true);
+    return new MqSession(this, timeoutMillis, true, true);
   }
 
   /**
@@ -127,47 +134,19 @@ public final class MqClient implements AutoCloseable {
    * sent and not answered, it is not retried and its outcome is unknown.
    */
   public MqSession withoutSession() {
-    return new MqSession(this, settings.deadlineMillis(), false);
+    return new MqSession(this, route.settings.deadlineMillis(), route.hasStrictDeadline(), false);
   }
 
-  ClientSettings settings() {
-    return settings;
+  Route route() {
+    return route;
   }
 
-  Http http() {
-    return http;
+  Caller caller() {
+    return caller;
   }
 
-  /** Returns the ids of the open sessions. */
-  Set<Long> sessions() {
-    return sessions;
-  }
-
-  /** Returns the way to a node for operations that may share requests. */
-  Lane lane(String url) {
-    Lane lane = lanes.get(url);
-    if (lane != null) {
-      return lane;
-    }
-    if (lanes.size() >= MAX_LANES) {
-      lanes.clear(); // Those in use still serve the operations that they have.
-    }
-    return lanes.computeIfAbsent(url, node -> new Lane(node, http, this::inBackground));
-  }
-
-  /** Runs a task on a daemon thread. A client that one thread uses in turn starts none. */
-  synchronized void inBackground(Runnable task) {
-    if (senders == null) {
-      senders =
-          new ThreadPoolExecutor(
-              0,
-              Integer.MAX_VALUE,
-              IDLE_THREAD_SECONDS,
-              TimeUnit.SECONDS,
-              new SynchronousQueue<>(),
-              Thread.ofPlatform().daemon().name("mq-sender-", 0).factory());
-    }
-    senders.execute(task);
+  Background background() {
+    return background;
   }
 
   /** Returns the buffers that {@link #close} has to wait for. */
@@ -182,68 +161,6 @@ public final class MqClient implements AutoCloseable {
 
   boolean isClosed() {
     return isClosed;
-  }
-
-  /** Returns the leader if known, else one node after the other. */
-  String target() {
-    String known = leader.get();
-    return known != null ? known : url(next.get());
-  }
-
-  /**
-   * Finds the leader among nodes that do not redirect by asking each for {@code GET /status}.
-   * Returns false if there is none.
-   */
-  boolean findLeader(long timeoutMillis) {
-    if (!settings.asksForLeader() || leader.get() != null) {
-      return true;
-    }
-    List<CompletableFuture<Optional<Claim>>> claims = new ArrayList<>();
-    try (ExecutorService threads = CallThreads.open()) {
-      for (String url : urls) {
-        claims.add(CompletableFuture.supplyAsync(() -> claim(url, timeoutMillis), threads));
-      }
-    }
-    Optional<Claim> latest =
-        claims.stream()
-            .flatMap(claim -> claim.join().stream())
-            .max(Comparator.comparingLong(Claim::term));
-    latest.ifPresent(claim -> leader.set(claim.url()));
-    return latest.isPresent();
-  }
-
-  /** A node that reports to be the leader. */
-  private record Claim(String url, long term) {}
-
-  private Optional<Claim> claim(String url, long timeoutMillis) {
-    try {
-      HttpRequest request = HttpRequest.of("GET", "/status");
-      JsonObject status =
-          http.send(url, request, Math.min(timeoutMillis, STATUS_TIMEOUT_MILLIS)).json();
-      return status.text("role", "").equalsIgnoreCase("leader")
-          ? Optional.of(new Claim(url, status.number("term", 0)))
-          : Optional.empty();
-    } catch (IOException e) {
-      return Optional.empty();
-    }
-  }
-
-  void learnLeader(String url) {
-    leader.set(url);
-  }
-
-  /** Stops using a node that failed, and tries another one next. */
-  void leave(String url) {
-    boolean wasLeader = leader.compareAndSet(url, null);
-    int position = next.get();
-    if (!wasLeader || url(position).equals(url)) {
-      next.compareAndSet(position, position + 1);
-    }
-  }
-
-  private String url(int position) {
-    List<String> known = urls;
-    return known.get(Math.floorMod(position, known.size()));
   }
 
   /**
@@ -265,15 +182,31 @@ public final class MqClient implements AutoCloseable {
     if (canAwaitFutures) {
       runningCallbacks.forEach(callbacks -> callbacks.awaitAll(Long.MAX_VALUE));
     }
-    try {
-      for (long session : sessions) {
-        HttpRequest request = HttpRequest.of("DELETE", "/v1/sessions/" + session);
-        http.send(target(), request, CLOSE_TIMEOUT_MILLIS);
-      }
-    } catch (NoResponseException e) {
-      // The sessions will expire.
-    }
-    sessions.clear();
+    closeSessions();
     http.close();
+  }
+
+  /** Gives up at the first node that does not respond. The other sessions then expire. */
+  private void closeSessions() {
+    Queue<Long> open = new ConcurrentLinkedQueue<>(route.sessions);
+    route.sessions.clear();
+    long millis =
+        CLOSE_TIMEOUT_MILLIS + TimeUnit.NANOSECONDS.toMillis(3 * route.link.fastestNanos());
+    Runnable closer =
+        () -> {
+          try {
+            for (Long session = open.poll(); session != null; session = open.poll()) {
+              http.send(route.target(), Numbering.closing(session), millis);
+            }
+          } catch (NoResponseException e) {
+            open.clear();
+          }
+        };
+    List<CompletableFuture<Void>> others = new ArrayList<>();
+    for (int i = Math.min(open.size(), CLOSERS); i > 1; i--) {
+      others.add(CompletableFuture.runAsync(closer, background));
+    }
+    closer.run();
+    others.forEach(CompletableFuture::join);
   }
 }

@@ -1,23 +1,21 @@
 package io.mq.shared.client;
 
-import io.mq.shared.client.Leases.Update;
-import io.mq.shared.wire.ErrorCode;
+import io.mq.shared.client.Leases.Lease;
 import java.lang.System.Logger.Level;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
 
 /**
  * Passes the messages of a topic to a handler until it is closed. It leases ahead, extends the
  * leases of messages that take long, and follows the leader. A message is acknowledged when the
  * handler returns, and delivered again if the handler throws.
  *
- * <p>One thread fetches messages, one keeps their leases, and the others run the handler. They keep
- * the JVM alive. Problems are logged to the {@link System.Logger} of this class. Thread-safe.
+ * <p>It keeps the JVM alive. The threads of the handler start on demand, and end after a minute
+ * without work. Problems are logged to the {@link System.Logger} of this class. Thread-safe.
  */
 public final class MqConsumer implements AutoCloseable {
 
@@ -28,141 +26,171 @@ public final class MqConsumer implements AutoCloseable {
     void handle(MqMessage message) throws Exception;
   }
 
-  private static final long CLOSE_MILLIS = 30_000;
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long IDLE_THREAD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /** Two handlers that closed each other's consumers would otherwise wait for each other. */
   private static final ThreadLocal<Boolean> IS_HANDLER = ThreadLocal.withInitial(() -> false);
 
   private final MqClient client;
   private final String topic;
-  private final ConsumerSettings settings;
+  private final int maxThreads;
   private final Handler handler;
-  private final List<Thread> threads = new ArrayList<>();
 
-  // The threads hold this lock except while they wait, call the cluster or run the handler.
+  /** Handlers see the classes of the code that has started the consumer. */
+  private final ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
+
+  // Threads hold this lock except while they wait, call the cluster or run the handler.
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition forFetcher = lock.newCondition();
-  private final Condition forKeeper = lock.newCondition();
   private final Condition forHandlers = lock.newCondition();
-  private final Condition allHandled = lock.newCondition();
   private final Condition ended = lock.newCondition();
-  private final Leases leases;
+  private final Consumption consumption;
+  private final Set<Thread> threads = new HashSet<>();
+  private int idleThreads;
 
-  /** When the keeper wakes up by itself. */
-  private long keeperWakesAt;
+  /** Whether a thread has been woken or started, and has not looked for a message yet. */
+  private boolean isThreadComing;
 
-  private boolean isFetching = true;
-  private boolean isStopping;
-  private long stopDeadline;
-  private long handled;
-
-  /** Why the consumer stops by itself, or null. */
-  private Outcome<Long> failure;
-
-  /** Null until the end. */
-  private Outcome<Long> result;
+  private Future<?> alarm;
+  private long alarmAt = Long.MAX_VALUE;
+  private boolean hasEnded;
 
   MqConsumer(MqClient client, String topic, ConsumerSettings settings, Handler handler) {
     this.client = client;
     this.topic = topic;
-    this.settings = settings;
+    this.maxThreads = settings.threads;
     this.handler = handler;
-    this.leases = new Leases(settings);
-    addThread("mq-lease-keeper", this::keepLeases);
-    for (int i = 0; i < settings.threads; i++) {
-      addThread("mq-handler-" + i, this::handleMessages);
-    }
-    addThread("mq-fetcher", this::fetchMessages);
-  }
-
-  private void addThread(String name, Runnable loop) {
-    Runnable guarded =
-        () -> {
-          try {
-            loop.run();
-          } catch (RuntimeException | Error e) {
-            end(new Outcome.Unknown<>("the consumer has failed: " + e));
-            throw e;
-          }
-        };
-    threads.add(Thread.ofPlatform().daemon(false).name(name).unstarted(() -> locked(guarded)));
+    this.consumption =
+        new Consumption(
+            client.route(),
+            topic,
+            settings,
+            (text, isFatal) -> log(isFatal ? Level.ERROR : Level.WARNING, text, null));
   }
 
   void start() {
-    threads.forEach(Thread::start);
+    event(() -> {});
   }
 
-  private void fetchMessages() {
-    ConsumerCalls calls = new ConsumerCalls(client, topic, settings);
-    while (!isStopping) {
-      Outcome<Boolean> isOrdered = unlocked(calls::isOrdered);
-      if (isOrdered instanceof Outcome.Done<Boolean>(Boolean value)) {
-        leases.setOrdered(value);
-        break;
-      }
-      retryOrStop(isOrdered);
+  /** Applies an event to the consumption, and carries out what follows from it. */
+  private void event(Runnable change) {
+    lock.lock();
+    try {
+      change.run();
+      advance(Clock.now());
+    } catch (RuntimeException | Error e) {
+      consumption.abort(e, Clock.now());
+      log(Level.ERROR, "stopping after an error", e);
+      advance(Clock.now());
+    } finally {
+      lock.unlock();
     }
-    while (!isStopping) {
-      if (leases.wantsMore()) {
-        fetch(calls);
+  }
+
+  private void advance(long now) {
+    startCalls(now);
+    if (!isThreadComing && consumption.canStart(now)) {
+      wakeThread();
+    }
+    if (!hasEnded && consumption.result() != null) {
+      hasEnded = true;
+      threads.forEach(Thread::interrupt);
+      client.ended(this);
+      ended.signalAll();
+    }
+  }
+
+  private void startCalls(long now) {
+    for (Call<?> next = consumption.next(now); next != null; next = consumption.next(now)) {
+      Call<?> call = next;
+      if (call.mayWait(now)) {
+        // Idle consumers do little else, and a thread for each would add up.
+        Thread.ofVirtual().name("mq-poll").start(() -> run(call));
       } else {
-        forFetcher.awaitUninterruptibly();
+        client.background().execute(() -> run(call));
       }
     }
-    isFetching = false;
-    forKeeper.signal();
+    if (consumption.wakeAt() < alarmAt
+        || (consumption.isStopping() && consumption.wakeAt() != alarmAt)) {
+      setAlarm(consumption.wakeAt(), now);
+    }
   }
 
-  private void fetch(ConsumerCalls calls) {
-    Leases.Fetch fetch = leases.fetch();
-    long sent = System.nanoTime();
-    ConsumerCalls.Fetched fetched = unlocked(() -> calls.fetch(fetch));
-    if (fetched.isAcknowledged()) {
-      leases.updated(fetch.finished(), Set.of(), sent);
-    } else {
-      leases.failed(fetch.finished());
+  private void setAlarm(long time, long now) {
+    if (alarm != null) {
+      alarm.cancel(false);
     }
-    leases.fetched(
-        fetched.messages() instanceof Outcome.Done<List<MqMessage>> done ? done.value() : List.of(),
-        sent);
-    wakeKeeperWithin(Leases.LINGER_NANOS);
-    wakeOthers();
-    if (!(fetched.messages() instanceof Outcome.Done)) {
-      retryOrStop(fetched.messages());
+    alarmAt = time;
+    alarm =
+        time == Long.MAX_VALUE
+            ? null
+            : client.background().schedule(() -> event(() -> alarmAt = Long.MAX_VALUE), time - now);
+  }
+
+  private void run(Call<?> call) {
+    try {
+      client.caller().run(call, Caller::sleep);
+    } catch (RuntimeException | Error e) {
+      event(
+          () -> {
+            throw e;
+          });
+      return;
     }
-    // A quick handler finishes all in a fraction of a round trip, and then one request does the
-    // work of two.
-    Waiting.until(
-        allHandled,
-        leases::isAllHandled,
-        Math.min((System.nanoTime() - sent) / 3, Leases.LINGER_NANOS));
+    event(() -> consumption.ended(call, Clock.now()));
+  }
+
+  /** Each thread wakes the next, so quick handlers leave most threads asleep. */
+  private void wakeThread() {
+    if (idleThreads > 0) {
+      forHandlers.signal();
+      isThreadComing = true;
+    } else if (threads.size() < maxThreads) {
+      Thread thread =
+          Thread.ofPlatform()
+              .daemon(false)
+              .name("mq-handler-" + threads.size())
+              .unstarted(() -> event(this::handleMessages));
+      thread.setContextClassLoader(classLoader);
+      thread.start();
+      threads.add(thread);
+      isThreadComing = true;
+    }
   }
 
   private void handleMessages() {
     IS_HANDLER.set(true);
-    while (!isStopping) {
-      MqMessage message = leases.start(System.nanoTime());
-      if (message == null) {
-        forHandlers.awaitUninterruptibly();
-        continue;
+    try {
+      isThreadComing = false;
+      while (!hasEnded) {
+        long now = Clock.now();
+        Lease lease = consumption.start(now);
+        advance(now);
+        if (lease != null) {
+          consumption.handled(lease, handle(lease.message), Clock.now());
+        } else if (!awaitWork()) {
+          return;
+        }
       }
-      // Each thread wakes the next, so quick handlers leave most threads asleep.
-      wakeOthers();
-      boolean succeeded = unlocked(() -> handle(message));
-      handled += succeeded ? 1 : 0;
-      leases.handled(message, succeeded, System.nanoTime());
-      wakeKeeperWithin(leases.isPressing() ? 0 : Leases.LINGER_NANOS);
-      if (leases.isAllHandled()) {
-        allHandled.signal();
-      }
-      if (leases.wantsMore()) {
-        forFetcher.signal();
-      }
+    } finally {
+      threads.remove(Thread.currentThread());
+    }
+  }
+
+  /** Returns false if the thread is to end. */
+  private boolean awaitWork() {
+    idleThreads++;
+    try {
+      return !hasEnded && forHandlers.awaitNanos(IDLE_THREAD_NANOS) > 0;
+    } catch (InterruptedException e) {
+      return false;
+    } finally {
+      idleThreads--;
+      isThreadComing = false;
     }
   }
 
   private boolean handle(MqMessage message) {
+    lock.unlock();
     try {
       handler.handle(message);
       return true;
@@ -174,78 +202,7 @@ public final class MqConsumer implements AutoCloseable {
       return false;
     } finally {
       Thread.interrupted(); // An interrupt that the handler has left would fail the next message.
-    }
-  }
-
-  private void keepLeases() {
-    ConsumerCalls calls = new ConsumerCalls(client, topic, settings);
-    while (result == null) {
-      long now = System.nanoTime();
-      long left = isStopping ? stopDeadline - now : TimeUnit.DAYS.toNanos(1);
-      long due = leases.nanosUntilUpdate(now);
-      if (isStopping && !isFetching && leases.isEmpty()) {
-        end(new Outcome.Done<>(handled));
-      } else if (left <= 0) {
-        giveUp();
-      } else if (due <= 0) {
-        send(calls, leases.update(now), now);
-      } else {
-        keeperWakesAt = now + Math.min(due, left);
-        try {
-          forKeeper.awaitNanos(keeperWakesAt - now);
-        } catch (InterruptedException e) {
-          giveUp();
-        }
-      }
-    }
-  }
-
-  private void send(ConsumerCalls calls, Update update, long now) {
-    Outcome<List<String>> outcome = unlocked(() -> calls.send(update));
-    if (outcome instanceof Outcome.Done<List<String>>(List<String> stale)) {
-      int lost = leases.updated(update, Set.copyOf(stale), now);
-      if (lost > 0) {
-        log(Level.WARNING, "the leases of " + lost + " messages have ended early", null);
-      }
-    } else if (retryOrStop(outcome)) {
-      leases.failed(update);
-    } else {
-      leases.updated(update, Set.copyOf(update.receipts()), now);
-    }
-    wakeOthers();
-  }
-
-  /** Pauses after a failed request, and returns true. Stops the consumer if no retry can help. */
-  private boolean retryOrStop(Outcome<?> outcome) {
-    if (outcome instanceof Outcome.Refused<?>(ErrorCode code, String detail)
-        && code.retryRule() == ErrorCode.RetryRule.NEVER
-        && code != ErrorCode.SESSION_UNKNOWN) {
-      if (failure == null) {
-        failure = new Outcome.Refused<>(code, detail);
-        log(Level.ERROR, "stopping: " + detail, null);
-      }
-      stop(CLOSE_MILLIS);
-      return false;
-    }
-    if (result == null) {
-      log(Level.WARNING, "trying again after: " + outcome.detail(), null);
-      Waiting.until(ended, () -> result != null, PAUSE_NANOS);
-    }
-    return true;
-  }
-
-  private void wakeOthers() {
-    if (leases.hasWaiting()) {
-      forHandlers.signal();
-    }
-    if (leases.wantsMore()) {
-      forFetcher.signal();
-    }
-  }
-
-  private void wakeKeeperWithin(long nanos) {
-    if (keeperWakesAt - System.nanoTime() > nanos) {
-      forKeeper.signal();
+      lock.lock();
     }
   }
 
@@ -259,10 +216,10 @@ public final class MqConsumer implements AutoCloseable {
   public Outcome<Long> await() throws InterruptedException {
     lock.lock();
     try {
-      while (result == null) {
+      while (!hasEnded) {
         ended.await();
       }
-      return result;
+      return consumption.result();
     } finally {
       lock.unlock();
     }
@@ -271,69 +228,29 @@ public final class MqConsumer implements AutoCloseable {
   /** Like {@link #close(long)}, with 30 seconds. */
   @Override
   public void close() {
-    close(CLOSE_MILLIS);
+    close(Consumption.CLOSE_MILLIS);
   }
 
   /**
    * Releases the messages that the handler has not seen, and waits until the others are finished
-   * and acknowledged. At the timeout, it interrupts the handler and lets the leases expire. In a
+   * and acknowledged. At the timeout, it interrupts the handler and lets those leases expire. In a
    * handler, it returns at once, and the consumer stops in the background.
    */
   public void close(long timeoutMillis) {
-    locked(
-        () -> {
-          stop(timeoutMillis);
-          if (!IS_HANDLER.get()
-              && !Waiting.until(ended, () -> result != null, stopDeadline - System.nanoTime())) {
-            giveUp();
-          }
-        });
-  }
-
-  /** Begins to close, without waiting. */
-  void stop() {
-    locked(() -> stop(CLOSE_MILLIS));
-  }
-
-  private void stop(long timeoutMillis) {
-    long now = System.nanoTime();
-    long nanos = TimeUnit.MILLISECONDS.toNanos(Math.max(0, timeoutMillis));
-    stopDeadline = now + (isStopping ? Math.min(nanos, stopDeadline - now) : nanos);
-    isStopping = true;
-    leases.stop(now);
-    List.of(forFetcher, forKeeper, forHandlers).forEach(Condition::signalAll);
-  }
-
-  private void giveUp() {
-    end(new Outcome.Unknown<>("closing timed out; unfinished messages will be delivered again"));
-  }
-
-  private void end(Outcome<Long> outcome) {
-    if (result == null) {
-      result = failure != null ? failure : outcome;
-      stop(0);
-      threads.forEach(Thread::interrupt);
-      client.consumers().remove(this);
-      ended.signalAll();
-    }
-  }
-
-  private void locked(Runnable task) {
     lock.lock();
     try {
-      task.run();
+      event(() -> consumption.stop(timeoutMillis, Clock.now()));
+      while (!hasEnded && !IS_HANDLER.get()) {
+        ended.awaitUninterruptibly();
+      }
     } finally {
       lock.unlock();
     }
   }
 
-  private <T> T unlocked(Supplier<T> task) {
-    lock.unlock();
-    try {
-      return task.get();
-    } finally {
-      lock.lock();
-    }
+  /** Begins to close, without waiting. */
+  void stop() {
+    event(() -> consumption.stop(Consumption.CLOSE_MILLIS, Clock.now()));
   }
 
   private void log(Level level, String text, Throwable cause) {

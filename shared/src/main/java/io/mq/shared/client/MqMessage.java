@@ -11,6 +11,13 @@ import java.util.Optional;
 public final class MqMessage {
 
   final String receipt;
+
+  /** How many of its leases ahead have expired. */
+  final long lostLeases;
+
+  /** About its size in memory. */
+  final long size;
+
   private final long id;
   private final int attempt;
   private final byte[] bytes;
@@ -30,6 +37,8 @@ public final class MqMessage {
           .forEach((name, value) -> texts.put(name, value.toString()));
     }
     this.attributes = Map.copyOf(texts);
+    this.lostLeases = json.number("lostLeases", 0);
+    this.size = bytes.length + (texts.isEmpty() ? 0L : texts.toString().length());
   }
 
   /** Returns the number of the message in its topic, which is the same at each delivery. */
@@ -37,7 +46,7 @@ public final class MqMessage {
     return id;
   }
 
-  /** Returns how often the message has been leased, counting this time. */
+  /** Returns the number of this attempt. A lease that a consumer has returned is none. */
   public int attempt() {
     return attempt;
   }

@@ -1,12 +1,16 @@
 package io.mq.shared.client;
 
-import io.mq.shared.client.RetryingCall.Backoff;
-import io.mq.shared.client.RetryingCall.Reader;
-import io.mq.shared.client.RetryingCall.Retry;
+import static io.mq.shared.client.Changes.encode;
+import static io.mq.shared.client.Changes.messagesPath;
+import static io.mq.shared.client.Changes.putList;
+import static io.mq.shared.client.Changes.putOne;
+import static io.mq.shared.client.Changes.topicPath;
+
+import io.mq.shared.client.Call.Reader;
+import io.mq.shared.client.Call.Retry;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.ErrorCode;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,7 +21,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Pattern;
 
 /**
  * Sends requests that take effect exactly once, however often they are retried. Opens its session
@@ -61,14 +64,6 @@ public final class MqSession {
   @SuppressWarnings("ArrayRecordComponent") // Callers own the array, and do not compare messages.
   public record LeasedBytes(String receipt, byte[] bytes) {}
 
-  private static final long UNOPENED = 0;
-
-  /** Clients, proxies and servers remove such segments from a path, even if they are encoded. */
-  private static final Pattern UNUSABLE_SEGMENT = Pattern.compile("/\\.{0,2}(/|$)");
-
-  /** Stands in a path for a name without an encoding. No UTF-8 contains this byte. */
-  private static final String NOT_UNICODE = "%FF";
-
   /** Longer waits take several requests, so that a node that hangs is noticed. */
   private static final long MAX_WAIT_MILLIS = 10_000;
 
@@ -77,11 +72,10 @@ public final class MqSession {
 
   private final MqClient client;
   private volatile int timeoutMillis;
-  private volatile boolean supported;
+  private volatile boolean isStrict;
 
-  // Only the call whose turn it is uses these two; see PutBuffer.
-  private long session = UNOPENED;
-  private long sequence;
+  /** Only the call whose turn it is uses it; see {@link PutBuffer}. */
+  private final Numbering session;
 
   private volatile String lastNode = "";
   private final PutBuffer buffer;
@@ -89,11 +83,12 @@ public final class MqSession {
   /** Whether the last lease got messages while other operations were under way. */
   private volatile boolean expectsMessages;
 
-  MqSession(MqClient client, int timeoutMillis, boolean supported) {
+  MqSession(MqClient client, int timeoutMillis, boolean isStrict, boolean isNumbered) {
     this.client = client;
     this.timeoutMillis = timeoutMillis;
-    this.supported = supported;
-    this.buffer = new PutBuffer(client, this);
+    this.isStrict = isStrict;
+    this.session = new Numbering(client.route(), isNumbered);
+    this.buffer = new PutBuffer(client, session, isStrict, node -> lastNode = node);
   }
 
   /** Returns the URL of the node that got the last request; empty before the first. */
@@ -101,15 +96,20 @@ public final class MqSession {
     return lastNode;
   }
 
-  /** Sets the timeout of the next requests. */
+  /** Sets the timeout of the next requests. It also ends transfers that make progress. */
   public void setDeadlineMillis(int millis) {
     timeoutMillis = millis;
+    if (!isStrict) {
+      isStrict = true;
+      buffer.makeStrict();
+    }
   }
 
   /** Creates an empty topic. */
   public Outcome<Boolean> createTopic(String topic) {
-    if (UNUSABLE_SEGMENT.matcher("/" + encode(topic)).find()) {
-      return unusableName();
+    Optional<Outcome<Boolean>> refusal = Changes.refusalOfPath("/" + encode(topic));
+    if (refusal.isPresent()) {
+      return refusal.get();
     }
     String body = Json.write(Map.of("topic", topic));
     return change(HttpRequest.json("PUT", "/topic", body), response -> true);
@@ -119,16 +119,13 @@ public final class MqSession {
   public Outcome<Boolean> createTopic(String topic, Map<String, Object> settings) {
     return settings.isEmpty()
         ? createTopic(topic)
-        : change(
-            HttpRequest.json("PUT", "/v1/topics/" + encode(topic), Json.write(settings)),
-            response -> true);
+        : change(HttpRequest.json("PUT", topicPath(topic), Json.write(settings)), response -> true);
   }
 
   /** Changes some settings of a topic. */
   public Outcome<Boolean> changeTopic(String topic, Map<String, Object> settings) {
     return change(
-        HttpRequest.json("PATCH", "/v1/topics/" + encode(topic), Json.write(settings)),
-        response -> true);
+        HttpRequest.json("PATCH", topicPath(topic), Json.write(settings)), response -> true);
   }
 
   /** Removes all messages of a topic and returns their number. */
@@ -151,7 +148,7 @@ public final class MqSession {
 
   /** Deletes a topic and all its messages. */
   public Outcome<Boolean> deleteTopic(String topic) {
-    return change(HttpRequest.of("DELETE", "/v1/topics/" + encode(topic)), response -> true);
+    return change(HttpRequest.of("DELETE", topicPath(topic)), response -> true);
   }
 
   /** Appends one message. */
@@ -212,58 +209,27 @@ public final class MqSession {
     buffer.flush();
   }
 
-  /**
-   * Appends messages from the buffer, all or none. Several do not wait for room in the topic.
-   *
-   * @param messages as JSON: all texts, or all objects
-   */
-  Outcome<Boolean> putBuffered(String topic, List<String> messages, long millis) {
-    boolean isSingle = messages.size() == 1;
-    Change put =
-        isSingle && messages.getFirst().startsWith("\"")
-            ? putOne(topic, messages.getFirst())
-            : putList(topic, "[" + String.join(",", messages) + "]");
-    return send(put, response -> true, new Backoff(millis), !isSingle);
-  }
-
-  /** Returns false without a session, and once the nodes have turned out to have no sessions. */
-  boolean isNumbered() {
-    return supported;
-  }
-
   private static String withOptions(String message, Map<String, Object> options) {
     Map<String, Object> fields = new LinkedHashMap<>(options);
     fields.put("message", message);
     return Json.write(fields);
   }
 
-  private static Change putOne(String topic, String quoted) {
-    String body = "{\"topic\":" + Json.quote(topic) + ",\"message\":" + quoted + "}";
-    return Change.shared(
-        HttpRequest.json("PUT", "/message", body), "put", topic, "\"messages\":[" + quoted + "]");
-  }
-
-  private static Change putList(String topic, String list) {
-    String fields = "\"messages\":" + list;
-    return Change.shared(
-        HttpRequest.json("POST", messagesPath(topic), "{" + fields + "}"), "put", topic, fields);
-  }
-
   /** Removes and returns the first message. */
   public Outcome<String> get(String topic) {
-    return get(topic, new Backoff(timeoutMillis));
+    return get(topic, deadline());
   }
 
-  private Outcome<String> get(String topic, Backoff backoff) {
+  private Outcome<String> get(String topic, Deadline deadline) {
     HttpRequest request = HttpRequest.of("GET", "/message/" + encode(topic));
-    return change(Change.shared(request, "take", topic, "\"max\":1"), Replies::message, backoff);
+    return change(Change.shared(request, "take", topic, "\"max\":1"), Replies::message, deadline);
   }
 
   /** Removes and returns the first messages, up to {@code max}, at most 256. */
   public Outcome<List<String>> getAll(String topic, int max) {
     String path = messagesPath(topic) + "/take?max=" + max;
     Change take = Change.shared(HttpRequest.of("POST", path), "take", topic, "\"max\":" + max);
-    return change(take, Replies::messages, new Backoff(timeoutMillis));
+    return change(take, Replies::messages, deadline());
   }
 
   /**
@@ -294,46 +260,40 @@ public final class MqSession {
   /** Leases messages as above, and leaves those that are no text unchanged. */
   public Outcome<List<LeasedBytes>> leaseBytes(
       String topic, int max, long leaseMillis, long waitMillis) {
-    Change lease = leaseOf(topic, max, leaseMillis);
+    Change lease = Changes.lease(topic, Json.object("max", max, "leaseMillis", leaseMillis));
     long start = System.nanoTime();
     // A request that may wait travels alone, so a busy consumer first asks without waiting.
     long left = expectsMessages ? 0 : waitMillis;
     Outcome<List<LeasedBytes>> leased;
-    Backoff backoff;
+    Deadline deadline;
     do {
       long longest = buffer.isIdle() ? MAX_WAIT_MILLIS : SHORT_WAIT_MILLIS;
-      backoff = new Backoff(timeoutMillis, Math.clamp(left, 0, longest));
-      leased = change(lease, Replies::leased, backoff);
+      deadline = new Deadline(Clock.now(), timeoutMillis, Math.clamp(left, 0, longest), isStrict);
+      leased = change(lease, Replies::leased, deadline);
       left = waitMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
     } while (isRefused(leased, ErrorCode.QUEUE_EMPTY)
         && left > 0
         && !Thread.currentThread().isInterrupted());
-    expectsMessages = leased instanceof Outcome.Done && client.lane(lastNode).isBusy();
+    expectsMessages = leased instanceof Outcome.Done && client.caller().lane(lastNode).isBusy();
     if (isRefused(leased, ErrorCode.NOT_FOUND)) {
-      return get(topic, backoff)
+      return get(topic, deadline)
           .map(text -> List.of(new LeasedBytes("", text.getBytes(StandardCharsets.UTF_8))));
     }
     return leased;
   }
 
-  static Change leaseOf(String topic, int max, long leaseMillis) {
-    String path = messagesPath(topic) + "/lease?max=" + max + "&leaseMillis=" + leaseMillis;
-    String fields = "\"max\":" + max + ",\"leaseMillis\":" + leaseMillis;
-    return Change.shared(HttpRequest.of("POST", path), "lease", topic, fields);
-  }
-
-  static boolean isRefused(Outcome<?> outcome, ErrorCode code) {
+  private static boolean isRefused(Outcome<?> outcome, ErrorCode code) {
     return outcome instanceof Outcome.Refused<?> refused && refused.code() == code;
   }
 
   /** Removes up to 1000 leased messages. Returns the receipts that were stale. */
   public Outcome<List<String>> acknowledge(String topic, List<String> receipts) {
-    return settle("acknowledge", "", "", topic, receipts);
+    return settle("acknowledge", topic, receipts, Map.of());
   }
 
   /** Returns up to 1000 leased messages to the queue. Returns the receipts that were stale. */
   public Outcome<List<String>> returnMessages(String topic, List<String> receipts) {
-    return settle("return", "", "", topic, receipts);
+    return settle("return", topic, receipts, Map.of());
   }
 
   /**
@@ -341,53 +301,39 @@ public final class MqSession {
    * that were stale.
    */
   public Outcome<List<String>> extend(String topic, List<String> receipts, long leaseMillis) {
-    return settle(
-        "extend",
-        "?leaseMillis=" + leaseMillis,
-        ",\"leaseMillis\":" + leaseMillis,
-        topic,
-        receipts);
+    return settle("extend", topic, receipts, Map.of("leaseMillis", leaseMillis));
   }
 
   private Outcome<List<String>> settle(
-      String how, String query, String queryAsFields, String topic, List<String> receipts) {
-    Change settle = settlementOf(how, query, queryAsFields, topic, receipts);
-    return change(settle, response -> response.json().texts("stale"), new Backoff(timeoutMillis));
-  }
-
-  static Change settlementOf(
-      String how, String query, String queryAsFields, String topic, List<String> receipts) {
-    String fields = "\"receipts\":" + Json.write(receipts);
-    HttpRequest request =
-        HttpRequest.json("POST", messagesPath(topic) + "/" + how + query, "{" + fields + "}");
-    return Change.shared(request, how, topic, fields + queryAsFields);
+      String how, String topic, List<String> receipts, Map<String, Object> parameters) {
+    return change(Changes.settle(how, topic, receipts, parameters), Replies::stale, deadline());
   }
 
   /** Returns the first messages, up to {@code max}, without removing them. */
   public Outcome<List<String>> peek(String topic, int max) {
     String path = messagesPath(topic) + "?max=" + max;
-    return ask(HttpRequest.of("GET", path), Replies::messages, new Backoff(timeoutMillis));
+    return ask(HttpRequest.of("GET", path), Replies::messages, deadline());
   }
 
   /** Returns the statistics of a topic. */
   public Outcome<TopicInfo> topic(String topic) {
-    HttpRequest request = HttpRequest.of("GET", "/v1/topics/" + encode(topic));
-    return ask(request, response -> Replies.info(response.json()), new Backoff(timeoutMillis));
+    HttpRequest request = HttpRequest.of("GET", topicPath(topic));
+    return ask(request, response -> Replies.info(response.json()), deadline());
   }
 
   /** Returns the names of all topics, in order of creation. */
   public Outcome<List<String>> topicNames() {
-    return topicNames(new Backoff(timeoutMillis));
+    return topicNames(deadline());
   }
 
-  private Outcome<List<String>> topicNames(Backoff backoff) {
+  private Outcome<List<String>> topicNames(Deadline deadline) {
     return ask(
-        HttpRequest.of("GET", "/topic"), response -> response.json().texts("topics"), backoff);
+        HttpRequest.of("GET", "/topic"), response -> response.json().texts("topics"), deadline);
   }
 
   /** Returns the statistics of all topics, in order of creation. */
   public Outcome<List<TopicInfo>> topics() {
-    Backoff backoff = new Backoff(timeoutMillis);
+    Deadline deadline = deadline();
     Outcome<List<TopicInfo>> topics =
         ask(
             HttpRequest.of("GET", "/v1/topics"),
@@ -398,9 +344,9 @@ public final class MqSession {
               }
               return all;
             },
-            backoff);
+            deadline);
     if (isRefused(topics, ErrorCode.NOT_FOUND)) {
-      return topicNames(backoff)
+      return topicNames(deadline)
           .map(
               names ->
                   names.stream()
@@ -410,127 +356,60 @@ public final class MqSession {
     return topics;
   }
 
-  private <T> Outcome<T> ask(HttpRequest request, Reader<T> reader, Backoff backoff) {
-    Optional<Outcome<T>> refusal = refusal(request);
+  private Deadline deadline() {
+    return new Deadline(Clock.now(), timeoutMillis, isStrict);
+  }
+
+  private <T> Outcome<T> ask(HttpRequest request, Reader<T> reader, Deadline deadline) {
+    Optional<Outcome<T>> refusal = Changes.refusal(request);
     if (refusal.isPresent()) {
       return refusal.get();
     }
-    RetryingCall<T> attempts =
-        new RetryingCall<>(client, buffer, Retry.IDEMPOTENT, reader, backoff);
-    return buffer.inTurn(null, backoff.leftMillis(), () -> run(attempts, Change.alone(request)));
+    Call<T> call =
+        new Call<>(client.route(), Change.alone(request), Retry.IDEMPOTENT, reader, deadline);
+    return buffer.inTurn(null, deadline, () -> run(call));
   }
 
   private Outcome<Boolean> putInTurn(String topic, Change put) {
-    Backoff backoff = new Backoff(timeoutMillis);
-    return buffer.inTurn(
-        topic, backoff.leftMillis(), () -> send(put, response -> true, backoff, false));
+    Deadline deadline = deadline();
+    return buffer.inTurn(topic, deadline, () -> send(put, response -> true, deadline));
   }
 
   private <T> Outcome<T> change(HttpRequest request, Reader<T> reader) {
-    return change(Change.alone(request), reader, new Backoff(timeoutMillis));
+    return change(Change.alone(request), reader, deadline());
   }
 
-  <T> Outcome<T> change(Change change, Reader<T> reader, Backoff backoff) {
-    return buffer.inTurn(null, backoff.leftMillis(), () -> send(change, reader, backoff, false));
+  private <T> Outcome<T> change(Change change, Reader<T> reader, Deadline deadline) {
+    return buffer.inTurn(null, deadline, () -> send(change, reader, deadline));
   }
 
   /** Sends a command with the next sequence number of the session. */
-  private <T> Outcome<T> send(
-      Change change, Reader<T> reader, Backoff backoff, boolean givesUpWhenFull) {
-    Optional<Outcome<T>> refusal = refusal(change.request());
+  private <T> Outcome<T> send(Change change, Reader<T> reader, Deadline deadline) {
+    Optional<Outcome<T>> refusal = Changes.refusal(change.request());
     if (refusal.isPresent()) {
       return refusal.get();
     }
     while (true) {
-      if (supported && session == UNOPENED) {
-        Outcome<Long> opened = open(backoff);
-        if (opened instanceof Outcome.Refused<Long>(ErrorCode code, String detail) && supported) {
-          return new Outcome.Refused<>(code, detail);
-        }
-        if (opened instanceof Outcome.Unknown<Long>(String detail)) {
-          // The request itself was not sent.
-          return new Outcome.Refused<>(ErrorCode.NO_LEADER, detail);
+      if (session.isSupported() && !session.isOpen()) {
+        Outcome<T> unsent = session.openedOrDoneWithout(run(session.open(deadline)));
+        if (unsent != null) {
+          return unsent;
         }
       }
-      RetryingCall<T> attempts =
-          new RetryingCall<>(
-              client, buffer, supported ? Retry.IN_SESSION : Retry.NEVER, reader, backoff);
-      if (givesUpWhenFull) {
-        attempts.giveUpWhenFull();
-      }
-      Change sent =
-          supported ? change.numbered(session, ++sequence) : Change.alone(change.request());
-      Outcome<T> outcome = run(attempts, sent);
-      if (!attempts.needsNewSession() || backoff.isOver()) {
+      Call<T> call = session.call(change, session.next(), reader, deadline);
+      Outcome<T> outcome = run(call);
+      if (!call.needsNewSession()
+          || deadline.isOver(Clock.now())
+          || Thread.currentThread().isInterrupted()) {
         return outcome;
       }
-      client.sessions().remove(session);
-      session = UNOPENED;
+      session.expired();
     }
   }
 
-  /** Refuses a request that would arrive with another topic or text than the caller gave. */
-  private static <T> Optional<Outcome<T>> refusal(HttpRequest request) {
-    if (request.path().contains(NOT_UNICODE) || !isUnicode(request.body())) {
-      return Optional.of(
-          new Outcome.Refused<>(ErrorCode.BAD_REQUEST, "invalid text: unpaired surrogate"));
-    }
-    return UNUSABLE_SEGMENT.matcher(request.path()).find()
-        ? Optional.of(unusableName())
-        : Optional.empty();
-  }
-
-  private static <T> Outcome<T> unusableName() {
-    return new Outcome.Refused<>(
-        ErrorCode.BAD_REQUEST,
-        "a topic name must not be empty, \".\" or \"..\", because URLs cannot contain these");
-  }
-
-  private static boolean isUnicode(String text) {
-    for (int i = 0; i < text.length(); ) {
-      int codePoint = text.codePointAt(i);
-      if (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE) {
-        return false;
-      }
-      i += Character.charCount(codePoint);
-    }
-    return true;
-  }
-
-  private Outcome<Long> open(Backoff backoff) {
-    // Idempotent, because an additional session does no harm and expires.
-    RetryingCall<Long> attempts =
-        new RetryingCall<>(
-            client,
-            buffer,
-            Retry.IDEMPOTENT,
-            response -> response.json().number("session"),
-            backoff);
-    attempts.neverWait();
-    Outcome<Long> outcome = run(attempts, Change.alone(HttpRequest.of("POST", "/v1/sessions")));
-    if (outcome instanceof Outcome.Done<Long>(Long id)) {
-      session = id;
-      sequence = 0;
-      client.sessions().add(id);
-    } else if (isRefused(outcome, ErrorCode.NOT_FOUND)) {
-      supported = false;
-    }
+  private <T> Outcome<T> run(Call<T> call) {
+    Outcome<T> outcome = client.caller().run(call, buffer::pauseBlockingCall);
+    lastNode = call.lastNode();
     return outcome;
-  }
-
-  private <T> Outcome<T> run(RetryingCall<T> attempts, Change change) {
-    Outcome<T> outcome = attempts.run(change);
-    lastNode = attempts.lastNode();
-    return outcome;
-  }
-
-  private static String messagesPath(String topic) {
-    return "/v1/topics/" + encode(topic) + "/messages";
-  }
-
-  private static String encode(String topic) {
-    return isUnicode(topic)
-        ? URLEncoder.encode(topic, StandardCharsets.UTF_8).replace("+", "%20")
-        : NOT_UNICODE;
   }
 }

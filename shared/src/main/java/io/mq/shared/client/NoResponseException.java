@@ -7,6 +7,7 @@ public final class NoResponseException extends IOException {
   private final boolean connected;
   private final boolean sent;
   private final boolean timeout;
+  private long progressNanos;
 
   NoResponseException(
       String message, boolean connected, boolean sent, boolean timeout, IOException cause) {
@@ -14,6 +15,25 @@ public final class NoResponseException extends IOException {
     this.connected = connected;
     this.sent = sent;
     this.timeout = timeout;
+  }
+
+  /** Returns this failure as that of a request which the client has cut off. */
+  NoResponseException asTimeout(long millis) {
+    return new NoResponseException(noResponseWithin(millis), connected, sent, true, this);
+  }
+
+  static String noResponseWithin(long millis) {
+    return "no response within " + millis + " ms";
+  }
+
+  /** Notes for how long the transfer had made progress, and returns this. */
+  NoResponseException after(long nanos) {
+    progressNanos = nanos;
+    return this;
+  }
+
+  long progressNanos() {
+    return progressNanos;
   }
 
   /** Returns true if the request timed out. */

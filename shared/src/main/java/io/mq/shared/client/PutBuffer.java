@@ -9,35 +9,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Keeps the calls of one session in order. Asynchronous puts wait here for a background thread, and
- * a blocking call waits for its turn among them, whichever thread makes it.
+ * Keeps the calls of one session in order. Background threads send its asynchronous puts as the
+ * {@link PutQueue} decides, and a blocking call waits for its turn among them, whichever thread
+ * makes it.
  *
- * <p>The next command leaves only when the one before has ended. With several in flight, a node
- * could refuse one and accept the next, which would break their order. A command whose outcome
- * stayed unknown cannot overtake either: the next one confirms it, and the session then refuses it.
- *
- * <p>No code of the user runs here; see {@link Callbacks}. So every wait ends by the deadline of a
- * command. Thread-safe.
+ * <p>No code of the user runs here; see {@link Callbacks}. So every wait ends with a command, or by
+ * its deadline. Thread-safe.
  */
 final class PutBuffer {
 
-  private static final int MAX_PUTS = 16 << 10;
-  private static final long MAX_CHARS = 16 << 20;
+  /** From this many unfinished callbacks on, puts are slowed down. */
+  private static final int MANY_CALLBACKS = 16 << 10;
 
-  /**
-   * A put that cannot join the one before it costs a round trip. Thousands of them would time out
-   * in the buffer, where the caller should rather be slowed down.
-   */
-  private static final int MAX_RUNS = 128;
-
-  /** From {@link #MAX_PUTS} unfinished callbacks on, puts are slowed down; from here, refused. */
-  private static final int MAX_CALLBACKS = 4 * MAX_PUTS;
+  /** From here on, they are refused. */
+  private static final int MAX_CALLBACKS = 4 * MANY_CALLBACKS;
 
   private static final Outcome<Boolean> YIELDED =
       new Outcome.Refused<>(
@@ -47,8 +38,9 @@ final class PutBuffer {
   private record Turn(SessionCall call, Condition isNext) {}
 
   private final MqClient client;
-  private final MqSession session;
-  private final PutSender sender;
+  private final Consumer<String> lastNode;
+  private final SessionClock clock;
+  private final PutQueue puts;
   private final Callbacks callbacks;
 
   /** Taken before the lock of the callbacks. */
@@ -56,9 +48,7 @@ final class PutBuffer {
 
   private final Condition putsEnded = lock.newCondition();
   private final Condition callArrived = lock.newCondition();
-
-  /** The puts without an outcome. The first {@link #underWay} of them are being sent. */
-  private final ArrayDeque<BufferedPut> puts = new ArrayDeque<>();
+  private final Condition commandIsDue = lock.newCondition();
 
   /** The blocking calls, including one that is being sent. */
   private final ArrayDeque<Turn> turns = new ArrayDeque<>();
@@ -68,44 +58,81 @@ final class PutBuffer {
 
   private long calls;
   private long lastPut;
-  private volatile long latestDeadline;
-  private long chars;
-  private int runs;
-  private int underWay;
-  private boolean isSending;
+  private long latestDeadline;
+
+  /** Whether a thread is about to take the next command. Others may be sending theirs. */
+  private boolean hasPicker;
+
   private boolean isWatched;
 
   /** Whether a put has failed since the last command left. */
   private boolean hasFailed;
 
-  /** How long the sender has waited for callbacks in all. */
+  /** How long the senders have waited for callbacks in all. */
   private long held;
 
-  /** The number of the last call to which the command under way has yielded, or 0. */
+  /** The number of the last call to which the first command has yielded, or 0. */
   private long yieldedTo;
 
-  PutBuffer(MqClient client, MqSession session) {
+  /** Work for {@link Callbacks} that no thread has taken yet, or null. */
+  private Runnable runCallbacks;
+
+  /**
+   * Creates an empty buffer.
+   *
+   * @param lastNode is told where each command was sent
+   */
+  PutBuffer(MqClient client, Numbering session, boolean isStrict, Consumer<String> lastNode) {
     this.client = client;
-    this.session = session;
-    this.sender = new PutSender(session);
+    this.lastNode = lastNode;
+    this.clock = new SessionClock(isStrict);
+    this.puts = new PutQueue(session, client.route().link, clock, this::end);
     this.callbacks = new Callbacks(client);
+  }
+
+  void makeStrict() {
+    lock.lock();
+    try {
+      clock.makeStrict(Clock.now());
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private long time() {
+    return clock.time(Clock.now());
+  }
+
+  /** Like {@link Waiting#until}, up to a time of the session's clock. */
+  private boolean awaitUntil(Condition signal, BooleanSupplier isTrue, long time) {
+    for (long left = time - time(); left > 0 && !isTrue.getAsBoolean(); left = time - time()) {
+      Waiting.until(signal, isTrue, sleepFor(left));
+    }
+    return isTrue.getAsBoolean();
+  }
+
+  /** A clock that stands just before a deadline must not make its thread spin. */
+  private long sleepFor(long nanos) {
+    return clock.isStrict() ? nanos : Math.max(nanos, Callbacks.TICK_NANOS);
   }
 
   /** Adds a put. Blocks while the buffer is full, until the put's deadline. */
   CompletableFuture<Outcome<Boolean>> add(
       String topic, String json, int timeoutMillis, AtomicBoolean seriesFailed) {
-    long start = System.nanoTime();
+    long called = Clock.now();
     long timeout = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-    if (callbacks.unfinished() >= MAX_PUTS && !Callbacks.isInCallback()) {
+    if (callbacks.unfinished() >= MANY_CALLBACKS && !Callbacks.isInCallback()) {
       // Slows the caller down by at most a tenth of the put's time, so the put can still succeed.
-      callbacks.awaitFewerThan(MAX_PUTS, timeout / 10);
+      callbacks.awaitFewerThan(MANY_CALLBACKS, timeout / 10);
     }
     if (callbacks.unfinished() >= MAX_CALLBACKS) {
       return refused(ErrorCode.BUSY, "the callbacks of " + MAX_CALLBACKS + " puts have not ended");
     }
     lock.lock();
     try {
-      if (isFull() && !awaitSpace(new SessionCall(Long.MAX_VALUE, topic, start, timeout, held))) {
+      long start = clock.time(called);
+      if (puts.isFull()
+          && !awaitSpace(new SessionCall(Long.MAX_VALUE, topic, start, timeout, held))) {
         return refused(ErrorCode.BUSY, "the buffer of asynchronous puts is full");
       }
       if (puts.isEmpty()) {
@@ -113,10 +140,19 @@ final class PutBuffer {
         client.sendingBuffers().add(this);
       }
       if (client.isClosed()) {
-        advance();
+        advance(called);
         return refused(ErrorCode.STOPPING, "the client is closed");
       }
-      return append(new SessionCall(++calls, topic, start, timeout, held), json, seriesFailed);
+      BufferedPut put =
+          new BufferedPut(
+              new SessionCall(++calls, topic, start, timeout, held),
+              json,
+              puts.startsRun(topic),
+              seriesFailed,
+              new PutFuture<>());
+      append(put);
+      advance(called);
+      return put.future();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return refused(ErrorCode.BUSY, "interrupted while the buffer of puts was full");
@@ -129,47 +165,35 @@ final class PutBuffer {
     return CompletableFuture.completedFuture(new Outcome.Refused<>(code, detail));
   }
 
-  private boolean isFull() {
-    return puts.size() >= MAX_PUTS || chars >= MAX_CHARS || runs >= MAX_RUNS;
-  }
-
   private boolean awaitSpace(SessionCall call) throws InterruptedException {
     callbacks.noteWaitForSession();
     blocked.add(call);
     callArrived.signal();
     try {
-      long left = call.deadline() - System.nanoTime();
-      while (isFull() && left > 0) {
-        left = putsEnded.awaitNanos(left);
+      while (puts.isFull() && call.deadline() > time()) {
+        long unused = putsEnded.awaitNanos(sleepFor(call.deadline() - time()));
       }
-      return !isFull();
+      return !puts.isFull();
     } finally {
       blocked.remove(call);
     }
   }
 
-  private CompletableFuture<Outcome<Boolean>> append(
-      SessionCall call, String json, AtomicBoolean seriesFailed) {
-    boolean startsRun =
-        puts.isEmpty() || !puts.getLast().topic().equals(call.topic()) || !session.isNumbered();
-    boolean endsLast = puts.isEmpty() || call.deadline() - latestDeadline >= 0;
-    BufferedPut put = new BufferedPut(call, json, startsRun, seriesFailed, new PutFuture<>());
+  private void append(BufferedPut put) {
+    SessionCall call = put.call();
+    boolean endsLast = puts.isEmpty() || call.deadline() >= latestDeadline;
     puts.add(put);
     lastPut = call.number();
     if (endsLast) {
       latestDeadline = call.deadline();
     }
-    chars += json.length();
-    if (startsRun) {
-      runs++;
+    if (put.startsRun()) {
       callArrived.signal();
     }
     if (!isWatched && !(endsLast && turns.isEmpty())) {
-      client.inBackground(this::watchDeadlines);
+      client.background().execute(this::watchDeadlines);
       isWatched = true;
     }
-    advance();
-    return put.future();
   }
 
   /**
@@ -177,21 +201,23 @@ final class PutBuffer {
    *
    * @param topic that it puts messages into; null if it is no put
    */
-  <T> Outcome<T> inTurn(String topic, long timeoutMillis, Supplier<Outcome<T>> send) {
-    long start = System.nanoTime();
-    long timeout = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+  <T> Outcome<T> inTurn(String topic, Deadline deadline, Supplier<Outcome<T>> send) {
     Turn turn;
     lock.lock();
     try {
-      turn = new Turn(new SessionCall(++calls, topic, start, timeout, held), lock.newCondition());
+      long now = Clock.now();
+      SessionCall call =
+          new SessionCall(++calls, topic, clock.time(now), deadline.end() - now, held);
+      turn = new Turn(call, lock.newCondition());
       turns.add(turn);
       if (!isNext(turn)) {
         callbacks.noteWaitForSession();
         callArrived.signal();
-        if (!Waiting.until(turn.isNext(), () -> isNext(turn), turn.call().expires() - start)) {
+        if (!awaitUntil(turn.isNext(), () -> isNext(turn), call.expires())) {
           leave(turn);
-          return sender.timedOut(turn.call());
+          return puts.timedOut(call);
         }
+        deadline.credit(Clock.now() - now - (time() - call.start()));
       }
     } finally {
       lock.unlock();
@@ -200,7 +226,7 @@ final class PutBuffer {
       // The caller may look at the futures of earlier puts when this call has returned.
       // Their callbacks get at most a tenth of the time left, so that this call can still succeed.
       if (callbacks.unfinished() > 0 && !Callbacks.isInCallback()) {
-        callbacks.awaitQuickOnes((turn.call().deadline() - System.nanoTime()) / 10);
+        callbacks.awaitQuickOnes((deadline.end() - Clock.now()) / 10);
       }
       return send.get();
     } finally {
@@ -219,33 +245,32 @@ final class PutBuffer {
   }
 
   private boolean isNext(Turn turn) {
-    return !isSending && nextTurn() == turn.call().number() && !isPutNext();
+    return nextTurn() == turn.call().number() && !puts.comesBefore(nextTurn());
   }
 
   private long nextTurn() {
     return turns.isEmpty() ? Long.MAX_VALUE : turns.getFirst().call().number();
   }
 
-  private boolean isPutNext() {
-    return !puts.isEmpty() && puts.getFirst().call().number() < nextTurn();
-  }
-
   private void leave(Turn turn) {
     lock.lock();
     try {
       turns.remove(turn);
-      advance();
+      advance(Clock.now());
     } finally {
       lock.unlock();
     }
   }
 
-  /** Lets the next call start if none is being sent. Follows each change of the queues. */
-  private void advance() {
-    if (!isSending && isPutNext()) {
-      client.inBackground(this::sendAll);
-      isSending = true;
-    } else if (!isSending && !turns.isEmpty()) {
+  /** Lets the next call start if it may. Follows each change of the queues. */
+  private void advance(long now) {
+    long nanos = puts.nanosUntilNext(nextTurn(), now);
+    if (!hasPicker && nanos != Long.MAX_VALUE) {
+      client.background().execute(this::sendAll);
+      hasPicker = true;
+    } else if (nanos <= 0) {
+      commandIsDue.signal();
+    } else if (!turns.isEmpty()) {
       turns.getFirst().isNext().signal();
     }
     if (puts.isEmpty()) {
@@ -259,15 +284,21 @@ final class PutBuffer {
    */
   void flush() {
     Callbacks.stepAside();
-    long end = latestDeadline;
+    long end;
+    lock.lock();
+    try {
+      end = Clock.now() + latestDeadline - time();
+    } finally {
+      lock.unlock();
+    }
     long left = Long.MAX_VALUE;
-    for (long flushed = -1; left > 0; left = end - System.nanoTime()) {
-      long start = System.nanoTime();
+    for (long flushed = -1; left > 0; left = end - Clock.now()) {
+      long start = Clock.now();
       long last = awaitOutcomes(left);
       if (last == flushed) {
         return;
       }
-      callbacks.awaitAll(left - (System.nanoTime() - start));
+      callbacks.awaitAll(left - (Clock.now() - start));
       if (Callbacks.isInCallback()) {
         return;
       }
@@ -280,27 +311,41 @@ final class PutBuffer {
     lock.lock();
     try {
       long last = lastPut;
-      Waiting.until(
-          putsEnded, () -> puts.isEmpty() || puts.getFirst().call().number() > last, nanos);
+      Waiting.until(putsEnded, () -> puts.isEmpty() || puts.first().call().number() > last, nanos);
       return last;
     } finally {
       lock.unlock();
     }
   }
 
+  /** The {@link Caller.Pause} of the blocking call whose turn it is. */
+  boolean pauseBlockingCall(Call<?> call) {
+    return call.waitsForRoom() ? awaitRoom(call.pauseMillis(), false) : Caller.sleep(call);
+  }
+
+  private boolean pauseCommand(Call<?> call) {
+    lock.lock();
+    try {
+      clock.stall(Clock.now());
+    } finally {
+      lock.unlock();
+    }
+    return call.waitsForRoom() ? awaitRoom(call.pauseMillis(), true) : Caller.sleep(call);
+  }
+
   /**
-   * Pauses the command under way, whose topic is full. A later call cannot overtake it, so the
-   * command has to yield before that call runs out of time.
+   * Pauses the first call, whose topic is full. A later call cannot overtake it, so it has to yield
+   * before that call runs out of time.
    *
    * @return false if it is to give up
    */
-  boolean awaitRoom(long pauseMillis) {
+  private boolean awaitRoom(long pauseMillis, boolean isAsynchronous) {
     lock.lock();
     try {
-      SessionCall own = isSending ? puts.getFirst().call() : turns.getFirst().call();
-      long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMillis);
+      SessionCall own = isAsynchronous ? puts.first().call() : turns.getFirst().call();
+      long end = time() + TimeUnit.MILLISECONDS.toNanos(pauseMillis);
       while (true) {
-        long now = System.nanoTime();
+        long now = time();
         long patience = Long.MAX_VALUE;
         long mostUrgent = 0;
         for (SessionCall later : waitingCalls().filter(call -> !call.equals(own)).toList()) {
@@ -309,13 +354,13 @@ final class PutBuffer {
           mostUrgent = left <= 0 ? Math.max(mostUrgent, later.number()) : mostUrgent;
         }
         if (patience <= 0) {
-          yieldedTo = isSending ? mostUrgent : 0;
+          yieldedTo = isAsynchronous ? mostUrgent : 0;
           return false;
         }
         if (end - now <= 0) {
           return true;
         }
-        callArrived.awaitNanos(Math.min(end - now, patience));
+        long unused = callArrived.awaitNanos(Math.min(end - now, patience));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -327,47 +372,51 @@ final class PutBuffer {
 
   private Stream<SessionCall> waitingCalls() {
     return Stream.concat(
-        puts.stream().filter(put -> !put.isWithdrawn()).map(BufferedPut::call),
+        puts.all().filter(put -> !put.isWithdrawn()).map(BufferedPut::call),
         Stream.concat(turns.stream().map(Turn::call), blocked.stream()));
   }
 
+  /** Takes and sends commands for as long as no other thread is about to. */
   private void sendAll() {
-    for (List<BufferedPut> group = nextGroup(); !group.isEmpty(); ) {
-      Runnable runCallbacks = send(group);
-      group = nextGroup();
-      if (runCallbacks != null && group.isEmpty()) {
-        runCallbacks.run(); // This thread is no longer the sender.
-      } else {
-        start(runCallbacks);
-      }
-    }
-  }
-
-  private void start(Runnable runCallbacks) {
-    if (runCallbacks != null) {
-      client.inBackground(runCallbacks);
-    }
-  }
-
-  /** Returns the first puts, which stay in the buffer. If there are none, the sender has ended. */
-  private List<BufferedPut> nextGroup() {
+    Runnable lastWork;
     lock.lock();
     try {
-      underWay = 0;
-      while (hasFailed && isPutNext()) {
-        hasFailed = !holdForCallbacks();
+      for (Call<?> call = pick(); call != null; call = hasPicker ? null : pick()) {
+        startCallbacks();
+        send(call);
       }
-      while (isPutNext() && puts.getFirst().isWithdrawn()) {
-        start(end(puts.remove(), new Outcome.Refused<>(ErrorCode.BUSY, "withdrawn"), null));
-      }
-      List<BufferedPut> group = sender.group(puts, nextTurn());
-      underWay = group.size();
-      isSending = !group.isEmpty();
-      advance();
-      return group;
+      advance(Clock.now());
+      lastWork = runCallbacks;
+      runCallbacks = null;
     } finally {
       lock.unlock();
     }
+    if (lastWork != null) {
+      lastWork.run(); // This thread is no longer a sender.
+    }
+  }
+
+  /** Returns the next command when it is due, or null if another one has to end first. */
+  private Call<?> pick() {
+    hasPicker = true;
+    Call<?> call = null;
+    while (call == null) {
+      long nanos = puts.nanosUntilNext(nextTurn(), Clock.now());
+      if (nanos == Long.MAX_VALUE) {
+        break;
+      } else if (hasFailed) {
+        startCallbacks();
+        hasFailed = !holdForCallbacks();
+      } else if (nanos > 0) {
+        startCallbacks();
+        Waiting.until(commandIsDue, () -> puts.nanosUntilNext(nextTurn(), Clock.now()) <= 0, nanos);
+      } else {
+        call = puts.next(nextTurn(), Clock.now());
+      }
+    }
+    hasPicker = false;
+    advance(Clock.now());
+    return call;
   }
 
   /**
@@ -377,51 +426,38 @@ final class PutBuffer {
    * @return true if there is no reason or no time to wait any longer
    */
   private boolean holdForCallbacks() {
-    long start = System.nanoTime();
+    long start = Clock.now();
+    long time = clock.time(start);
     long nanos =
-        waitingCalls().mapToLong(call -> call.timeForCallbacks(start, held)).min().orElse(0);
+        waitingCalls().mapToLong(call -> call.timeForCallbacks(time, held)).min().orElse(0);
     lock.unlock();
     try {
       return nanos <= 0 || callbacks.awaitQuickOnes(Math.min(nanos, Callbacks.TICK_NANOS));
     } finally {
       lock.lock();
-      held += System.nanoTime() - start;
+      held += Clock.now() - start;
     }
   }
 
-  /** Sends the puts that are under way. Returns work for {@link Callbacks}, or null. */
-  private Runnable send(List<BufferedPut> group) {
-    Outcome<Boolean> outcome = null;
+  private void send(Call<?> call) {
     Throwable failure = null;
+    lock.unlock();
     try {
-      outcome = sender.send(group);
-      if (outcome == null) {
-        return null;
-      }
+      client.caller().run(call, this::pauseCommand);
+      lastNode.accept(call.lastNode());
     } catch (RuntimeException | Error e) {
       failure = e; // Such as an invalid URL, which a blocking put throws to its caller.
-    }
-    lock.lock();
-    try {
-      Runnable runCallbacks = null;
-      for (; underWay > 0; underWay--) {
-        Runnable work = end(puts.remove(), outcome, failure);
-        runCallbacks = work == null ? runCallbacks : work;
-      }
-      if (yieldedTo > 0) {
-        // An attempt for each of thousands would take the time that is left to the later call.
-        String topic = group.getFirst().topic();
-        refuse(
-            put -> put.call().number() < yieldedTo && put.topic().equals(topic), call -> YIELDED);
-        yieldedTo = 0;
-      }
-      if (hasFailed) {
-        start(runCallbacks);
-        return null;
-      }
-      return runCallbacks;
     } finally {
-      lock.unlock();
+      lock.lock();
+    }
+    BufferedPut first = puts.first();
+    puts.ended(call, failure, Clock.now());
+    if (yieldedTo > 0 && call.waitsForRoom()) {
+      // An attempt for each of thousands would take the time that is left to the later call.
+      puts.refuse(
+          put -> put.call().number() < yieldedTo && put.topic().equals(first.topic()),
+          any -> YIELDED);
+      yieldedTo = 0;
     }
   }
 
@@ -430,9 +466,10 @@ final class PutBuffer {
     lock.lock();
     try {
       while (!Waiting.until(putsEnded, puts::isEmpty, Callbacks.TICK_NANOS)) {
-        long now = System.nanoTime();
-        refuse(put -> put.call().expires() - now < 0, sender::timedOut);
-        advance();
+        long time = time();
+        puts.refuse(put -> put.call().expires() < time, puts::timedOut);
+        startCallbacks();
+        advance(Clock.now());
       }
     } finally {
       isWatched = false;
@@ -440,32 +477,19 @@ final class PutBuffer {
     }
   }
 
-  /** Refuses some of the puts that are not under way. */
-  private void refuse(
-      Predicate<BufferedPut> which, Function<SessionCall, Outcome<Boolean>> refusal) {
-    List<BufferedPut> refused = puts.stream().skip(underWay).filter(which).toList();
-    if (refused.isEmpty()) {
-      return;
-    }
-    long first = refused.getFirst().call().number();
-    puts.removeIf(put -> put.call().number() >= first && which.test(put));
-    for (BufferedPut put : refused) {
-      start(end(put, refusal.apply(put.call()), null));
+  private void startCallbacks() {
+    if (runCallbacks != null) {
+      client.background().execute(runCallbacks);
+      runCallbacks = null;
     }
   }
 
-  /**
-   * Passes a put that has left the buffer on to {@link Callbacks}, and returns their work or null.
-   *
-   * @param outcome null if there is a failure
-   */
-  private Runnable end(BufferedPut put, Outcome<Boolean> outcome, Throwable failure) {
-    chars -= put.json().length();
-    runs -= put.startsRun() ? 1 : 0;
+  /** Passes a put that has left the queue on to {@link Callbacks}. */
+  private void end(BufferedPut put, Outcome<Boolean> outcome, Throwable failure) {
     putsEnded.signalAll();
     CompletableFuture<Outcome<Boolean>> future = put.future();
     if (future.isDone()) {
-      return null;
+      return;
     }
     if (!(outcome instanceof Outcome.Done)) {
       hasFailed = true;
@@ -477,6 +501,10 @@ final class PutBuffer {
         failure == null
             ? () -> future.complete(outcome)
             : () -> future.completeExceptionally(failure);
-    return callbacks.add(future, complete, put.call().deadline());
+    Runnable work = callbacks.add(future, complete, put.call().deadline() - time());
+    if (work != null) {
+      startCallbacks();
+      runCallbacks = work;
+    }
   }
 }

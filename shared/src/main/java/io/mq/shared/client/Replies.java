@@ -50,6 +50,27 @@ final class Replies {
         : Base64.getDecoder().decode(message.text("messageBase64"));
   }
 
+  /** Returns true if the response to {@code GET /status} is that of a leader. */
+  static boolean leads(Reply status) {
+    try {
+      return status.json().text("role", "").equalsIgnoreCase("leader");
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  static List<MqMessage> delivered(Reply response) throws IOException {
+    List<MqMessage> messages = new ArrayList<>();
+    for (JsonObject each : response.json().objects("messages")) {
+      messages.add(new MqMessage(each));
+    }
+    return messages;
+  }
+
+  static List<String> stale(Reply response) throws IOException {
+    return response.json().texts("stale");
+  }
+
   static TopicInfo info(JsonObject json) throws IOException {
     return new TopicInfo(
         json.text("topic"),

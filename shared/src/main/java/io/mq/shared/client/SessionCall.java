@@ -3,7 +3,7 @@ package io.mq.shared.client;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The place of a call in the order of its session, and its time, in nanoseconds.
+ * The place of a call in the order of its session, and its time on the {@link SessionClock}.
  *
  * @param topic that it puts messages into; null if it is no put
  * @param heldBefore how long the session had waited for callbacks before this call

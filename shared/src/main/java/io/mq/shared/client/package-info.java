@@ -1,13 +1,18 @@
 /**
  * Job: the client of a cluster. It finds the leader, retries requests within a session until they
- * time out, and reports each as done, refused or unknown. Operations that wait at the same time
- * share requests ({@code Lane}), and asynchronous puts share commands ({@code PutSender}). {@code
- * PutBuffer} keeps the calls of a session in order, and {@code Callbacks} runs the user's code
- * apart from it.
+ * time out, and reports each as done, refused or unknown.
+ *
+ * <p>Its decisions are in pure classes, which get the time as a parameter: {@code Call} for the
+ * attempts at one request, {@code Link} for the time that a transfer may take, {@code PutQueue} for
+ * asynchronous puts, and {@code Consumption} for a consumer. Their drivers have the threads and
+ * sockets: {@code Caller}, {@code Transfers}, {@code PutBuffer} and {@code MqConsumer}. Operations
+ * that wait at the same time share requests ({@code Lane}), and {@code Callbacks} runs the user's
+ * code apart from the puts.
  *
  * <p>The module {@code client} compiles this package again as {@code mq-client}, so it and the
  * classes that it uses must be valid Java 21.
  *
- * <p>Import rule: the JDK, OkHttp, {@code shared.json}, {@code shared.tls} and {@code shared.wire}.
+ * <p>Import rule: the JDK, OkHttp with Okio, {@code shared.json}, {@code shared.tls} and {@code
+ * shared.wire}.
  */
 package io.mq.shared.client;

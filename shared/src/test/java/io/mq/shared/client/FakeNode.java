@@ -24,6 +24,9 @@ final class FakeNode implements AutoCloseable {
   /** The {@code Mq-Confirmed} headers. */
   final List<String> confirmed = new CopyOnWriteArrayList<>();
 
+  /** The {@code Authorization} headers. */
+  final List<String> authorizations = new CopyOnWriteArrayList<>();
+
   private record Answer(int status, Map<String, String> headers, String body, boolean silent) {}
 
   private final Deque<Answer> script = new ArrayDeque<>();
@@ -81,6 +84,7 @@ final class FakeNode implements AutoCloseable {
             + " "
             + exchange.getRequestURI()
             + (session == null ? "" : " " + session + "/" + sequence));
+    authorizations.add("" + exchange.getRequestHeaders().getFirst("Authorization"));
     if (session != null) {
       confirmed.add(exchange.getRequestHeaders().getFirst("Mq-Confirmed"));
     }

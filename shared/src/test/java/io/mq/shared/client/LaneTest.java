@@ -57,11 +57,16 @@ class LaneTest {
 
   private void open(long stallNanos, long fallbackNanos) {
     String url = "http://127.0.0.1:" + server.getAddress().getPort();
-    lane = new Lane(url, http, Thread.ofPlatform().daemon()::start, stallNanos, fallbackNanos);
+    Route route = new Route(List.of(url), ClientSettings.DEFAULT);
+    Transfers transfers = new Transfers(http, route, new Background());
+    lane = new Lane(url, transfers, Thread.ofPlatform().daemon()::start, stallNanos, fallbackNanos);
   }
 
   private Reply send(String name, int millis) throws NoResponseException {
-    return lane.send(HttpRequest.of("POST", "/" + name), "\"topic\":\"" + name + "\"", millis);
+    Patience patience =
+        new Patience(
+            60_000, NEVER, 0, () -> 0, Clock.now() + TimeUnit.MILLISECONDS.toNanos(millis), true);
+    return lane.send(HttpRequest.of("POST", "/" + name), "\"topic\":\"" + name + "\"", patience);
   }
 
   private Future<Reply> begin(String name) {

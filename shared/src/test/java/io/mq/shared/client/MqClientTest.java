@@ -85,6 +85,36 @@ class MqClientTest {
   }
 
   @Test
+  void a_running_client_takes_a_new_token() {
+    FakeNode leader = node().answers(201, SESSION_7).answers(201, SUCCESS).answers(201, SUCCESS);
+    MqClient client =
+        new MqClient(
+            List.of(leader.url()), PATIENT.withCredentials(Credentials.NONE.withToken("a")));
+    open.add(client);
+    MqSession session = client.session();
+    session.put("t", "m");
+
+    client.setToken("b\n");
+    session.put("t", "m");
+
+    assertEquals(List.of("Bearer a", "Bearer a", "Bearer b"), leader.authorizations);
+  }
+
+  @Test
+  void a_proxy_that_has_lost_its_route_does_not_turn_a_lease_into_a_get() {
+    FakeNode node =
+        node()
+            .answers(201, SESSION_7)
+            .answers(404, "<h1>No route</h1>")
+            .answersError(404, "QUEUE_EMPTY");
+
+    session(PATIENT, node.url()).lease("t", 1, 5_000);
+
+    String lease = "POST /v1/topics/t/messages/lease?max=1&leaseMillis=5000 7/1";
+    assertEquals(List.of("POST /v1/sessions", lease, lease), node.asked);
+  }
+
+  @Test
   void an_interrupt_ends_the_wait_for_messages() throws Exception {
     FakeNode leader = node().answers(201, SESSION_7).keepsSilent();
     MqSession session = session(within(30_000, 30_000), leader.url());
@@ -513,6 +543,7 @@ class MqClientTest {
             .answers(201, SESSION_7)
             .answers(502, "")
             .answers(404, "no route")
+            .answers(403, "blocked")
             .answers(200, "<html>Log in</html>");
     MqSession session = session(PATIENT, proxy.url());
 

@@ -52,7 +52,7 @@ abstract class ClientCommand extends BaseCommand {
             .withTryTimeoutMillis(deadlineMillis)
             .withDeadlineMillis(deadlineMillis);
     try (MqClient client = new MqClient(List.of(url), settings)) {
-      return runSuggesting(client.session());
+      return runSuggesting(client.session(deadlineMillis));
     }
   }
 

@@ -1,0 +1,129 @@
+package io.mq.shared.client;
+
+import io.mq.shared.client.Call.Retry;
+import io.mq.shared.json.JsonObject;
+import io.mq.shared.wire.ErrorCode;
+import io.mq.shared.wire.Pipelining;
+
+/** A session in the cluster, which numbers requests so that each takes effect once. Pure. */
+final class Numbering {
+
+  private static final long UNOPENED = 0;
+
+  /** The response to the request for a session. Nodes up to 0.7 name no format. */
+  record Opened(long id, long format) {}
+
+  private final Route route;
+  private volatile boolean isSupported;
+  private long id = UNOPENED;
+  private long sequence;
+  private long format;
+
+  /**
+   * Creates a session that is not open yet.
+   *
+   * @param isSupported false to send all requests without a session
+   */
+  Numbering(Route route, boolean isSupported) {
+    this.route = route;
+    this.isSupported = isSupported;
+  }
+
+  /** Returns false without a session, and once the nodes have turned out to have none. */
+  boolean isSupported() {
+    return isSupported;
+  }
+
+  boolean isOpen() {
+    return id != UNOPENED;
+  }
+
+  /** Returns true if every node keeps chained puts in order, and lets consumers lease ahead. */
+  boolean isPipelined() {
+    return isOpen() && format >= Pipelining.FORMAT;
+  }
+
+  /** Returns the call that opens it. An additional session does no harm, and expires. */
+  Call<Opened> open(Deadline deadline) {
+    Call<Opened> call =
+        new Call<>(
+            route,
+            Change.alone(HttpRequest.of("POST", "/v1/sessions")),
+            Retry.IDEMPOTENT,
+            response -> {
+              JsonObject json = response.json();
+              return new Opened(json.number("session"), json.number("format", 0));
+            },
+            deadline);
+    call.neverWait();
+    return call;
+  }
+
+  void opened(Opened session) {
+    id = session.id();
+    format = session.format();
+    sequence = 0;
+    route.openedSession();
+  }
+
+  /**
+   * Ends the call of {@link #open} for a user's session. That also serves programs without
+   * sessions, and the client closes it.
+   *
+   * @return the outcome of the request that needed the session, or null if that can be sent
+   */
+  <T> Outcome<T> openedOrDoneWithout(Outcome<Opened> outcome) {
+    switch (outcome) {
+      case Outcome.Done<Opened>(Opened session) -> {
+        opened(session);
+        route.sessions.add(id);
+      }
+      case Outcome.Refused<Opened>(ErrorCode code, String detail) -> {
+        if (code != ErrorCode.NOT_FOUND) {
+          return new Outcome.Refused<>(code, detail);
+        }
+        isSupported = false;
+      }
+      case Outcome.Unknown<Opened>(String detail) -> {
+        return new Outcome.Refused<>(ErrorCode.NO_LEADER, detail); // The request was not sent.
+      }
+    }
+    return null;
+  }
+
+  /** Returns the number for a new request. */
+  long next() {
+    return ++sequence;
+  }
+
+  /** Returns the call of a request that confirms all before it, or of one without a session. */
+  <T> Call<T> call(Change change, long number, Call.Reader<T> reader, Deadline deadline) {
+    return isSupported
+        ? new Call<>(route, change.numbered(id, number), Retry.IN_SESSION, reader, deadline)
+        : new Call<>(route, Change.alone(change.request()), Retry.NEVER, reader, deadline);
+  }
+
+  /** Returns the call of a put that is to take effect only if the one before it has. */
+  Call<Boolean> chained(Change put, long number, long confirmed, Deadline deadline) {
+    return new Call<>(
+        route, put.chained(id, number, confirmed), Retry.IN_SESSION, response -> true, deadline);
+  }
+
+  /** Forgets a session that the cluster no longer knows. */
+  void expired() {
+    route.sessions.remove(id);
+    id = UNOPENED;
+  }
+
+  /** Forgets the session, and returns the call that closes it. If that fails, it expires. */
+  Call<Boolean> close(Deadline deadline) {
+    long closed = id;
+    id = UNOPENED;
+    return new Call<>(
+        route, Change.alone(closing(closed)), Retry.IDEMPOTENT, response -> true, deadline);
+  }
+
+  static HttpRequest closing(long session) {
+    return HttpRequest.of("DELETE", "/v1/sessions/" + session);
+  }
+}

@@ -1,0 +1,57 @@
+package io.mq.shared.client;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+/**
+ * Decides when a failed message comes again. Pure; not thread-safe.
+ *
+ * <p>It then has its old place, at the head of the topic. With enough failing messages, the first
+ * would be back before the last has failed, and no other message would get its turn. So each
+ * failure also books twice its cost in a calendar, and a retry waits for the bookings before it.
+ * That leaves half of the time to other messages.
+ */
+final class RetryPauses {
+
+  private static final long FIRST_MILLIS = 1_000;
+  private static final long MAX_GROWN_MILLIS = 60_000;
+
+  /**
+   * The calendar may stretch the first pause by 2 to this power, and each further one as much
+   * again. So a single failure after a long outage does not wait for hours.
+   */
+  private static final int STRETCH_BITS = 3;
+
+  /** Shorter bookings are not worth a pause. */
+  private static final long MIN_BOOKED_MILLIS = 20;
+
+  private final long delayMillis;
+  private long bookedUntil;
+
+  /** Takes the delay of the settings, which may be {@link ConsumerSettings#GROWING}. */
+  RetryPauses(long delayMillis) {
+    this.delayMillis = delayMillis;
+  }
+
+  /** Returns the pause after an attempt, if no other message fails. */
+  long leastMillis(int attempt) {
+    return delayMillis != ConsumerSettings.GROWING
+        ? delayMillis
+        : Math.min(FIRST_MILLIS << Math.clamp(attempt - 1L, 0, 10), MAX_GROWN_MILLIS);
+  }
+
+  /** Books a failed attempt, and returns its pause. */
+  long pauseMillis(int attempt, long costNanos, long now) {
+    long booked = NANOSECONDS.toMillis(bookedUntil - now);
+    bookedUntil = Math.max(bookedUntil, now) + 2 * costNanos;
+    if (booked < MIN_BOOKED_MILLIS) {
+      return leastMillis(attempt);
+    }
+    // Rounded up, so that messages which fail together share a request.
+    long unit = Long.highestOneBit(booked) / 4;
+    long stretched =
+        Math.min(
+            Math.ceilDiv(booked, unit) * unit,
+            FIRST_MILLIS << (STRETCH_BITS * Math.clamp(attempt, 1, 10)));
+    return Math.clamp(stretched, leastMillis(attempt), ConsumerSettings.MAX_LEASE_MILLIS);
+  }
+}

@@ -1,0 +1,86 @@
+package io.mq.shared.client;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** What the calls of one client know about its cluster, and the way there. Pure and thread-safe. */
+final class Route {
+
+  final ClientSettings settings;
+  final Link link;
+
+  /** The ids of the sessions that the client has to close. Consumers close their own. */
+  final Set<Long> sessions = ConcurrentHashMap.newKeySet();
+
+  private final AtomicReference<String> leader = new AtomicReference<>();
+  private final AtomicInteger next = new AtomicInteger();
+  private volatile List<String> urls;
+  private volatile boolean hasOpenedSession;
+
+  Route(List<String> urls, ClientSettings settings) {
+    this.settings = settings;
+    this.link = new Link(settings.tryTimeoutMillis());
+    setUrls(urls);
+  }
+
+  void setUrls(List<String> newUrls) {
+    if (newUrls.isEmpty()) {
+      throw new IllegalArgumentException("a client needs the URL of at least one node");
+    }
+    urls = List.copyOf(newUrls);
+  }
+
+  List<String> urls() {
+    return urls;
+  }
+
+  /** Returns true unless the settings have the default deadline, which yields to progress. */
+  boolean hasStrictDeadline() {
+    return settings.deadlineMillis() != ClientSettings.DEFAULT.deadlineMillis();
+  }
+
+  /** Returns the deadline of the settings, for a request that may first wait for messages. */
+  Deadline deadline(long now, long waitMillis) {
+    return new Deadline(now, settings.deadlineMillis(), waitMillis, hasStrictDeadline());
+  }
+
+  void openedSession() {
+    hasOpenedSession = true;
+  }
+
+  /** Returns true if the URLs are known to lead to mq's own nodes, which name all their errors. */
+  boolean leadsToMq() {
+    return hasOpenedSession;
+  }
+
+  boolean knowsLeader() {
+    return leader.get() != null;
+  }
+
+  /** Returns the leader if known, else one node after the other. */
+  String target() {
+    String known = leader.get();
+    return known != null ? known : url(next.get());
+  }
+
+  void learnLeader(String url) {
+    leader.set(url);
+  }
+
+  /** Stops using a node that failed, and tries another one next. */
+  void leave(String url) {
+    boolean wasLeader = leader.compareAndSet(url, null);
+    int position = next.get();
+    if (!wasLeader || url(position).equals(url)) {
+      next.compareAndSet(position, position + 1);
+    }
+  }
+
+  private String url(int position) {
+    List<String> known = urls;
+    return known.get(Math.floorMod(position, known.size()));
+  }
+}
