@@ -1,7 +1,5 @@
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.ConsumerSettings;
-import org.HdrHistogram.Recorder;
-import java.util.concurrent.CountDownLatch;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.MqSession;
 import io.mq.shared.client.Outcome;
@@ -23,19 +21,26 @@ import io.nats.client.api.StreamConfiguration;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntUnaryOperator;
 import okhttp3.ConnectionPool;
 import okhttp3.MediaType;
 import okhttp3.OkHttpClient;
@@ -43,6 +48,7 @@ import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
 import org.HdrHistogram.Histogram;
+import org.HdrHistogram.Recorder;
 
 /**
  * The clients of scripts/beside-nats. The arguments are {@code mq}, {@code http} or {@code nats},
@@ -51,8 +57,10 @@ import org.HdrHistogram.Histogram;
  *
  * <ul>
  *   <li>{@code renew} replaces the queue with an empty one.
- *   <li>{@code put SECONDS THREADS}, {@code get SECONDS THREADS PREFETCH}, {@code loop SECONDS UNACKNOWLEDGED} and {@code async SECONDS}
- *       print the acknowledged messages, the seconds, and the 99th percentile in microseconds.
+ *   <li>{@code link MILLIS} gives later commands a link with this round trip, or none for 0.
+ *   <li>{@code put SECONDS THREADS}, {@code get SECONDS THREADS PREFETCH}, {@code loop SECONDS
+ *       UNACKNOWLEDGED} and {@code async SECONDS} print the acknowledged messages, the seconds, and
+ *       the 99th percentile in microseconds.
  * </ul>
  */
 final class Load {
@@ -75,6 +83,9 @@ final class Load {
 
     void delete(String queue) throws Exception;
 
+    /** Reaches each node at the port that this gives for its own, and connects. */
+    void connect(IntUnaryOperator ports, String queue) throws Exception;
+
     Worker producer(String queue) throws Exception;
 
     /** Returns a consumer that holds up to {@code prefetch} messages and acknowledges each. */
@@ -82,11 +93,14 @@ final class Load {
 
     CompletableFuture<?> putAsync(String queue) throws Exception;
 
-/** Starts the client's own consumer loop, which acknowledges a message when the handler returns. */
-AutoCloseable loop(String queue, int maxUnacknowledged, Runnable handler) throws Exception;
+    /**
+     * Starts the client's own consumer loop, which acknowledges a message when the handler returns.
+     */
+    AutoCloseable loop(String queue, int maxUnacknowledged, Runnable handler) throws Exception;
   }
 
   private final Side side;
+  private final Map<List<Integer>, DelayedLink> links = new ConcurrentHashMap<>();
   private int queues;
   private String queue;
 
@@ -129,12 +143,19 @@ AutoCloseable loop(String queue, int maxUnacknowledged, Runnable handler) throws
       ready.set(0);
       return "ok";
     }
+    if (words[0].equals("link")) {
+      int millis = Integer.parseInt(words[1]);
+      side.connect(port -> millis == 0 ? port : link(port, millis).port(), queue);
+      return "ok";
+    }
     long nanos = (long) (Double.parseDouble(words[1]) * 1e9);
     if (words[0].equals("async")) {
       return putAsync(nanos);
     }
-    if (words[0].equals("loop")) { return loop(nanos, Integer.parseInt(words[2])); }
-int threads = Integer.parseInt(words[2]);
+    if (words[0].equals("loop")) {
+      return loop(nanos, Integer.parseInt(words[2]));
+    }
+    int threads = Integer.parseInt(words[2]);
     if (words[0].equals("put")) {
       return inThreads(threads, nanos, 1, () -> side.producer(queue));
     }
@@ -142,6 +163,18 @@ int threads = Integer.parseInt(words[2]);
     // No consumer may find the queue empty, however many messages the others hold.
     ready.addAndGet(-2L * threads * prefetch);
     return inThreads(threads, nanos, -1, () -> side.consumer(queue, prefetch));
+  }
+
+  private DelayedLink link(int port, int millis) {
+    return links.computeIfAbsent(
+        List.of(port, millis),
+        _ -> {
+          try {
+            return new DelayedLink(port, TimeUnit.MILLISECONDS.toNanos(millis));
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
   }
 
   /**
@@ -185,25 +218,33 @@ int threads = Integer.parseInt(words[2]);
     return micros;
   }
 
-  /** The percentile is that of the time between two messages. */
-private String loop(long nanos, int maxUnacknowledged) throws Exception {
-Recorder micros = new Recorder(2);
-CountDownLatch nearlyEmpty = new CountDownLatch(1);
-AtomicLong last = new AtomicLong(System.nanoTime());
-Runnable handler = () -> {
-long now = System.nanoTime();
-micros.recordValue((now - last.getAndSet(now)) / 1_000);
-if (ready.decrementAndGet() <= maxUnacknowledged) { nearlyEmpty.countDown(); }
-};
-try (AutoCloseable _ = side.loop(queue, maxUnacknowledged, handler)) {
-micros.reset();
-long start = System.nanoTime();
-var _ = nearlyEmpty.await(nanos, TimeUnit.NANOSECONDS);
-return figures(micros.getIntervalHistogram(), start);
-}
-}
+  /** The time counts from the first message. The percentile is that of the time between two. */
+  private String loop(long nanos, int maxUnacknowledged) throws Exception {
+    Recorder micros = new Recorder(2);
+    CountDownLatch began = new CountDownLatch(1);
+    CountDownLatch nearlyEmpty = new CountDownLatch(1);
+    AtomicLong last = new AtomicLong(System.nanoTime());
+    Runnable handler =
+        () -> {
+          long now = System.nanoTime();
+          micros.recordValue((now - last.getAndSet(now)) / 1_000);
+          began.countDown();
+          if (ready.decrementAndGet() <= maxUnacknowledged) {
+            nearlyEmpty.countDown();
+          }
+        };
+    try (AutoCloseable _ = side.loop(queue, maxUnacknowledged, handler)) {
+      if (!began.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+        throw new IllegalStateException("the consumer got no message");
+      }
+      micros.reset();
+      long start = System.nanoTime();
+      var _ = nearlyEmpty.await(nanos, TimeUnit.NANOSECONDS);
+      return figures(micros.getIntervalHistogram(), start);
+    }
+  }
 
-private String putAsync(long nanos) throws Exception {
+  private String putAsync(long nanos) throws Exception {
     Histogram micros = new Histogram(2);
     Queue<CompletableFuture<Long>> open = new ArrayDeque<>();
     long start = System.nanoTime();
@@ -228,13 +269,28 @@ private String putAsync(long nanos) throws Exception {
 
   /** One client with the default settings, and a session for each thread. */
   private static class MqSide implements Side {
-    private final MqClient client;
+    private final List<String> urls;
     private final Queue<MqSession> idle = new ArrayDeque<>();
-    final MqSession main;
+    private MqClient client;
+    MqSession main;
 
     MqSide(List<String> urls) {
+      this.urls = urls;
       client = new MqClient(urls, ClientSettings.DEFAULT);
       main = client.session();
+    }
+
+    @Override
+    public void connect(IntUnaryOperator ports, String queue) {
+      client.close();
+      idle.clear();
+      client =
+          new MqClient(
+              urls,
+              ClientSettings.DEFAULT.withDialer(
+                  (host, port) -> new InetSocketAddress(host, ports.applyAsInt(port))));
+      main = client.session();
+      require(main.put(queue, TEXT));
     }
 
     @Override
@@ -279,11 +335,14 @@ private String putAsync(long nanos) throws Exception {
     }
 
     @Override
-public AutoCloseable loop(String queue, int maxUnacknowledged, Runnable handler) {
-return client.consume(queue, ConsumerSettings.DEFAULT.withMaxUnacknowledged(maxUnacknowledged), _ -> handler.run());
-}
+    public AutoCloseable loop(String queue, int maxUnacknowledged, Runnable handler) {
+      return client.consume(
+          queue,
+          ConsumerSettings.DEFAULT.withMaxUnacknowledged(maxUnacknowledged),
+          _ -> handler.run());
+    }
 
-/** Takes over the session of an earlier turn, as a long-lived thread would keep its own. */
+    /** Takes over the session of an earlier turn, as a long-lived thread would keep its own. */
     private abstract class InSession implements Worker {
       final MqSession session = idle.isEmpty() ? client.session() : idle.remove();
 
@@ -337,6 +396,7 @@ return client.consume(queue, ConsumerSettings.DEFAULT.withMaxUnacknowledged(maxU
     private final List<String> urls;
     private Connection connection;
     private JetStream stream;
+    private URI leader;
 
     NatsSide(List<String> urls) throws Exception {
       this.urls = urls;
@@ -350,14 +410,19 @@ return client.consume(queue, ConsumerSettings.DEFAULT.withMaxUnacknowledged(maxU
 
     @Override
     public void create(String queue) throws Exception {
-      String leader = addStream(queue);
-      connection.close();
       // The servers are named by their index.
-      connect(urls.get(Integer.parseInt(leader.substring(1))));
-limitUnacknowledged(queue, 100_000);
-}
+      leader = URI.create(urls.get(Integer.parseInt(addStream(queue).substring(1))));
+      connect(port -> port, queue);
+      limitUnacknowledged(queue, 100_000);
+    }
 
-private void limitUnacknowledged(String queue, int max) throws Exception {
+    @Override
+    public void connect(IntUnaryOperator ports, String queue) throws Exception {
+      connection.close();
+      connect("nats://" + leader.getHost() + ":" + ports.applyAsInt(leader.getPort()));
+    }
+
+    private void limitUnacknowledged(String queue, int max) throws Exception {
       connection
           .jetStreamManagement()
           .addOrUpdateConsumer(
@@ -421,12 +486,23 @@ private void limitUnacknowledged(String queue, int max) throws Exception {
     }
 
     @Override
-public AutoCloseable loop(String queue, int maxUnacknowledged, Runnable handler) throws Exception {
-limitUnacknowledged(queue, maxUnacknowledged);
-return stream.getConsumerContext(queue, CONSUMER).consume(message -> { handler.run(); message.ack(); });
-}
+    public AutoCloseable loop(String queue, int maxUnacknowledged, Runnable handler)
+        throws Exception {
+      limitUnacknowledged(queue, maxUnacknowledged);
+      // With its usual 500, the client would not ask for all that the limit allows.
+      ConsumeOptions batches =
+          ConsumeOptions.builder().batchSize(Math.max(500, 2 * maxUnacknowledged)).build();
+      return stream
+          .getConsumerContext(queue, CONSUMER)
+          .consume(
+              batches,
+              message -> {
+                handler.run();
+                message.ack();
+              });
+    }
 
-private static Worker acknowledging(Callable<Message> next, AutoCloseable subscription) {
+    private static Worker acknowledging(Callable<Message> next, AutoCloseable subscription) {
       return new Worker() {
         @Override
         public void step() throws Exception {
