@@ -220,7 +220,7 @@ final class Trials {
   }
 
   /** Returns the value of {@code --fragile} for some cases. */
-  private static String pattern(List<String> cases) {
+  static String pattern(List<String> cases) {
     return cases.isEmpty() ? NONE : String.join("|", cases.stream().map(Pattern::quote).toList());
   }
 }

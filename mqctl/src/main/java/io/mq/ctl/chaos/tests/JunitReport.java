@@ -44,23 +44,27 @@ final class JunitReport {
    * @param startMillis when the command that wrote it began
    */
   static List<TestCase> read(Path file, long startMillis) {
-    XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
-    factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
     // As text, because the parser prints its complaints about bytes to the standard error.
     try (Reader in = Reports.open(file)) {
-      XMLStreamReader xml = factory.createXMLStreamReader(in);
-      xml.nextTag();
-      if (!xml.getLocalName().startsWith("testsuite")
-          || attribute(xml, "name").matches("(mqctl )?chaos \\w+")) {
-        return List.of();
-      }
-      JunitReport report = new JunitReport();
-      report.readAll(xml);
-      return withoutParents(
-          report.withWindows(startMillis, Files.getLastModifiedTime(file).toMillis()));
+      return read(in, startMillis, Files.getLastModifiedTime(file).toMillis());
     } catch (IOException | XMLStreamException e) {
       return List.of(); // The command is then judged as a whole.
     }
+  }
+
+  static List<TestCase> read(Reader in, long startMillis, long writtenMillis)
+      throws XMLStreamException {
+    XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
+    factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
+    XMLStreamReader xml = factory.createXMLStreamReader(in);
+    xml.nextTag();
+    if (!xml.getLocalName().startsWith("testsuite")
+        || attribute(xml, "name").matches("(mqctl )?chaos \\w+")) {
+      return List.of();
+    }
+    JunitReport report = new JunitReport();
+    report.readAll(xml);
+    return withoutParents(report.withWindows(startMillis, writtenMillis));
   }
 
   /** In Go, a test fails when its subtest does. It counts only if it has also said something. */

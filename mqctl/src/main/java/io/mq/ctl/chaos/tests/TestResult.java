@@ -93,7 +93,12 @@ record TestResult(
       Traffic traffic,
       List<Outage> outages,
       long fromMillis,
-      long toMillis) {}
+      long toMillis) {
+
+    Ended with(List<TestCase> others) {
+      return new Ended(exitCode, output, others, traffic, outages, fromMillis, toMillis);
+    }
+  }
 
   /** Judges each failed case by itself. The command has the end of the worst one. */
   static TestResult of(Ended run, Leniency leniency, Baseline baseline) {

@@ -5,7 +5,6 @@ import io.mq.ctl.chaos.evidence.EvidenceLog;
 import io.mq.ctl.chaos.tests.Template.Command;
 import io.mq.ctl.chaos.tests.TestRecorder.Begun;
 import io.mq.ctl.chaos.workload.TestEnd;
-import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.cluster.state.AssertionFolder;
@@ -28,7 +27,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Runs single commands, and follows their assertions and those of the nodes. Thread-safe. */
@@ -46,13 +44,9 @@ final class TestRunner implements AutoCloseable {
   private final Set<TestProcess> running = ConcurrentHashMap.newKeySet();
   private final Reports reports;
 
-  private final Map<String, Baseline> baselines;
   private final Map<String, String> withoutCaches = ResultCache.variables(System.getenv());
   private final long earlierFailures = IN_DIRECTORY.failures();
   private volatile boolean hasSeenStrayFailure;
-
-  /** The cases that needed a rerun before the faults, so that another one says nothing. */
-  private final Set<String> flaky = ConcurrentHashMap.newKeySet();
 
   private volatile Supplier<List<Outage>> outages = List::of;
   private volatile boolean mayHaveReachedNode;
@@ -63,8 +57,7 @@ final class TestRunner implements AutoCloseable {
   private final long seed;
   private final String timeout;
   private final long timeoutMillis;
-  private final TestResult.Leniency leniency;
-  private final TestSights sights = new TestSights();
+  private final CommandJudge judge;
 
   /** Guarded by this object. */
   private final List<SdkFiles> followed = new ArrayList<>();
@@ -82,14 +75,7 @@ final class TestRunner implements AutoCloseable {
     this.seed = seed;
     this.timeout = options.getOrDefault(TestPlan.TIMEOUT, TestPlan.DEFAULT_TIMEOUT);
     this.timeoutMillis = millis(TestPlan.TIMEOUT, timeout);
-    this.baselines = host.baselines();
-    this.leniency =
-        new TestResult.Leniency(
-            Optional.ofNullable(options.get(TestPlan.TOLERATE)).map(Pattern::compile),
-            Optional.ofNullable(options.get(TestPlan.FRAGILE))
-                .map(pattern -> Pattern.compile(pattern).asMatchPredicate())
-                .orElse(_ -> false),
-            options.containsKey(TestsWorkload.BACK_WITHIN));
+    this.judge = new CommandJudge(options, host.baselines(), plan.template().isEmpty());
   }
 
   /** Adds what the runs have shown besides their results to the evidence. */
@@ -97,7 +83,7 @@ final class TestRunner implements AutoCloseable {
     if (reports.areInDirectory()) {
       log.add(new Course.SharedReports(nanos));
     }
-    sights.report(nanos, log);
+    judge.sights.report(nanos, log);
     recorder.quotes().forEach(log::add);
   }
 
@@ -226,24 +212,17 @@ final class TestRunner implements AutoCloseable {
           new TestResult.Ended(
               code.getAsInt(),
               output,
-              withoutFlakes(Reruns.fold(cases, baseline(command)), phase),
+              cases,
               here.wasAlone() || !host.mixesClients() ? traffic : traffic.mixed(),
               outages.get(),
               fromMillis,
               System.currentTimeMillis());
-      TestResult result = judge(ended, process.output().isCut(), command, phase);
-      return result.end() == TestEnd.PASSED
-          ? passed(result, ended, command, phase, wasAlone)
-          : result;
+      return judge.judge(command.name(), phase, ended, process.output().isCut(), wasAlone);
     }
   }
 
-  private Baseline baseline(Command command) {
-    return baselines.getOrDefault(command.name(), Baseline.NONE);
-  }
-
   private boolean hasFailedReport(Command command, long fromMillis) {
-    return Reruns.fold(reports.inDirectory(command.words(), fromMillis), baseline(command)).stream()
+    return Reruns.fold(reports.inDirectory(command.words(), fromMillis), judge.baseline(command.name())).stream()
         .anyMatch(each -> each.hasFailed() && !each.passedLater());
   }
 
@@ -251,7 +230,7 @@ final class TestRunner implements AutoCloseable {
   private TestResult hung(Command command, Phase phase, Traffic traffic, List<String> output) {
     String detail = "killed after " + timeout;
     if (phase != Phase.DURING
-        || !leniency.allowsOutages()
+        || !judge.leniency.allowsOutages()
         || !traffic.hasFallenSilent(outages.get(), System.currentTimeMillis())) {
       return new TestResult(TestEnd.HUNG, detail, output);
     }
@@ -260,76 +239,6 @@ final class TestRunner implements AutoCloseable {
             + ", and had long had no connection to any node"
             + "; a client in its own process may have given up during the fault");
     return new TestResult(TestEnd.CANCELLED, detail, output);
-  }
-
-  private List<TestCase> withoutFlakes(List<TestCase> cases, Phase phase) {
-    if (phase == Phase.BEFORE) {
-      cases.stream().filter(TestCase::passedLater).map(TestCase::name).forEach(flaky::add);
-    }
-    return cases.stream()
-        .map(
-            it ->
-                it.passedLater() && flaky.contains(it.name())
-                    ? TestCase.of(it.name(), TestCase.Status.PASSED)
-                    : it)
-        .toList();
-  }
-
-  private TestResult judge(TestResult.Ended ended, boolean isCut, Command command, Phase phase) {
-    TestResult result = TestResult.of(ended, leniency, baseline(command));
-    boolean isExcused = result.end() == TestEnd.TOLERATED || result.end() == TestEnd.UNREACHABLE;
-    if (isCut && isExcused && TapReport.lacksFirstResult(ended.output())) {
-      result =
-          new TestResult(
-              TestEnd.UNCLEAR,
-              "the start of its report was dropped; write it to a .tap file",
-              result.output());
-    }
-    sights.ran(ended);
-    if (phase != Phase.BEFORE) {
-      sights.judged(result, ended.cases().size() < baseline(command).passedCases().size());
-    }
-    // Nodes that are ready may still answer that they have no leader, so this is tried again.
-    boolean mayBeEarly =
-        phase != Phase.DURING
-            && result.end() == TestEnd.FAILED
-            && plan.template().isEmpty()
-            && ended.cases().stream()
-                .noneMatch(each -> each.status() == TestCase.Status.FAILED_CHECK)
-            && Clue.last(ListedSource.without(result.output())) == Clue.NO_ANSWER;
-    TestEnd early =
-        result.failures().stream().anyMatch(TestResult.Failure::wasAnswered)
-            ? TestEnd.UNCONFIRMED
-            : TestEnd.UNCLEAR;
-    return mayBeEarly
-        ? new TestResult(early, result.detail(), result.output(), List.of(), result.quote())
-        : result;
-  }
-
-  /** A pass counts only if the command has done what it does without faults. */
-  private TestResult passed(
-      TestResult result, TestResult.Ended run, Command command, Phase phase, boolean wasAlone) {
-    Baseline baseline = baseline(command);
-    Optional<String> skipped =
-        names(run.cases(), TestCase.Status.SKIPPED)
-            .filter(name -> phase == Phase.AFTER && baseline.passedCases().contains(name))
-            .findFirst();
-    if (skipped.isPresent()) {
-      return new TestResult(TestEnd.SKIPPED, skipped.get() + ", which had passed", result.output());
-    }
-    Optional<String> idleness = baseline.idleness(run, phase == Phase.DURING, wasAlone);
-    if (idleness.isPresent()) {
-      return new TestResult(TestEnd.IDLE, idleness.get(), result.output());
-    }
-    // A search may leave out the pass before the faults, and then the one after them must do.
-    if (phase != Phase.DURING || run.outages().isEmpty()) {
-      baselines.computeIfAbsent(command.name(), _ -> new Baseline(run.cases(), run.traffic()));
-    }
-    return result;
-  }
-
-  private static Stream<String> names(List<TestCase> cases, TestCase.Status status) {
-    return cases.stream().filter(each -> each.status() == status).map(TestCase::name);
   }
 
   private TestProcess start(List<String> command, Map<String, String> given) throws IOException {

@@ -74,15 +74,17 @@ final class TestSights {
     }
   }
 
+  synchronized Map<String, Integer> failedCases() {
+    return new TreeMap<>(failedCases);
+  }
+
+  synchronized List<Course.TestFailure> failures() {
+    return List.copyOf(failures.values());
+  }
+
   synchronized void report(long nanos, EvidenceLog log) {
     failedCases.forEach((name, runs) -> log.add(new Course.FailedCase(nanos, name, runs)));
-    failures
-        .values()
-        .forEach(
-            it ->
-                log.add(
-                    new Course.TestFailure(
-                        nanos, it.name(), it.quote(), it.wasAnswered(), it.runs())));
+    failures().forEach(log::add);
     log.add(
         new Course.TestReach(
             nanos, List.copyOf(contacted), List.copyOf(skipped), startsContainers));

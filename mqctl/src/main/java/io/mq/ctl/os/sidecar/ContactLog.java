@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SequencedSet;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,13 +38,23 @@ public final class ContactLog {
   private final SequencedSet<Flow> open = new LinkedHashSet<>();
   private final Deque<Contact> served = new ArrayDeque<>();
   private final Deque<Contact> lost = new ArrayDeque<>();
+  private final LongSupplier clock;
   private long forgottenMillis;
+
+  public ContactLog() {
+    this(System::currentTimeMillis);
+  }
+
+  /** Takes its times from a clock of milliseconds. */
+  public ContactLog(LongSupplier clock) {
+    this.clock = clock;
+  }
 
   /** A contact that is being followed. What happens after its end is ignored. */
   public final class Flow {
 
     private final String node;
-    private final long openedMillis = System.currentTimeMillis();
+    private final long openedMillis = clock.getAsLong();
     private boolean isAccepted;
     private long firstAnswerMillis;
     private long lastAnswerMillis;
@@ -70,7 +81,7 @@ public final class ContactLog {
     /** Notes data of the test. */
     public void asked() {
       synchronized (ContactLog.this) {
-        askedMillis = askedMillis == 0 ? System.currentTimeMillis() : askedMillis;
+        askedMillis = askedMillis == 0 ? clock.getAsLong() : askedMillis;
       }
     }
 
@@ -97,7 +108,7 @@ public final class ContactLog {
         } else if (request.isPresent()) {
           answer = HttpAnswer.begunBy(data.get(), method);
           if (answer.isPresent()) {
-            note(System.currentTimeMillis(), request.getAsInt());
+            note(clock.getAsLong(), request.getAsInt());
             request = OptionalInt.empty();
           }
         }
@@ -120,7 +131,7 @@ public final class ContactLog {
             && closedMillis - askedMillis >= Contact.GOODBYE_MILLIS) {
           return; // The test has waited for this, and has given up.
         }
-        lastAnswerMillis = System.currentTimeMillis();
+        lastAnswerMillis = clock.getAsLong();
         firstAnswerMillis = firstAnswerMillis == 0 ? lastAnswerMillis : firstAnswerMillis;
         askedMillis = 0;
       }
@@ -132,7 +143,7 @@ public final class ContactLog {
      */
     public void closedByTest() {
       synchronized (ContactLog.this) {
-        closedMillis = closedMillis == 0 ? System.currentTimeMillis() : closedMillis;
+        closedMillis = closedMillis == 0 ? clock.getAsLong() : closedMillis;
       }
     }
 
@@ -153,7 +164,7 @@ public final class ContactLog {
           firstAnswerMillis,
           lastAnswerMillis,
           askedMillis,
-          isClosed ? closedMillis : System.currentTimeMillis(),
+          isClosed ? closedMillis : clock.getAsLong(),
           isClosed ? Contact.End.BY_TEST : how,
           List.copyOf(exchanges),
           route);

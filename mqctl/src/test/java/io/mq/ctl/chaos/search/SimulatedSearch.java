@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -54,7 +55,7 @@ final class SimulatedSearch {
   private final Options options;
   private final Random random;
   private Lanes.Capacity capacity = new Lanes.Capacity(8, false);
-  private UnaryOperator<Result> distortion = UnaryOperator.identity();
+  private BiFunction<Task.Script, Result, Result> distortion = (_, result) -> result;
   private final Set<Heuristic> heuristics = EnumSet.allOf(Heuristic.class);
   private Loop loop;
   private long now;
@@ -95,6 +96,11 @@ final class SimulatedSearch {
 
   /** Changes each result before the loop gets it. */
   SimulatedSearch distorting(UnaryOperator<Result> change) {
+    return rewriting((_, result) -> change.apply(result));
+  }
+
+  /** Does the same, knowing what was run. */
+  SimulatedSearch rewriting(BiFunction<Task.Script, Result, Result> change) {
     distortion = change;
     return this;
   }
@@ -171,7 +177,7 @@ final class SimulatedSearch {
     // Half of a run is waiting, which a busy machine does not make longer.
     long slowed =
         Math.round(millis * (1 + Math.max(1, load(count))) / 2 * random.nextDouble(0.9, 1.1));
-    return new Running(job, result.map(distortion), slowed, now + slowed);
+    return new Running(job, result.map(it -> distortion.apply(job.task().run().orElseThrow(), it)), slowed, now + slowed);
   }
 
   private long warmUpMillis() {

@@ -1,0 +1,136 @@
+package io.mq.ctl.chaos.tests;
+
+import io.mq.ctl.chaos.workload.TestEnd;
+import io.mq.ctl.chaos.workload.TestsWorkload;
+import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Judges the commands of one chaos run, each by what it did without faults. It has no clock, file
+ * or process, so generated systems can feed it. Thread-safe.
+ */
+final class CommandJudge {
+
+  final TestSights sights = new TestSights();
+  final TestResult.Leniency leniency;
+
+  private final Map<String, Baseline> baselines;
+  private final boolean isRepeatable;
+
+  /** The cases that needed a rerun before the faults, so that another one says nothing. */
+  private final Set<String> flaky = ConcurrentHashMap.newKeySet();
+
+  /**
+   * Creates a judge.
+   *
+   * @param baselines see {@link TestHost#baselines}
+   * @param isRepeatable false for the commands of a template, which run once after the faults
+   */
+  CommandJudge(Map<String, String> options, Map<String, Baseline> baselines, boolean isRepeatable) {
+    this.baselines = baselines;
+    this.isRepeatable = isRepeatable;
+    this.leniency =
+        new TestResult.Leniency(
+            Optional.ofNullable(options.get(TestPlan.TOLERATE)).map(Pattern::compile),
+            Optional.ofNullable(options.get(TestPlan.FRAGILE))
+                .map(pattern -> Pattern.compile(pattern).asMatchPredicate())
+                .orElse(_ -> false),
+            options.containsKey(TestsWorkload.BACK_WITHIN));
+  }
+
+  Baseline baseline(String command) {
+    return baselines.getOrDefault(command, Baseline.NONE);
+  }
+
+  /**
+   * Judges a command that has ended by itself.
+   *
+   * @param isCut whether the start of its output was dropped
+   * @param wasAlone whether no other command ran beside it, so that its reports were read
+   */
+  TestResult judge(
+      String command, Phase phase, TestResult.Ended run, boolean isCut, boolean wasAlone) {
+    TestResult.Ended folded =
+        run.with(withoutFlakes(Reruns.fold(run.cases(), baseline(command)), phase));
+    TestResult result = judge(folded, isCut, command, phase);
+    return result.end() == TestEnd.PASSED
+        ? passed(result, folded, command, phase, wasAlone)
+        : result;
+  }
+
+  private List<TestCase> withoutFlakes(List<TestCase> cases, Phase phase) {
+    if (phase == Phase.BEFORE) {
+      cases.stream().filter(TestCase::passedLater).map(TestCase::name).forEach(flaky::add);
+    }
+    return cases.stream()
+        .map(
+            it ->
+                it.passedLater() && flaky.contains(it.name())
+                    ? TestCase.of(it.name(), TestCase.Status.PASSED)
+                    : it)
+        .toList();
+  }
+
+  private TestResult judge(TestResult.Ended ended, boolean isCut, String command, Phase phase) {
+    TestResult result = TestResult.of(ended, leniency, baseline(command));
+    boolean isExcused = result.end() == TestEnd.TOLERATED || result.end() == TestEnd.UNREACHABLE;
+    if (isCut && isExcused && TapReport.lacksFirstResult(ended.output())) {
+      result =
+          new TestResult(
+              TestEnd.UNCLEAR,
+              "the start of its report was dropped; write it to a .tap file",
+              result.output());
+    }
+    sights.ran(ended);
+    if (phase != Phase.BEFORE) {
+      sights.judged(result, ended.cases().size() < baseline(command).passedCases().size());
+    }
+    // Nodes that are ready may still answer that they have no leader, so this is tried again.
+    boolean mayBeEarly =
+        phase != Phase.DURING
+            && result.end() == TestEnd.FAILED
+            && isRepeatable
+            && ended.cases().stream()
+                .noneMatch(each -> each.status() == TestCase.Status.FAILED_CHECK)
+            && Clue.last(ListedSource.without(result.output())) == Clue.NO_ANSWER;
+    TestEnd early =
+        result.failures().stream().anyMatch(TestResult.Failure::wasAnswered)
+            ? TestEnd.UNCONFIRMED
+            : TestEnd.UNCLEAR;
+    return mayBeEarly
+        ? new TestResult(early, result.detail(), result.output(), List.of(), result.quote())
+        : result;
+  }
+
+  /** A pass counts only if the command has done what it does without faults. */
+  private TestResult passed(
+      TestResult result, TestResult.Ended run, String command, Phase phase, boolean wasAlone) {
+    Baseline baseline = baseline(command);
+    Optional<String> skipped =
+        names(run.cases(), TestCase.Status.SKIPPED)
+            .filter(name -> phase == Phase.AFTER && baseline.passedCases().contains(name))
+            .findFirst();
+    if (skipped.isPresent()) {
+      return new TestResult(TestEnd.SKIPPED, skipped.get() + ", which had passed", result.output());
+    }
+    Optional<String> idleness = baseline.idleness(run, phase == Phase.DURING, wasAlone);
+    if (idleness.isPresent()) {
+      return new TestResult(TestEnd.IDLE, idleness.get(), result.output());
+    }
+    // A search may leave out the pass before the faults, and then the one after them must do.
+    if (phase != Phase.DURING || run.outages().isEmpty()) {
+      baselines.computeIfAbsent(command, _ -> new Baseline(run.cases(), run.traffic()));
+    }
+    return result;
+  }
+
+  private static Stream<String> names(List<TestCase> cases, TestCase.Status status) {
+    return cases.stream().filter(each -> each.status() == status).map(TestCase::name);
+  }
+}

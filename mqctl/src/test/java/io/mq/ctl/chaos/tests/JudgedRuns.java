@@ -1,0 +1,51 @@
+package io.mq.ctl.chaos.tests;
+
+import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.shops.SuiteRun;
+import io.mq.ctl.chaos.workload.TestEnd;
+import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
+import io.mq.ctl.os.sidecar.ContactLog;
+import java.io.StringReader;
+import java.util.List;
+import java.util.Map;
+import javax.xml.stream.XMLStreamException;
+
+/** Does for the run of a generated test what {@link TestRunner} does for a process. */
+public final class JudgedRuns {
+
+  private final CommandJudge judge;
+
+  public JudgedRuns(Map<String, String> options, Map<String, Baseline> baselines) {
+    judge = new CommandJudge(options, baselines, true);
+  }
+
+  public TestEnd judge(SuiteRun run, Phase phase, List<Outage> outages) {
+    ContactLog.Report report = run.contacts();
+    TestResult.Ended ended =
+        new TestResult.Ended(
+            run.exitCode(),
+            run.output,
+            run.report().map(xml -> cases(xml, run)).orElse(List.of()),
+            new Traffic(report.contacts(), Traffic.View.EXACT, report.usesOlder()),
+            outages,
+            run.fromMillis,
+            run.toMillis());
+    return judge.judge("test", phase, ended, false, true).end();
+  }
+
+  private static List<TestCase> cases(String xml, SuiteRun run) {
+    try {
+      return JunitReport.read(new StringReader(xml), run.fromMillis, run.toMillis());
+    } catch (XMLStreamException e) {
+      throw new AssertionError(xml, e);
+    }
+  }
+
+  public Map<String, Integer> failedCases() {
+    return judge.sights.failedCases();
+  }
+
+  public List<Course.TestFailure> failures() {
+    return judge.sights.failures();
+  }
+}
