@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -34,6 +35,10 @@ final class Fingerprint {
   private static final int ITERATIONS = 100_000;
   private static final int HASH_BITS = 128;
 
+  /** The input that was written, moved or deleted last, and when. */
+  record Change(Path path, Instant time) {}
+
+  private final Optional<Change> lastChange;
   private final Map<String, String> variables;
   private final Function<String, Inputs> withAssignments;
 
@@ -46,9 +51,31 @@ final class Fingerprint {
    * @param variables those that the programs mention, sorted by name
    * @param withAssignments returns the digests for a command that begins with this text
    */
-  Fingerprint(Map<String, String> variables, Function<String, Inputs> withAssignments) {
+  Fingerprint(
+      Map<String, String> variables,
+      Function<String, Inputs> withAssignments,
+      Optional<Change> lastChange) {
+    this.lastChange = lastChange;
     this.variables = variables;
     this.withAssignments = withAssignments;
+  }
+
+  /**
+   * Returns an input that has changed since a search last worked. No test of that search can have
+   * written it, so it counts whatever its name.
+   */
+  Optional<Path> changeSince(Path search) {
+    long workedMillis =
+        Math.max(
+            search.resolve(SearchFolder.STATE).toFile().lastModified(),
+            new RunFolder(search).report().toFile().lastModified());
+    return lastChange.filter(it -> it.time().toEpochMilli() > workedMillis).map(Change::path);
+  }
+
+  /** Returns a sentence that says why a search of the same command is not continued. */
+  String describeChange(Path search) {
+    return "Files have changed since %s%s, so the search starts again."
+        .formatted(search, changeSince(search).map(it -> ", such as " + it).orElse(""));
   }
 
   /** Returns the inputs as they are saved. */

@@ -11,13 +11,19 @@ import io.mq.ctl.cluster.config.Container;
 import io.mq.ctl.cluster.config.Fields;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,9 +37,9 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 
 /**
- * Digests of what a search depends on. Cells of an earlier call count only while it {@link
- * #matches}, since the user may have mended or broken the application in between. Only a {@link
- * Fingerprint} of them is saved.
+ * Digests of what a search depends on. Cells of an earlier call count only while they match, since
+ * the user may have mended or broken the application in between. Only a {@link Fingerprint} of them
+ * is saved.
  *
  * @param command of the options, and of the environment variables that the programs mention
  * @param files of the cluster with its images, and of the sizes and times of programs and settings
@@ -55,6 +61,9 @@ public record Inputs(String command, String files, Optional<String> contents) {
       Pattern.compile(
           "(.*[.])?(py|[cm]?[jt]sx?|go|java|kts?|scala|clj|rb|rs|c|cc|cpp|h|cs|php|exs?|erl|lua|pl"
               + "|sh|bash|bats|sql|ya?ml|toml|conf|cfg|ini|env|properties|jar|feature|hurl|Makefile)");
+
+  private static final Instant STARTED =
+      Instant.ofEpochMilli(ManagementFactory.getRuntimeMXBean().getStartTime());
 
   private static final Set<String> GENERATED =
       Set.of("node_modules", "__pycache__", "target", "build", "venv");
@@ -102,7 +111,8 @@ public record Inputs(String command, String files, Optional<String> contents) {
     }
     Map<String, String> variables = new TreeMap<>();
     ChaosLauncher.usedVariables(trial).forEach(name -> variables.put(name, System.getenv(name)));
-    return new Fingerprint(variables, assignments -> of(assignments, command, sources));
+    return new Fingerprint(
+        variables, assignments -> of(assignments, command, sources), sources.lastChange);
   }
 
   private static Inputs of(String assignments, List<Object> words, Sources sources) {
@@ -118,9 +128,11 @@ public record Inputs(String command, String files, Optional<String> contents) {
   /**
    * The first form holds in one folder, whatever the tests write there; the second in a new
    * checkout.
+   *
+   * @param isUntouched whether no file has changed since the other search last worked
    */
-  boolean matches(Inputs other) {
-    return (command.equals(other.command) && files.equals(other.files))
+  boolean matches(Inputs other, boolean isUntouched) {
+    return (isUntouched && command.equals(other.command) && files.equals(other.files))
         || (contents.isPresent() && contents.equals(other.contents));
   }
 
@@ -138,6 +150,11 @@ public record Inputs(String command, String files, Optional<String> contents) {
     final SortedSet<String> times = new TreeSet<>();
     final SortedSet<String> sums = new TreeSet<>();
     boolean isComplete = true;
+    Optional<Fingerprint.Change> lastChange = Optional.empty();
+
+    /** For each folder on the way to the current file, when the latest of its entries changed. */
+    private final Deque<Instant> newestEntries = new ArrayDeque<>();
+
     private final Path runs;
     private Path root;
     private int visits;
@@ -150,6 +167,7 @@ public record Inputs(String command, String files, Optional<String> contents) {
     void read(Path folder) throws IOException {
       root = folder;
       visits = 0;
+      newestEntries.clear();
       Files.walkFileTree(root, this);
       isComplete &= visits < MAX_VISITS;
     }
@@ -168,6 +186,37 @@ public record Inputs(String command, String files, Optional<String> contents) {
       }
     }
 
+    /** What this call has written, such as its JUnit file, is no change of the application. */
+    private void noteChange(Path file, Instant time) {
+      if (time.isBefore(STARTED) && lastChange.filter(it -> it.time().isAfter(time)).isEmpty()) {
+        lastChange = Optional.of(new Fingerprint.Change(file, time));
+      }
+    }
+
+    /** Returns when an entry was written or moved here, which keeps its time of modification. */
+    private Instant visitEntry(Path entry) {
+      Instant time;
+      try {
+        time = ((FileTime) Files.getAttribute(entry, "unix:ctime")).toInstant();
+      } catch (IOException e) {
+        time = Instant.EPOCH; // It is gone, or a link to nothing.
+      }
+      if (!newestEntries.isEmpty()) {
+        newestEntries.push(Collections.max(List.of(time, newestEntries.pop())));
+      }
+      return time;
+    }
+
+    /** A folder that is newer than all its entries has lost one. */
+    @Override
+    public FileVisitResult postVisitDirectory(Path folder, IOException problem) {
+      Instant changed = Instant.ofEpochMilli(folder.toFile().lastModified());
+      if (changed.isAfter(newestEntries.pop())) {
+        noteChange(folder, changed);
+      }
+      return FileVisitResult.CONTINUE;
+    }
+
     @Override
     public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
       String name = String.valueOf(folder.getFileName());
@@ -177,9 +226,12 @@ public record Inputs(String command, String files, Optional<String> contents) {
               || GENERATED.contains(name)
               || Files.exists(folder.resolve(SearchFolder.STATE))
               || Files.exists(folder.resolve("history.jsonl"));
-      return isOutput && !folder.equals(root)
-          ? FileVisitResult.SKIP_SUBTREE
-          : FileVisitResult.CONTINUE;
+      var _ = visitEntry(folder);
+      if (isOutput && !folder.equals(root)) {
+        return FileVisitResult.SKIP_SUBTREE;
+      }
+      newestEntries.push(Instant.EPOCH);
+      return FileVisitResult.CONTINUE;
     }
 
     @Override
@@ -191,9 +243,14 @@ public record Inputs(String command, String files, Optional<String> contents) {
       if (isSource) {
         times.add(file + " " + attributes.size() + " " + attributes.lastModifiedTime());
       }
+      Instant changed = visitEntry(file);
       if (Files.isRegularFile(file)
           && (isSource || !OUTPUT.matcher(file.getFileName().toString()).matches())) {
-        sum(file, file.toFile().length());
+        long size = file.toFile().length();
+        sum(file, size);
+        if (size > 0) { // A shell empties the file to which it sends the output of this call.
+          noteChange(file, changed);
+        }
       }
       return ++visits < MAX_VISITS ? FileVisitResult.CONTINUE : FileVisitResult.TERMINATE;
     }

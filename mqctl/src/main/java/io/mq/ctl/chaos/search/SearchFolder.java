@@ -94,14 +94,14 @@ final class SearchFolder implements Closeable {
       Path earlier = its.path();
       Inputs inputs =
           its.salt().map(fingerprint::salted).orElseGet(() -> fingerprint.unsalted(earlier));
-      if (!inputs.matches(its.inputs())) {
+      if (!inputs.matches(its.inputs(), fingerprint.changeSince(earlier).isEmpty())) {
         if (!inputs.command().equals(its.inputs().command())) {
           if (withOtherValues.isEmpty() && its.withoutValues().equals(withoutValues)) {
             withOtherValues = Optional.of(earlier);
           }
           continue;
         }
-        log.accept("Files have changed since " + earlier + ", so the search starts again.");
+        log.accept(fingerprint.describeChange(earlier));
         break;
       }
       Optional<FileChannel> lock = lock(earlier);

@@ -16,12 +16,14 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,7 +40,7 @@ class SearchFolderTest {
   private final List<String> said = new ArrayList<>();
 
   private SearchFolder open(Model model, Options options, Inputs inputs) throws IOException {
-    return open(model, options, new Fingerprint(Map.of(), _ -> inputs));
+    return open(model, options, new Fingerprint(Map.of(), _ -> inputs, Optional.empty()));
   }
 
   private SearchFolder open(Model model, Options options, Fingerprint inputs) throws IOException {
@@ -79,11 +81,39 @@ class SearchFolderTest {
     assertEquals(Saved.START, saved(model, options, INPUTS));
   }
 
+  @Test
+  void a_file_of_any_name_that_has_changed_since_the_last_call_starts_the_search_again()
+      throws IOException {
+    Model model = Stories.soundShop();
+    Options options = options("", "");
+    Saved begun = new SimulatedSearch(model, 1, options).call(1).saved();
+    Instant saved;
+    try (SearchFolder folder = open(model, options, INPUTS)) {
+      folder.save(begun);
+      saved = Files.getLastModifiedTime(folder.path().resolve(SearchFolder.STATE)).toInstant();
+    }
+    Function<Instant, Fingerprint> writtenAt =
+        time ->
+            new Fingerprint(
+                Map.of(),
+                _ -> new Inputs(INPUTS.command(), INPUTS.files(), Optional.of("other")),
+                Optional.of(new Fingerprint.Change(Path.of("settings.json"), time)));
+
+    try (SearchFolder folder = open(model, options, writtenAt.apply(saved.minusSeconds(1)))) {
+      assertEquals(begun, folder.saved(), "a test has written it");
+    }
+    try (SearchFolder folder = open(model, options, writtenAt.apply(saved.plusSeconds(1)))) {
+      assertEquals(Saved.START, folder.saved());
+      assertTrue(said.getLast().contains("such as settings.json"), said.toString());
+    }
+  }
+
   /** Its digest of the command is the text itself, so that a test sees where that is saved. */
   private static Fingerprint with(String mode, String pin) {
     return new Fingerprint(
         new TreeMap<>(Map.of("MODE", mode, "PIN", pin)),
-        assignments -> new Inputs(assignments, "files", Optional.of(assignments)));
+        assignments -> new Inputs(assignments, "files", Optional.of(assignments)),
+        Optional.empty());
   }
 
   @Test
