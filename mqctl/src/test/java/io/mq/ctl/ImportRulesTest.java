@@ -12,8 +12,8 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Cued;
+import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.faults.Cue;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart;
@@ -233,7 +233,7 @@ class ImportRulesTest {
                     Outage.class,
                     OutagePart.class,
                     Cued.class,
-                    Course.class,
+                    SeenFailure.class,
                     DiskError.class,
                     Trap.class,
                     StableText.class,

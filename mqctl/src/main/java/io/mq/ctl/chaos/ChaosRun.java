@@ -279,7 +279,9 @@ public final class ChaosRun {
       // Only the history tells whether some kinds of requests are still acknowledged.
       String problem =
           recovery.problem().replace(Recovery.NOT_SERVING, "it does not serve the workload");
-      run.log().accept(recovery.succeeded() ? "recovered" : "did not recover: " + problem);
+      String success =
+          run.trial().driver().tests().isPresent() ? "all nodes are ready" : "recovered";
+      run.log().accept(recovery.succeeded() ? success : "did not recover: " + problem);
       driver.finish(recovery);
     } catch (InterruptedException e) {
       noteInterrupt("interrupted after the faults were cleared");

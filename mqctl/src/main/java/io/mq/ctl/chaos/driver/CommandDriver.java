@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 /** Runs the user's own tests. */
 public final class CommandDriver implements Driver {
@@ -103,7 +104,16 @@ public final class CommandDriver implements Driver {
             : startMillis + TimeUnit.NANOSECONDS.toMillis(span.toNanos()),
         FaultCatalog.has(
                 kind.name(), Impact.RESTARTS, Impact.RESTARTS_OTHER_PROGRAMS, Impact.CLIENT_LINKS)
-            || kind.needs().contains(Need.PAUSE));
+            || kind.needs().contains(Need.PAUSE),
+        statusOf(kind));
+  }
+
+  private static int statusOf(FaultKind kind) {
+    return Stream.of(io.mq.ctl.chaos.faults.Outage.values())
+        .filter(it -> it.word().equals(kind.name()))
+        .flatMap(it -> it.status().stream())
+        .findFirst()
+        .orElse(0);
   }
 
   /** Commands cannot be aimed at one node, so the final test shows whether the system serves. */
@@ -124,7 +134,6 @@ public final class CommandDriver implements Driver {
               .orElseGet(run::convergeMillis));
     }
     tests.noteGaps();
-    tests.report(run.evidence());
     run.evidence()
         .add(new Course.Drain(run.clock().nanos(), 0, "")); // Tests leave nothing to read.
   }
@@ -158,6 +167,7 @@ public final class CommandDriver implements Driver {
   @Override
   public void close() throws IOException {
     tests.close();
+    tests.report(run.evidence());
     tests.keepLog(Files.createDirectories(run.folder().logs()));
   }
 }

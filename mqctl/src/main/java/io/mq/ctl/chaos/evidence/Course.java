@@ -59,14 +59,6 @@ public final class Course {
   public record FailedCase(long time, String name, int runs) implements Observation {}
 
   /**
-   * Why such a case failed in so many runs, unless its words say that it got no answer.
-   *
-   * @param wasAnswered whether each of its requests is known to have got a good answer
-   */
-  public record TestFailure(long time, String name, String quote, boolean wasAnswered, int runs)
-      implements Observation {}
-
-  /**
    * Why a run of the tests has failed, in its own words.
    *
    * @param op its number in the history

@@ -97,12 +97,13 @@ final class ClientTaps implements AutoCloseable {
     }
     ContactLog.Report report = client.log().since(sinceMillis);
     List<Contact> contacts = new ArrayList<>(report.contacts());
-    boolean isExact = report.isComplete() && client.taps().size() == 1 && !contacts.isEmpty();
+    boolean isExact = client.taps().size() == 1 && !contacts.isEmpty();
     client.taps().values().stream()
         .flatMap(Optional::stream)
         .forEach(tap -> contacts.addAll(tap.closures(sinceMillis)));
+    Traffic.View view = isExact ? Traffic.View.EXACT : Traffic.View.PARTIAL;
     return new Traffic(
-        contacts, isExact ? Traffic.View.EXACT : Traffic.View.PARTIAL, report.usesOlder());
+        contacts, report.isComplete() ? view : Traffic.View.CUT_OFF, report.usesOlder());
   }
 
   @Override

@@ -106,7 +106,7 @@ final class ClusterTests implements TestHost, AutoCloseable {
             report ->
                 new Traffic(
                     report.contacts(),
-                    report.isComplete() ? Traffic.View.EXACT : Traffic.View.PARTIAL,
+                    report.isComplete() ? Traffic.View.EXACT : Traffic.View.CUT_OFF,
                     report.usesOlder()))
         .orElse(Traffic.UNKNOWN);
   }

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Finds the dependencies of services in a run's traffic, and the services that tests reach. */
 final class Reach {
@@ -47,7 +48,8 @@ final class Reach {
                         .flatMap(Course.Talks::http)
                         .filter(it -> it.stream().noneMatch(talk -> talk.to().equals(node)))
                         .isPresent())
-            .toList());
+            .toList(),
+        Stream.concat(unreached.stream(), unproven.stream()).toList());
   }
 
   private static List<String> uncalled(List<String> nodes, Course.Talks talks) {

@@ -11,6 +11,7 @@ import io.mq.ctl.chaos.evidence.Evidence;
 import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.evidence.LogLine;
+import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.chaos.nemesis.Recovery;
@@ -133,7 +134,7 @@ final class Reading {
             evidence.all(Course.FailedCase.class).stream()
                 .collect(
                     Collectors.toMap(Course.FailedCase::name, Course.FailedCase::runs, Math::max)),
-            evidence.all(Course.TestFailure.class),
+            evidence.all(SeenFailure.class),
             keepFailing,
             evidence.last(Course.SharedReports.class).isPresent()),
         new Result.Sights(

@@ -1,14 +1,14 @@
 package io.mq.ctl.chaos.tests;
 
 import io.mq.ctl.os.sidecar.Contact;
-import io.mq.ctl.os.sidecar.Contact.Exchange;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What a command did when it passed without faults. Only what differs from this is evidence about a
@@ -19,18 +19,20 @@ public final class Baseline {
   /** Stands for a command that has not passed yet. */
   static final Baseline NONE = new Baseline(List.of(), Traffic.UNKNOWN);
 
-  /** Whether a fault is to blame for an HTTP error. */
-  enum Blame {
-    NO,
-    PERHAPS,
-    YES
-  }
-
   /** How many cases of each name have passed. */
   private final Map<String, Long> passed;
 
   private final long connections;
-  private final Map<Integer, List<Integer>> statusesByRoute;
+  private final long answers;
+  private final long slowestMillis;
+  private final Set<String> nodes;
+  private final Set<String> httpNodes;
+
+  /** The nodes that end connections by themselves, as those of HTTP/1.0 do after each answer. */
+  private final Set<String> closing;
+
+  private final boolean isCutOff;
+  private final List<HttpAnswers.Step> steps;
   private final List<List<Object>> losses;
 
   Baseline(List<TestCase> cases, Traffic traffic) {
@@ -39,8 +41,48 @@ public final class Baseline {
             .filter(each -> each.status() == TestCase.Status.PASSED)
             .collect(Collectors.groupingBy(TestCase::name, Collectors.counting()));
     connections = traffic.connections();
-    statusesByRoute = byRoute(HttpAnswers.exchanges(traffic, List.of()));
+    answers = traffic.contacts().stream().mapToLong(Contact::answers).sum();
+    slowestMillis = traffic.slowestMillis();
+    nodes = nodes(traffic, Contact::isAccepted);
+    httpNodes = nodes(traffic, it -> it.route() != 0);
+    closing = nodes(traffic, Contact::isEndedByNode);
+    isCutOff = traffic.view() == Traffic.View.CUT_OFF;
+    steps =
+        HttpAnswers.steps(traffic, List.of(), httpNodes, closing).stream()
+            .filter(it -> it.status() != HttpAnswers.LOST)
+            .toList();
     losses = traffic.contacts().stream().filter(Contact::isLost).map(Baseline::shape).toList();
+  }
+
+  private static Set<String> nodes(Traffic traffic, Predicate<Contact> test) {
+    return traffic.contacts().stream().filter(test).map(Contact::node).collect(Collectors.toSet());
+  }
+
+  Set<String> nodes() {
+    return nodes;
+  }
+
+  boolean speaksHttp(String node) {
+    return httpNodes.contains(node);
+  }
+
+  long slowestMillis() {
+    return slowestMillis;
+  }
+
+  boolean isCutOff() {
+    return isCutOff;
+  }
+
+  /** Compares the HTTP of a later run with its own; see {@link HttpAnswers}. */
+  HttpAnswers compare(Traffic traffic, List<Outage> outages, boolean mayStopEarly) {
+    return new HttpAnswers(
+        HttpAnswers.steps(traffic, outages, httpNodes, closing), steps, mayStopEarly);
+  }
+
+  /** Returns true if some contacts have brought as many answers as its own. */
+  boolean hasAllAnswers(Stream<Contact> contacts) {
+    return answers > 0 && contacts.mapToLong(Contact::answers).sum() >= answers;
   }
 
   Set<String> passedCases() {
@@ -63,9 +105,8 @@ public final class Baseline {
         traffic.mayHaveReachedNode()
             || (mayBeRefused && traffic.contacts().stream().anyMatch(Contact::isLost));
     boolean lacksReport = hasOwnReports && !passed.isEmpty() && run.cases().isEmpty();
-    // Unit tests may well come from a cache, as long as the others still make their connections.
     boolean doesLess = traffic.connections() < Math.max(1, connections) || lacksReport;
-    Optional<String> cached = ResultCache.adviceFor(run.output()).filter(_ -> doesLess);
+    Optional<String> cached = ResultCache.adviceFor(run.output(), doesLess);
     if (cached.isPresent()) {
       return cached;
     }
@@ -74,39 +115,6 @@ public final class Baseline {
     }
     return Optional.of("unlike its first run, it left no report; " + ResultCache.ADVICE)
         .filter(_ -> lacksReport);
-  }
-
-  private static Map<Integer, List<Integer>> byRoute(List<Exchange> exchanges) {
-    return exchanges.stream()
-        .collect(
-            Collectors.groupingBy(
-                Exchange::route, Collectors.mapping(Exchange::status, Collectors.toList())));
-  }
-
-  /**
-   * Compares an error with those that the tests provoke on purpose. One route may give both kinds,
-   * so there the number and the order of its answers decide.
-   *
-   * @param run all exchanges of the run that has got the error
-   */
-  Blame blame(Exchange error, List<Exchange> run) {
-    List<Integer> usual = statusesByRoute.get(error.route());
-    if (usual == null) {
-      // The path may have a random word in it, which no route can leave out.
-      return statusesByRoute.values().stream().anyMatch(it -> it.contains(error.status()))
-          ? Blame.PERHAPS
-          : Blame.YES;
-    }
-    List<Integer> now = byRoute(run).get(error.route());
-    int expected = Collections.frequency(usual, error.status());
-    int got = Collections.frequency(now, error.status());
-    if (got > expected) {
-      return expected == usual.size() ? Blame.NO : Blame.YES;
-    }
-    boolean lacksGoodAnswer = now.size() - got < usual.size() - expected;
-    return lacksGoodAnswer && Collections.indexOfSubList(usual, now) != 0
-        ? Blame.PERHAPS
-        : Blame.NO;
   }
 
   /** Leaves out the contacts that get no answer without faults either, such as a long poll. */

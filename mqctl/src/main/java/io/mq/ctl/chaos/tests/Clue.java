@@ -5,8 +5,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What the words of a failed test suggest. They never decide by themselves: where the connections
- * leave two readings, a verdict needs words that do not contradict it.
+ * What the words of a failed test suggest. They never convict, and never excuse a test that was not
+ * seen to lose a connection.
  */
 enum Clue {
   NO_ANSWER,
@@ -30,8 +30,6 @@ enum Clue {
   private static final String FAILED_CHECK =
       "assertion|\\bassert\\b|\\bexpected\\b|\\bwant\\b|mismatch|not equal";
 
-  private static final Pattern TIMEOUT = Pattern.compile("(?i)timed out|timeout|deadline");
-
   private static final Pattern ANY = Pattern.compile("(?i)(" + SILENCE + ")|" + FAILED_CHECK);
 
   /**
@@ -39,15 +37,6 @@ enum Clue {
    */
   static Clue last(List<String> lines) {
     return all(TestResult.last(lines, TestResult.LAST_LINES)).reduce(NONE, (_, later) -> later);
-  }
-
-  /** Returns true if the last clue is a timeout, which may also be that of a wait for a result. */
-  static boolean isTimeout(List<String> lines) {
-    return lines.stream()
-        .flatMap(line -> ANY.matcher(line).results())
-        .reduce((_, later) -> later)
-        .filter(found -> TIMEOUT.matcher(found.group()).find())
-        .isPresent();
   }
 
   /** Returns true if any line mentions a failed check. */

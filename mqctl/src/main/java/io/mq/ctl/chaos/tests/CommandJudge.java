@@ -1,5 +1,8 @@
 package io.mq.ctl.chaos.tests;
 
+import io.mq.ctl.chaos.evidence.SeenFailure.Absence;
+import io.mq.ctl.chaos.evidence.SeenFailure.Sign;
+import io.mq.ctl.chaos.tests.TestResult.Failure;
 import io.mq.ctl.chaos.workload.TestEnd;
 import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
@@ -17,6 +20,9 @@ import java.util.stream.Stream;
  */
 final class CommandJudge {
 
+  /** A pass that has polled for so much longer than usual began before the system was back. */
+  private static final long LATE_MILLIS = 1_000;
+
   final TestSights sights = new TestSights();
   final TestResult.Leniency leniency;
 
@@ -24,7 +30,7 @@ final class CommandJudge {
   private final boolean isRepeatable;
 
   /** The cases that needed a rerun before the faults, so that another one says nothing. */
-  private final Set<String> flaky = ConcurrentHashMap.newKeySet();
+  private final Set<List<Object>> flaky = ConcurrentHashMap.newKeySet();
 
   /**
    * Creates a judge.
@@ -66,45 +72,53 @@ final class CommandJudge {
 
   private List<TestCase> withoutFlakes(List<TestCase> cases, Phase phase) {
     if (phase == Phase.BEFORE) {
-      cases.stream().filter(TestCase::passedLater).map(TestCase::name).forEach(flaky::add);
+      cases.stream().filter(TestCase::passedLater).forEach(it -> flaky.add(kind(it)));
     }
     return cases.stream()
         .map(
             it ->
-                it.passedLater() && flaky.contains(it.name())
+                it.passedLater() && flaky.contains(kind(it))
                     ? TestCase.of(it.name(), TestCase.Status.PASSED)
                     : it)
         .toList();
   }
 
+  private static List<Object> kind(TestCase attempt) {
+    return List.of(attempt.name(), attempt.status());
+  }
+
   private TestResult judge(TestResult.Ended ended, boolean isCut, String command, Phase phase) {
     TestResult result = TestResult.of(ended, leniency, baseline(command));
     boolean isExcused = result.end() == TestEnd.TOLERATED || result.end() == TestEnd.UNREACHABLE;
+    List<Failure> failures = result.failures();
     if (isCut && isExcused && TapReport.lacksFirstResult(ended.output())) {
-      result =
-          new TestResult(
-              TestEnd.UNCLEAR,
-              "the start of its report was dropped; write it to a .tap file",
-              result.output());
+      String detail = "the start of its report was dropped; write it to a .tap file";
+      failures = List.of(new Failure("", detail, Sign.CUT_OFF, Absence.NONE, false));
+      result = new TestResult(TestEnd.UNCLEAR, detail, result.output());
     }
     sights.ran(ended);
-    if (phase != Phase.BEFORE) {
-      sights.judged(result, ended.cases().size() < baseline(command).passedCases().size());
-    }
+    boolean isLate =
+        sights.hasOpenWaits()
+            && (result.end() != TestEnd.PASSED
+                || baseline(command).compare(ended.traffic(), ended.outages(), false).delayMillis()
+                    >= LATE_MILLIS);
+    sights.judged(
+        failures.stream()
+            .map(it -> phase == Phase.BEFORE ? it.as(Sign.BEFORE_FAULTS) : it)
+            .toList(),
+        ended.cases().size() < baseline(command).passedCases().size(),
+        isLate);
     // Nodes that are ready may still answer that they have no leader, so this is tried again.
     boolean mayBeEarly =
         phase != Phase.DURING
             && result.end() == TestEnd.FAILED
             && isRepeatable
-            && ended.cases().stream()
-                .noneMatch(each -> each.status() == TestCase.Status.FAILED_CHECK)
-            && Clue.last(ListedSource.without(result.output())) == Clue.NO_ANSWER;
-    TestEnd early =
-        result.failures().stream().anyMatch(TestResult.Failure::wasAnswered)
-            ? TestEnd.UNCONFIRMED
-            : TestEnd.UNCLEAR;
+            && (failures.stream().allMatch(Failure::mayBeEarly)
+                || (phase == Phase.BEFORE
+                    && Clue.last(ListedSource.without(result.output())) == Clue.NO_ANSWER));
     return mayBeEarly
-        ? new TestResult(early, result.detail(), result.output(), List.of(), result.quote())
+        ? new TestResult(
+            TestEnd.UNCONFIRMED, result.detail(), result.output(), failures, result.quote())
         : result;
   }
 

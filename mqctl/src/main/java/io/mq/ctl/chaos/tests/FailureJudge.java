@@ -35,6 +35,7 @@ final class FailureJudge {
   private final List<TestCase> cases;
   private final Window whole;
   private final boolean hasMetFault;
+  private final boolean hasAllAnswers;
   private final List<Loss> losses = new ArrayList<>();
 
   /** The loss that explains each case which has failed with an error. No two share one. */
@@ -44,10 +45,17 @@ final class FailureJudge {
    * Takes the evidence of one run.
    *
    * @param cases those that ran, in their order; a command without a report is one case
+   * @param hasAllAnswers whether it has got the answers of a pass in spite of its losses
    */
   FailureJudge(
-      List<TestCase> cases, Traffic traffic, List<Outage> outages, long fromMillis, long toMillis) {
+      List<TestCase> cases,
+      Traffic traffic,
+      List<Outage> outages,
+      long fromMillis,
+      long toMillis,
+      boolean hasAllAnswers) {
     this.cases = cases;
+    this.hasAllAnswers = hasAllAnswers;
     this.traffic = traffic;
     this.whole = new Window(fromMillis, fromMillis, toMillis);
     this.hasMetFault = outages.stream().anyMatch(outage -> outage.fromMillis() <= toMillis);
@@ -112,6 +120,10 @@ final class FailureJudge {
                     && contact.firstAnswerMillis() <= untilMillis);
   }
 
+  boolean hasLoss(int index) {
+    return losses.stream().anyMatch(loss -> loss.isIn(window(index)));
+  }
+
   /** Returns true if a node has answered after the last loss that a case can have met. */
   boolean endsWithAnswer(int index) {
     long endMillis = window(index).toMillis();
@@ -138,6 +150,9 @@ final class FailureJudge {
           }
         });
     if (earlier.isEmpty()) {
+      if (hasMetFault && traffic.view() == View.CUT_OFF) {
+        return TestEnd.UNCLEAR;
+      }
       boolean mayHaveMissedLoss =
           hasMetFault && (traffic.view() == View.PARTIAL || traffic.view() == View.NONE);
       return mayHaveMissedLoss && clue == Clue.NO_ANSWER ? TestEnd.UNCLEAR : TestEnd.FAILED;
@@ -154,17 +169,22 @@ final class FailureJudge {
     Window window = window(index);
     List<Loss> own = new ArrayList<>(earlier);
     own.removeIf(loss -> !loss.isIn(window));
+    if (hasAllAnswers && (clue != Clue.NO_ANSWER || traffic.view() == View.EXACT)) {
+      return TestEnd.FAILED;
+    }
     if (clue == Clue.NO_ANSWER) {
       return cases.size() > 1 && claims.containsKey(index) ? TestEnd.UNREACHABLE : TestEnd.UNCLEAR;
     }
-    if (cases.get(index).status() == Status.FAILED_CHECK) {
+    boolean isCheck = cases.get(index).status() == Status.FAILED_CHECK;
+    if (isCheck) {
       claims.values().forEach(own::remove);
     }
+    // Words that name no lost connection prove nothing, since they may be in any language.
     boolean isAnswerItsOwn =
-        own.isEmpty() || wasAnswered(own.getLast().toMillis(), window.earliestEndMillis());
-    return isAnswerItsOwn && (!isShared() || clue == Clue.WRONG_ANSWER)
-        ? TestEnd.FAILED
-        : TestEnd.UNCLEAR;
+        own.isEmpty()
+            ? isCheck || !isShared()
+            : isCheck && wasAnswered(own.getLast().toMillis(), window.earliestEndMillis());
+    return isAnswerItsOwn ? TestEnd.FAILED : TestEnd.UNCLEAR;
   }
 
   /** The case may still have got a wrong answer before the loss, or have shown it only later. */

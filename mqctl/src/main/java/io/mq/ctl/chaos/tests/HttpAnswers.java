@@ -1,123 +1,333 @@
 package io.mq.ctl.chaos.tests;
 
-import io.mq.ctl.chaos.tests.TestCase.Window;
 import io.mq.ctl.os.sidecar.Contact;
 import io.mq.ctl.os.sidecar.Contact.Exchange;
 import java.net.HttpURLConnection;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** What the answers that a failed case got over plain HTTP say about its failure. */
-enum HttpAnswers {
-  /** A fault has kept a server from serving a request, and the case got no better answer. */
-  ERROR,
-  /** The case got such an error, but it may be one that the tests also get without faults. */
-  DOUBTFUL,
-  /** The case asked the same thing several times, and gave up sooner than a system may recover. */
-  GAVE_UP,
-  /** The case asked the same thing for long after the faults, and got good answers. */
-  WAITED,
-  /** Each request got a good answer, so the case has failed on what the answers said. */
-  GOOD,
-  /** Nothing, as for TLS and other protocols. */
-  UNKNOWN;
+/**
+ * The plain HTTP of one run of a command, compared with that of its pass without faults. Only the
+ * differences say anything: new errors, and requests that were repeated more often.
+ */
+final class HttpAnswers {
 
-  private static final int MIN_POLLS = 3;
-  private static final long PATIENT_MILLIS = 5_000;
+  /** The status of a request that got no answer, or of a connection that was lost before one. */
+  static final int LOST = -1;
+
+  /** The status of an answer that was still coming when the test left, such as an event stream. */
+  private static final int UNFINISHED = -2;
 
   private static final int TOO_MANY_REQUESTS = 429;
 
-  /** The status of an answer that was still coming when the test left, such as an event stream. */
-  private static final int UNFINISHED = -1;
+  /** Stands for all routes that only one of the two runs has, such as those with a random word. */
+  private static final int OTHER = 0;
 
-  static HttpAnswers of(Traffic traffic, List<Outage> outages, Window window, Baseline baseline) {
-    List<Exchange> run = exchanges(traffic, outages);
-    List<Exchange> own =
-        run.stream()
-            .filter(
+  /** A request and its end; see {@link Exchange}. The request is 0 if none was seen. */
+  record Step(long millis, String node, int request, int route, int status, int answer) {}
+
+  /** A request that was repeated to the end, while its answer brought no news. */
+  record Wait(long fromMillis, long toMillis) {}
+
+  /** The new errors, and the losses, that the test did not make up for. Any may have failed it. */
+  final List<Step> setbacks = new ArrayList<>();
+
+  /** Those that it may have expected, or made up for. */
+  final List<Step> doubtful = new ArrayList<>();
+
+  /** The other answers, in their order. */
+  private final List<Step> good = new ArrayList<>();
+
+  private final List<Step> steps;
+  private final List<Step> usual;
+  private final Set<Integer> sharedRequests;
+  private final Set<Integer> sharedRoutes;
+  private final Map<Integer, Integer> usualRepeats = new HashMap<>();
+  private final boolean isComplete;
+  private final boolean hasSkippedNothing;
+
+  /**
+   * Compares two runs.
+   *
+   * @param mayStopEarly whether the command is one case, which ends at its first failure
+   */
+  HttpAnswers(List<Step> steps, List<Step> usual, boolean mayStopEarly) {
+    this.steps = steps;
+    this.usual = usual;
+    sharedRequests = shared(Step::request);
+    sharedRoutes = shared(Step::route);
+    repeats(usual)
+        .forEach(same -> usualRepeats.merge(route(same.getFirst()), same.size(), Math::max));
+    List<Integer> errors = sortAnswers();
+    List<Integer> done = kinds(withoutPolls(good));
+    List<Integer> due = kinds(usual);
+    Map<Integer, List<Integer>> doneByKind = group(done, it -> it);
+    isComplete =
+        group(due, it -> it).entrySet().stream()
+            .allMatch(
                 it ->
-                    it.answeredMillis() >= window.fromMillis()
-                        && it.answeredMillis() <= window.toMillis())
-            .toList();
-    Map<Integer, Exchange> last = new HashMap<>();
-    own.forEach(it -> last.put(it.request(), it));
-    List<Baseline.Blame> errors =
-        last.values().stream()
-            .filter(it -> isError(it.status()))
-            .map(it -> new Exchange(0, 0, it.route(), it.status()))
-            .distinct()
-            .map(it -> baseline.blame(it, run))
-            .toList();
-    if (errors.contains(Baseline.Blame.YES)) {
-      return ERROR;
+                    doneByKind.getOrDefault(it.getKey(), List.of()).size() >= it.getValue().size());
+    // Within a series of like requests, it cannot be seen whether one is missing.
+    hasSkippedNothing =
+        isComplete
+            || (mayStopEarly
+                && isStart(done, due)
+                && !done.isEmpty()
+                && !due.get(done.size()).equals(done.getLast()));
+    for (int i = 0; i < errors.size(); i++) {
+      weigh(steps.get(errors.get(i)), errors.get(i) - i);
     }
-    if (errors.contains(Baseline.Blame.PERHAPS)) {
-      return DOUBTFUL;
-    }
-    return polling(own, outages).orElse(!own.isEmpty() && areAllAnswered(traffic) ? GOOD : UNKNOWN);
   }
 
-  static boolean areAllAnswered(Traffic traffic) {
-    return traffic.view() == Traffic.View.EXACT
-        && traffic.contacts().stream()
-            .noneMatch(
-                it ->
-                    it.isLost()
-                        || it.exchanges().isEmpty()
-                        || (it.askedMillis() != 0 && it.isEndedByNode()));
-  }
-
-  /** Says how patient a case was that ended with the same request again and again. */
-  private static Optional<HttpAnswers> polling(List<Exchange> own, List<Outage> outages) {
-    List<Exchange> polls =
-        own.reversed().stream().takeWhile(it -> it.request() == own.getLast().request()).toList();
-    if (polls.size() < MIN_POLLS) {
-      return Optional.empty();
+  /** Leaves out the repeats of a request beyond those of the pass without faults. */
+  private List<Step> withoutPolls(List<Step> some) {
+    Map<Integer, Integer> times = new HashMap<>();
+    List<Step> kept = new ArrayList<>();
+    for (Step step : some) {
+      int time = times.merge(step.request(), 1, Integer::sum);
+      if (time == 1 || time <= usualRepeats(step)) {
+        kept.add(step);
+      }
     }
-    long endMillis = polls.getFirst().answeredMillis();
-    boolean isPatient =
-        endMillis - polls.getLast().answeredMillis() >= PATIENT_MILLIS
-            && outages.stream().noneMatch(it -> it.overlaps(endMillis, endMillis));
-    return Optional.of(isPatient ? WAITED : GAVE_UP);
+    return kept;
   }
 
-  /** Returns the exchanges of a run in the order of their answers. */
-  static List<Exchange> exchanges(Traffic traffic, List<Outage> outages) {
-    return traffic.contacts().stream()
-        .flatMap(
-            contact ->
-                contact.exchanges().stream()
-                    .map(
-                        it ->
-                            new Exchange(
-                                it.answeredMillis(),
-                                it.request(),
-                                it.route(),
-                                status(it, contact, outages))))
-        .sorted(Comparator.comparingLong(Exchange::answeredMillis))
-        .toList();
+  /**
+   * Returns the steps of a run in their order.
+   *
+   * @param httpNodes the nodes that are known to speak HTTP
+   * @param closing the nodes that also end connections without faults
+   */
+  static List<Step> steps(
+      Traffic traffic, List<Outage> outages, Set<String> httpNodes, Set<String> closing) {
+    List<Step> steps = new ArrayList<>();
+    for (Contact it : traffic.contacts()) {
+      boolean isHit = outages.stream().anyMatch(outage -> outage.touches(it));
+      for (Exchange each : it.exchanges()) {
+        steps.add(
+            new Step(
+                each.answeredMillis(),
+                it.node(),
+                each.request(),
+                each.route(),
+                status(each, it, isHit),
+                each.answer()));
+      }
+      boolean hasAsked = it.askedMillis() != 0;
+      // The next request on a connection that a node has closed never reaches the network.
+      boolean isClosed =
+          it.isEndedByNode()
+              && (hasAsked || it.exchanges().isEmpty() || (isHit && !closing.contains(it.node())));
+      if ((it.isLost() || isClosed) && (it.route() != 0 || httpNodes.contains(it.node()))) {
+        steps.add(
+            new Step(
+                it.endedMillis(), it.node(), hasAsked ? it.request() : 0, it.route(), LOST, 0));
+      }
+    }
+    steps.sort(Comparator.comparingLong(Step::millis));
+    return steps;
   }
 
   /** An empty answer is taken for a part of one only if a fault has hit its connection. */
-  private static int status(Exchange exchange, Contact contact, List<Outage> outages) {
-    boolean isPart =
-        exchange.status() == Exchange.CUT_SHORT
-            || (exchange.status() == Exchange.EMPTY
-                && outages.stream().anyMatch(outage -> outage.touches(contact)));
-    if (!isPart) {
-      return exchange.status();
+  private static int status(Exchange exchange, Contact contact, boolean isHit) {
+    if (exchange.status() == Exchange.CUT_SHORT || (exchange.status() == Exchange.EMPTY && isHit)) {
+      return contact.isEndedByNode() ? Exchange.CUT_SHORT : UNFINISHED;
     }
-    return contact.isEndedByNode() ? Exchange.CUT_SHORT : UNFINISHED;
+    return exchange.status();
   }
 
-  private static boolean isError(int status) {
-    return status == Exchange.CUT_SHORT
-        || status == UNFINISHED
+  private static boolean isOutage(int status) {
+    return status <= Exchange.CUT_SHORT
         || status == TOO_MANY_REQUESTS
         || (status >= HttpURLConnection.HTTP_INTERNAL_ERROR
             && status != HttpURLConnection.HTTP_NOT_IMPLEMENTED);
+  }
+
+  /** Tells new errors from those that the tests provoke on purpose, and returns their positions. */
+  private List<Integer> sortAnswers() {
+    Map<Integer, List<Integer>> before = statuses(usual);
+    Map<Integer, List<Integer>> now = statuses(steps);
+    Map<Integer, Integer> seen = new HashMap<>();
+    List<Integer> errors = new ArrayList<>();
+    for (int i = 0; i < steps.size(); i++) {
+      Step step = steps.get(i);
+      int position = seen.merge(kind(step), 1, Integer::sum);
+      // After an error, a 404 or the like may be about what the failed request did not create.
+      if (!isOutage(step.status())
+          && (errors.isEmpty() || step.status() < HttpURLConnection.HTTP_BAD_REQUEST)) {
+        good.add(step);
+        continue;
+      }
+      List<Integer> expected = before.getOrDefault(kind(step), List.of());
+      List<Integer> got = now.get(kind(step));
+      int allowed = Collections.frequency(expected, step.status());
+      int times = Collections.frequency(got, step.status());
+      boolean isInPlace =
+          allowed > 0
+              && (allowed == expected.size() || isStart(got.subList(0, position), expected));
+      if (step.status() == LOST || (!isInPlace && times > allowed)) {
+        errors.add(i);
+        continue;
+      }
+      good.add(step);
+      if (!isInPlace && got.size() - times < expected.size() - allowed) {
+        doubtful.add(step);
+      }
+    }
+    return errors;
+  }
+
+  /**
+   * Decides whether the test has made up for an error.
+   *
+   * @param next the position of the first good answer after it
+   */
+  private void weigh(Step error, int next) {
+    List<Step> earlier = good.subList(0, next);
+    List<Step> later = good.subList(next, good.size());
+    Predicate<Step> isSame = it -> it.request() == error.request();
+    if (!isOutage(error.status())) {
+      (setbacks.isEmpty() ? doubtful : setbacks).add(error);
+    } else if (error.request() == 0) {
+      weighRefusal(error, earlier, later);
+    } else if (later.stream().anyMatch(isSame)) {
+      if (!hasSkippedNothing) {
+        doubtful.add(error);
+      }
+    } else if (hasSkippedNothing
+        && earlier.stream().noneMatch(isSame)
+        && kinds(later).contains(kind(error))) {
+      doubtful.add(error); // A retry may have a new id.
+    } else if (setbacks.stream().filter(isSame).count() < usualRepeats(error)) {
+      setbacks.add(error); // The others are retries of one case.
+    }
+  }
+
+  /** Its request is not known. A test that retries goes on with the one that was due. */
+  private void weighRefusal(Step error, List<Step> earlier, List<Step> later) {
+    Optional<Step> next = later.stream().findFirst();
+    Optional<Step> due =
+        next.filter(it -> !earlier.isEmpty() && it.request() == earlier.getLast().request())
+            .or(() -> usual.stream().skip(withoutPolls(earlier).size()).findFirst());
+    if (next.isEmpty() || due.isEmpty() || kind(next.get()) != kind(due.get())) {
+      setbacks.add(error);
+    } else if (!hasSkippedNothing || !due.get().node().equals(error.node())) {
+      doubtful.add(error);
+    }
+  }
+
+  /** Returns the waits that the test has given up. */
+  List<Wait> waits() {
+    List<Wait> waits = new ArrayList<>();
+    for (List<Step> polls : repeats(good)) {
+      Step last = polls.getLast();
+      long same = polls.reversed().stream().takeWhile(it -> it.answer() == last.answer()).count();
+      // Answers with a time or an id in them always differ.
+      boolean isVolatile =
+          polls.size() > Math.max(2, usualRepeats(last))
+              && last.equals(good.getLast())
+              && polls.stream().map(Step::answer).distinct().count() == polls.size();
+      if (isVolatile || same > usualRepeats(last)) {
+        waits.add(new Wait(polls.getFirst().millis(), last.millis()));
+      }
+    }
+    return waits;
+  }
+
+  /** Returns for how much longer than without faults the test has repeated a request. */
+  long delayMillis() {
+    return longestMillis(repeats(good)) - longestMillis(repeats(usual));
+  }
+
+  private static long longestMillis(Collection<List<Step>> repeats) {
+    return repeats.stream()
+        .mapToLong(same -> same.getLast().millis() - same.getFirst().millis())
+        .max()
+        .orElse(0);
+  }
+
+  /** Returns true if each request of the pass without faults has got a good answer. */
+  boolean isComplete() {
+    return isComplete
+        && !usual.isEmpty()
+        && good.getLast().status() / 100 != HttpURLConnection.HTTP_MULT_CHOICE / 100;
+  }
+
+  /** Returns true if it has got those answers up to the point at which it stopped. */
+  boolean hasSkippedNothing() {
+    return hasSkippedNothing && !usual.isEmpty();
+  }
+
+  /** Returns true if it may have failed for lack of an answer. */
+  boolean lacksAnswer() {
+    return Stream.concat(setbacks.stream(), doubtful.stream())
+        .anyMatch(it -> it.status() <= Exchange.CUT_SHORT);
+  }
+
+  boolean endsWithLoss() {
+    return !setbacks.isEmpty() && steps.getLast().status() == LOST;
+  }
+
+  boolean isEmpty() {
+    return steps.isEmpty();
+  }
+
+  boolean hasOnlyGoodAnswers() {
+    return good.size() == steps.size() && doubtful.isEmpty();
+  }
+
+  /** Returns how often the pass without faults sends one such request, but at least 1. */
+  private int usualRepeats(Step step) {
+    return usualRepeats.getOrDefault(route(step), 1);
+  }
+
+  /** Returns the finest name of a request that both runs know. */
+  private int kind(Step step) {
+    return sharedRequests.contains(step.request()) ? step.request() : route(step);
+  }
+
+  private List<Integer> kinds(List<Step> some) {
+    return some.stream().map(this::kind).toList();
+  }
+
+  private int route(Step step) {
+    return sharedRoutes.contains(step.route()) ? step.route() : OTHER;
+  }
+
+  private Set<Integer> shared(Function<Step, Integer> key) {
+    Set<Integer> known = usual.stream().map(key).collect(Collectors.toSet());
+    return steps.stream().map(key).filter(known::contains).collect(Collectors.toSet());
+  }
+
+  private static Collection<List<Step>> repeats(List<Step> some) {
+    return group(some, Step::request).values();
+  }
+
+  private static <T> Map<Integer, List<T>> group(Collection<T> some, Function<T, Integer> key) {
+    return some.stream()
+        .collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()));
+  }
+
+  private Map<Integer, List<Integer>> statuses(List<Step> some) {
+    return some.stream()
+        .collect(
+            Collectors.groupingBy(
+                this::kind, Collectors.mapping(Step::status, Collectors.toList())));
+  }
+
+  private static boolean isStart(List<Integer> start, List<Integer> whole) {
+    return start.size() <= whole.size() && start.equals(whole.subList(0, start.size()));
   }
 }

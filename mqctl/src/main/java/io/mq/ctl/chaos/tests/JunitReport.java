@@ -27,8 +27,6 @@ final class JunitReport {
   /** Allows for rounded durations, and for the coarse clock that gives files their times. */
   private static final long SLACK_MILLIS = 10;
 
-  private static final long WRITING_MILLIS = 200;
-
   /** The lines that {@code go test} prints around each test. */
   private static final Pattern GO_FRAME = Pattern.compile("\\s*((=== [A-Z]+|--- [A-Z]+:) .*)?");
 
@@ -110,7 +108,8 @@ final class JunitReport {
           element.matches("(flaky|rerun)(Failure|Error)")
               && failure.status() == Status.FAILED_CHECK
               && found.status() != Status.FAILED_CHECK;
-      if (isWrongAttempt || (element.matches("failure|error") && !found.hasFailed())) {
+      if (isWrongAttempt
+          || (element.matches("failure|error|flaky(Failure|Error)") && !found.hasFailed())) {
         found = failure;
       } else if (element.equals("skipped") && !found.hasFailed()) {
         found = TestCase.of(name, Status.SKIPPED);
@@ -159,8 +158,8 @@ final class JunitReport {
   }
 
   /**
-   * Places the cases of a single suite that ran one after the other: it ended when its file was
-   * written. The time between the cases is not reported, and may lie anywhere.
+   * Places the cases of a single suite that ran one after the other, between the start of its
+   * command and the writing of its file. The rest of that time may lie anywhere.
    */
   private List<TestCase> withWindows(long startMillis, long writtenMillis) {
     double total = durations.stream().mapToDouble(Double::doubleValue).sum();
@@ -173,10 +172,8 @@ final class JunitReport {
     if (!isSerial) {
       return cases;
     }
-    // Writing the report takes time too, by which the suite began earlier than this says.
-    double begin =
-        Math.max((double) startMillis, writtenMillis - suites.getFirst() - WRITING_MILLIS);
-    double free = writtenMillis - begin - total;
+    double begin = (double) startMillis;
+    double free = Math.max(0, writtenMillis - begin - total);
     List<TestCase> placed = new ArrayList<>();
     for (int i = 0; i < cases.size(); i++) {
       double end = begin + durations.get(i);

@@ -13,8 +13,8 @@ final class Reruns {
   private Reruns() {}
 
   /**
-   * Drops the attempts that a later pass has made up for, unless they got a wrong answer. Different
-   * cases may share a name, so that name must pass as often as it does without faults.
+   * Marks the attempts that a pass has followed. Different cases may share a name, so that name
+   * must pass as often as it does without faults.
    */
   static List<TestCase> fold(List<TestCase> cases, Baseline baseline) {
     Map<String, List<TestCase>> byName =
@@ -23,8 +23,7 @@ final class Reruns {
     for (TestCase each : cases) {
       if (!each.hasFailed() || !hasPassedInTheEnd(byName.get(each.name()), baseline)) {
         folded.add(each);
-      } else if (each.status() == TestCase.Status.FAILED_CHECK
-          || Clue.last(ListedSource.withoutInReport(each.details())) == Clue.WRONG_ANSWER) {
+      } else {
         folded.add(
             new TestCase(
                 each.name(),

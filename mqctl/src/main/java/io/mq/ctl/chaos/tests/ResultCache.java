@@ -13,14 +13,23 @@ import java.util.stream.Stream;
  * The build tools that repeat the result of a test instead of running it, if no file has changed.
  */
 enum ResultCache {
-  GO("Go", "ok\\s.*\\(cached\\).*", "add -count=1"),
+  GO("Go", "ok\\s.*\\(cached\\).*", "ok\\s+\\S+\\s+[0-9.]+s(?!.*no tests).*", "add -count=1"),
   GRADLE(
       "Gradle",
       "(> Task )?\\S*:(?!clean)\\w*[tT]est (UP-TO-DATE|FROM-CACHE)",
+      "(> Task )?\\S*:(?!clean)\\w*[tT]est",
       "add --rerun after the task"),
-  BAZEL("Bazel", ".*\\(cached\\) PASSED.*", "add --nocache_test_results"),
-  NX("Nx", ".*nx run \\S*(test|e2e)\\S*\\s+\\[.*cache.*", "add --skip-nx-cache"),
-  TURBO("Turborepo", "\\S*(test|e2e)\\S*: cache hit.*", "add --force");
+  BAZEL("Bazel", ".*\\(cached\\) PASSED.*", "\\S+\\s+PASSED in .*", "add --nocache_test_results"),
+  NX(
+      "Nx",
+      ".*nx run \\S*(test|e2e)\\S*\\s+\\[.*cache.*",
+      ".*nx run \\S*(test|e2e)[^\\[]*",
+      "add --skip-nx-cache"),
+  TURBO(
+      "Turborepo",
+      "\\S*(test|e2e)\\S*: cache hit.*",
+      "\\S*(test|e2e)\\S*: cache (miss|bypass).*",
+      "add --force");
 
   /** For a command that does not say why it has done nothing. */
   static final String ADVICE = "if its runner caches results, turn that off";
@@ -29,18 +38,26 @@ enum ResultCache {
 
   private final String tool;
   private final Pattern hit;
+  private final Pattern miss;
   private final String remedy;
 
-  ResultCache(String tool, String hit, String remedy) {
+  ResultCache(String tool, String hit, String miss, String remedy) {
     this.tool = tool;
     this.hit = Pattern.compile(hit);
+    this.miss = Pattern.compile(miss);
     this.remedy = remedy;
   }
 
-  /** Returns what has happened and what to do, if some output says that a result was cached. */
-  static Optional<String> adviceFor(List<String> output) {
+  /**
+   * Returns what has happened and what to do, if some output says that a result was cached. Unit
+   * tests may well come from a cache, as long as the tool says that it has run others.
+   *
+   * @param doesLess whether the command has done less than in its first pass
+   */
+  static Optional<String> adviceFor(List<String> output, boolean doesLess) {
     return Stream.of(values())
         .filter(cache -> output.stream().anyMatch(cache.hit.asMatchPredicate()))
+        .filter(cache -> doesLess || output.stream().noneMatch(cache.miss.asMatchPredicate()))
         .findFirst()
         .map(cache -> cache.tool + " answered from its cache; " + cache.remedy);
   }

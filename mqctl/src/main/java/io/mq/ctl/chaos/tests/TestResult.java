@@ -1,11 +1,15 @@
 package io.mq.ctl.chaos.tests;
 
+import io.mq.ctl.chaos.evidence.SeenFailure.Absence;
+import io.mq.ctl.chaos.evidence.SeenFailure.Sign;
 import io.mq.ctl.chaos.tests.TestCase.Status;
 import io.mq.ctl.chaos.workload.TestEnd;
 import io.mq.ctl.support.ErrorLine;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -15,7 +19,7 @@ import java.util.stream.Stream;
  *
  * @param detail such as {@code exit code 1}
  * @param output printable lines
- * @param failures of the cases that failed although they may have got an answer
+ * @param failures one for each failed case, also if it does not count
  * @param quote why the worst case has failed, in its own words; may be empty
  */
 record TestResult(
@@ -24,10 +28,15 @@ record TestResult(
   /**
    * How a case has failed.
    *
-   * @param quote the line that says why; empty if it says that there was no answer
-   * @param wasAnswered whether each of its requests is known to have got a good answer
+   * @param quote the line that says why
+   * @param mayBeEarly whether the system may only have said that it is not ready
    */
-  record Failure(String name, String quote, boolean wasAnswered) {}
+  record Failure(String name, String quote, Sign sign, Absence absence, boolean mayBeEarly) {
+
+    Failure as(Sign other) {
+      return new Failure(name, quote, other, absence, mayBeEarly);
+    }
+  }
 
   /**
    * The failures that do not count against the system.
@@ -43,17 +52,25 @@ record TestResult(
           .isPresent();
     }
 
-    /** Takes the end of a case that may have got a wrong answer. */
-    private TestEnd soften(TestEnd end, String name, HttpAnswers answers) {
-      if (allowsOutages && answers == HttpAnswers.ERROR) {
-        return TestEnd.REJECTED;
-      }
-      if (allowsOutages && answers == HttpAnswers.DOUBTFUL) {
-        return TestEnd.UNCLEAR;
-      }
-      boolean mayBeOutage =
-          isFragile.test(name) || (allowsOutages && answers == HttpAnswers.GAVE_UP);
-      return end == TestEnd.FAILED && mayBeOutage ? TestEnd.UNCONFIRMED : end;
+    /**
+     * Returns how a case has ended.
+     *
+     * @param end by its connections alone
+     * @param allowsErrors whether it may fail on an HTTP error
+     */
+    private TestEnd end(TestEnd end, Sign sign, String name, boolean allowsErrors) {
+      TestEnd seen = allowsErrors ? inOutage(end, sign) : end;
+      return seen == TestEnd.FAILED && isFragile.test(name) ? TestEnd.UNCONFIRMED : seen;
+    }
+
+    private static TestEnd inOutage(TestEnd end, Sign sign) {
+      return switch (sign) {
+        case NO_ANSWER -> TestEnd.UNREACHABLE;
+        case HTTP_ERROR -> TestEnd.REJECTED;
+        case GAVE_UP -> TestEnd.UNCONFIRMED;
+        case UNCLEAR, CUT_OFF -> end == TestEnd.FAILED ? TestEnd.UNCONFIRMED : TestEnd.UNCLEAR;
+        default -> end == TestEnd.UNREACHABLE ? TestEnd.UNCLEAR : end;
+      };
     }
   }
 
@@ -106,13 +123,7 @@ record TestResult(
     List<TestCase> ran =
         run.cases().stream().filter(each -> each.status() != Status.SKIPPED).toList();
     if (ran.stream().anyMatch(TestCase::hasFailed)) {
-      TestResult result = ofFailures(run, ran, leniency, baseline);
-      // Reruns are how a suite rides out an outage. They excuse all but a wrong answer.
-      boolean isExcused =
-          run.exitCode() == 0
-              && ran.stream().filter(TestCase::hasFailed).allMatch(TestCase::passedLater)
-              && result.failures().isEmpty();
-      return isExcused ? new TestResult(TestEnd.PASSED, code, run.output()) : result;
+      return ofFailures(run, ran, leniency, baseline);
     }
     return switch (run.exitCode()) {
       case 0 ->
@@ -127,60 +138,67 @@ record TestResult(
 
   private static TestResult ofFailures(
       Ended run, List<TestCase> cases, Leniency leniency, Baseline baseline) {
-    Traffic traffic = baseline.withoutUsualLosses(run.traffic(), run.outages());
-    FailureJudge judge =
-        new FailureJudge(cases, traffic, run.outages(), run.fromMillis(), run.toMillis());
-    long failures = cases.stream().filter(TestCase::hasFailed).count();
-    TestEnd worst = null;
-    TestCase blamed = null;
-    List<Failure> failed = new ArrayList<>();
+    Map<Integer, String> quotes = new TreeMap<>();
     for (int i = 0; i < cases.size(); i++) {
-      TestCase each = cases.get(i);
-      if (!each.hasFailed()) {
-        continue;
-      }
-      List<String> words = words(each, run.output());
-      boolean isCheck = each.status() == Status.FAILED_CHECK;
-      boolean saysNoAnswer = !isCheck && Clue.last(words) == Clue.NO_ANSWER;
-      HttpAnswers answers = HttpAnswers.of(traffic, run.outages(), judge.window(i), baseline);
-      boolean hasPolled = answers == HttpAnswers.WAITED || answers == HttpAnswers.GAVE_UP;
-      boolean waitedForResult = hasPolled && Clue.isTimeout(words) && judge.endsWithAnswer(i);
-      TestEnd end = judge.judge(i, words);
-      if (end != TestEnd.FAILED && waitedForResult) {
-        end = TestEnd.UNCONFIRMED;
-      } else if (end == TestEnd.FAILED && saysNoAnswer && !traffic.equals(run.traffic())) {
-        end = TestEnd.UNCLEAR; // A loss that looks usual may have been a real one.
-      }
-      // What the command has printed belongs to a case only if no other has failed.
-      List<String> excuses =
-          failures == 1 && !isCheck ? concat(words, ListedSource.without(run.output())) : words;
-      if (leniency.tolerates(excuses)
-          || (run.exitCode() == TEMPORARY_FAILURE && !(isCheck && end == TestEnd.FAILED))) {
-        end = TestEnd.TOLERATED;
-      } else if (end != TestEnd.UNREACHABLE) {
-        end = leniency.soften(end, each.name(), answers);
-      }
-      if (WEIGHTS.indexOf(end) >= WEIGHTS.indexOf(TestEnd.UNCLEAR)) {
-        boolean wasAnswered =
-            answers == HttpAnswers.GOOD
-                || (answers == HttpAnswers.WAITED && HttpAnswers.areAllAnswered(traffic));
-        failed.add(
-            new Failure(
-                each.name(),
-                saysNoAnswer && !waitedForResult ? "" : quote(each, words),
-                wasAnswered));
-      }
-      if (worst == null || WEIGHTS.indexOf(end) > WEIGHTS.indexOf(worst)) {
-        worst = end;
-        blamed = each;
+      if (cases.get(i).hasFailed()) {
+        quotes.put(i, quote(cases.get(i), words(cases.get(i), run.output())));
       }
     }
-    return new TestResult(
-        worst,
-        detail(run.exitCode(), blamed, failures),
-        run.output(),
-        failed,
-        quote(blamed, words(blamed, run.output())));
+    FailureSigns signs = new FailureSigns(run, cases, quotes, baseline);
+    String code = "exit code " + run.exitCode();
+    List<Failure> failures = new ArrayList<>();
+    TestEnd worst = TestEnd.PASSED;
+    int blamed = -1;
+    for (int i : quotes.keySet()) {
+      TestCase each = cases.get(i);
+      List<String> words = words(each, run.output());
+      boolean isCheck = each.status() == Status.FAILED_CHECK;
+      TestEnd plain = signs.end(i, words);
+      Sign sign = signs.sign(i, plain, words);
+      boolean allowsErrors = leniency.allowsOutages() || signs.hasMetStandIn(i);
+      TestEnd end = leniency.end(plain, sign, each.name(), allowsErrors);
+      // What the command has printed belongs to a case only if no other has failed.
+      List<String> excuses =
+          quotes.size() == 1 && !isCheck
+              ? concat(words, ListedSource.without(run.output()))
+              : words;
+      if (leniency.tolerates(excuses)
+          || (run.exitCode() == TEMPORARY_FAILURE && !(isCheck && plain == TestEnd.FAILED))) {
+        end = TestEnd.TOLERATED;
+        sign = Sign.TOLERATED;
+      }
+      // Reruns are how a suite rides out an outage. They excuse all but a wrong answer.
+      boolean isExcused = WEIGHTS.indexOf(end) < WEIGHTS.indexOf(TestEnd.UNCLEAR);
+      if (each.passedLater() && (isExcused || !mayBeWrong(each, words, signs))) {
+        end = TestEnd.PASSED;
+        sign = Sign.PASSED_LATER;
+      } else if (each.passedLater() && !isCheck && Clue.last(words) != Clue.WRONG_ANSWER) {
+        end = TestEnd.UNCONFIRMED;
+      }
+      boolean mayBeEarly =
+          signs.wasTooEarly(i)
+              || (!isCheck && sign != Sign.ANSWERED && Clue.last(words) == Clue.NO_ANSWER);
+      String quote = quotes.get(i).isEmpty() ? code : quotes.get(i);
+      failures.add(new Failure(each.name(), quote, sign, signs.absence(), mayBeEarly));
+      if (WEIGHTS.indexOf(end) > WEIGHTS.indexOf(worst)) {
+        worst = end;
+        blamed = i;
+      }
+    }
+    if (blamed < 0) {
+      // Something else than these cases may have failed the command.
+      return run.exitCode() == 0
+          ? new TestResult(TestEnd.PASSED, code, run.output(), failures, "")
+          : ofFailures(run, List.of(TestCase.of("", Status.FAILED)), leniency, baseline);
+    }
+    String detail = detail(run.exitCode(), cases.get(blamed), quotes.size());
+    return new TestResult(worst, detail, run.output(), failures, quotes.get(blamed));
+  }
+
+  private static boolean mayBeWrong(TestCase failed, List<String> words, FailureSigns signs) {
+    return failed.status() == Status.FAILED_CHECK
+        || Clue.last(words) == Clue.WRONG_ANSWER
+        || signs.hasOnlyGoodAnswers();
   }
 
   /** A report has the whole assertion, which the summary of a runner cuts to fit a terminal. */

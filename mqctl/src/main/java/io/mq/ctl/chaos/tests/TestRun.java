@@ -169,11 +169,25 @@ public final class TestRun implements AutoCloseable {
       firstRunMillis = phase == Phase.BEFORE ? clock.millis() - runMillis : firstRunMillis;
       boolean convicts = isTrusted && end == TestEnd.FAILED && phase == Phase.AFTER;
       boolean mayPassYet = mayBeOutage(end) || (end == TestEnd.IDLE && run < MAX_IDLE_RUNS);
-      if (isLast || convicts || !mayPassYet || end == TestEnd.HUNG || hasFailed()) {
+      if (isLast || convicts || !mayPassYet || end == TestEnd.HUNG) {
         return end;
       }
-      Thread.sleep(
-          Math.max(RETRY_MILLIS, Math.min(pauseMillis(beganMillis), endMillis - clock.millis())));
+      boolean goesOn = false;
+      try {
+        long pauseMillis = Math.min(pauseMillis(beganMillis), endMillis - clock.millis());
+        sleepUntil(clock.millis() + Math.max(RETRY_MILLIS, pauseMillis), this::hasFailed);
+        goesOn = !hasFailed();
+      } finally {
+        // Otherwise its latest failure would be taken for the one at the limit.
+        if (!goesOn && phase == Phase.AFTER) {
+          recorder.end(
+              recorder.begin("c1", command.name(), phase),
+              new TestResult(TestEnd.CANCELLED, "the run ended before its limit", List.of()));
+        }
+      }
+      if (!goesOn) {
+        return end;
+      }
     }
   }
 

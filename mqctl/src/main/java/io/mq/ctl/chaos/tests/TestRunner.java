@@ -2,6 +2,8 @@ package io.mq.ctl.chaos.tests;
 
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.EvidenceLog;
+import io.mq.ctl.chaos.evidence.SeenFailure.Absence;
+import io.mq.ctl.chaos.evidence.SeenFailure.Sign;
 import io.mq.ctl.chaos.tests.Template.Command;
 import io.mq.ctl.chaos.tests.TestRecorder.Begun;
 import io.mq.ctl.chaos.workload.TestEnd;
@@ -20,7 +22,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -222,13 +223,16 @@ final class TestRunner implements AutoCloseable {
   }
 
   private boolean hasFailedReport(Command command, long fromMillis) {
-    return Reruns.fold(reports.inDirectory(command.words(), fromMillis), judge.baseline(command.name())).stream()
+    return Reruns.fold(
+            reports.inDirectory(command.words(), fromMillis), judge.baseline(command.name()))
+        .stream()
         .anyMatch(each -> each.hasFailed() && !each.passedLater());
   }
 
   /** A test that has stopped asking does not wait for the system, so its end says nothing of it. */
   private TestResult hung(Command command, Phase phase, Traffic traffic, List<String> output) {
     String detail = "killed after " + timeout;
+    judge.sights.add(new TestResult.Failure("", detail, Sign.HUNG, Absence.NONE, false));
     if (phase != Phase.DURING
         || !judge.leniency.allowsOutages()
         || !traffic.hasFallenSilent(outages.get(), System.currentTimeMillis())) {

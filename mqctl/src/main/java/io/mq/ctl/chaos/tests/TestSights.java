@@ -2,13 +2,15 @@ package io.mq.ctl.chaos.tests;
 
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.EvidenceLog;
-import io.mq.ctl.os.point.StableText;
+import io.mq.ctl.chaos.evidence.SeenFailure;
+import io.mq.ctl.chaos.evidence.SeenFailure.Absence;
+import io.mq.ctl.chaos.evidence.SeenFailure.Sign;
+import io.mq.ctl.chaos.tests.TestResult.Failure;
 import io.mq.ctl.os.sidecar.Contact;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -18,15 +20,18 @@ import java.util.regex.Pattern;
 final class TestSights {
 
   private static final int MAX_CASES = 200;
-  private static final int MAX_FAILURES = 50;
+  private static final int MAX_FAILURES = 100;
 
   /** What Testcontainers prints in its common languages, when it works and when it does not. */
   private static final Pattern OWN_CONTAINERS = Pattern.compile("(?i)testcontainers|\\bryuk\\b");
 
   private final Map<String, Integer> failedCases = new TreeMap<>();
 
-  /** By the case and the stable part of the quote. */
-  private final Map<List<String>, Course.TestFailure> failures = new LinkedHashMap<>();
+  /** By their sign, absence and shape. Those in one list differ in their small numbers. */
+  private final Map<List<Object>, List<SeenFailure>> failures = new LinkedHashMap<>();
+
+  /** The failed waits of the latest run. The next one shows whether the system was back by then. */
+  private List<Failure> waits = List.of();
 
   private final SortedSet<String> contacted = new TreeSet<>();
   private final SortedSet<String> skipped = new TreeSet<>();
@@ -45,32 +50,43 @@ final class TestSights {
         startsContainers || run.output().stream().anyMatch(OWN_CONTAINERS.asPredicate());
   }
 
+  synchronized boolean hasOpenWaits() {
+    return !waits.isEmpty();
+  }
+
   /**
-   * Takes a run since the faults began.
+   * Takes the failures of a run.
    *
    * @param isPartial whether the suite has stopped early, and so says nothing of its other cases
+   * @param isLate whether the run shows that the system was not back yet when it began
    */
-  synchronized void judged(TestResult result, boolean isPartial) {
-    Set<String> names = new HashSet<>();
-    for (TestResult.Failure failure : result.failures()) {
-      String name = isPartial || failedCases.size() >= MAX_CASES ? "" : failure.name();
-      if (names.add(name)) {
-        failedCases.merge(name, 1, Integer::sum);
-      }
-      List<String> key = List.of(name, StableText.of(failure.quote()));
-      if (!failure.quote().isEmpty()
-          && (failures.size() < MAX_FAILURES || failures.containsKey(key))) {
-        failures.merge(
-            key,
-            new Course.TestFailure(0, name, failure.quote(), failure.wasAnswered(), 1),
-            (old, again) ->
-                new Course.TestFailure(
-                    0,
-                    name,
-                    old.quote(),
-                    old.wasAnswered() && again.wasAnswered(),
-                    old.runs() + 1));
-      }
+  synchronized void judged(List<Failure> all, boolean isPartial, boolean isLate) {
+    waits.forEach(it -> add(isLate ? it.as(Sign.GAVE_UP) : it));
+    waits = all.stream().filter(it -> it.sign() == Sign.WAITED).toList();
+    all.stream().filter(it -> it.sign() != Sign.WAITED).forEach(this::add);
+    all.stream()
+        .filter(it -> !it.sign().isExcuse())
+        .map(it -> isPartial || failedCases.size() >= MAX_CASES ? "" : it.name())
+        .distinct()
+        .forEach(name -> failedCases.merge(name, 1, Integer::sum));
+  }
+
+  synchronized void add(Failure failure) {
+    List<String> cases = failure.name().isEmpty() ? List.of() : List.of(failure.name());
+    SeenFailure seen =
+        new SeenFailure(0, cases, failure.quote(), failure.sign(), failure.absence(), 1);
+    List<Object> key = List.of(seen.sign(), seen.absence(), seen.shape());
+    if (failures.size() >= MAX_FAILURES && !failures.containsKey(key)) {
+      seen = new SeenFailure(0, cases, "", seen.sign(), Absence.NONE, 1);
+      key = List.of(seen.sign());
+    }
+    List<SeenFailure> variants = failures.computeIfAbsent(key, _ -> new ArrayList<>());
+    int index = variants.stream().map(SeenFailure::numbers).toList().indexOf(seen.numbers());
+    if (index < 0 && variants.size() < SeenFailure.MAX_VARIANTS) {
+      variants.add(seen);
+    } else {
+      int into = index < 0 ? variants.size() - 1 : index;
+      variants.set(into, variants.get(into).plus(seen));
     }
   }
 
@@ -78,13 +94,17 @@ final class TestSights {
     return new TreeMap<>(failedCases);
   }
 
-  synchronized List<Course.TestFailure> failures() {
-    return List.copyOf(failures.values());
+  /** Returns all failures, once no further run follows. */
+  synchronized List<SeenFailure> failures() {
+    judged(List.of(), false, false);
+    return failures.values().stream().flatMap(List::stream).toList();
   }
 
   synchronized void report(long nanos, EvidenceLog log) {
     failedCases.forEach((name, runs) -> log.add(new Course.FailedCase(nanos, name, runs)));
-    failures().forEach(log::add);
+    for (SeenFailure it : failures()) {
+      log.add(new SeenFailure(nanos, it.cases(), it.quote(), it.sign(), it.absence(), it.count()));
+    }
     log.add(
         new Course.TestReach(
             nanos, List.copyOf(contacted), List.copyOf(skipped), startsContainers));

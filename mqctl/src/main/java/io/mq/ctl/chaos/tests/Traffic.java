@@ -23,6 +23,8 @@ public record Traffic(List<Contact> contacts, View view, boolean usesOlder) {
     EXACT,
     /** It may have made more, on a way that mqctl does not see. */
     PARTIAL,
+    /** It has made more than could be recorded. */
+    CUT_OFF,
     /** Some may be those of another program that ran beside it. */
     MIXED,
     NONE
@@ -37,6 +39,15 @@ public record Traffic(List<Contact> contacts, View view, boolean usesOlder) {
 
   long connections() {
     return contacts.stream().filter(Contact::isAccepted).count();
+  }
+
+  /** Returns the longest time that an HTTP request has waited for its answer. */
+  long slowestMillis() {
+    return contacts.stream()
+        .flatMap(it -> it.exchanges().stream())
+        .mapToLong(it -> it.askedMillis() == 0 ? 0 : it.answeredMillis() - it.askedMillis())
+        .max()
+        .orElse(0);
   }
 
   /** Returns the same, for a command beside which another one ran. */

@@ -5,13 +5,14 @@
  * <p>Import rule: the JDK, {@code shared}, {@code chaos.load}, {@code chaos.workload}, {@code
  * ctl.cluster.config}, {@code ctl.support}, {@code ctl.cluster.host}, {@code ctl.cluster.state},
  * the contacts of {@code ctl.os.sidecar}, the names of {@code ctl.os.point}, and of {@code
- * chaos.evidence} the records in which failures are reported; nothing of faults but their times.
+ * chaos.evidence} the records in which failures are reported; nothing of faults but an {@code
+ * Outage}.
  *
  * <p>{@link io.mq.ctl.chaos.tests.TestRun} decides what runs when, and a {@link
  * io.mq.ctl.chaos.tests.TestHost} where. The prefixes of a {@link io.mq.ctl.chaos.tests.Template}
  * and the lines of an {@link io.mq.ctl.chaos.tests.AssertionFile} follow the public conventions of
  * Antithesis. A failed command is split into the cases of its {@code Reports}, and {@code
- * FailureJudge} decides from the command's {@link io.mq.ctl.chaos.tests.Traffic} what each of them
- * shows.
+ * FailureSigns} says what the command's {@link io.mq.ctl.chaos.tests.Traffic} shows about each of
+ * them, by the laws of {@code docs/reference/verdicts.md}.
  */
 package io.mq.ctl.chaos.tests;

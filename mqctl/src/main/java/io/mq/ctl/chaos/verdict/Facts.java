@@ -8,6 +8,7 @@ import io.mq.ctl.chaos.evidence.NodeNames;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.verdict.Timeline.Leader;
+import io.mq.ctl.chaos.workload.TestEnd;
 import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * What the folder of a run says: all that a {@link Rule} may know.
@@ -90,6 +92,39 @@ public record Facts(
                             new Recovery(
                                 known.millis(), known.isServing(), words, known.isExcused()))
                     .orElse(known));
+  }
+
+  /**
+   * Returns how long the system took to work again after the faults. With the user's tests, that is
+   * until they passed again, less the usual time of a run. Empty if they were not seen to do so.
+   */
+  Optional<Long> recoveryMillis() {
+    Optional<Long> ready = recovery().map(Recovery::millis);
+    if (!isOfTests() || ready.isEmpty()) {
+      return ready;
+    }
+    long healed = evidence.last(Recovery.Healed.class).orElseThrow().time();
+    List<Operation> tests =
+        history.history().operations().stream()
+            .filter(it -> TestsWorkload.TEST.is(it) && TestEnd.of(it) != TestEnd.CANCELLED)
+            .toList();
+    Map<Boolean, List<Operation>> byPass =
+        tests.stream().collect(Collectors.partitioningBy(it -> TestEnd.of(it) == TestEnd.PASSED));
+    long failing =
+        byPass.get(false).stream().mapToLong(Operation::endNanos).reduce(healed, Math::max);
+    return byPass.get(true).stream()
+        .filter(it -> it.endNanos() > failing && !TestsWorkload.runsOnce(history.history()))
+        .min(Comparator.comparingLong(Operation::endNanos))
+        .map(pass -> pass.endNanos() - shortestNanos(byPass.get(true), pass.topic()))
+        .map(back -> Math.max(ready.get(), (Math.max(back, failing) - healed) / 1_000_000));
+  }
+
+  private static long shortestNanos(List<Operation> passes, String command) {
+    return passes.stream()
+        .filter(it -> it.topic().equals(command))
+        .mapToLong(it -> it.endNanos() - it.callNanos())
+        .min()
+        .orElseThrow();
   }
 
   /**

@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.verdict;
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.evidence.NodeNames;
+import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
@@ -182,7 +183,7 @@ public record RunVerdict(
         + (hasClientsUnderFaults(facts) && facts.history().history().doneDuringFaults() == 0
             ? "; nothing was acknowledged while a fault was active"
             : "")
-        + facts.recovery().map(it -> "; recovered in " + it.millis() + " ms").orElse("");
+        + facts.recoveryMillis().map(it -> "; recovered in " + it + " ms").orElse("");
   }
 
   private static boolean hasClientsUnderFaults(Facts facts) {
@@ -214,6 +215,7 @@ public record RunVerdict(
   public List<String> counts() {
     List<String> lines = new ArrayList<>();
     lines.add(history().counts());
+    lines.addAll(testFailures());
     lines.add(describeFaults(facts));
     List<FaultOutcome> network = facts.counted();
     network.stream()
@@ -237,7 +239,7 @@ public record RunVerdict(
     if (comparisons() > 0) {
       lines.add("comparisons of committed entries between nodes: " + comparisons());
     }
-    facts.recovery().map(Recovery::describe).ifPresent(lines::add);
+    facts.recovery().map(this::describe).ifPresent(lines::add);
     facts
         .evidence()
         .last(Course.LastServed.class)
@@ -258,6 +260,40 @@ public record RunVerdict(
                         + " messages"
                         + (drained.problem().isEmpty() ? "" : "; " + drained.problem())));
     return facts.names().in(lines);
+  }
+
+  private String describe(Recovery nodes) {
+    if (!nodes.succeeded()) {
+      return nodes.describe();
+    }
+    return facts
+        .recoveryMillis()
+        .map(millis -> new Recovery(millis, true, "").describe())
+        .orElse("the nodes were ready " + nodes.millis() + " ms after all faults were cleared");
+  }
+
+  /** Returns a line for each way in which the user's tests have failed, whatever the verdict. */
+  private List<String> testFailures() {
+    Map<List<Object>, SeenFailure> alike = new LinkedHashMap<>();
+    facts.evidence().all(SeenFailure.class).stream()
+        .sorted(Comparator.comparing(SeenFailure::sign).reversed())
+        .forEach(
+            it -> alike.merge(List.of(it.sign(), it.shape(), it.numbers()), it, SeenFailure::plus));
+    List<String> lines = new ArrayList<>();
+    for (SeenFailure it : alike.values().stream().limit(MAX_FAULT_LINES).toList()) {
+      boolean isAllowed = status == Status.OK && !it.sign().isExcuse();
+      lines.add(
+          "%s: %s; %s%s"
+              .formatted(
+                  it.counted(),
+                  it.quoted(),
+                  it.sign().clause,
+                  isAllowed ? ", but tests may fail until the system is back" : ""));
+    }
+    if (alike.size() > MAX_FAULT_LINES) {
+      lines.add("and " + (alike.size() - MAX_FAULT_LINES) + " more failures in verdict.json");
+    }
+    return lines;
   }
 
   /** Returns the kinds of everything that was wrong, such as {@code LOST}. */
@@ -289,6 +325,11 @@ public record RunVerdict(
       map.put("service_errors", errors().lines());
       map.put("fault_time", ServiceErrors.sinceNanos(facts));
     }
+    if (facts.isOfTests()) {
+      map.put(
+          "test_failures",
+          facts.evidence().all(SeenFailure.class).stream().map(SeenFailure::asMap).toList());
+    }
     story()
         .ifPresent(
             it -> map.put("fault_story", Json.object("node", it.node(), "lines", it.lines())));
@@ -303,7 +344,7 @@ public record RunVerdict(
         .ifPresent(
             recovery -> {
               map.put("recovered", recovery.succeeded());
-              map.put("recovery_ms", recovery.millis());
+              map.put("recovery_ms", facts.recoveryMillis().orElse(recovery.millis()));
               map.put("recovery_trouble", recovery.problem());
             });
     facts

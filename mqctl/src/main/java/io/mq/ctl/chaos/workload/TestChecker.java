@@ -164,8 +164,13 @@ final class TestChecker {
   }
 
   private void checkAfter(Operation test) {
+    boolean wasRepeated =
+        !isTrustedFailure(test)
+            && !TestsWorkload.runsOnce(history)
+            && !List.of(TestEnd.HUNG, TestEnd.CANCELLED, TestEnd.UNSTARTABLE)
+                .contains(TestEnd.of(test));
     String when =
-        backWithin.filter(_ -> !isTrustedFailure(test)).map(limit -> " for " + limit).orElse("")
+        backWithin.filter(_ -> wasRepeated).map(limit -> " for " + limit).orElse("")
             + " after all faults were cleared";
     if (backWithin.isPresent()
         && List.of(TestEnd.TOLERATED, TestEnd.SKIPPED).contains(TestEnd.of(test))) {

@@ -9,11 +9,13 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -151,9 +153,19 @@ public final class ClientTap implements AutoCloseable {
       test.setSoLinger(true, 0);
       connect(toNode, flow);
       toNode.setSoLinger(true, 0);
+      Consumer<Supplier<String>> onRequest =
+          data -> {
+            flow.asked();
+            flow.sent(data);
+          };
+      Consumer<Supplier<String>> onAnswer =
+          data -> {
+            flow.answered();
+            flow.received(data);
+          };
       Thread requests =
-          Thread.ofVirtual().start(() -> copy(test, toNode, flow::asked, _ -> flow.closedByTest()));
-      copy(toNode, test, flow::answered, flow::end);
+          Thread.ofVirtual().start(() -> copy(test, toNode, onRequest, _ -> flow.closedByTest()));
+      copy(toNode, test, onAnswer, flow::end);
       requests.join();
       test.setSoLinger(false, 0);
       toNode.setSoLinger(false, 0);
@@ -175,13 +187,15 @@ public final class ClientTap implements AutoCloseable {
   }
 
   /** Records each piece and the end before it passes them on, so that no test can be quicker. */
-  private static void copy(Socket from, Socket to, Runnable onData, Consumer<Contact.End> onEnd) {
+  private static void copy(
+      Socket from, Socket to, Consumer<Supplier<String>> onData, Consumer<Contact.End> onEnd) {
     byte[] buffer = new byte[BUFFER_BYTES];
     try {
       to.setTcpNoDelay(true);
       InputStream in = from.getInputStream();
       for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-        onData.run();
+        int length = count;
+        onData.accept(() -> new String(buffer, 0, length, StandardCharsets.ISO_8859_1));
         to.getOutputStream().write(buffer, 0, count);
       }
       onEnd.accept(Contact.End.BY_NODE);

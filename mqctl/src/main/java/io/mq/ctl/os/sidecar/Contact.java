@@ -9,8 +9,10 @@ import java.util.List;
  * @param isAccepted whether it has reached the node
  * @param askedMillis since when the test has waited for an answer to what it sent last
  * @param endedMillis if it is still open, the time of the report
- * @param exchanges its last requests that were answered, if it carries plain HTTP/1
+ * @param exchanges its requests that were answered, if it carries plain HTTP/1
  * @param route that of its last HTTP request, answered or not; 0 without one
+ * @param request that request itself
+ * @param answers how often the node has answered data of the test
  */
 public record Contact(
     String node,
@@ -22,7 +24,9 @@ public record Contact(
     long endedMillis,
     End end,
     List<Exchange> exchanges,
-    int route) {
+    int route,
+    int request,
+    int answers) {
 
   /** Creates a contact whose contents are not known. */
   public Contact(
@@ -44,16 +48,22 @@ public record Contact(
         endedMillis,
         end,
         List.of(),
-        0);
+        0,
+        0,
+        lastAnswerMillis == 0 ? 0 : 1);
   }
 
   /**
    * An HTTP request, and the status of its answer.
    *
-   * @param request a hash of the method and the path, without the query
-   * @param route the same without numbers and ids, so that it comes again in the next run
+   * @param request a hash of the method, the target and the body
+   * @param route a hash of the method and the path without numbers and ids, which comes again in
+   *     the next run
+   * @param answer a hash of the body of the answer
+   * @param askedMillis when the request began
    */
-  public record Exchange(long answeredMillis, int request, int route, int status) {
+  public record Exchange(
+      long answeredMillis, int request, int route, int status, int answer, long askedMillis) {
 
     /** The status of an answer that has begun, but has not arrived whole. */
     public static final int CUT_SHORT = 0;

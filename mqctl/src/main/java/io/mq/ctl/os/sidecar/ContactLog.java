@@ -3,13 +3,13 @@ package io.mq.ctl.os.sidecar;
 import io.mq.ctl.os.point.StableText;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.SequencedSet;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -21,23 +21,25 @@ public final class ContactLog {
 
   private static final int MAX_OPEN = 10_000;
 
-  /** Of those that have ended well, and again of those that have not. */
-  private static final int MAX_ENDED = 2_000;
+  private static final int MAX_ENDED = 20_000;
 
-  private static final int MAX_EXCHANGES = 100;
-  private static final Pattern REQUEST = Pattern.compile("[A-Z]{3,10} /[^ ?]*");
+  /** Of all contacts together. */
+  private static final int MAX_EXCHANGES = 40_000;
+
+  private static final Pattern REQUEST = Pattern.compile("([A-Z]{3,10} /[^ ?]*)[^ ]*");
+  private static final String END_OF_HEAD = "\r\n\r\n";
 
   /**
    * The contacts since some time.
    *
-   * @param isComplete false if one that was lost may have been forgotten
+   * @param isComplete false if some contacts or exchanges have been forgotten
    * @param usesOlder whether a node has answered meanwhile on a connection that was open before
    */
   public record Report(List<Contact> contacts, boolean isComplete, boolean usesOlder) {}
 
   private final SequencedSet<Flow> open = new LinkedHashSet<>();
-  private final Deque<Contact> served = new ArrayDeque<>();
-  private final Deque<Contact> lost = new ArrayDeque<>();
+  private final Deque<Contact> ended = new ArrayDeque<>();
+  private int exchangeCount;
   private final LongSupplier clock;
   private long forgottenMillis;
 
@@ -61,11 +63,15 @@ public final class ContactLog {
     private long askedMillis;
     private long closedMillis;
     private final Deque<Contact.Exchange> exchanges = new ArrayDeque<>(1);
-    private OptionalInt request = OptionalInt.empty();
+    private int answers;
+    private long requestMillis;
+    private int request;
     private String method = "";
     private int route;
+    private boolean isInHead;
+    private boolean isAnswerDue;
 
-    /** The last answer, as long as it is not whole. */
+    /** The answer to the last request. */
     private Optional<HttpAnswer> answer = Optional.empty();
 
     private Flow(NodeId node) {
@@ -85,42 +91,55 @@ public final class ContactLog {
       }
     }
 
-    /** Takes the first bytes of a packet of the test, which may begin an HTTP request. */
-    public void sent(String start) {
-      Matcher line = REQUEST.matcher(start);
+    /** Takes a piece of data of the test. It is not read once the node has spoken no HTTP. */
+    public void sent(Supplier<String> bytes) {
       synchronized (ContactLog.this) {
+        if (route == 0 && lastAnswerMillis != 0) {
+          return;
+        }
+        String data = bytes.get();
+        Matcher line = REQUEST.matcher(data);
         if (line.lookingAt()) {
-          request = OptionalInt.of(line.group().hashCode());
-          route = StableText.of(line.group()).hashCode();
-          method = start.substring(0, start.indexOf(' '));
+          request = line.group().hashCode();
+          route = StableText.of(line.group(1)).hashCode();
+          method = data.substring(0, data.indexOf(' '));
+          requestMillis = clock.getAsLong();
+          isInHead = true;
+          isAnswerDue = true;
           answer = Optional.empty();
+        }
+        // Headers differ from one attempt to the next, with their dates and trace ids.
+        int end = isInHead ? data.indexOf(END_OF_HEAD) : 0;
+        if (isAnswerDue && end >= 0) {
+          request = hash(request, isInHead ? data.substring(end + END_OF_HEAD.length()) : data);
+          isInHead = false;
         }
       }
     }
 
-    /** Takes the bytes of a packet of the node, which are read only if HTTP's answer is due. */
+    /** Takes a piece of data of the node, which is read only after an HTTP request. */
     public void received(Supplier<String> data) {
       synchronized (ContactLog.this) {
-        if (answer.isPresent()) {
+        if (answer.isPresent() && !exchanges.isEmpty()) {
           answer.get().add(data.get());
-          Contact.Exchange begun = exchanges.removeLast();
-          note(begun.answeredMillis(), begun.request());
-        } else if (request.isPresent()) {
+          note(exchanges.removeLast().answeredMillis());
+        } else if (isAnswerDue && open.contains(this)) {
           answer = HttpAnswer.begunBy(data.get(), method);
           if (answer.isPresent()) {
-            note(clock.getAsLong(), request.getAsInt());
-            request = OptionalInt.empty();
+            isAnswerDue = false;
+            note(clock.getAsLong());
+            exchangeCount++;
+            forgetOldest();
           }
         }
       }
     }
 
-    private void note(long millis, int asked) {
-      if (exchanges.size() == MAX_EXCHANGES) {
-        exchanges.removeFirst();
-      }
-      exchanges.add(new Contact.Exchange(millis, asked, route, answer.orElseThrow().status()));
-      answer = answer.filter(it -> !it.isWhole());
+    private void note(long millis) {
+      HttpAnswer known = answer.orElseThrow();
+      exchanges.add(
+          new Contact.Exchange(
+              millis, request, route, known.status(), known.bodyHash(), requestMillis));
     }
 
     /** Notes data of the node. */
@@ -133,6 +152,7 @@ public final class ContactLog {
         }
         lastAnswerMillis = clock.getAsLong();
         firstAnswerMillis = firstAnswerMillis == 0 ? lastAnswerMillis : firstAnswerMillis;
+        answers += askedMillis == 0 ? 0 : 1;
         askedMillis = 0;
       }
     }
@@ -150,7 +170,9 @@ public final class ContactLog {
     public void end(Contact.End how) {
       synchronized (ContactLog.this) {
         if (open.remove(this)) {
-          add(contact(how));
+          ended.addLast(contact(how));
+          exchanges.clear();
+          forgetOldest();
         }
       }
     }
@@ -167,7 +189,9 @@ public final class ContactLog {
           isClosed ? closedMillis : clock.getAsLong(),
           isClosed ? Contact.End.BY_TEST : how,
           List.copyOf(exchanges),
-          route);
+          route,
+          request,
+          answers);
     }
   }
 
@@ -181,24 +205,33 @@ public final class ContactLog {
     return flow;
   }
 
-  private void add(Contact contact) {
-    Deque<Contact> ended = contact.isLost() ? lost : served;
-    ended.addLast(contact);
-    if (ended.size() > MAX_ENDED) {
+  private void forgetOldest() {
+    while (ended.size() > MAX_ENDED || (exchangeCount > MAX_EXCHANGES && !ended.isEmpty())) {
       Contact oldest = ended.removeFirst();
-      forgottenMillis =
-          oldest.isLost() ? Math.max(forgottenMillis, oldest.openedMillis()) : forgottenMillis;
+      exchangeCount -= oldest.exchanges().size();
+      forgottenMillis = Math.max(forgottenMillis, oldest.openedMillis());
     }
+    if (exchangeCount > MAX_EXCHANGES) {
+      Flow longest = Collections.max(open, Comparator.comparingInt(it -> it.exchanges.size()));
+      longest.exchanges.removeFirst();
+      exchangeCount--;
+      forgottenMillis = Math.max(forgottenMillis, longest.openedMillis);
+    }
+  }
+
+  /** Continues a hash, which does not depend on how the data is cut into packets. */
+  static int hash(int start, String data) {
+    int hash = start;
+    for (int i = 0; i < data.length(); i++) {
+      hash = 31 * hash + data.charAt(i);
+    }
+    return hash;
   }
 
   /** Returns the contacts that were opened at that time or later. */
   public synchronized Report since(long millis) {
     return new Report(
-        Stream.of(
-                served.stream(),
-                lost.stream(),
-                open.stream().map(flow -> flow.contact(Contact.End.OPEN)))
-            .flatMap(Function.identity())
+        Stream.concat(ended.stream(), open.stream().map(flow -> flow.contact(Contact.End.OPEN)))
             .filter(contact -> contact.openedMillis() >= millis)
             .toList(),
         forgottenMillis < millis,

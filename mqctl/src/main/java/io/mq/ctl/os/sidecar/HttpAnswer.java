@@ -36,6 +36,7 @@ final class HttpAnswer {
   private boolean hasLength;
   private long missingBytes;
   private String tail = "\r\n";
+  private int bodyHash;
 
   private HttpAnswer(int status, String method) {
     this.status = status;
@@ -82,13 +83,18 @@ final class HttpAnswer {
 
   private void addBody(String data) {
     missingBytes -= data.length();
+    bodyHash = ContactLog.hash(bodyHash, data);
     if (isChunked) {
       String last = tail + data.substring(Math.max(0, data.length() - MAX_TAIL));
       tail = last.substring(Math.max(0, last.length() - MAX_TAIL));
     }
   }
 
-  boolean isWhole() {
+  int bodyHash() {
+    return bodyHash;
+  }
+
+  private boolean isWhole() {
     return isInBody && (!hasBody || (isChunked ? hasLastChunk() : missingBytes <= 0));
   }
 

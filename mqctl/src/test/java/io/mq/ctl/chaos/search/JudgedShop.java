@@ -10,6 +10,7 @@ import io.mq.ctl.chaos.search.model.Move;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.search.model.Task;
+import io.mq.ctl.chaos.search.model.Topology;
 import io.mq.ctl.chaos.shops.Shop;
 import io.mq.ctl.chaos.shops.Shop.Looks;
 import io.mq.ctl.chaos.shops.ShopTrial;
@@ -26,7 +27,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 
 /** The shop of a seed under {@code chaos run} or {@code chaos search}, and the verdict on it. */
 final class JudgedShop {
@@ -42,6 +45,9 @@ final class JudgedShop {
 
   /** All that the user reads. */
   String words;
+
+  /** All that the tests have printed. */
+  final Set<String> messages = new TreeSet<>();
 
   private final long seed;
   private final SplittableRandom dice;
@@ -81,17 +87,20 @@ final class JudgedShop {
     if (shop.hasWorker()) {
       model.service("worker", 1, false);
     }
-    model.topology = Models.uncalled(model.services.subList(1, model.services.size()));
+    List<String> uncalled = shop.hasWorker() ? List.of(FRONT, WORKER) : List.of(FRONT);
+    List<String> background =
+        shop.hasWorker() && !shop.suite().browses() ? List.of(PAYMENTS, WORKER) : List.of();
+    model.topology =
+        new Topology(uncalled, List.of(), List.of(), List.of(), false, List.of(), background);
     String only = outage == Outage.KILL ? "kill" : "kill," + outage.word();
-    SearchResult result =
+    SimulatedSearch search =
         new SimulatedSearch(model, seed, SimulatedSearch.options(only, ""))
             .withJobs(1)
             .rewriting(this::play)
-            .callUntilViolation(Stories.HOURS)
-            .result();
-    List<Entry> entries = result.entries();
+            .callUntilViolation(Stories.HOURS);
+    List<Entry> entries = search.result().entries();
     status = entries.getFirst().status();
-    words = entries + " " + result.notes();
+    words = entries + " " + FailureList.asMaps(search.progress());
   }
 
   /** Takes the faults of a simulated run, and lets the tests of the shop meet them. */
@@ -103,10 +112,12 @@ final class JudgedShop {
       Move move = script.moves().get(begun.index());
       String victim = begun.nodes().getFirst();
       // Most outages begin while an order is under way.
-      long atMillis = begun.point().isEmpty() ? dice.nextLong(victim.equals(WORKER) ? 200 : 80) : -1;
+      long atMillis =
+          begun.point().isEmpty() ? dice.nextLong(victim.equals(WORKER) ? 200 : 80) : -1;
       trial.suffer(new Fault(victim, move.outage(), atMillis, move.forMillis()));
     }
     sighting = Collections.max(List.of(sighting, trial.sighting()));
+    messages.addAll(trial.messages);
     Result.Tests usual = course.tests();
     Outcome outcome = outcome(trial, course.outcome());
     return new Result(

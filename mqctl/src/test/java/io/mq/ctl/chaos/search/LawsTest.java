@@ -1,15 +1,18 @@
 package io.mq.ctl.chaos.search;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.Cases;
 import io.mq.ctl.chaos.shops.Shop.Bug;
+import io.mq.ctl.chaos.shops.Shop.Trouble;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,12 +21,16 @@ import org.junit.jupiter.api.Test;
  */
 class LawsTest {
 
-  private static final int SEEDS = Integer.getInteger("shops.seeds", Cases.of(2_000));
+  /** A seed takes as long as a whole search does in virtual time, so a plain build tries few. */
+  private static final int SEEDS = Integer.getInteger("shops.seeds", Cases.of(Cases.of(1_500)));
 
   /** What is true of a shop. */
   private enum Truth {
     SOUND,
+    /** No observation tells its errors from wrong answers. Its team would name them. */
+    SOUND_WITH_ERRORS_AS_200,
     BUG_SEEN,
+    /** A sound shop that is late leaves the same records. */
     BUG_SEEN_BY_A_HASTY_TEST,
     BUG_NOT_SEEN,
     TESTS_CACHED;
@@ -35,7 +42,11 @@ class LawsTest {
       return switch (judged.sighting) {
         case CLEAR -> BUG_SEEN;
         case HASTY -> BUG_SEEN_BY_A_HASTY_TEST;
-        case NONE -> judged.shop.bug() == Bug.NONE ? SOUND : BUG_NOT_SEEN;
+        case NONE -> {
+          Truth sound =
+              judged.shop.trouble() == Trouble.ANSWERS_200 ? SOUND_WITH_ERRORS_AS_200 : SOUND;
+          yield judged.shop.bug() == Bug.NONE ? sound : BUG_NOT_SEEN;
+        }
       };
     }
 
@@ -44,7 +55,7 @@ class LawsTest {
         case SOUND -> status == Status.VIOLATION;
         case BUG_SEEN -> status == Status.OK;
         case TESTS_CACHED -> status != Status.UNDECIDED;
-        case BUG_SEEN_BY_A_HASTY_TEST, BUG_NOT_SEEN -> false;
+        case SOUND_WITH_ERRORS_AS_200, BUG_SEEN_BY_A_HASTY_TEST, BUG_NOT_SEEN -> false;
       };
     }
   }
@@ -66,7 +77,34 @@ class LawsTest {
     table.forEach((truth, verdicts) -> System.out.println(truth + " " + verdicts));
 
     assertEquals(List.of(), wrong);
-    Map<Status, Integer> sound = table.get(Truth.SOUND);
-    assertTrue(sound.get(Status.OK) >= 9 * sound.getOrDefault(Status.UNDECIDED, 0), "" + sound);
+    Map<Status, Integer> sound = new EnumMap<>(table.get(Truth.SOUND));
+    table
+        .getOrDefault(Truth.SOUND_WITH_ERRORS_AS_200, Map.of())
+        .forEach((status, count) -> sound.merge(status, count, Integer::sum));
+    int all = sound.values().stream().mapToInt(count -> count).sum();
+    assertTrue(10 * sound.get(Status.OK) >= 9 * all, sound.toString());
+  }
+
+  @Test
+  void a_search_quotes_every_message_of_a_failed_test_whatever_its_verdict() {
+    for (long seed = 0; seed < SEEDS / 10; seed++) {
+      JudgedShop judged = new JudgedShop(seed, 0);
+      for (String message : judged.isSearch ? judged.messages : Set.<String>of()) {
+        assertTrue(judged.words.contains(message), message + " in " + judged);
+      }
+    }
+  }
+
+  @Test
+  void names_other_requests_late_reports_and_the_language_never_make_a_verdict_wrong() {
+    for (long seed = 0; seed < SEEDS / 5; seed++) {
+      JudgedShop one = new JudgedShop(seed, 0);
+      JudgedShop other = new JudgedShop(seed, 1);
+
+      assertFalse(Truth.of(other).forbids(other.status), other.toString());
+      if (one.isSearch && one.shop.isHttp() && one.sighting == other.sighting) {
+        assertEquals(one.status == Status.OK, other.status == Status.OK, one + "\n" + other);
+      }
+    }
   }
 }

@@ -469,7 +469,7 @@ class LoopTest {
         inTable.verdict().matches("UNDECIDED .*db:reset.* a good answer: \"expected 1, got 2\".*"),
         inTable.verdict());
     assertTrue(
-        atPoint.verdict().matches("UNDECIDED .* as in no plain outage: \"expected 1, got 2\".*"),
+        atPoint.verdict().matches("UNDECIDED .*reset before.*\"expected 1, got 2\".*"),
         atPoint.verdict());
   }
 

@@ -239,6 +239,7 @@ final class Models {
         List.of(),
         List.of(),
         false,
+        List.of(),
         List.of());
   }
 

@@ -2,10 +2,10 @@ package io.mq.ctl.chaos.search;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Cued.FaultBegun;
 import io.mq.ctl.chaos.evidence.Cued.FaultMissed;
 import io.mq.ctl.chaos.evidence.Cued.PointReached;
+import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.Model.Effect;
 import io.mq.ctl.chaos.search.Model.Hit;
@@ -478,13 +478,18 @@ final class SimulatedCluster {
     }
 
     /** Each case fails in its own words. An outage is said to be one, and so is not quoted. */
-    private List<Course.TestFailure> quotes() {
+    private List<SeenFailure> quotes() {
       return failedCases.entrySet().stream()
           .filter(it -> it.getKey().equals("bug"))
           .map(
               it ->
-                  new Course.TestFailure(
-                      0, "bug", "expected 1, got 2", model.speaksHttp, it.getValue()))
+                  new SeenFailure(
+                      0,
+                      List.of("bug"),
+                      "expected 1, got 2",
+                      SeenFailure.Sign.ANSWERED,
+                      SeenFailure.Absence.NONE,
+                      it.getValue()))
           .toList();
     }
 

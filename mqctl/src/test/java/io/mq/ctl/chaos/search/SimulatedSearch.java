@@ -177,7 +177,11 @@ final class SimulatedSearch {
     // Half of a run is waiting, which a busy machine does not make longer.
     long slowed =
         Math.round(millis * (1 + Math.max(1, load(count))) / 2 * random.nextDouble(0.9, 1.1));
-    return new Running(job, result.map(it -> distortion.apply(job.task().run().orElseThrow(), it)), slowed, now + slowed);
+    return new Running(
+        job,
+        result.map(it -> distortion.apply(job.task().run().orElseThrow(), it)),
+        slowed,
+        now + slowed);
   }
 
   private long warmUpMillis() {

@@ -105,6 +105,7 @@ class TableTest {
                             List.of(),
                             List.of("test_mail"),
                             true,
+                            List.of(),
                             List.of()));
     SimulatedSearch search = search(model, "kill", "points").call(HOURS);
 
@@ -121,7 +122,8 @@ class TableTest {
   @Test
   void a_service_that_only_fetches_data_is_back_only_if_a_test_has_missed_it() {
     Topology fetching =
-        new Topology(List.of("n2"), List.of(), List.of("n2"), List.of(), false, List.of());
+        new Topology(
+            List.of("n2"), List.of(), List.of("n2"), List.of(), false, List.of(), List.of());
     Model worker =
         soundShop().with(it -> it.topology = fetching).with(it -> it.failsInOutage = false);
     Model idler =

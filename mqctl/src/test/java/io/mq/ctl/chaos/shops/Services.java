@@ -179,6 +179,10 @@ final class Services {
     return isForgotten(millis) ? 0 : charges.stream().filter(it -> it <= millis).count();
   }
 
+  boolean isWorkerAway(long millis) {
+    return suffers(WORKER, Outage.KILL, millis - shop.lagMillis() - JOB_MILLIS, millis);
+  }
+
   private boolean isForgotten(long millis) {
     return shop.bug() == Bug.FORGETS
         && confirmedMillis < fromMillis

@@ -15,6 +15,8 @@ import io.mq.shared.history.HistoryBuilder;
 import io.mq.shared.history.HistoryRecorder;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** A chaos run of a shop in virtual time. The real code judges its tests and its history. */
 public final class ShopTrial {
@@ -33,11 +35,15 @@ public final class ShopTrial {
   /**
    * One fault.
    *
-   * @param atMillis when it begins, after the first request of a run; negative to wait for a payment
+   * @param atMillis when it begins, after the first request of a run; negative to wait for a
+   *     payment
    */
   public record Fault(String victim, Outage outage, long atMillis, long forMillis) {}
 
   public final JudgedRuns judged;
+
+  /** Why its runs have failed, in their own words. */
+  public final Set<String> messages = new TreeSet<>();
 
   private final Shop shop;
   private final Looks looks;
@@ -94,7 +100,8 @@ public final class ShopTrial {
     for (boolean goesOn = !isDecided; goesOn; ) {
       boolean isLast = now >= limit;
       run(services, Phase.AFTER, List.of(fault));
-      boolean mayPassYet = last == TestEnd.FAILED ? awaitsReturn && !isTrusted : last.isUnavailable();
+      boolean mayPassYet =
+          last == TestEnd.FAILED ? awaitsReturn && !isTrusted : last.isUnavailable();
       goesOn = mayPassYet && !isLast;
       isDecided = !goesOn && last != TestEnd.PASSED;
       now += Math.max(500, (now - services.toMillis()) / 2);
@@ -121,10 +128,14 @@ public final class ShopTrial {
                         List.of(fault.victim()),
                         services.fromMillis(),
                         services.toMillis() > run.toMillis() ? Long.MAX_VALUE : services.toMillis(),
-                        fault.outage() != Outage.OVERLOADED))
+                        fault.outage() != Outage.OVERLOADED,
+                        fault.outage().status().orElse(0)))
             .toList();
     last = judged.judge(run, phase, outages);
     record(phase, run.output);
+    if (run.exitCode() != 0) {
+      messages.addAll(run.output);
+    }
     if (run.hasSeenBug && sighting != Sighting.CLEAR) {
       sighting = run.wasHasty ? Sighting.HASTY : Sighting.CLEAR;
     }

@@ -55,7 +55,7 @@ public final class SuiteRun {
   /** Whether its check has failed on an order that the bug has spoilt. */
   boolean hasSeenBug;
 
-  /** Whether it was still polling or sleeping less than five seconds before it gave up. */
+  /** Whether it gave up within five seconds of the fault, or before the worker was back. */
   boolean wasHasty;
 
   SuiteRun(Shop shop, Looks looks, Services services, long fromMillis) {
@@ -133,7 +133,7 @@ public final class SuiteRun {
       hasSeenBug = services.isWrongForGood(now);
       wasHasty =
           (suite.check() == Check.POLLS || suite.check() == Check.SLEEPS)
-              && now - Math.max(begin, services.toMillis()) < 5_000;
+              && (now - Math.max(begin, services.toMillis()) < 5_000 || services.isWorkerAway(now));
       throw check("1 charge", charges);
     }
   }
@@ -172,8 +172,7 @@ public final class SuiteRun {
       reply = send(method, what, id, server);
     }
     if (reply.status() == 0) {
-      throw new Failure(
-          "OSError", looks.isEnglish() ? reply.body() : "Keine Verbindung zum Laden");
+      throw new Failure("OSError", looks.isEnglish() ? reply.body() : "Keine Verbindung zum Laden");
     }
     if (reply.status() != status) {
       throw check(status, reply.status());
@@ -197,7 +196,7 @@ public final class SuiteRun {
     }
     flow.accepted();
     flow.asked();
-    flow.sent(isHttp ? request(method, what, id) : "\u0017\u0003\u0003");
+    flow.sent(() -> isHttp ? request(method, what, id) : "\u0017\u0003\u0003");
     if (services.suffers(FRONT, Outage.PAUSE, now, now)) {
       if (services.upMillis() - now > TIMEOUT_MILLIS) {
         now += TIMEOUT_MILLIS;

@@ -1,6 +1,6 @@
 package io.mq.ctl.chaos.tests;
 
-import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.shops.SuiteRun;
 import io.mq.ctl.chaos.workload.TestEnd;
 import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
@@ -45,7 +45,7 @@ public final class JudgedRuns {
     return judge.sights.failedCases();
   }
 
-  public List<Course.TestFailure> failures() {
+  public List<SeenFailure> failures() {
     return judge.sights.failures();
   }
 }

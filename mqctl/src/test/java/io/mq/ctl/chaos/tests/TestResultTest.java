@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.tests;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.evidence.SeenFailure.Sign;
 import io.mq.ctl.chaos.tests.TestCase.Status;
 import io.mq.ctl.chaos.tests.TestCase.Window;
 import io.mq.ctl.chaos.tests.Traffic.View;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class TestResultTest {
 
-  private static final Outage KILL = new Outage(List.of("n1"), 400, 600, true);
+  private static final Outage KILL = new Outage(List.of("n1"), 400, 600, true, 0);
 
   /** A request at some time that is answered at once. */
   private static Contact answered(long millis) {
@@ -75,8 +76,20 @@ class TestResultTest {
     assertEquals(TestEnd.UNREACHABLE, end(1, "Verbindung abgelehnt", answered(100), refused(500)));
     assertEquals(TestEnd.UNREACHABLE, end(1, "expected 200, got 000", refused(500)));
     assertEquals(TestEnd.FAILED, end(1, "the order has timed out", answered(100), answered(700)));
-    assertEquals(TestEnd.FAILED, end(1, "the key is gone", refused(500), answered(700)));
     assertEquals(TestEnd.UNCLEAR, end(1, "wget: bad address 'db'", refused(500), answered(700)));
+  }
+
+  @Test
+  void an_answer_after_a_loss_convicts_in_any_language_only_if_no_answer_is_missing() {
+    for (String words : List.of("the key is gone", "Verbindung abgelehnt", "connection refused")) {
+      Contact read = http(700, "GET /a", 200);
+      Contact cleanUp = http(700, "DELETE /a", 200);
+
+      assertEquals(TestEnd.FAILED, inOutage(usually(read), words, refused(500), read).end());
+      assertEquals(
+          TestEnd.UNREACHABLE,
+          inOutage(usually(read, cleanUp), words, refused(500), cleanUp).end());
+    }
   }
 
   @Test
@@ -256,8 +269,12 @@ class TestResultTest {
         0,
         millis + 2,
         Contact.End.BY_TEST,
-        List.of(new Contact.Exchange(millis + 1, request.hashCode(), request.hashCode(), status)),
-        request.hashCode());
+        List.of(
+            new Contact.Exchange(
+                millis + 1, request.hashCode(), request.hashCode(), status, 0, millis)),
+        request.hashCode(),
+        request.hashCode(),
+        1);
   }
 
   private static Baseline usually(Contact... contacts) {
@@ -281,15 +298,24 @@ class TestResultTest {
     TestResult rejected = inOutage(http(700, "POST /a", 502));
     TestResult wrong = inOutage(http(700, "POST /a", 201), http(800, "GET /a", 200));
 
-    assertEquals(
-        List.of(TestEnd.REJECTED, List.of()), List.of(rejected.end(), rejected.failures()));
+    assertEquals(TestEnd.REJECTED, rejected.end());
+    assertEquals(Sign.HTTP_ERROR, rejected.failures().getFirst().sign());
     assertEquals(TestEnd.FAILED, wrong.end());
     assertEquals(TestEnd.FAILED, inOutage(http(700, "GET /a", Contact.Exchange.EMPTY)).end());
     assertEquals(TestEnd.REJECTED, inOutage(http(700, "GET /a", Contact.Exchange.CUT_SHORT)).end());
-    assertEquals(List.of(new TestResult.Failure("", "expected 1, got 2", true)), wrong.failures());
+    assertEquals(Sign.ANSWERED, wrong.failures().getFirst().sign());
     assertEquals(
         TestEnd.FAILED, inOutage(http(700, "POST /a", 503), http(800, "POST /a", 201)).end());
     assertEquals(TestEnd.FAILED, end(1, "got 502", http(700, "POST /a", 502)));
+  }
+
+  @Test
+  void a_test_that_reads_three_times_in_each_run_does_not_poll() {
+    Contact[] reads = {
+      http(700, "GET /a", 200), http(800, "GET /a", 200), http(900, "GET /a", 200)
+    };
+
+    assertEquals(TestEnd.FAILED, inOutage(usually(reads), "expected 1, got 2", reads).end());
   }
 
   @Test
@@ -328,9 +354,9 @@ class TestResultTest {
     assertEquals(
         List.of("Shop.a PASSED", "b FAILED_CHECK", "c FAILED", "d SKIPPED"),
         cases.stream().map(each -> each.name() + " " + each.status()).toList());
-    assertTrue(
-        cases.get(0).window().orElseThrow().toMillis()
-            < cases.get(2).window().orElseThrow().fromMillis());
+    // However late the report is, the cases may have begun with their command.
+    assertTrue(cases.get(0).window().orElseThrow().fromMillis() <= 2);
+    assertTrue(cases.get(2).window().orElseThrow().fromMillis() > 1_900);
     assertEquals(List.of(), new Reports(folder).read(List.of("mvn"), none, 2, false, List.of()));
   }
 
@@ -373,7 +399,7 @@ class TestResultTest {
 
     assertEquals(TestEnd.FAILED, inOutage(baseline, "expected", good, error).end());
     assertEquals(TestEnd.REJECTED, inOutage(baseline, "expected", error, error).end());
-    assertEquals(TestEnd.UNCLEAR, inOutage(baseline, "expected", error).end());
+    assertEquals(Sign.UNCLEAR, inOutage(baseline, "expected", error).failures().getFirst().sign());
   }
 
   @Test
@@ -395,7 +421,7 @@ class TestResultTest {
     TestResult.Ended run =
         new TestResult.Ended(
             0,
-            List.of(output),
+            output.lines().toList(),
             List.of(),
             new Traffic(List.of(contacts), View.EXACT),
             List.of(),
@@ -410,7 +436,9 @@ class TestResultTest {
     Baseline reported = new Baseline(List.of(TestCase.of("a", Status.PASSED)), Traffic.UNKNOWN);
 
     assertEquals("tested", idleness(twice, "", answered(1)));
-    assertEquals("tested", idleness(twice, "ok  unit (cached)", answered(1), answered(5)));
+    assertEquals(
+        "tested", idleness(twice, "ok  unit (cached)\nok  e2e 0.1s", answered(1), answered(5)));
+    assertTrue(idleness(Baseline.NONE, "ok  e2e (cached)", answered(1)).contains("its cache"));
     assertEquals(
         "Gradle answered from its cache; add --rerun after the task",
         idleness(twice, "> Task :shop:test UP-TO-DATE", answered(1)));

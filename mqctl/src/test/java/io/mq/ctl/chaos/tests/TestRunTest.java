@@ -171,6 +171,31 @@ class TestRunTest implements TestHost {
   }
 
   @Test
+  void a_wait_that_ends_before_its_limit_convicts_no_one() throws Exception {
+    List<String> command = List.of("sh", "-c", "echo >> runs; test ! -e broken");
+    List<Option> limit = List.of(new Option(TestsWorkload.BACK_WITHIN, "10m"));
+    try (TestRun run =
+        new TestRun(
+            new TestPlan(command, Optional.empty(), folder),
+            this,
+            new WorkloadPlan("tests", 1, 0, 1, WorkloadPlan.Sessions.NONE, 0, limit),
+            1,
+            RunClock.startNow(),
+            new HistoryRecorder(history))) {
+      assertTrue(run.prepare(0, false));
+      Files.createFile(folder.resolve("broken"));
+      Thread.startVirtualThread(
+          () -> {
+            waitFor("a failure").until(() -> run.progress().contains("failed"));
+            run.giveUp();
+          });
+      run.finish(600_000);
+    }
+
+    assertTrue(verdict().startsWith("UNDECIDED") && !verdict().contains("10m"), verdict());
+  }
+
+  @Test
   void no_test_runs_before_the_setup_is_complete() throws Exception {
     script("anytime_a", "true");
 

@@ -2,8 +2,12 @@ package io.mq.ctl.os.sidecar;
 
 import static io.mq.ctl.os.sidecar.Contact.Exchange.CUT_SHORT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.shared.id.NodeId;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +18,7 @@ class ContactLogTest {
   private static int status(String method, String... packets) {
     ContactLog log = new ContactLog();
     ContactLog.Flow flow = log.open(NodeId.parse("n1").orElseThrow());
-    flow.sent(method + " /a HTTP/1.1");
+    flow.sent(() -> method + " /a HTTP/1.1");
     for (String packet : packets) {
       flow.received(() -> packet);
     }
@@ -61,5 +65,42 @@ class ContactLogTest {
     assertEquals(200, status("POST", OK + "\r\n"));
     assertEquals(200, status("HEAD", OK + "Content-Length: 5\r\n\r\n"));
     assertEquals(204, status("PUT", "HTTP/1.1 204 No Content\r\n\r\n"));
+  }
+
+  private static void ask(ContactLog.Flow flow, String answer, String... packets) {
+    for (String packet : packets) {
+      flow.sent(() -> packet);
+    }
+    flow.received(() -> OK + "Content-Length: " + answer.length() + "\r\n\r\n" + answer);
+  }
+
+  @Test
+  void requests_are_the_same_if_their_bodies_are_whatever_their_headers_and_packets() {
+    ContactLog log = new ContactLog();
+    ContactLog.Flow flow = log.open(NodeId.parse("n1").orElseThrow());
+
+    ask(flow, "0", "POST /api HTTP/1.1\r\nTrace: 1\r\n\r\nread");
+    ask(flow, "2", "POST /api HTTP/1.1\r\nTrace: 2\r\n\r\n", "re", "ad");
+    ask(flow, "2", "POST /api HTTP/1.1\r\n\r\nwrite");
+
+    List<Contact.Exchange> all = log.since(0).contacts().getFirst().exchanges();
+    assertEquals(all.get(0).request(), all.get(1).request());
+    assertNotEquals(all.get(1).request(), all.get(2).request());
+    assertNotEquals(all.get(0).answer(), all.get(1).answer());
+    assertEquals(all.get(1).answer(), all.get(2).answer());
+  }
+
+  @Test
+  void a_long_connection_keeps_its_first_request_or_the_report_says_that_it_is_cut_off() {
+    ContactLog log = new ContactLog();
+    ContactLog.Flow flow = log.open(NodeId.parse("n1").orElseThrow());
+    Runnable request = () -> ask(flow, "", "GET / HTTP/1.1\r\n\r\n");
+
+    Collections.nCopies(5_000, request).forEach(Runnable::run);
+    assertEquals(5_000, log.since(0).contacts().getFirst().exchanges().size());
+    assertTrue(log.since(1).isComplete());
+
+    Collections.nCopies(36_000, request).forEach(Runnable::run);
+    assertFalse(log.since(1).isComplete());
   }
 }

@@ -1,5 +1,7 @@
 package io.mq.ctl.chaos.search.judge;
 
+import io.mq.ctl.chaos.evidence.SeenFailure;
+import io.mq.ctl.chaos.evidence.SeenFailure.Sign;
 import io.mq.ctl.chaos.faults.OutagePart.Lasts;
 import io.mq.ctl.chaos.search.judge.Ledger.State;
 import io.mq.ctl.chaos.search.model.Attempt;
@@ -47,6 +49,7 @@ public final class Judge {
     Result result = round.result();
     known.baseline.noteEnded(result.sights().ended());
     boolean hasPassed = result.outcome().kind() == Outcome.Kind.BACK;
+    noteFailures(job.task(), result, wasAlone && hasPassed);
     switch (job.task()) {
       case Task.Start _ -> throw new IllegalArgumentException("a start has no result");
       case Task.Try task -> tried(task, round, past, wasAlone);
@@ -75,6 +78,20 @@ public final class Judge {
       known.findings.dismiss(
           it -> ParallelSafety.mayExplain(it) && known.findings.need(it).isEmpty());
     }
+  }
+
+  private void noteFailures(Task task, Result result, boolean isCalm) {
+    if (task.attempts().isEmpty()) {
+      known.oddities.calm(result, isCalm);
+      return;
+    }
+    boolean hasOwnVerdict =
+        switch (result.outcome().kind()) {
+          case FAILED -> !(task instanceof Task.Try trial && mayBeNoWrongAnswer(trial, result));
+          case IDLE -> true;
+          case UNTRIED, BACK, DOUBT -> false;
+        };
+    known.oddities.tried(task.attempts(), result, known.baseline.topology(), hasOwnVerdict);
   }
 
   /** Takes the news that two runs of the tests would write the same reports. */
@@ -146,6 +163,8 @@ public final class Judge {
       // An error of the disk may fail a request. From now on, only what stays broken counts.
       known.trust.tolerateDiskErrors();
       count(round, false);
+    } else if (mayBeNoWrongAnswer(task, result)) {
+      count(round, true);
     } else if (hasCause && (accusesWhatWasAsked(task, result) || brokeBeforeItsFault(result))) {
       count(round, false);
       suspect(task, round, past, wasAlone);
@@ -167,6 +186,27 @@ public final class Judge {
             || (!result.isStarved()
                 && result.tests().longestMillis()
                     > usualMillis * (wasAlone ? 1 : 2) + move.forMillis() / 2));
+  }
+
+  /**
+   * Returns true if a trusted case has failed in a way that convicts no one. In a protocol that
+   * mqctl cannot read, an error that one service passes on looks like a wrong answer. And a case
+   * that has ridden out a plain outage may still be too quick for a longer one.
+   */
+  private boolean mayBeNoWrongAnswer(Task.Try task, Result result) {
+    List<SeenFailure> failures =
+        result.tests().failures().stream().filter(it -> !it.sign().isExcuse()).toList();
+    if (!result.mayBeChance() || failures.isEmpty()) {
+      return false;
+    }
+    boolean hasCalls = known.targets().stream().anyMatch(known.baseline.topology()::isCalled);
+    boolean isLonger =
+        task.script().moves().stream().anyMatch(it -> it.forMillis() > known.pace().forMillis());
+    return failures.stream()
+        .allMatch(
+            it ->
+                (hasCalls && (it.sign() == Sign.UNREAD || it.sign() == Sign.DISTURBED))
+                    || (isLonger && it.absence() != SeenFailure.Absence.NONE));
   }
 
   private static boolean passesOnDiskError(Task.Try task, Result result) {
@@ -234,9 +274,6 @@ public final class Judge {
       known.cameBackAfter(
           attempt.moves().getFirst().isSlowToEnd() ? 0 : Math.max(1, outcome.backMillis()));
     }
-    if (state == State.PASSED && outcome.kind() == Outcome.Kind.BACK) {
-      known.oddities.survived(attempt, result);
-    }
   }
 
   private void suspect(Task.Try task, Round round, List<Job.Step> past, boolean wasAlone) {
@@ -295,7 +332,6 @@ public final class Judge {
   /** Takes a run without faults in which some cases may have failed, but passed in the end. */
   private void noteFlakes(Result result, boolean wasAlone) {
     if (wasAlone) {
-      result.tests().failures().forEach(known.oddities::addUsual);
       known.trust.failedWithoutFault(result.tests().failedCases().keySet());
       dismissFlakes();
     } else if (!result.tests().failedCases().isEmpty()) {

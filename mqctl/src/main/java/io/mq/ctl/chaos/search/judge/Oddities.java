@@ -1,28 +1,54 @@
 package io.mq.ctl.chaos.search.judge;
 
-import io.mq.ctl.chaos.evidence.Course.TestFailure;
+import io.mq.ctl.chaos.evidence.SeenFailure;
+import io.mq.ctl.chaos.evidence.SeenFailure.Absence;
+import io.mq.ctl.chaos.evidence.SeenFailure.Sign;
 import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Result;
+import io.mq.ctl.chaos.search.model.Topology;
 import io.mq.ctl.os.point.StableText;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * The failures of the tests that convict no one, but are unlike those of a plain outage. Each may
- * be a bug, so the search quotes it and is not OK. Bounded.
+ * All failures of the tests in a search, and why each did not count. One that nothing explains may
+ * be a bug, so the search asks about it and is not OK. Neither the order of the trials nor the
+ * number of such failures changes that. Bounded.
  */
 public final class Oddities {
 
-  private static final int MAX_USUAL = 1_000;
-  private static final int MAX_ODD = 100;
+  private static final int MAX_SHAPES = 500;
+
+  /** What a failure means for the verdict. Saved searches have these names. */
+  public enum Standing {
+    /** It also came without any fault, which explains all failures with its message. */
+    FLAKY,
+    /** An observation explains it, and so also a failure with its message that is in doubt. */
+    EXPLAINED,
+    /** It is only shown: it explains no other, and its trial may have a verdict of its own. */
+    SHOWN,
+    /** An outage may have caused it. That is believed if an explained one has the same message. */
+    IN_DOUBT,
+    UNEXPLAINED
+  }
 
   /**
-   * One such failure.
+   * The failures that are alike.
+   *
+   * @param place of the first trial that showed one; empty for a run without faults
+   * @param outcome of that trial, as a doubt; kept only if it may become one
+   */
+  public record Seen(
+      SeenFailure failure, Standing standing, String place, Optional<Outcome> outcome) {}
+
+  /**
+   * A failure that nothing explains.
    *
    * @param cause the same for all that differ only in numbers and ids
    * @param outcome of the first trial that showed it
@@ -32,24 +58,164 @@ public final class Oddities {
   /**
    * The saved form.
    *
-   * @param usual the causes of the failures in plain outages, and without any fault
+   * @param usual the causes that releases up to 0.7 took for those of plain outages
+   * @param odd the failures that those releases could not explain
    */
-  public record Saved(List<String> usual, List<Oddity> odd) {}
+  public record Saved(List<String> usual, List<Oddity> odd, List<Seen> seen) {}
 
-  private final Set<String> usual;
-  private final Map<String, Oddity> odd = new LinkedHashMap<>();
+  /** A failure, and why it did not count; empty if nothing explains it. */
+  public record Shown(SeenFailure failure, String place, Optional<String> excuse) {}
+
+  private final Saved earlier;
+  private final Map<String, List<Seen>> byShape = new LinkedHashMap<>();
 
   Oddities(Saved saved) {
-    usual = new LinkedHashSet<>(saved.usual());
-    saved.odd().forEach(each -> odd.put(each.cause(), each));
+    earlier = saved;
+    saved.seen().forEach(this::add);
   }
 
   public Saved saved() {
-    return new Saved(List.copyOf(usual), List.copyOf(odd.values()));
+    return new Saved(earlier.usual(), earlier.odd(), seen().toList());
+  }
+
+  private Stream<Seen> seen() {
+    return byShape.values().stream().flatMap(List::stream);
+  }
+
+  /** Takes a run without faults. Beside another run, the tests may only have been in its way. */
+  void calm(Result result, boolean wasAlone) {
+    for (SeenFailure it : result.tests().failures()) {
+      boolean isFlaky = wasAlone && !it.sign().isExcuse();
+      add(new Seen(it, isFlaky ? Standing.FLAKY : Standing.SHOWN, "", Optional.empty()));
+    }
+  }
+
+  /**
+   * Takes a trial.
+   *
+   * @param hasOwnVerdict whether its outcome already says what its failures mean
+   */
+  void tried(List<Attempt> attempts, Result result, Topology topology, boolean hasOwnVerdict) {
+    Attempt last = attempts.getLast();
+    for (SeenFailure it : result.tests().failures()) {
+      Standing standing = hasOwnVerdict ? Standing.SHOWN : standing(it, attempts, topology);
+      Optional<Outcome> doubt =
+          standing.compareTo(Standing.IN_DOUBT) < 0
+              ? Optional.empty()
+              : Optional.of(result.outcome().doubted(question(last, it)));
+      add(new Seen(it, standing, last.place(), doubt));
+    }
+  }
+
+  private static Standing standing(SeenFailure failure, List<Attempt> attempts, Topology topology) {
+    boolean isPlain = attempts.stream().allMatch(Attempt::isCell);
+    // Resets lose replies, so one of them may meet the very bug that a trial at a point looks for.
+    boolean losesReplies = attempts.stream().anyMatch(it -> it.outage().has(Open.RESET));
+    // While a service in the background is away, its work is only late.
+    boolean isWorkLate =
+        failure.absence() != Absence.NONE
+            && attempts.stream()
+                .flatMap(it -> it.nodes().stream())
+                .allMatch(topology::isInBackground);
+    Standing inOutage = isPlain ? Standing.EXPLAINED : Standing.IN_DOUBT;
+    Standing inQuietOutage = isPlain && losesReplies ? Standing.SHOWN : inOutage;
+    return switch (failure.sign()) {
+      case NO_ANSWER, HTTP_ERROR -> Standing.EXPLAINED;
+      case TOLERATED, BEFORE_FAULTS, PASSED_LATER, HUNG -> Standing.SHOWN;
+      case DISTURBED -> inOutage;
+      case GAVE_UP -> inQuietOutage;
+      case UNCLEAR -> Standing.IN_DOUBT;
+      case UNREAD -> isWorkLate ? inQuietOutage : Standing.UNEXPLAINED;
+      case ANSWERED -> {
+        boolean wasAway = failure.absence() == Absence.THROUGHOUT && !losesReplies;
+        yield isWorkLate ? (wasAway ? inOutage : Standing.IN_DOUBT) : Standing.UNEXPLAINED;
+      }
+      case CUT_OFF, WAITED -> Standing.UNEXPLAINED;
+    };
+  }
+
+  private void add(Seen seen) {
+    SeenFailure failure = seen.failure();
+    String shape = failure.shape();
+    if (byShape.size() >= MAX_SHAPES && !byShape.containsKey(shape) && !shape.isEmpty()) {
+      SeenFailure rest =
+          new SeenFailure(0, failure.cases(), "", failure.sign(), Absence.NONE, failure.count());
+      add(new Seen(rest, seen.standing(), seen.place(), seen.outcome()));
+      return;
+    }
+    List<Seen> rows = byShape.computeIfAbsent(shape, _ -> new ArrayList<>());
+    List<Seen> variants =
+        rows.stream()
+            .filter(it -> it.standing() == seen.standing() && it.failure().sign() == failure.sign())
+            .toList();
+    variants.stream()
+        .filter(it -> it.failure().numbers().equals(failure.numbers()))
+        .findFirst()
+        .or(() -> variants.stream().skip(SeenFailure.MAX_VARIANTS - 1).findFirst())
+        .ifPresentOrElse(
+            old ->
+                rows.set(
+                    rows.indexOf(old),
+                    new Seen(
+                        old.failure().plus(failure), old.standing(), old.place(), old.outcome())),
+            () -> rows.add(seen));
+  }
+
+  private Optional<String> excuse(String shape, Seen seen) {
+    SeenFailure failure = seen.failure();
+    Sign sign = failure.sign();
+    boolean isOpen = seen.outcome().isPresent();
+    if (seen.standing() == Standing.FLAKY || (isOpen && isLike(shape, seen, Standing.FLAKY))) {
+      return Optional.of("it also fails like this without faults");
+    }
+    if (seen.standing() == Standing.EXPLAINED && (sign == Sign.ANSWERED || sign == Sign.UNREAD)) {
+      return Optional.of("a service in the background was away, so its work was late");
+    }
+    if (!isOpen) {
+      boolean isReason = sign.isExcuse() || sign == Sign.GAVE_UP || sign == Sign.DISTURBED;
+      return Optional.of(isReason ? sign.clause : "the result of that run says what it means");
+    }
+    return Optional.of("it fails like this whenever an outage reaches it")
+        .filter(_ -> seen.standing() == Standing.IN_DOUBT)
+        .filter(_ -> isLike(shape, seen, Standing.EXPLAINED) || earlier.usual().contains(shape));
+  }
+
+  /** A test may print one message for all failures, so a wait or a good answer needs its equal. */
+  private boolean isLike(String shape, Seen seen, Standing standing) {
+    Sign sign = seen.failure().sign();
+    boolean hasMetError = sign == Sign.UNCLEAR || sign == Sign.DISTURBED;
+    List<List<String>> variants =
+        byShape.get(shape).stream()
+            .filter(it -> it.standing() == standing && !shape.isEmpty())
+            .filter(it -> hasMetError || standing == Standing.FLAKY || it.failure().sign() == sign)
+            .map(it -> it.failure().numbers())
+            .distinct()
+            .toList();
+    return variants.contains(seen.failure().numbers())
+        || (!hasMetError && variants.size() >= SeenFailure.MAX_VARIANTS);
+  }
+
+  /** Returns all failures, in the order in which their messages first came. */
+  public List<Shown> shown() {
+    List<Shown> all = new ArrayList<>();
+    byShape.forEach(
+        (shape, rows) ->
+            rows.forEach(it -> all.add(new Shown(it.failure(), it.place(), excuse(shape, it)))));
+    return all;
+  }
+
+  private List<Oddity> odd() {
+    List<Oddity> odd = new ArrayList<>(earlier.odd());
+    byShape.forEach(
+        (shape, rows) ->
+            rows.stream()
+                .filter(it -> it.outcome().isPresent() && excuse(shape, it).isEmpty())
+                .forEach(it -> odd.add(new Oddity(shape, it.outcome().orElseThrow()))));
+    return odd;
   }
 
   List<Outcome> all() {
-    return odd.values().stream().map(Oddity::outcome).toList();
+    return odd().stream().map(Oddity::outcome).toList();
   }
 
   /** Returns those whose words no violation quotes. */
@@ -59,59 +225,14 @@ public final class Oddities {
             .filter(Finding::isProven)
             .map(it -> StableText.of(it.outcome().reason()))
             .toList();
-    return odd.values().stream()
+    return odd().stream()
         .filter(it -> quoted.stream().noneMatch(reason -> reason.contains(it.cause())))
         .map(Oddity::outcome)
         .toList();
   }
 
-  /**
-   * Returns true for a failure that a plain outage does not explain, although it came in one. An
-   * outage fails each run in the same way, or leaves a request without a good answer.
-   */
-  static boolean isLoneWrongAnswer(TestFailure failure) {
-    return failure.wasAnswered() && failure.runs() == 1;
-  }
-
-  /**
-   * Resets lose replies, so one of them may meet the very bug that a trial at a point looks for. If
-   * only one run has failed, its words must not excuse that trial.
-   */
-  private static boolean mayBeLuck(Attempt cell, TestFailure failure) {
-    return cell.outage().has(Open.RESET) && failure.runs() == 1;
-  }
-
-  /** Takes a trial after which the system came back. */
-  void survived(Attempt attempt, Result result) {
-    for (TestFailure failure : result.tests().failures()) {
-      String cause = StableText.of(failure.quote());
-      if (attempt.isCell() && !isLoneWrongAnswer(failure)) {
-        if (!mayBeLuck(attempt, failure)) {
-          addUsual(failure);
-        }
-      } else if (!usual.contains(cause) && odd.size() < MAX_ODD) {
-        odd.putIfAbsent(
-            cause, new Oddity(cause, result.outcome().doubted(reason(attempt, failure))));
-      }
-    }
-  }
-
-  void addUsual(TestFailure failure) {
-    String cause = StableText.of(failure.quote());
-    if (usual.size() < MAX_USUAL) {
-      usual.add(cause);
-      odd.remove(cause);
-    }
-  }
-
-  private static String reason(Attempt attempt, TestFailure failure) {
-    return "In the trial %s, %s failed %s: \"%s\". If a fault may cause that, name it with --tolerate."
-        .formatted(
-            attempt.place(),
-            failure.name().isEmpty() ? "the test" : failure.name(),
-            failure.wasAnswered()
-                ? "although each request got a good answer"
-                : "as in no plain outage",
-            failure.quote().replace('"', '\''));
+  private static String question(Attempt attempt, SeenFailure failure) {
+    return "In the trial %s, %s failed, and %s: %s. May a fault cause that? If so, name it with --tolerate."
+        .formatted(attempt.place(), failure.subject(), failure.sign().clause, failure.quoted());
   }
 }

@@ -29,7 +29,8 @@ public final class Trust {
   /**
    * The runs of one cell after which the system came back.
    *
-   * @param failedCases counts the runs of the tests in which each case has failed
+   * @param failedCases the cases that have failed in each of them, with the fewest runs of the
+   *     tests in which they did
    */
   public record Runs(int count, Map<String, Integer> failedCases) {
     private static final Runs NONE = new Runs(0, Map.of());
@@ -62,13 +63,12 @@ public final class Trust {
   }
 
   void rodeOut(Attempt cell, Result.Tests tests) {
-    Map<String, Integer> now = new TreeMap<>(tests.failedCases());
-    // That may be the very bug, whose window the outage hits in each of its trials.
-    tests.failures().stream()
-        .filter(Oddities::isLoneWrongAnswer)
-        .forEach(it -> now.computeIfPresent(it.name(), (_, runs) -> runs > 1 ? runs - 1 : null));
-    Map<String, Integer> failed = new TreeMap<>(runs(cell).failedCases());
-    now.forEach((name, runs) -> failed.merge(name, runs, Integer::sum));
+    Map<String, Integer> failed = new TreeMap<>(tests.failedCases());
+    if (hasComeBack(cell)) {
+      // A case that has ridden the outage out once has met a bug by luck in the other trials.
+      failed.keySet().retainAll(runs(cell).failedCases().keySet());
+      failed.replaceAll((name, runs) -> Math.min(runs, runs(cell).failedCases().get(name)));
+    }
     cells.put(cell.key(), new Runs(runs(cell).count() + 1, failed));
   }
 
@@ -100,11 +100,7 @@ public final class Trust {
   /** Returns the cases that are not believed during some moves; empty if none is. */
   public Optional<List<String>> fragile(List<Move> moves, Collection<Attempt> plain, Pace pace) {
     SortedSet<String> names = new TreeSet<>(flaky);
-    for (Attempt cell : plain) {
-      runs(cell).failedCases().entrySet().stream()
-          .filter(each -> each.getValue() > 1)
-          .forEach(each -> names.add(each.getKey()));
-    }
+    plain.forEach(cell -> names.addAll(runs(cell).failedCases().keySet()));
     boolean believesNone =
         names.contains(WHOLE)
             || pace.outlastsOutage()

@@ -160,7 +160,7 @@ public final class Loop {
             && !task.attempts().getFirst().isCell()
             && !plan.learn(round)
             && hasPassed
-            && result.tests().failures().isEmpty()
+            && result.tests().failedCases().isEmpty()
             && result.sights().ended().isEmpty();
     judge.take(job, round, past, wasAlone);
     if (mustRunAlone() && lanes.most() > 1) {

@@ -5,6 +5,7 @@ import io.mq.ctl.chaos.search.judge.Finding;
 import io.mq.ctl.chaos.search.judge.Knowledge;
 import io.mq.ctl.chaos.search.judge.Ledger;
 import io.mq.ctl.chaos.search.judge.Ledger.Tally;
+import io.mq.ctl.chaos.search.judge.Oddities;
 import io.mq.ctl.chaos.search.judge.ParallelSafety;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.KnownPoint;
@@ -108,9 +109,14 @@ public final class Progress {
     return known.baseline.passesOnce();
   }
 
-  /** Returns the failures of the tests that convict no one, but are unlike those of an outage. */
+  /** Returns the failures of the tests that convict no one, and that nothing explains. */
   public List<Outcome> oddities() {
     return known.oddities.beside(findings());
+  }
+
+  /** Returns every way in which the tests have failed. */
+  public List<Oddities.Shown> testFailures() {
+    return known.oddities.shown();
   }
 
   /**

@@ -1,9 +1,9 @@
 package io.mq.ctl.chaos.search.model;
 
-import io.mq.ctl.chaos.evidence.Course.TestFailure;
 import io.mq.ctl.chaos.evidence.Cued.FaultBegun;
 import io.mq.ctl.chaos.evidence.Cued.FaultMissed;
 import io.mq.ctl.chaos.evidence.Cued.PointReached;
+import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.verdict.Symptom;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,7 @@ public record Result(
    * @param runs how often they ran, apart from the runs before the faults
    * @param failedCases counts the runs in which each case failed although it may have got an
    *     answer; the empty name stands for the whole command
-   * @param failures why they failed
+   * @param failures all ways in which a case has failed
    * @param keepFailing whether a test that had to pass failed again when it was run once more
    * @param shareReports whether they leave reports in their working directory
    */
@@ -48,7 +48,7 @@ public record Result(
       long longestMillis,
       int runs,
       Map<String, Integer> failedCases,
-      List<TestFailure> failures,
+      List<SeenFailure> failures,
       boolean keepFailing,
       boolean shareReports) {}
 

@@ -15,6 +15,8 @@ import java.util.stream.Stream;
  * @param skipped the test cases that have skipped themselves
  * @param startsContainers whether the tests seem to start containers of their own
  * @param withoutHttp the nodes to which no other has sent a request in plain HTTP/1
+ * @param background those that no chain of calls leads to from the tests: workers, and what only
+ *     workers call
  */
 public record Topology(
     List<String> uncalled,
@@ -22,13 +24,21 @@ public record Topology(
     List<String> unproven,
     List<String> skipped,
     boolean startsContainers,
-    List<String> withoutHttp) {
+    List<String> withoutHttp,
+    List<String> background) {
 
   public static final Topology UNKNOWN =
-      new Topology(List.of(), List.of(), List.of(), List.of(), false, List.of());
+      new Topology(List.of(), List.of(), List.of(), List.of(), false, List.of(), List.of());
 
   public boolean isCalled(String node) {
     return !uncalled.contains(node);
+  }
+
+  /**
+   * Returns true if no test can be waiting for the answer of a node, unless it asks that itself.
+   */
+  public boolean isInBackground(String node) {
+    return !isCalled(node) || background.contains(node);
   }
 
   /** Returns true if passing tests are not known to say anything about a node. */
@@ -47,7 +57,8 @@ public record Topology(
             .toList(),
         skipped,
         startsContainers,
-        withoutHttp.stream().filter(later.withoutHttp::contains).toList());
+        withoutHttp.stream().filter(later.withoutHttp::contains).toList(),
+        background.stream().filter(later.background::contains).toList());
   }
 
   /** Takes nodes whose outage has failed a test, or held it up. */
@@ -58,6 +69,7 @@ public record Topology(
         unproven.stream().filter(node -> !nodes.contains(node)).toList(),
         skipped,
         startsContainers,
-        withoutHttp);
+        withoutHttp,
+        background);
   }
 }

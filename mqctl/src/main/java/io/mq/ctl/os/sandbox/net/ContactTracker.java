@@ -34,7 +34,7 @@ final class ContactTracker {
     return log;
   }
 
-  synchronized void sent(NodeId to, Packet packet) {
+  synchronized void sent(NodeId to, Packet packet, MemorySegment bytes) {
     if (packet.ports() == 0
         || packet.typeOfService() == PacketSwitch.OWN_TRAFFIC
         || packet.typeOfService() == PacketSwitch.PUBLISHED_TRAFFIC) {
@@ -54,7 +54,7 @@ final class ContactTracker {
     }
     if (!packet.isTcp() || packet.hasTcpData()) {
       flow.asked();
-      flow.sent(packet.isTcp() ? packet.dataAsText(FirstWord.MAX_BYTES) : "");
+      flow.sent(() -> packet.isTcp() ? dataOf(bytes) : "");
     }
     if (packet.has(Packet.FIN)) {
       flow.closedByTest();

@@ -224,7 +224,7 @@ public final class PacketSwitch implements Network {
     conversations.note(sender.id(), receiver.id(), bytes);
     ContactTracker tracker = trackers.get(sender.id());
     if (tracker != null) {
-      tracker.sent(receiver.id(), headers(bytes));
+      tracker.sent(receiver.id(), headers(bytes), bytes);
     }
   }
 

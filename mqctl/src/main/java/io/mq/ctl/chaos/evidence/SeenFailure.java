@@ -1,0 +1,114 @@
+package io.mq.ctl.chaos.evidence;
+
+import io.mq.ctl.os.point.StableText;
+import io.mq.shared.json.Json;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * One way in which the user's tests have failed, with what was observed about it.
+ *
+ * @param cases the first that failed like this; none for a command without a report
+ * @param quote the line that says why; empty for the failures beyond the limit of a table
+ * @param count how often a case failed like this
+ */
+public record SeenFailure(
+    long time, List<String> cases, String quote, Sign sign, Absence absence, int count)
+    implements Observation {
+
+  /** A message that comes with so many different small numbers has a counter in it. */
+  public static final int MAX_VARIANTS = 3;
+
+  private static final int MAX_CASES = 3;
+
+  /** A count or a status, as opposed to an id, a time or a part of an address. */
+  private static final Pattern SMALL_NUMBER =
+      Pattern.compile("(?<![\\w.:/-])\\d{1,3}(?![.:/-]?\\w)(?! ?(ms|s|(milli)?seconds?)\\b)");
+
+  /** What was observed. Saved searches have these names. */
+  public enum Sign {
+    TOLERATED("you have allowed that"),
+    BEFORE_FAULTS("that was before the faults"),
+    PASSED_LATER("it passed when its runner repeated it"),
+    HUNG("it did not end in time"),
+    NO_ANSWER("it got no answer"),
+    HTTP_ERROR("it got an HTTP error that it does not get without faults"),
+    GAVE_UP("it stopped waiting before the system had to be back"),
+    DISTURBED("the fault hit a node that it was using, or held up an answer"),
+    UNCLEAR("it met an error, which may or may not be the reason"),
+    CUT_OFF("it made more requests than mqctl can follow"),
+    UNREAD("it got answers that mqctl cannot read"),
+    WAITED("it waited in vain for long after the fault"),
+    ANSWERED("each request got a good answer");
+
+    public final String clause;
+
+    Sign(String clause) {
+      this.clause = clause;
+    }
+
+    /** Returns true if the failure is explained, whenever it came. */
+    public boolean isExcuse() {
+      return compareTo(HTTP_ERROR) <= 0;
+    }
+  }
+
+  /** For how much of the run a fault kept away a node that the test does not use itself. */
+  public enum Absence {
+    NONE,
+    /** The test ended during the fault, or before the node had to be back. */
+    PARTLY,
+    THROUGHOUT
+  }
+
+  /** Returns the quote without any numbers and ids. */
+  public String shape() {
+    return StableText.of(quote);
+  }
+
+  /** Returns its small numbers, by which "got 0" differs from "got 2". */
+  public List<String> numbers() {
+    return SMALL_NUMBER.matcher(quote).results().map(MatchResult::group).toList();
+  }
+
+  /** Adds further failures of the same kind. */
+  public SeenFailure plus(SeenFailure more) {
+    List<String> names =
+        Stream.concat(cases.stream(), more.cases.stream()).distinct().limit(MAX_CASES).toList();
+    return new SeenFailure(time, names, quote, sign, absence, count + more.count);
+  }
+
+  /** Returns a text such as {@code test_order} or {@code the test}. */
+  public String subject() {
+    return cases.isEmpty()
+        ? "the test"
+        : String.join(", ", cases) + (cases.size() == MAX_CASES ? " and perhaps others" : "");
+  }
+
+  /** Returns the quote for a sentence. */
+  public String quoted() {
+    return quote.isEmpty() ? "too many messages to list" : '"' + quote.replace('"', '\'') + '"';
+  }
+
+  /** Returns a text such as {@code test_order failed 3 times}. */
+  public String counted() {
+    return subject() + " failed " + (count == 1 ? "once" : count + " times");
+  }
+
+  /** Returns its fields for programs. The names are stable. */
+  public Map<String, Object> asMap() {
+    return Json.object(
+        "cases",
+        cases,
+        "message",
+        quote,
+        "count",
+        (long) count,
+        "observed",
+        sign.name().toLowerCase(Locale.ROOT));
+  }
+}
