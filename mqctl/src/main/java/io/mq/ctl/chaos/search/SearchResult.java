@@ -262,7 +262,8 @@ public final class SearchResult {
 
   /** Returns what the user should know about how the tests were run and judged. */
   public List<String> notes() {
-    return Notes.all(progress);
+    return Stream.concat(Notes.all(progress).stream(), FailureList.lines(progress).stream())
+        .toList();
   }
 
   /** Returns the headings and rows of a table that counts the points; empty without any. */
@@ -301,6 +302,7 @@ public final class SearchResult {
         "cells", cells.stream().map(this::asMap).toList(),
         "points",
             coverage.map(it -> it.asMap(otherFindings().map(this::asMap).toList())).orElse(null),
+        "test_failures", FailureList.asMaps(progress),
         "left", left(),
         "not_tried", untried(),
         "notes", notes());
