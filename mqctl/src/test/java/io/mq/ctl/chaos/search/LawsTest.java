@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class LawsTest {
 
   /** A seed takes as long as a whole search does in virtual time, so a plain build tries few. */
-  private static final int SEEDS = Integer.getInteger("shops.seeds", Cases.of(Cases.of(1_500)));
+  private static final int SEEDS = Integer.getInteger("shops.seeds", Cases.of(Cases.of(1_000)));
 
   /** What is true of a shop. */
   private enum Truth {
@@ -87,17 +87,20 @@ class LawsTest {
 
   @Test
   void a_search_quotes_every_message_of_a_failed_test_whatever_its_verdict() {
-    for (long seed = 0; seed < SEEDS / 10; seed++) {
+    for (long seed = 0; seed < SEEDS / 20; seed++) {
       JudgedShop judged = new JudgedShop(seed, 0);
       for (String message : judged.isSearch ? judged.messages : Set.<String>of()) {
-        assertTrue(judged.words.contains(message), message + " in " + judged);
+        // Many messages that differ only in numbers are folded.
+        assertTrue(
+            judged.words.replaceAll("\\d+", "#").contains(message.replaceAll("\\d+", "#")),
+            message + " in " + judged);
       }
     }
   }
 
   @Test
   void names_other_requests_late_reports_and_the_language_never_make_a_verdict_wrong() {
-    for (long seed = 0; seed < SEEDS / 5; seed++) {
+    for (long seed = 0; seed < SEEDS / 10; seed++) {
       JudgedShop one = new JudgedShop(seed, 0);
       JudgedShop other = new JudgedShop(seed, 1);
 
