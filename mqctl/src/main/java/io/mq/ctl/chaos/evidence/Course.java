@@ -74,6 +74,14 @@ public final class Course {
   public record TestQuote(long time, long op, String quote) implements Observation {}
 
   /**
+   * Why one case has failed in a run of a command.
+   *
+   * @param isLatest whether that is its latest run that failed, or its first with a wrong answer
+   */
+  public record CaseQuote(long time, String command, boolean isLatest, String name, String quote)
+      implements Observation {}
+
+  /**
    * How far the tests have reached.
    *
    * @param nodes those to which they were seen to connect

@@ -185,6 +185,10 @@ record TestResult(
         : ErrorLine.ofTest(words).map(OutputTail::line).orElse("");
   }
 
+  static String quote(TestCase failed, Ended run) {
+    return quote(failed, words(failed, run.output()));
+  }
+
   /** A failed check is about its message, and not about the errors that the test has handled. */
   private static List<String> words(TestCase failed, List<String> output) {
     if (failed.name().isEmpty()) {

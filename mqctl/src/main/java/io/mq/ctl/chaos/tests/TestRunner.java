@@ -65,6 +65,7 @@ final class TestRunner implements AutoCloseable {
   private final long timeoutMillis;
   private final TestResult.Leniency leniency;
   private final TestSights sights = new TestSights();
+  private final FailedCases failedCases = new FailedCases();
 
   /** Guarded by this object. */
   private final List<SdkFiles> followed = new ArrayList<>();
@@ -99,6 +100,7 @@ final class TestRunner implements AutoCloseable {
     }
     sights.report(nanos, log);
     recorder.quotes().forEach(log::add);
+    failedCases.report(nanos, log);
   }
 
   static long millis(String option, String text) {
@@ -285,6 +287,7 @@ final class TestRunner implements AutoCloseable {
               "the start of its report was dropped; write it to a .tap file",
               result.output());
     }
+    failedCases.add(command.name(), ended, phase == Phase.BEFORE ? TestEnd.PASSED : result.end());
     sights.ran(ended);
     if (phase != Phase.BEFORE) {
       sights.judged(result, ended.cases().size() < baseline(command).passedCases().size());
