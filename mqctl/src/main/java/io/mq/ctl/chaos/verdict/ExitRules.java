@@ -82,6 +82,9 @@ final class ExitRules {
     }
     String cause = earlier.size() == 1 ? "" : earlier.size() + " faults, the last one ";
     String title = "After %s%s, %s".formatted(cause, earlier.getLast().name(), describe(exit));
+    boolean hasPolicy =
+        facts.evidence().all(Exit.class).stream()
+            .anyMatch(it -> it.node().equals(exit.node()) && it.isRestarted());
     return new Answer(
         Answer.Weight.VIOLATION,
         title + words + ".",
@@ -91,7 +94,10 @@ final class ExitRules {
                 exit.lastLines().stream().map(line -> "| " + line))
             .limit(exit.lastLines().isEmpty() ? 0 : Long.MAX_VALUE)
             .toList(),
-        List.of("If something starts it again in production, say so with restart: on-failure"),
+        hasPolicy
+            ? List.of()
+            : List.of(
+                "If something starts it again in production, say so with restart: on-failure"),
         List.of(new Breach(Kind.EXITED, facts.named(describe(exit)), exit.time())),
         symptom(facts));
   }

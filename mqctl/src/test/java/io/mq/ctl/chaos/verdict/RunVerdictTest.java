@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.verdict;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -323,6 +324,16 @@ class RunVerdictTest {
         "The system did not recover within 7 ms after all faults were cleared: n1 exited with 2 and"
             + " stayed down: \"panic: no snapshot\"",
         judge().reason());
+  }
+
+  @Test
+  void a_restart_policy_is_recommended_only_for_a_node_that_has_none() throws IOException {
+    finished(1, outcome("kill", Optional.empty(), List.of()), RECOVERED);
+    add(new ExitWatch.Exit(90, "n2", 1, false, false, List.of(), Optional.empty()));
+    assertTrue(judge().hints().toString().contains("restart: on-failure"));
+
+    add(new ExitWatch.Exit(60, "n2", 1, true, false, List.of(), Optional.empty()));
+    assertFalse(judge().hints().toString().contains("restart: on-failure"));
   }
 
   /** The names of the records are the format, so renaming one must fail here. */
