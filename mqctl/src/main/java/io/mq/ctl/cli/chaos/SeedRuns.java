@@ -17,6 +17,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -36,6 +39,7 @@ final class SeedRuns {
   private final Launch launch;
   private final Consumer<RunResult> print;
   private Optional<RunFolder> firstViolation = Optional.empty();
+  private final SortedMap<Long, Status> reported = new TreeMap<>();
   private volatile boolean hasPrinted;
 
   SeedRuns(
@@ -55,15 +59,18 @@ final class SeedRuns {
   ExitCode runAll() throws Exception {
     Results results;
     try (ShutdownGuard _ = new ShutdownGuard()) {
-      results = options.runner(this::run).run(options.jobs);
+      try {
+        results = options.runner(this::run).run(options.jobs);
+      } catch (InterruptedException e) {
+        sumUp();
+        throw e;
+      }
     }
     if (options.jobs > 1) {
       // Otherwise it names the run that happened to start last.
       firstViolation.ifPresent(RunFolder::linkAsLatest);
     }
-    if (results.verdicts().size() > 1) {
-      command.note(summary(results));
-    }
+    sumUp();
     if (!results.seeds(Status.VIOLATION).isEmpty()) {
       results.problem().map(ErrorHandler::message).ifPresent(command::warn);
       return ExitCode.VIOLATION;
@@ -72,6 +79,20 @@ final class SeedRuns {
       throw results.problem().get();
     }
     return results.seeds(Status.UNDECIDED).isEmpty() ? ExitCode.OK : ExitCode.UNDECIDED;
+  }
+
+  private synchronized void sumUp() {
+    closingLines(new Results(reported, Optional.empty())).forEach(command::note);
+  }
+
+  /** Returns lines that end on the verdict of a series, which may not be that of its last run. */
+  static List<String> closingLines(Results results) {
+    if (Set.copyOf(results.verdicts().values()).size() <= 1) {
+      return results.verdicts().size() > 1 ? List.of(summary(results)) : List.of();
+    }
+    boolean isViolation = !results.seeds(Status.VIOLATION).isEmpty();
+    return List.of(
+        summary(results), "Verdict: " + (isViolation ? Status.VIOLATION : Status.UNDECIDED));
   }
 
   private Status run(long seed) throws Exception {
@@ -103,6 +124,7 @@ final class SeedRuns {
     RunVerdict verdict = result.verdict();
     print.accept(result);
     hasPrinted = true;
+    reported.put(result.seed(), verdict.status());
     if (verdict.status() == Status.VIOLATION && firstViolation.isEmpty()) {
       firstViolation = Optional.of(result.folder());
     }
@@ -132,7 +154,7 @@ final class SeedRuns {
   }
 
   /** Returns a line such as {@code Ran 10 seeds: 8 OK, 2 VIOLATION (seeds 3, 7).} */
-  static String summary(Results results) {
+  private static String summary(Results results) {
     List<String> parts = new ArrayList<>();
     for (Status verdict : Status.values()) {
       List<Long> seeds = results.seeds(verdict);
