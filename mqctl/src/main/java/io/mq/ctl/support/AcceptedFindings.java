@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -72,6 +73,20 @@ public record AcceptedFindings(Path file, String command, List<AcceptedEntry> en
                 Files.isDirectory(file) ? "is a folder" : "cannot be read: " + e.getMessage();
           };
       throw new ConfigException("the file of accepted findings " + file + " " + problem);
+    }
+  }
+
+  /**
+   * Returns true for the file in use, and for any with the default name. Such a file is no input of
+   * the trials, so editing it must not discard their results.
+   */
+  public static boolean isFileOfEntries(Path file, Path inUse) {
+    try {
+      return DEFAULT_FILE.equals(file.getFileName())
+          || (Objects.equals(inUse.getFileName(), file.getFileName())
+              && Files.isSameFile(file, inUse));
+    } catch (IOException e) {
+      return false; // One of them does not exist.
     }
   }
 

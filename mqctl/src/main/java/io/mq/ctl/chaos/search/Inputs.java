@@ -9,6 +9,7 @@ import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.cluster.config.Container;
 import io.mq.ctl.cluster.config.Fields;
+import io.mq.ctl.support.AcceptedFindings;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -59,7 +60,8 @@ public record Inputs(String command, String files, Optional<String> contents) {
   private static final Set<String> GENERATED =
       Set.of("node_modules", "__pycache__", "target", "build", "venv");
 
-  static Fingerprint of(Trial trial, Options options, Path runsFolder) throws IOException {
+  static Fingerprint of(Trial trial, Options options, Path runsFolder, Path acceptedFile)
+      throws IOException {
     List<Object> command =
         new ArrayList<>(
             List.of(
@@ -72,7 +74,7 @@ public record Inputs(String command, String files, Optional<String> contents) {
     if (options.longMillis() != Outage.LONG_MILLIS) {
       command.add(options.longMillis());
     }
-    Sources sources = new Sources(runsFolder.toAbsolutePath().normalize());
+    Sources sources = new Sources(runsFolder.toAbsolutePath().normalize(), acceptedFile);
     List<Path> roots = new ArrayList<>();
     trial.driver().tests().map(TestPlan::directory).ifPresent(roots::add);
     if (trial.system() instanceof Subject.FromFile from) {
@@ -139,12 +141,14 @@ public record Inputs(String command, String files, Optional<String> contents) {
     final SortedSet<String> sums = new TreeSet<>();
     boolean isComplete = true;
     private final Path runs;
+    private final Path accepted;
     private Path root;
     private int visits;
     private long bytes;
 
-    Sources(Path runs) {
+    Sources(Path runs, Path accepted) {
       this.runs = runs;
+      this.accepted = accepted;
     }
 
     void read(Path folder) throws IOException {
@@ -184,6 +188,9 @@ public record Inputs(String command, String files, Optional<String> contents) {
 
     @Override
     public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+      if (AcceptedFindings.isFileOfEntries(file, accepted)) {
+        return FileVisitResult.CONTINUE;
+      }
       boolean isSource =
           file.equals(root)
               || SOURCE.matcher(file.getFileName().toString()).matches()

@@ -12,6 +12,7 @@ import io.mq.ctl.chaos.search.model.Selection;
 import io.mq.ctl.chaos.search.order.Lanes;
 import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.cluster.config.Durations;
+import io.mq.ctl.support.AcceptedFindings;
 import io.mq.ctl.support.ClusterException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -106,7 +107,7 @@ public final class Search implements AutoCloseable {
     int most = Nodes.of(trial.system()).areIsolated() ? Machine.mostClusters() : 1;
     Lanes.Capacity capacity =
         new Lanes.Capacity(settings.jobs().orElse(most), settings.jobs().isPresent());
-    Fingerprint inputs = Inputs.of(trial, options, settings.runs());
+    Fingerprint inputs = Inputs.of(trial, options, settings.runs(), AcceptedFindings.DEFAULT_FILE);
     // This default is no part of the inputs, so that a search from before it can be continued.
     choices.isLight = true;
     try (SearchFolder folder =
