@@ -118,12 +118,14 @@ public record AcceptedEntry(
   }
 
   boolean covers(String otherPlace, String failure) {
-    return place.equals(otherPlace) && failures.stream().anyMatch(it -> matches(it, failure));
+    return place.equals(otherPlace)
+        && (failures.contains(failure) || failures.stream().anyMatch(it -> matches(it, failure)));
   }
 
   private static boolean matches(String written, String failure) {
-    return written.equals(failure)
-        || failure.matches(
+    // A suite may have hundreds of lines, and most differ before their first wildcard.
+    return failure.startsWith(written.split("#", 2)[0].split("\\*", 2)[0])
+        && failure.matches(
             Stream.of(written.splitWithDelimiters("[#*]", 0))
                 .map(
                     part ->

@@ -61,7 +61,7 @@ final class ObservedInterface {
       chaos run|--schedule STATE/schedule.yaml --runs STATE/runs -- true
       chaos run|--schedule STATE/schedule.yaml -c 2 --rate 20 --runs STATE/runs
       chaos crash|--data STATE/saved --runs STATE/crashes --check test${IFS}-s${IFS}$MQ_DATA/f -- sh -c date>$MQ_DATA/f
-      chaos search|-n 1 --only pause --for 100ms --rate 20 --runs STATE/searches
+      chaos search|-n 1 --only pause --for 100ms --rate 20 --runs STATE/searches --accept STATE/accepted.yaml
       chaos check|STATE/fixture/run/history.jsonl
       """;
 
@@ -121,6 +121,9 @@ final class ObservedInterface {
     Files.writeString(
         tool.state().resolve("schedule.yaml"),
         "duration: 1s\nfaults: [{kind: pause, nodes: n1, for: 50ms}]\n");
+    Files.writeString(
+        tool.state().resolve("accepted.yaml"),
+        "- {search: 'db:kill', finding: LOST, reason: known}");
     Files.writeString(Files.createDirectory(tool.state().resolve("saved")).resolve("f"), "old");
     for (String line : COMMANDS.lines().toList()) {
       String words = "-o json " + line.replace('|', ' ').replace("STATE", tool.state().toString());

@@ -109,6 +109,46 @@ class SearchIT {
     assertSays(4, "VIOLATION .*no fixture", shell(cells.getFirst().text("command")));
   }
 
+  /** Reports two cases. The first needs the fixture, and the second does too if BROKEN is set. */
+  private static final String TWO_CASES =
+      """
+      [ "$runs" != 1 ] || redis set fixture loaded
+      echo 1..2
+      if [ "$(redis get fixture)" = loaded ]; then printf 'ok 1 - orders\\nok 2 - users\\n'; exit; fi
+      printf 'not ok 1 - orders\\n# AssertionError: no fixture in %s for order %s\\n' "$PWD" $$
+      echo "${BROKEN:+not }ok 2 - users"
+      exit 1
+      """;
+
+  @Test
+  void a_printed_entry_accepts_its_finding_in_any_checkout_but_no_further_failed_case()
+      throws Exception {
+    writeTest(TWO_CASES);
+    String search =
+        "mqctl chaos search -f cluster.yaml --only kill --skip points --for 500ms --confirm 1"
+            + " --back-within 5s --junit junit.xml %s -- sh ./test.sh";
+    Ended found = shell(search.formatted(""));
+    assertSays(4, "\\nVerdict: VIOLATION \\(1 confirmed\\)\\s*$", found);
+    String entry = found.out().replaceFirst("(?s).*\\n(- search: .*?reason: )\"\".*", "$1");
+    Files.writeString(folder.resolve("mq-accepted.yaml"), entry + "Redis is only a cache.\n");
+
+    assertSays(
+        0,
+        "Continuing the search.*kill +NOT BACK \\(accepted\\).*Accepted: n1:kill: Redis is only a"
+            + " cache.*\\nOK Only what is accepted",
+        shell(search.formatted("")));
+    String junit = Files.readString(folder.resolve("junit.xml"));
+    assertTrue(junit.contains("failures=\"0\" errors=\"0\" skipped=\"1\""), junit);
+    assertTrue(junit.contains("<skipped type=\"ACCEPTED\""), junit);
+
+    assertSays(
+        4,
+        "\\n- search: n1:kill\\n  finding: \"NOT BACK: users[^\\n]*\\n  reason",
+        shell(
+            "mkdir other && cp cluster.yaml test.sh other && cd other && BROKEN=yes "
+                + search.formatted("--accept ../mq-accepted.yaml")));
+  }
+
   @Test
   void a_nightly_job_stays_green_and_continues_in_a_new_checkout_unless_a_file_differs()
       throws Exception {

@@ -27,8 +27,12 @@ public record SearchPage(
     }
   }
 
-  /** A verdict with its evidence, and the folder of its trial if it has one. */
-  public record Section(Status status, String reason, List<String> lines, String folder) {}
+  /**
+   * A verdict with its evidence, and the folder of its trial if it has one.
+   *
+   * @param label the verdict, or a word such as {@code Accepted}
+   */
+  public record Section(String label, String reason, List<String> lines, String folder) {}
 
   /** Writes the page, which works offline. */
   public void write(Path file) throws IOException {
@@ -75,7 +79,7 @@ public record SearchPage(
 
   private static String heading(Section section) {
     return "<h2><b class=\"%s\">%1$s</b> %s</h2>\n"
-        .formatted(section.status(), Report.html(section.reason()));
+        .formatted(section.label(), Report.html(section.reason()));
   }
 
   private static String link(String text, String folder) {

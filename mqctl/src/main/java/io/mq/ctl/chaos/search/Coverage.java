@@ -5,6 +5,7 @@ import io.mq.ctl.chaos.search.judge.Ledger.State;
 import io.mq.ctl.chaos.search.judge.Ledger.Tally;
 import io.mq.ctl.chaos.search.loop.Progress;
 import io.mq.ctl.chaos.search.model.KnownPoint;
+import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.os.point.Points;
 import io.mq.shared.json.Json;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -154,20 +156,24 @@ final class Coverage {
         .toList();
   }
 
-  /** Returns the reasons why some points or faults can never be tried. */
-  List<String> doubts() {
-    List<String> pointless = progress.pointless().stream().map(Outage::word).sorted().toList();
-    return Stream.of(
-            progress.catalog().isCutOff()
-                ? "There are more than " + Points.MAX_OF_KIND + " points, so some were not tried."
-                : "",
-            pointless.isEmpty()
-                ? ""
-                : "Not tried at some points, because the same outage at no point did not pass: "
-                    + String.join(", ", pointless)
-                    + ".")
-        .filter(reason -> !reason.isEmpty())
-        .toList();
+  /** Returns a doubt if there were too many points to count them all. */
+  Optional<Outcome> cutOff() {
+    String reason =
+        "There are more than " + Points.MAX_OF_KIND + " points, so some were not tried.";
+    return Optional.of(Outcome.without(Outcome.Kind.DOUBT, "unclear", reason))
+        .filter(_ -> progress.catalog().isCutOff());
+  }
+
+  /**
+   * Returns a sentence with the outages that were not aimed at points, because they always fail.
+   */
+  Optional<String> pointless() {
+    List<String> words = progress.pointless().stream().map(Outage::word).sorted().toList();
+    return Optional.of(
+            "Not tried at some points, because the same outage at no point did not pass: "
+                + String.join(", ", words)
+                + ".")
+        .filter(_ -> !words.isEmpty());
   }
 
   /** Returns the headings, and then a row for each group of nodes. Empty without points. */

@@ -71,6 +71,12 @@ public record Entry(Status status, String reason, List<String> details, String f
         doubts.getFirst().run().folder());
   }
 
+  /** Returns the same evidence under another headline. The present one becomes its first line. */
+  Entry under(String headline) {
+    return new Entry(
+        status, headline, Stream.concat(Stream.of(reason), details.stream()).toList(), folder);
+  }
+
   private static String rate(Finding finding) {
     Proof proof = finding.proof();
     if (proof.tries() == 0) {

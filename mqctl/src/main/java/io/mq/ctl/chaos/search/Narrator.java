@@ -30,7 +30,7 @@ record Narrator(Consumer<String> out, List<Finding> announced) {
   }
 
   /** Reports each bug once, as soon as it is confirmed. */
-  void announce(Progress progress) {
+  void announce(Progress progress, boolean failsFast) {
     for (Finding finding : progress.findings()) {
       if (finding.isProven()
           && announced.stream()
@@ -38,7 +38,7 @@ record Narrator(Consumer<String> out, List<Finding> announced) {
         announced.add(finding);
         out.accept("Confirmed VIOLATION: " + finding.outcome().reason());
         out.accept("  repeat it with " + finding.outcome().run().command());
-        if (announced.size() == 1) {
+        if (announced.size() == 1 && !failsFast) {
           out.accept(
               "  Ctrl-C ends the search with its result so far; --fail-fast does that here.");
         }
@@ -71,7 +71,11 @@ record Narrator(Consumer<String> out, List<Finding> announced) {
   }
 
   /** One run convicts no one, so a failure has a question mark. */
-  private static String suspected(Outcome outcome) {
+  private static String suspected(Outcome outcome, Progress progress) {
+    if (progress.allFindings().stream()
+        .anyMatch(it -> progress.isAccepted(it) && it.outcome().equals(outcome))) {
+      return outcome.text() + " (accepted)";
+    }
     return outcome.text() + (outcome.symptom().isPresent() ? "? (to be confirmed)" : "");
   }
 
@@ -133,9 +137,9 @@ record Narrator(Consumer<String> out, List<Finding> announced) {
       boolean isUnseen =
           outcome.kind() == Outcome.Kind.BACK
               && tried.getFirst().nodes().stream().allMatch(progress.topology()::isUnseen);
-      out.accept(count + key + ": " + (isUnseen ? "no test" : suspected(outcome)));
+      out.accept(count + key + ": " + (isUnseen ? "no test" : suspected(outcome, progress)));
     } else if (tried.size() > 1 && outcome.symptom().isPresent()) {
-      out.accept("A round of " + tried.size() + " trials: " + suspected(outcome));
+      out.accept("A round of " + tried.size() + " trials: " + suspected(outcome, progress));
     } else if (!tried.isEmpty()) {
       String count =
           "[%d points, %d trials left] "
@@ -145,17 +149,19 @@ record Narrator(Consumer<String> out, List<Finding> announced) {
       // What a chain of faults did not get to has no tally, and is simply tried later.
       for (int i = 0; i < tried.size(); i++) {
         String line = count + place(round, i, progress.layout()) + ": ";
-        progress.tally(tried.get(i).key()).ifPresent(it -> out.accept(line + text(it, outcome)));
+        progress
+            .tally(tried.get(i).key())
+            .ifPresent(it -> out.accept(line + text(it, outcome, progress)));
       }
     }
   }
 
-  private static String text(Tally tally, Outcome outcome) {
+  private static String text(Tally tally, Outcome outcome, Progress progress) {
     return switch (tally.state()) {
       case PASSED -> "ok";
       case MISSED -> "the point did not come";
       case FAILED, UNCLEAR, STARVED ->
-          outcome.symptom().isPresent() ? suspected(outcome) : "unclear";
+          outcome.symptom().isPresent() ? suspected(outcome, progress) : "unclear";
     };
   }
 }

@@ -64,10 +64,8 @@ final class Notes {
               + " after its outage.");
     }
     if (onlyDeadConnectionsHurt(progress.cells())) {
-      notes.add(
-          "The system got over a kill, but not over an outage that closes no connection. A client"
-              + " notices such an outage only by a timeout or a heartbeat, after which it must"
-              + " connect again.");
+      // No cure is named: a client may lack a timeout, or may have given up because of one.
+      notes.add("The system got over a kill, but not over an outage that closes no connection.");
     }
     progress.cells().stream()
         .filter(

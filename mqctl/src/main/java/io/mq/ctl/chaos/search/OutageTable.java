@@ -23,9 +23,10 @@ public record OutageTable(List<Cell> cells, Progress progress, Options options) 
       List.of(
           Map.entry(
               "back in .*", "back in: from the end of the outage until the system worked again"),
-          Map.entry(".*[)]", "(N): so many test runs or requests failed until then"),
+          Map.entry(".*[0-9][)]", "(N): so many test runs or requests failed until then"),
           Map.entry(".*[A-Z]{4}", "CAPITALS: a violation"),
           Map.entry(".*[?]", "?: seen, but not confirmed"),
+          Map.entry(".*accepted[)]", "(accepted): it has an entry, and does not fail the job"),
           Map.entry("as .*", "as NAME: tried on that equal replica"),
           Map.entry(Outcome.MISFIT, "does not apply: the service got no request in plain HTTP/1"),
           Map.entry(
@@ -63,7 +64,8 @@ public record OutageTable(List<Cell> cells, Progress progress, Options options) 
   private SearchPage.Cell shown(Service service, Outage outage) {
     for (Cell cell : cells) {
       if (cell.service().equals(service) && cell.outage() == outage) {
-        boolean isDoubt = cell.is(Outcome.Kind.DOUBT) || cell.finding().isPresent();
+        boolean isDoubt =
+            !cell.isAccepted() && (cell.is(Outcome.Kind.DOUBT) || cell.finding().isPresent());
         return new SearchPage.Cell(
             cell.twin().map(twin -> "as " + twin.name()).orElse(cell.text()),
             cell.outcome().run().folder(),

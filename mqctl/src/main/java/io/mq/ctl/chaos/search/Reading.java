@@ -322,11 +322,14 @@ final class Reading {
   }
 
   private Outcome failed(String reason) throws IOException {
-    return outcome(Outcome.Kind.FAILED, verdict.symptom().orElseThrow().label(), reason, 0);
+    return outcome(Outcome.Kind.FAILED, verdict.symptom().orElseThrow().label(), reason, 0)
+        .signed(Signature.of(verdict, layout));
   }
 
   private Outcome unclear(String reason) throws IOException {
-    return outcome(Outcome.Kind.DOUBT, "unclear", sentence(reason), 0);
+    List<String> signature = new ArrayList<>(Signature.of(verdict, layout));
+    signature.add(Outcome.line("unclear", "", reason));
+    return outcome(Outcome.Kind.DOUBT, "unclear", sentence(reason), 0).signed(signature);
   }
 
   private Outcome back() throws IOException {

@@ -90,10 +90,16 @@ public final class Search implements AutoCloseable {
    * @throws ClusterException if the settings are wrong, or the first cluster does not start
    */
   public static SearchResult run(
-      ChaosLauncher launcher, Choices choices, Settings settings, Log log) throws IOException {
+      ChaosLauncher launcher,
+      Choices choices,
+      Settings settings,
+      AcceptedFindings accepted,
+      Log log)
+      throws IOException {
     long endNanos = System.nanoTime() + settings.timeMillis() * 1_000_000;
     Trial trial = choices.trial(settings.runs(), "search");
     Grid grid = Grid.of(trial);
+    Acceptance acceptance = new Acceptance(accepted, grid.layout());
     Optional<Long> backWithinMillis = choices.backWithinMillis;
     Options options =
         new Options(
@@ -107,12 +113,14 @@ public final class Search implements AutoCloseable {
     int most = Nodes.of(trial.system()).areIsolated() ? Machine.mostClusters() : 1;
     Lanes.Capacity capacity =
         new Lanes.Capacity(settings.jobs().orElse(most), settings.jobs().isPresent());
-    Fingerprint inputs = Inputs.of(trial, options, settings.runs(), AcceptedFindings.DEFAULT_FILE);
+    Fingerprint inputs = Inputs.of(trial, options, settings.runs(), accepted.file());
     // This default is no part of the inputs, so that a search from before it can be continued.
     choices.isLight = true;
     try (SearchFolder folder =
-        SearchFolder.open(settings, inputs, grid.layout(), options, log.steps())) {
+        SearchFolder.open(
+            settings, inputs, grid.layout(), options, acceptance.digest(), log.steps())) {
       Loop loop = new Loop(grid.layout(), options, capacity, folder.saved());
+      loop.accept(acceptance::accepts);
       Trials trials = new Trials(launcher, choices, grid, options, folder.path(), log);
       int nodes = grid.layout().services().size();
       log.steps()
@@ -126,8 +134,10 @@ public final class Search implements AutoCloseable {
               folder.path(),
               loop.progress(),
               options,
+              acceptance,
               backWithinMillis.map(Durations::format),
               stop);
+      folder.save(loop.saved(), result.end());
       folder.write(result);
       return result;
     }
@@ -138,7 +148,7 @@ public final class Search implements AutoCloseable {
     try {
       Optional<String> failure = Optional.empty();
       while (failure.isEmpty()) {
-        narrator.announce(loop.progress());
+        narrator.announce(loop.progress(), failsFast);
         if (failsFast && loop.progress().findings().stream().anyMatch(Finding::isProven)) {
           return Optional.of("The search has stopped at its first violation");
         }

@@ -42,6 +42,9 @@ final class SearchFolder implements Closeable {
 
   static final String STATE = "progress.json";
 
+  private static final String REOPENED =
+      ", since only the accepted findings have changed; --fresh starts a new one.";
+
   /** The files of format 1 have no number, and no release has written format 2. */
   private static final int FORMAT = 3;
 
@@ -50,17 +53,31 @@ final class SearchFolder implements Closeable {
    *
    * @param salt of the inputs; absent up to release 0.7
    * @param withoutValues see {@link Fingerprint#withoutValues}; absent up to release 0.7
+   * @param end present once nothing is left, but never up to release 0.7
    */
   public record State(
       int format,
       Inputs inputs,
       Optional<String> salt,
       Optional<String> withoutValues,
+      Optional<End> end,
       Saved search) {}
+
+  /**
+   * How a search has ended. Its saved form does not tell, because it depends on what was accepted.
+   *
+   * @param accepted see {@link Acceptance#digest}
+   * @param hasOpenFindings whether further entries would change its result
+   */
+  public record End(String accepted, boolean hasOpenFindings) {}
 
   /** What says whether a search can be continued. */
   private record Head(
-      Path path, Inputs inputs, Optional<String> salt, Optional<String> withoutValues) {}
+      Path path,
+      Inputs inputs,
+      Optional<String> salt,
+      Optional<String> withoutValues,
+      Optional<End> end) {}
 
   private final FileChannel lock;
   private final Head head;
@@ -72,22 +89,22 @@ final class SearchFolder implements Closeable {
     this.saved = saved;
   }
 
-  /** Opens the latest search of the same command if it can be continued, or else a new one. */
+  /**
+   * Opens the latest search of the same command if it can be continued, or else a new one.
+   *
+   * @param accepted see {@link Acceptance#digest}
+   */
   static SearchFolder open(
       Search.Settings settings,
       Fingerprint fingerprint,
       Layout layout,
       Options options,
+      String accepted,
       Consumer<String> log)
       throws IOException {
     Files.createDirectories(settings.runs());
     List<Head> searches = searches(settings.runs());
-    // With one salt for the folder, the slow hash is computed once.
-    String salt =
-        searches.stream()
-            .flatMap(each -> each.salt().stream())
-            .findFirst()
-            .orElseGet(() -> UUID.randomUUID().toString());
+    String salt = salt(searches);
     Optional<String> withoutValues = Optional.of(fingerprint.withoutValues());
     Optional<Path> withOtherValues = Optional.empty();
     for (Head its : settings.isFresh() ? List.<Head>of() : searches) {
@@ -109,20 +126,20 @@ final class SearchFolder implements Closeable {
         continue;
       }
       Optional<Saved> saved =
-          saved(its, layout)
-              .filter(
-                  it ->
-                      !new Loop(layout, options, new Lanes.Capacity(1, true), it)
-                          .progress()
-                          .isFinished());
+          saved(its, layout).filter(it -> continues(its, it, layout, options, accepted));
       if (saved.isEmpty()) {
         lock.get().close();
         break;
       }
-      log.accept("Continuing the search in " + earlier + ".");
+      log.accept("Continuing the search in " + earlier + its.end().map(_ -> REOPENED).orElse("."));
       new RunFolder(earlier).linkAsLatest();
       return new SearchFolder(
-          new Head(earlier, fingerprint.salted(salt), Optional.of(salt), withoutValues),
+          new Head(
+              earlier,
+              fingerprint.salted(salt),
+              Optional.of(salt),
+              withoutValues,
+              Optional.empty()),
           lock.get(),
           saved.get());
     }
@@ -135,9 +152,30 @@ final class SearchFolder implements Closeable {
     LocalDateTime now = LocalDateTime.now(ZoneId.systemDefault());
     Path path = RunFolder.create(settings.runs(), "search", 1, now).path();
     return new SearchFolder(
-        new Head(path, fingerprint.salted(salt), Optional.of(salt), withoutValues),
+        new Head(
+            path, fingerprint.salted(salt), Optional.of(salt), withoutValues, Optional.empty()),
         lock(path).orElseThrow(),
         Saved.START);
+  }
+
+  /** With one salt for the folder, the slow hash is computed once. */
+  private static String salt(List<Head> searches) {
+    return searches.stream()
+        .flatMap(each -> each.salt().stream())
+        .findFirst()
+        .orElseGet(() -> UUID.randomUUID().toString());
+  }
+
+  /** A team that has just accepted a finding need not wait for the whole search again. */
+  private static boolean continues(
+      Head head, Saved saved, Layout layout, Options options, String accepted) {
+    return head.end()
+        .map(end -> end.hasOpenFindings() && !end.accepted().equals(accepted))
+        .orElseGet(
+            () ->
+                !new Loop(layout, options, new Lanes.Capacity(1, true), saved)
+                    .progress()
+                    .isFinished());
   }
 
   private static Optional<Saved> saved(Head head, Layout layout) {
@@ -175,7 +213,8 @@ final class SearchFolder implements Closeable {
               folder,
               json.object("inputs").as(Inputs.class),
               Optional.ofNullable(json.text("salt", null)),
-              Optional.ofNullable(json.text("withoutValues", null))));
+              Optional.ofNullable(json.text("withoutValues", null)),
+              json.has("end") ? Optional.of(json.object("end").as(End.class)) : Optional.empty()));
     } catch (IOException e) {
       return Optional.empty(); // It is damaged or from a later release, and stays as it is.
     }
@@ -209,7 +248,11 @@ final class SearchFolder implements Closeable {
   }
 
   void save(Saved search) throws IOException {
-    State state = new State(FORMAT, head.inputs(), head.salt(), head.withoutValues(), search);
+    save(search, Optional.empty());
+  }
+
+  void save(Saved search, Optional<End> end) throws IOException {
+    State state = new State(FORMAT, head.inputs(), head.salt(), head.withoutValues(), end, search);
     try (AtomicFile file = AtomicFile.replacing(path().resolve(STATE))) {
       Files.writeString(file.draft(), Json.write(Json.fields(state)));
       file.commitWithoutSync();

@@ -15,6 +15,8 @@ import io.mq.ctl.chaos.search.model.Pace;
 import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.support.AcceptReview;
+import io.mq.ctl.support.FindingKey;
 import io.mq.shared.json.Json;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -42,6 +45,8 @@ public final class SearchResult {
   private final Optional<Coverage> coverage;
   private final Optional<String> backWithin;
   private final Optional<String> stop;
+  private final Triage triage;
+  private final String acceptedDigest;
 
   /**
    * Creates the result of a call.
@@ -53,6 +58,7 @@ public final class SearchResult {
       Path folder,
       Progress progress,
       Options options,
+      Acceptance acceptance,
       Optional<String> backWithin,
       Optional<String> stop) {
     this.folder = folder;
@@ -60,11 +66,21 @@ public final class SearchResult {
     this.options = options;
     this.backWithin = backWithin;
     this.stop = stop;
-    cells = progress.cells();
+    acceptedDigest = acceptance.digest();
     coverage =
         Optional.of(progress)
             .filter(it -> it.seeksPoints() && it.pace().isPresent())
             .map(Coverage::new);
+    triage =
+        new Triage(
+            acceptance,
+            progress,
+            options.selection(),
+            coverage.flatMap(Coverage::cutOff).stream().toList());
+    cells =
+        progress.cells().stream()
+            .map(cell -> triage.reason(cell).isPresent() ? cell.accepted() : cell)
+            .toList();
   }
 
   public boolean wasInterrupted() {
@@ -77,6 +93,13 @@ public final class SearchResult {
         && stop.isEmpty()
         && progress.pace().isPresent()
         && entries().size() == 1;
+  }
+
+  /** Returns how the search has ended; empty while work is left. */
+  Optional<SearchFolder.End> end() {
+    boolean hasOpenFindings = progress.obstacle().isEmpty() && !review().open().isEmpty();
+    return Optional.of(new SearchFolder.End(acceptedDigest, hasOpenFindings))
+        .filter(_ -> progress.isFinished());
   }
 
   public Path report() {
@@ -103,7 +126,7 @@ public final class SearchResult {
                   + coverage.map(it -> " " + it.sentence()).orElse("")));
     }
     entries.addAll(byCause());
-    cells(cell -> cell.finding().isEmpty() && cell.is(Outcome.Kind.DOUBT))
+    cells(cell -> cell.finding().isEmpty() && cell.is(Outcome.Kind.DOUBT) && !cell.isAccepted())
         .map(Entry::of)
         .distinct()
         .forEach(entries::add);
@@ -112,10 +135,35 @@ public final class SearchResult {
     return entries.isEmpty() ? List.of(ofGoodTable()) : entries;
   }
 
+  /** Returns the findings and doubts that the team has accepted, with its reasons. */
+  public List<Entry> accepted() {
+    return List.copyOf(triage.accepted().values());
+  }
+
+  /** Returns the stale entries of the team's file, and those that it could add. */
+  public AcceptReview review() {
+    return triage.review();
+  }
+
+  /** Returns a line such as {@code Verdict: VIOLATION (1 confirmed, 2 open, unfinished)}. */
+  public String lastWord() {
+    List<Entry> entries = entries();
+    long confirmed = entries.stream().filter(it -> it.status() == Status.VIOLATION).count();
+    long open = entries.size() - confirmed - (progress.isFinished() ? 0 : 1);
+    return Stream.of(
+            confirmed + " confirmed",
+            open + " open",
+            accepted().size() + " accepted",
+            progress.isFinished() ? "" : "unfinished")
+        .filter(part -> !part.isEmpty() && !part.startsWith("0 "))
+        .collect(Collectors.joining(", ", "Verdict: " + entries.getFirst().status() + " (", ")"));
+  }
+
   /** Returns one entry for each cause. Wrong answers and exits come before expired limits. */
   private List<Entry> byCause() {
     List<List<Finding>> groups = new ArrayList<>();
     Stream.concat(cells.stream().flatMap(cell -> cell.finding().stream()), otherFindings())
+        .filter(finding -> !progress.isAccepted(finding))
         .distinct()
         .sorted(
             Comparator.comparing((Finding it) -> !it.isProven())
@@ -135,10 +183,12 @@ public final class SearchResult {
   private List<Entry> doubts() {
     List<Entry> entries = new ArrayList<>();
     progress.oddities().stream()
+        .filter(triage::isOpen)
         .limit(MAX_NAMED)
         .forEach(it -> entries.add(Entry.of(Status.UNDECIDED, it)));
     List<Outcome> doubts =
         progress.doubts().stream()
+            .filter(triage::isOpen)
             .filter(doubt -> cells(it -> it.outcome().equals(doubt)).findAny().isEmpty())
             .toList();
     if (!doubts.isEmpty()) {
@@ -146,14 +196,26 @@ public final class SearchResult {
     }
     coverage.stream()
         .filter(_ -> progress.findings().stream().noneMatch(Finding::isProven))
-        .flatMap(it -> it.doubts().stream())
+        .flatMap(
+            it ->
+                Stream.concat(
+                    it.cutOff().filter(triage::isOpen).map(Outcome::reason).stream(),
+                    it.pointless().filter(_ -> !isPointlessAccepted()).stream()))
         .map(Entry::undecided)
         .forEach(entries::add);
     return entries;
   }
 
+  /** Returns true if the only outages that were not aimed at points are accepted to fail. */
+  private boolean isPointlessAccepted() {
+    List<String> places = review().accepted().stream().map(FindingKey::place).toList();
+    return progress.pointless().stream()
+        .allMatch(
+            it -> places.stream().anyMatch(place -> place.endsWith(":" + it.unaimed().word())));
+  }
+
   private Stream<Finding> otherFindings() {
-    return progress.findings().stream()
+    return progress.allFindings().stream()
         .filter(
             finding -> cells(it -> it.finding().equals(Optional.of(finding))).findAny().isEmpty())
         .sorted(Comparator.comparing(finding -> !finding.isAtPoint()));
@@ -174,11 +236,22 @@ public final class SearchResult {
                 lacksPoints
                     ? "Points need sandbox: true in a cluster file, and were not tried."
                     : "");
+    List<String> places = review().accepted().stream().map(FindingKey::place).toList();
+    String accepted =
+        places.isEmpty() ? "" : " Accepted: " + some(places.stream().distinct().toList()) + ".";
+    long failed = cells(cell -> cell.isAccepted() && cell.twin().isEmpty()).count();
+    if (back.isEmpty() && failed > 0) {
+      return new Entry(
+          Status.OK,
+          ("Only what is accepted went wrong." + accepted + " " + points).strip(),
+          List.of());
+    }
     if (back.isEmpty() && !progress.unreached().isEmpty()) {
       return Entry.undecided(blindSpots().getFirst());
     }
     if (back.isEmpty() && coverage.isPresent()) {
-      return new Entry(coverage.get().hasTried() ? Status.OK : Status.UNDECIDED, points, List.of());
+      return new Entry(
+          coverage.get().hasTried() ? Status.OK : Status.UNDECIDED, points + accepted, List.of());
     }
     if (back.isEmpty()) {
       return Entry.undecided("No fault had anything to act on: " + some(idle) + ".");
@@ -188,12 +261,20 @@ public final class SearchResult {
         Status.OK,
         "The system came back from %s, within %d s.%s"
                 .formatted(
-                    back.size() == 1 ? "the fault" : "all " + back.size() + " faults",
+                    faults(back.size(), failed),
                     Math.max(1, Math.ceilDiv(slowest, 1_000)),
                     idle.isEmpty() ? "" : " These had nothing to act on: " + some(idle) + ".")
+            + accepted
             + (progress.unreached().isEmpty() ? "" : " " + blindSpots().getFirst())
             + (points.isEmpty() ? "" : " " + points),
         List.of());
+  }
+
+  private static String faults(int back, long accepted) {
+    if (accepted > 0) {
+      return back + " of " + (back + accepted) + " faults";
+    }
+    return back == 1 ? "the fault" : "all " + back + " faults";
   }
 
   /** Returns the cells row by row. */
@@ -262,7 +343,9 @@ public final class SearchResult {
 
   /** Returns what the user should know about how the tests were run and judged. */
   public List<String> notes() {
-    return Notes.all(progress);
+    List<String> notes = new ArrayList<>(Notes.all(progress));
+    coverage.flatMap(Coverage::pointless).filter(_ -> isPointlessAccepted()).ifPresent(notes::add);
+    return notes;
   }
 
   /** Returns the headings and rows of a table that counts the points; empty without any. */
@@ -280,34 +363,54 @@ public final class SearchResult {
   }
 
   SearchPage page() {
+    List<Entry> entries = entries();
+    Status verdict = entries.getFirst().status();
     return new SearchPage(
         table().rows(),
-        Stream.of(table().legend(), List.of(notTried()), notes()).flatMap(List::stream).toList(),
-        entries().stream()
-            .map(it -> new SearchPage.Section(it.status(), it.reason(), it.details(), it.folder()))
+        Stream.of(table().legend(), List.of(notTried()), notes(), review().staleNotes())
+            .flatMap(List::stream)
+            .toList(),
+        Stream.concat(
+                entries.stream()
+                    .map(it -> section(it.status() == verdict ? verdict.name() : "Open", it)),
+                accepted().stream().map(it -> section("Accepted", it)))
             .toList(),
         Stream.of(coverage(), points()).filter(table -> table.size() > 1).toList());
+  }
+
+  private static SearchPage.Section section(String label, Entry entry) {
+    return new SearchPage.Section(label, entry.reason(), entry.details(), entry.folder());
   }
 
   /** Returns everything for programs. The names are stable. */
   public Map<String, Object> asMap() {
     Entry verdict = entries().getFirst();
-    return Json.object(
-        "folder", folder.toString(),
-        "verdict", verdict.status().name(),
-        "reason", verdict.reason(),
-        "back_within", backWithin.orElse(null),
-        "fault_ms", progress.pace().map(Pace::forMillis).orElse(null),
-        "cells", cells.stream().map(this::asMap).toList(),
-        "points",
-            coverage.map(it -> it.asMap(otherFindings().map(this::asMap).toList())).orElse(null),
-        "left", left(),
-        "not_tried", untried(),
-        "notes", notes());
+    Map<String, Object> map =
+        Json.object(
+            "folder", folder.toString(),
+            "verdict", verdict.status().name(),
+            "reason", verdict.reason(),
+            "back_within", backWithin.orElse(null),
+            "fault_ms", progress.pace().map(Pace::forMillis).orElse(null),
+            "cells", cells.stream().map(this::asMap).toList(),
+            "points",
+                coverage
+                    .map(it -> it.asMap(otherFindings().map(this::asMap).toList()))
+                    .orElse(null),
+            "left", left(),
+            "not_tried", untried(),
+            "notes", notes());
+    map.putAll(review().asMap());
+    return map;
+  }
+
+  /** An accepted finding needs no new cluster, so its sentence counts none. */
+  private static Entry entry(Cell cell) {
+    return cell.isAccepted() ? Entry.of(Status.OK, cell.outcome()) : Entry.of(cell);
   }
 
   private Map<String, Object> asMap(Cell cell) {
-    Entry entry = Entry.of(cell);
+    Entry entry = entry(cell);
     Map<String, Object> map =
         Json.object(
             "service", cell.service().name(),
@@ -319,11 +422,13 @@ public final class SearchResult {
             "back_ms", cell.is(Outcome.Kind.BACK) ? cell.outcome().backMillis() : null,
             "failures", cell.outcome().failures());
     map.putAll(evidence(cell.outcome().run(), cell.finding().map(Finding::proof)));
+    mark(map, triage.reason(cell));
     return map;
   }
 
   private Map<String, Object> asMap(Finding finding) {
-    Entry entry = Entry.of(finding);
+    Entry entry =
+        progress.isAccepted(finding) ? Entry.of(Status.OK, finding.outcome()) : Entry.of(finding);
     Map<String, Object> map =
         Json.object(
             "verdict", entry.status().name(),
@@ -332,7 +437,13 @@ public final class SearchResult {
             "shown_by",
                 finding.also().isEmpty() ? List.of(finding.subject().place()) : finding.also());
     map.putAll(evidence(finding.outcome().run(), Optional.of(finding.proof())));
+    mark(map, triage.reason(finding));
     return map;
+  }
+
+  private static void mark(Map<String, Object> map, Optional<String> reason) {
+    reason.ifPresent(_ -> map.put("verdict", "ACCEPTED"));
+    map.put("accepted", reason.orElse(null));
   }
 
   private Map<String, Object> evidence(Outcome.Run run, Optional<Proof> proof) {
@@ -358,17 +469,16 @@ public final class SearchResult {
   public List<JunitFile.Case> cases(boolean skipsRest) {
     List<JunitFile.Case> cases = new ArrayList<>();
     for (Cell cell : cells) {
-      Entry entry = Entry.of(cell);
-      cases.add(
-          new JunitFile.Case(
-              cell.name(),
-              cell.is(Outcome.Kind.IDLE) || (skipsRest && cell.is(Outcome.Kind.UNTRIED))
-                  ? JunitFile.Outcome.SKIPPED
-                  : outcome(entry),
-              entry.reason(),
-              entry.details(),
-              Duration.ofMillis(cell.spentMillis())));
+      cases.add(asCase(cell, skipsRest));
     }
+    triage
+        .accepted()
+        .forEach(
+            (key, entry) -> {
+              if (!triage.isInTable(key, cells)) {
+                cases.add(asAccepted(key.place(), entry, Duration.ZERO));
+              }
+            });
     if (skipsRest) {
       cases.add(
           new JunitFile.Case(
@@ -384,7 +494,11 @@ public final class SearchResult {
             it ->
                 new Entry(it.isComplete() ? Status.OK : Status.UNDECIDED, it.sentence(), List.of()))
         .ifPresent(entry -> cases.add(asCase("points", entry)));
-    List<Entry> others = Stream.concat(otherFindings().map(Entry::of), doubts().stream()).toList();
+    List<Entry> others =
+        Stream.concat(
+                otherFindings().filter(it -> !progress.isAccepted(it)).map(Entry::of),
+                doubts().stream())
+            .toList();
     IntStream.range(0, others.size())
         .forEach(i -> cases.add(asCase("points:" + (i + 1), others.get(i))));
     Entry verdict = entries().getFirst();
@@ -393,6 +507,26 @@ public final class SearchResult {
       cases.add(asCase("search", verdict));
     }
     return cases;
+  }
+
+  private JunitFile.Case asCase(Cell cell, boolean skipsRest) {
+    Entry entry = entry(cell);
+    Duration time = Duration.ofMillis(cell.spentMillis());
+    if (cell.isAccepted()) {
+      return asAccepted(cell.name(), entry.under(triage.reason(cell).orElseThrow()), time);
+    }
+    boolean isSkipped = cell.is(Outcome.Kind.IDLE) || (skipsRest && cell.is(Outcome.Kind.UNTRIED));
+    return new JunitFile.Case(
+        cell.name(),
+        isSkipped ? JunitFile.Outcome.SKIPPED : outcome(entry),
+        entry.reason(),
+        entry.details(),
+        time);
+  }
+
+  private static JunitFile.Case asAccepted(String name, Entry entry, Duration time) {
+    return new JunitFile.Case(
+        name, JunitFile.Outcome.ACCEPTED, "Accepted: " + entry.reason(), entry.details(), time);
   }
 
   private static JunitFile.Case asCase(String name, Entry entry) {

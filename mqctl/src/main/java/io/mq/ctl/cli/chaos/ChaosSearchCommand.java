@@ -11,6 +11,7 @@ import io.mq.ctl.chaos.search.Search;
 import io.mq.ctl.chaos.search.SearchResult;
 import io.mq.ctl.chaos.search.model.Selection;
 import io.mq.ctl.chaos.trial.Subject;
+import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.FileOptions;
@@ -18,6 +19,7 @@ import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cli.output.Table;
 import io.mq.ctl.cluster.host.SharedImages;
+import io.mq.ctl.support.AcceptedFindings;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;
 import java.nio.file.Path;
@@ -131,6 +133,8 @@ final class ChaosSearchCommand extends BaseCommand {
       description = "Exit with 0 if the time ends and nothing has been found")
   boolean allowsUnfinished;
 
+  @Mixin AcceptOption accept;
+
   @Mixin DriverOptions driver;
 
   @Option(
@@ -162,6 +166,7 @@ final class ChaosSearchCommand extends BaseCommand {
         .anyMatch(word -> word.matches("(.*:)?restart"))) {
       note(FaultNames.RESTART);
     }
+    AcceptedFindings accepted = accept.read("search");
     Choices choices = choices();
     boolean hasOwnLimit = choices.backWithinMillis.isPresent();
     DriverOptions.tolerateOutages(choices);
@@ -183,7 +188,7 @@ final class ChaosSearchCommand extends BaseCommand {
     SearchResult result;
     try (ShutdownGuard _ = new ShutdownGuard();
         SharedImages _ = new SharedImages()) {
-      result = Search.run(launcher, choices, settings, log);
+      result = Search.run(launcher, choices, settings, accepted, log);
       for (JunitFile.Case each : result.cases(allowsUnfinished && result.isOnlyUnfinished())) {
         junit.add(each);
       }
@@ -257,16 +262,33 @@ final class ChaosSearchCommand extends BaseCommand {
     out().println(style().text(result.notTried()));
     (isQuiet() ? result.blindSpots() : result.notes())
         .forEach(note -> out().println(style().text(note)));
-    List<Entry> entries = result.entries();
-    for (Entry entry : isQuiet() ? entries.subList(0, 1) : entries) {
-      out().println(entry.status() + " " + style().text(entry.reason()));
-      if (!isQuiet()) {
-        entry.details().forEach(line -> out().println("  " + style().text(line)));
-      }
-    }
-    if (!isQuiet()) {
-      out().println("report: " + result.report());
+    result.review().staleNotes().forEach(note -> out().println(style().text(note)));
+    if (isQuiet()) {
+      Entry verdict = result.entries().getFirst();
+      out().println(verdict.status() + " " + style().text(verdict.reason()));
+    } else {
+      printEntries(result);
     }
     out().flush();
+  }
+
+  /** Prints what decides the verdict last, so that the end of a log has it. */
+  private void printEntries(SearchResult result) {
+    List<Entry> entries = result.entries();
+    Status verdict = entries.getFirst().status();
+    result.accepted().forEach(entry -> print("Accepted:", entry));
+    entries.stream().filter(it -> it.status() != verdict).forEach(it -> print("Open:", it));
+    entries.stream().filter(it -> it.status() == verdict).forEach(it -> print(verdict.name(), it));
+    List<String> offer = result.review().offer();
+    offer.forEach(line -> out().println(style().text(line)));
+    out().println("report: " + result.report());
+    if (!offer.isEmpty()) {
+      out().println(result.lastWord());
+    }
+  }
+
+  private void print(String label, Entry entry) {
+    out().println(label + " " + style().text(entry.reason()));
+    entry.details().forEach(line -> out().println("  " + style().text(line)));
   }
 }

@@ -434,8 +434,8 @@ class LoopTest {
         first.result().orElseThrow(),
         ((Task.Try) first.job().task()).attempts(),
         search.progress());
-    narrator.announce(search.progress());
-    narrator.announce(search.progress());
+    narrator.announce(search.progress(), false);
+    narrator.announce(search.progress(), false);
 
     assertEquals("[2/2] db:kill: KEEPS_FAILING? (to be confirmed)", lines.getFirst());
     assertEquals(1, lines.stream().filter(it -> it.contains("VIOLATION")).count());

@@ -36,6 +36,7 @@ class SearchFolderTest {
   @TempDir Path runs;
 
   private final List<String> said = new ArrayList<>();
+  private String accepted = "none";
 
   private SearchFolder open(Model model, Options options, Inputs inputs) throws IOException {
     return open(model, options, new Fingerprint(Map.of(), _ -> inputs));
@@ -45,7 +46,7 @@ class SearchFolderTest {
     Search.Settings settings =
         new Search.Settings(
             options.selection(), 1, 0, 0, 0, 3, Optional.empty(), false, false, false, runs);
-    return SearchFolder.open(settings, inputs, model.layout(), options, said::add);
+    return SearchFolder.open(settings, inputs, model.layout(), options, accepted, said::add);
   }
 
   private Saved saved(Model model, Options options, Inputs inputs) throws IOException {
@@ -76,6 +77,27 @@ class SearchFolderTest {
       assertEquals(search.saved(), folder.saved());
       folder.save(search.call(HOURS).saved());
     }
+    assertEquals(Saved.START, saved(model, options, INPUTS));
+  }
+
+  @Test
+  @Tag("e2e")
+  void a_finished_search_is_continued_only_for_new_entries_while_it_has_open_findings()
+      throws IOException {
+    Model model = Stories.shop(Model.Effect.EXITS, (hit, _, _) -> hit.stops());
+    Options options = options("db:kill", "");
+    Saved done = new SimulatedSearch(model, 1, options).call(HOURS).saved();
+    try (SearchFolder folder = open(model, options, INPUTS)) {
+      folder.save(done, Optional.of(new SearchFolder.End(accepted, true)));
+    }
+    assertEquals(Saved.START, saved(model, options, INPUTS));
+
+    accepted = "one entry";
+    try (SearchFolder folder = open(model, options, INPUTS)) {
+      assertEquals(done, folder.saved());
+      folder.save(done, Optional.of(new SearchFolder.End(accepted, false)));
+    }
+    accepted = "two entries";
     assertEquals(Saved.START, saved(model, options, INPUTS));
   }
 

@@ -17,6 +17,7 @@ import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.search.order.Heuristic;
 import io.mq.ctl.chaos.search.order.Lanes;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
+import io.mq.ctl.support.AcceptedFindings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -56,6 +57,7 @@ final class SimulatedSearch {
   private Lanes.Capacity capacity = new Lanes.Capacity(8, false);
   private UnaryOperator<Result> distortion = UnaryOperator.identity();
   private final Set<Heuristic> heuristics = EnumSet.allOf(Heuristic.class);
+  private Acceptance acceptance;
   private Loop loop;
   private long now;
   private int mostAtOnce;
@@ -64,6 +66,7 @@ final class SimulatedSearch {
     this.model = model;
     this.layout = model.layout();
     this.options = options;
+    acceptance = new Acceptance(AcceptedFindings.none("search"), layout);
     // The first numbers of generators with close seeds are close, too.
     random = new Random(new SplittableRandom(seed).nextLong());
     loop = new Loop(layout, options, capacity, Saved.START);
@@ -102,7 +105,14 @@ final class SimulatedSearch {
   /** Continues with a saved search. */
   SimulatedSearch from(Saved saved) {
     loop = new Loop(layout, options, capacity, saved, heuristics);
+    loop.accept(acceptance::accepts);
     return this;
+  }
+
+  /** Uses these entries from now on, as a new call would. */
+  SimulatedSearch accepting(AcceptedFindings file) {
+    acceptance = new Acceptance(file, layout);
+    return from(saved());
   }
 
   /** Makes one call of the command. */
@@ -205,7 +215,7 @@ final class SimulatedSearch {
 
   SearchResult result() {
     return new SearchResult(
-        Path.of("runs"), progress(), options, Optional.of("60s"), Optional.empty());
+        Path.of("runs"), progress(), options, acceptance, Optional.of("60s"), Optional.empty());
   }
 
   Status status() {

@@ -137,7 +137,8 @@ class TableTest {
   }
 
   @Test
-  void a_wait_on_a_dead_connection_gets_advice_and_does_not_put_off_another_bug() {
+  void
+      a_wait_on_a_dead_connection_is_pointed_out_without_a_guessed_cure_and_does_not_put_off_another_bug() {
     Model model =
         shop(
             Effect.DAMAGE,
@@ -154,7 +155,9 @@ class TableTest {
             .toList();
 
     assertEquals(List.of(Outage.VANISH, Outage.REBOOT), repeatedAmongTrials.reversed());
-    assertTrue(search.result().notes().getLast().contains("only by a timeout or a heartbeat"));
+    assertEquals(
+        "The system got over a kill, but not over an outage that closes no connection.",
+        search.result().notes().getLast());
   }
 
   @Test

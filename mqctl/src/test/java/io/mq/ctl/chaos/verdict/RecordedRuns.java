@@ -42,7 +42,7 @@ public final class RecordedRuns {
     }
   }
 
-  static void unpack(String name, Path folder) throws IOException {
+  public static void unpack(String name, Path folder) throws IOException {
     Zips.unpack(ARCHIVES.resolve(name + ".zip"), folder);
   }
 }

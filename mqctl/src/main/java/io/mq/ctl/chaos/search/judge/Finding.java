@@ -182,8 +182,12 @@ public record Finding(
         > 2 * proof.repeats() + (isAtPoint() || first.series().isPresent() ? 1 : 0);
   }
 
-  /** Counts a run on a new cluster. */
-  Finding after(Recipe tried, Result result, Options options) {
+  /**
+   * Counts a run on a new cluster.
+   *
+   * @param isAccepted whether it has shown only what the team has accepted, which confirms nothing
+   */
+  Finding after(Recipe tried, Result result, boolean isAccepted, Options options) {
     // A test that fails once does not confirm a system that stays broken.
     boolean isAsBad = mayBeChance || !result.mayBeChance();
     // An exit is repeated beside other trials, so only an exit or a checker can confirm it there.
@@ -193,7 +197,21 @@ public record Finding(
             || isOwnFault(result.outcome())
             || (isLateByMinutes() && result.outcome().shows(Symptom.Kind::isLateness));
 
-    boolean shows = result.accuses() && isAsBad && counts;
+    boolean shows = result.accuses() && isAsBad && counts && !isAccepted;
+    Finding next = counting(tried, result, shows, options);
+    // The next search may see it in any of these ways, so an entry for it must name them all.
+    boolean isSameTrial =
+        recipe.hasOneAttempt() && tried.hasOneAttempt() && tried.steps().contains(subject());
+    return shows && isSameTrial
+        ? next.showing(next.outcome.alsoSigned(outcome).alsoSigned(result.outcome()))
+        : next;
+  }
+
+  private Finding showing(Outcome other) {
+    return new Finding(id, other, mayBeChance, recipe, first, proof, cursor, also);
+  }
+
+  private Finding counting(Recipe tried, Result result, boolean shows, Options options) {
     int runs = Math.max(1, result.tests().runs());
     if (proof.repeats() == 0 && shows) {
       int tries = Collections.frequency(guesses(options).subList(0, cursor + 1), tried);

@@ -5,6 +5,7 @@ import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Recipe;
+import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.verdict.Symptom;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -14,9 +15,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
-/** The findings of a search, and what follows from them for its attempts. Bounded. */
+/**
+ * The findings of a search, and what follows from them for its attempts. Bounded.
+ *
+ * <p>One that the team has accepted closes its attempt, needs no run, and has no say about any
+ * other finding. That is not saved, so a later call with other entries judges each finding again.
+ */
 public final class Findings {
 
   /** When there are so many, the attempts that fail are still counted, but not looked into. */
@@ -33,6 +40,11 @@ public final class Findings {
   private final Set<String> suspects = new HashSet<>();
   private final Set<String> blamed = new HashSet<>();
 
+  /** By the ids of the accepted findings, the attempt that an entry names. */
+  private final Map<Integer, Attempt> accepted = new HashMap<>();
+
+  private BiPredicate<Site, Outcome> accepts = (_, _) -> false;
+
   public Findings(List<Finding> saved, Options options, Ledger ledger) {
     this.options = options;
     this.ledger = ledger;
@@ -45,16 +57,76 @@ public final class Findings {
     return List.copyOf(all.values());
   }
 
+  /** Says which failures the team has accepted. */
+  public void accept(BiPredicate<Site, Outcome> test) {
+    accepts = test;
+    accepted.clear();
+    all().forEach(this::triage);
+    if (!accepted.isEmpty()) {
+      // A failure that was joined to a finding which is now accepted needs a finding of its own.
+      ledger.forgetFailures(
+          tally ->
+              tally
+                  .outcome()
+                  .filter(
+                      outcome ->
+                          test.test(Site.of(tally), outcome)
+                              || open().stream()
+                                  .anyMatch(it -> it.isProven() && it.isLike(outcome)))
+                  .isEmpty());
+    }
+    index();
+  }
+
+  /** Returns those that are not accepted. */
+  public List<Finding> open() {
+    return all.values().stream().filter(it -> !isAccepted(it)).toList();
+  }
+
+  public boolean isAccepted(Finding finding) {
+    return accepted.containsKey(finding.id());
+  }
+
+  /** Returns the place that an entry for a finding names. */
+  public Site site(Finding finding) {
+    return site(accepted.getOrDefault(finding.id(), finding.subject()));
+  }
+
+  /** Shortening may drop the move that an attempt is named after, but its tally keeps the name. */
+  private Site site(Attempt attempt) {
+    return ledger
+        .tally(attempt.key())
+        .map(Site::of)
+        .orElseGet(() -> new Site(attempt.key(), attempt.point(), attempt.outage()));
+  }
+
+  private void triage(Finding finding) {
+    accepted.remove(finding.id());
+    acceptedStep(finding.recipe(), finding.outcome())
+        .ifPresent(step -> accepted.put(finding.id(), step));
+  }
+
+  /**
+   * Any attempt of a round may have caused its failure. The others then stay open and run again, so
+   * a new bug with the same words still shows.
+   */
+  private Optional<Attempt> acceptedStep(Recipe recipe, Outcome outcome) {
+    return recipe.steps().reversed().stream()
+        .filter(step -> !step.isCell() || step.equals(recipe.steps().getLast()))
+        .filter(step -> accepts.test(site(step), outcome))
+        .findFirst();
+  }
+
   /** Returns a finding, unless it has been dropped or joined to another. */
   public Optional<Finding> get(int id) {
     return Optional.ofNullable(all.get(id));
   }
 
-  /** Returns the finding that shows after an attempt, a violation first. */
+  /** Returns the finding that shows after an attempt: a violation first, an accepted one last. */
   public Optional<Finding> of(Attempt attempt) {
     return all.values().stream()
         .filter(each -> each.subject().key().equals(attempt.key()))
-        .min(Comparator.comparing(each -> !each.isProven()));
+        .min(Comparator.comparing(this::isAccepted).thenComparing(each -> !each.isProven()));
   }
 
   public Optional<Finding.Need> need(Finding finding) {
@@ -92,7 +164,7 @@ public final class Findings {
   }
 
   public boolean hasViolation() {
-    return all.values().stream().anyMatch(Finding::isProven);
+    return open().stream().anyMatch(Finding::isProven);
   }
 
   /** Adds a finding, which is a violation at once if its result is wrong whatever has caused it. */
@@ -105,19 +177,29 @@ public final class Findings {
     Proof proof = isWrong ? Proof.NONE.proven() : Proof.NONE;
     Finding finding =
         new Finding(++lastId, outcome, mayBeChance, recipe, first, proof, 0, List.of());
-    if (all.size() < MAX_FINDINGS || (isWrong && !hasViolation())) {
+    // Each accepted one closes an attempt, so those are bounded too.
+    if (all.size() - accepted.size() < MAX_FINDINGS
+        || (isWrong && !hasViolation())
+        || acceptedStep(recipe, outcome).isPresent()) {
       put(finding);
     } else {
       recipe.steps().forEach(step -> ledger.record(step, State.FAILED, outcome, true, 0));
     }
   }
 
+  /** Counts a run for a finding on a new cluster. */
+  void repeated(Finding finding, Recipe tried, Result result) {
+    boolean isAccepted = result.accuses() && acceptedStep(tried, result.outcome()).isPresent();
+    put(finding.after(tried, result, isAccepted, options));
+  }
+
   /** Replaces a finding, and joins those that have turned out to have one cause. */
   void put(Finding changed) {
     all.put(changed.id(), changed);
-    for (Finding finding : all()) {
+    triage(changed);
+    for (Finding finding : open()) {
       all.values().stream()
-          .filter(best -> best.id() != finding.id() && explains(best, finding))
+          .filter(best -> best.id() != finding.id() && !isAccepted(best) && explains(best, finding))
           .findFirst()
           .ifPresent(best -> join(best, all.remove(finding.id())));
     }
@@ -151,7 +233,7 @@ public final class Findings {
 
   /** Forgets the findings that are no violations and have another explanation. */
   void dismiss(Predicate<Finding> isExplained) {
-    all.values().removeIf(finding -> !finding.isProven() && isExplained.test(finding));
+    all.values().removeIf(it -> !it.isProven() && !isAccepted(it) && isExplained.test(it));
     index();
   }
 
@@ -159,7 +241,8 @@ public final class Findings {
     needs.clear();
     suspects.clear();
     blamed.clear();
-    for (Finding finding : all.values()) {
+    accepted.values().forEach(step -> blamed.add(step.key()));
+    for (Finding finding : open()) {
       Optional<Finding.Need> need = finding.need(options);
       need.ifPresent(it -> needs.put(finding.id(), it));
       if (need.isPresent()) {

@@ -126,7 +126,7 @@ public final class Judge {
     if (isSlow) {
       known.findings.dismiss(finding::equals);
     } else {
-      known.findings.put(finding.after(recipe, result, known.options));
+      known.findings.repeated(finding, recipe, result);
     }
   }
 

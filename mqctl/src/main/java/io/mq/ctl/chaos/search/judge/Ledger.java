@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** What has become of each attempt that has run. It has at most one entry for each. */
 public final class Ledger {
@@ -38,7 +39,7 @@ public final class Ledger {
    * The runs of one attempt.
    *
    * @param isFinal whether it needs no further run
-   * @param outcome kept for a cell, and for a doubt
+   * @param outcome kept for a cell, a doubt and a failure
    * @param spentMillis its part in the time of its runs
    */
   public record Tally(
@@ -103,7 +104,9 @@ public final class Ledger {
             runs,
             kept.isPresent() || state.hasStruck() || (runs >= MAX_RUNS && (wasFair || !isDoubt)),
             kept.map(Tally::outcome)
-                .orElse(Optional.of(outcome).filter(_ -> attempt.isCell() || isDoubt)),
+                .orElse(
+                    Optional.of(outcome)
+                        .filter(_ -> attempt.isCell() || isDoubt || state == State.FAILED)),
             old.map(Tally::spentMillis).orElse(0L) + millis),
         1);
   }
@@ -115,6 +118,11 @@ public final class Ledger {
     } else if (tally.state().hasStruck()) {
       struckPoints.add(tally.point());
     }
+  }
+
+  /** Opens some attempts that have failed again. */
+  void forgetFailures(Predicate<Tally> test) {
+    tallies.values().removeIf(it -> it.state() == State.FAILED && test.test(it));
   }
 
   void forgetMisses(String point) {

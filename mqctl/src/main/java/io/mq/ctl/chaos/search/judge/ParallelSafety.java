@@ -41,7 +41,7 @@ public final class ParallelSafety {
   /** Returns true if a pair of runs may tell why a finding has shown only beside other trials. */
   public boolean isInDoubt(Findings findings) {
     return answer == Answer.LIKELY
-        && findings.all().stream().anyMatch(it -> mayExplain(it) && findings.need(it).isEmpty());
+        && findings.open().stream().anyMatch(it -> mayExplain(it) && findings.need(it).isEmpty());
   }
 
   static boolean mayExplain(Finding finding) {

@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param finding present if that is where its outcome comes from
  * @param twin the equal replica on which it was tried in the place of this one, if any
  * @param spentMillis the time of its trials
+ * @param isAccepted whether the team has accepted its finding or its doubt
  */
 public record Cell(
     Service service,
@@ -19,7 +20,12 @@ public record Cell(
     Outcome outcome,
     Optional<Finding> finding,
     Optional<Service> twin,
-    long spentMillis) {
+    long spentMillis,
+    boolean isAccepted) {
+
+  public Cell accepted() {
+    return new Cell(service, outage, outcome, finding, twin, spentMillis, true);
+  }
 
   /** Returns its name as {@code --only} takes it. */
   public String name() {
@@ -32,21 +38,27 @@ public record Cell(
 
   /** Returns its few words, with a question mark for a failure that is not confirmed. */
   public String text() {
+    if (isAccepted) {
+      return outcome.text() + " (accepted)";
+    }
     return outcome.text() + (is(Outcome.Kind.FAILED) && !isViolation() ? "?" : "");
   }
 
   public boolean isViolation() {
-    return finding.filter(Finding::isProven).isPresent();
+    return !isAccepted && finding.filter(Finding::isProven).isPresent();
   }
 
   /** Of the trials that fill a cell, the one with the highest weight is shown. */
   int weight() {
+    if (isAccepted) {
+      return 2;
+    }
     if (finding.isPresent()) {
-      return isViolation() ? 5 : 4;
+      return isViolation() ? 6 : 5;
     }
     return switch (outcome.kind()) {
-      case DOUBT, FAILED -> 3;
-      case UNTRIED -> 2;
+      case DOUBT, FAILED -> 4;
+      case UNTRIED -> 3;
       case BACK -> 1;
       case IDLE -> 0;
     };

@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.search.judge.Judge;
 import io.mq.ctl.chaos.search.judge.Knowledge;
 import io.mq.ctl.chaos.search.judge.ParallelSafety;
 import io.mq.ctl.chaos.search.judge.Round;
+import io.mq.ctl.chaos.search.judge.Site;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Job;
 import io.mq.ctl.chaos.search.model.Layout;
@@ -18,6 +19,7 @@ import io.mq.ctl.chaos.search.plan.Plan;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 
 /**
  * A search as a state machine. Its caller asks for {@link #next} jobs, carries them out, and
@@ -52,6 +54,12 @@ public final class Loop {
     lanes = new Lanes(mustRunAlone() ? new Lanes.Capacity(1, true) : capacity);
     order = new Order(known, plan, lanes, saved.spentMillis(), heuristics);
     hasSupervised = known.baseline.pace().isPresent() && known.baseline.prefersSupervisors();
+  }
+
+  /** Says which failures the team has accepted. The caller does so before the first job. */
+  public void accept(BiPredicate<Site, Outcome> test) {
+    known.findings.accept(test);
+    replan();
   }
 
   private boolean mustRunAlone() {

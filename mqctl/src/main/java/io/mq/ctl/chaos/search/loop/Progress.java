@@ -6,6 +6,7 @@ import io.mq.ctl.chaos.search.judge.Knowledge;
 import io.mq.ctl.chaos.search.judge.Ledger;
 import io.mq.ctl.chaos.search.judge.Ledger.Tally;
 import io.mq.ctl.chaos.search.judge.ParallelSafety;
+import io.mq.ctl.chaos.search.judge.Site;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.KnownPoint;
 import io.mq.ctl.chaos.search.model.Layout;
@@ -82,8 +83,22 @@ public final class Progress {
     return plan.attempts().filter(known::isOpen).toList();
   }
 
+  /** Returns the findings that are not accepted. */
   public List<Finding> findings() {
+    return known.findings.open();
+  }
+
+  public List<Finding> allFindings() {
     return known.findings.all();
+  }
+
+  public boolean isAccepted(Finding finding) {
+    return known.findings.isAccepted(finding);
+  }
+
+  /** Returns the place that an entry for a finding names. */
+  public Site site(Finding finding) {
+    return known.findings.site(finding);
   }
 
   /** Returns the findings that need more runs. */
@@ -111,6 +126,11 @@ public final class Progress {
   /** Returns the failures of the tests that convict no one, but are unlike those of an outage. */
   public List<Outcome> oddities() {
     return known.oddities.beside(findings());
+  }
+
+  /** Also returns those whose words a violation quotes. */
+  public List<Outcome> allOddities() {
+    return known.oddities.beside(List.of());
   }
 
   /**
@@ -190,7 +210,8 @@ public final class Progress {
                 idle.orElse(Outcome.UNTRIED),
                 Optional.empty(),
                 Optional.empty(),
-                0));
+                0,
+                false));
   }
 
   private Cell cell(Service service, Outage outage, Attempt attempt) {
@@ -213,7 +234,14 @@ public final class Progress {
             .map(nodes -> known.layout.service(nodes.getLast()))
             .filter(other -> !other.equals(service));
     long millis = twin.isPresent() ? 0 : tally.map(Tally::spentMillis).orElse(0L);
-    return new Cell(service, outage, outcome, finding, twin, millis);
+    return new Cell(
+        service,
+        outage,
+        outcome,
+        finding,
+        twin,
+        millis,
+        finding.filter(this::isAccepted).isPresent());
   }
 
   /** Returns all points that have been seen. */

@@ -2,9 +2,11 @@ package io.mq.ctl.chaos.search.model;
 
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.os.point.StableText;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * What one run has shown, as the rules of its verdict have put it.
@@ -31,6 +33,8 @@ public record Outcome(
   /** The text for an answer in HTTP from a service that speaks TLS or another protocol. */
   public static final String MISFIT = "does not apply";
 
+  private static final int MAX_LINES = 5_000;
+
   public enum Kind {
     UNTRIED,
     BACK,
@@ -49,13 +53,25 @@ public record Outcome(
    * @param details the last lines of the logs and of the tests
    * @param victims the ids of the nodes that its faults have hit
    * @param leads for the last of those faults
+   * @param signature see {@link Outcome#signature}; absent up to release 0.7
    */
   public record Run(
       String folder,
       String command,
       List<String> details,
       List<String> victims,
-      List<Lead> leads) {}
+      List<Lead> leads,
+      Optional<List<String>> signature) {
+
+    public Run(
+        String folder,
+        String command,
+        List<String> details,
+        List<String> victims,
+        List<Lead> leads) {
+      this(folder, command, details, victims, leads, Optional.empty());
+    }
+  }
 
   /** A point that a node had just reached when an outage at no point struck it. */
   public record Lead(Outage outage, String node, String point) {}
@@ -75,6 +91,42 @@ public record Outcome(
   /** Returns true if it has a symptom of such a kind. */
   public boolean shows(Predicate<Symptom.Kind> test) {
     return symptom.map(Symptom::kind).filter(test).isPresent();
+  }
+
+  /** Returns a line for each thing that was wrong or in doubt, by which a team can accept it. */
+  public List<String> signature() {
+    return run.signature()
+        .orElseGet(() -> List.of(line(text, "", symptom.map(Symptom::clause).orElse(reason))));
+  }
+
+  /**
+   * Returns a line of a signature, such as {@code NOT BACK: test_pay: assert 503 == 200}.
+   *
+   * @param name of a test; may be empty. It becomes one word, so that a wildcard can stand for it
+   * @param words with which it has failed; may be empty
+   */
+  public static String line(String label, String name, String words) {
+    return Stream.of(name.strip().replaceAll("\\s+", "_"), StableText.ofFailure(words))
+        .filter(part -> !part.isEmpty())
+        .reduce(label, (start, part) -> start + ": " + part);
+  }
+
+  /** Returns the same outcome with another signature. */
+  public Outcome signed(List<String> lines) {
+    Run signed =
+        new Run(
+            run.folder(),
+            run.command(),
+            run.details(),
+            run.victims(),
+            run.leads(),
+            Optional.of(lines.stream().distinct().sorted().limit(MAX_LINES).toList()));
+    return new Outcome(kind, symptom, text, reason, signed, failures, backMillis);
+  }
+
+  /** Returns the same outcome, with the signature of another run of the same finding added. */
+  public Outcome alsoSigned(Outcome other) {
+    return signed(Stream.concat(signature().stream(), other.signature().stream()).toList());
   }
 
   /** Returns the same run for a service of which the tests say nothing by passing. */

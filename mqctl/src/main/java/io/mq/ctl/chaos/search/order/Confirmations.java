@@ -76,7 +76,7 @@ final class Confirmations {
   private boolean isOldNews(Finding finding) {
     return finding.subject().isCell()
         && finding.recipe().hasOneAttempt()
-        && findings.all().stream()
+        && findings.open().stream()
             .filter(
                 it ->
                     !it.subject().outage().leavesDeadConnections()
