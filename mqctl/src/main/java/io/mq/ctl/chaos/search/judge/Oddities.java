@@ -90,8 +90,15 @@ public final class Oddities {
           addUsual(failure);
         }
       } else if (!usual.contains(cause) && odd.size() < MAX_ODD) {
-        odd.putIfAbsent(
-            cause, new Oddity(cause, result.outcome().doubted(reason(attempt, failure))));
+        Outcome doubt =
+            result
+                .outcome()
+                .doubted(reason(attempt, failure))
+                .signed(List.of(Outcome.line("doubt", failure.name(), failure.quote())));
+        odd.merge(
+            cause,
+            new Oddity(cause, doubt),
+            (first, _) -> new Oddity(cause, first.outcome().alsoSigned(doubt)));
       }
     }
   }
