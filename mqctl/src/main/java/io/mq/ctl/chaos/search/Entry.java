@@ -22,6 +22,7 @@ public record Entry(Status status, String reason, List<String> details, String f
   }
 
   private static final int MAX_LISTED = 5;
+  private static final String REPEAT = "repeat: ";
 
   static Entry undecided(String reason) {
     return new Entry(Status.UNDECIDED, reason, List.of());
@@ -77,6 +78,13 @@ public record Entry(Status status, String reason, List<String> details, String f
         status, headline, Stream.concat(Stream.of(reason), details.stream()).toList(), folder);
   }
 
+  /** Keeps the first line of the details, and the command that repeats the run. */
+  public Entry withoutLogs() {
+    Stream<String> repeat = details.stream().skip(1).filter(line -> line.startsWith(REPEAT));
+    return new Entry(
+        status, reason, Stream.concat(details.stream().limit(1), repeat).toList(), folder);
+  }
+
   private static String rate(Finding finding) {
     Proof proof = finding.proof();
     if (proof.tries() == 0) {
@@ -102,7 +110,7 @@ public record Entry(Status status, String reason, List<String> details, String f
     List<String> lines = new ArrayList<>(outcome.run().details());
     lines.addAll(more);
     if (!outcome.run().command().isEmpty()) {
-      lines.add("repeat: " + outcome.run().command());
+      lines.add(REPEAT + outcome.run().command());
     }
     return lines;
   }

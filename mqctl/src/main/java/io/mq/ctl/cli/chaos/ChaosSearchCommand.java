@@ -276,7 +276,7 @@ final class ChaosSearchCommand extends BaseCommand {
   private void printEntries(SearchResult result) {
     List<Entry> entries = result.entries();
     Status verdict = entries.getFirst().status();
-    result.accepted().forEach(entry -> print("Accepted:", entry));
+    result.accepted().forEach(entry -> print("Accepted:", entry.withoutLogs()));
     entries.stream().filter(it -> it.status() != verdict).forEach(it -> print("Open:", it));
     entries.stream().filter(it -> it.status() == verdict).forEach(it -> print(verdict.name(), it));
     List<String> offer = result.review().offer();
