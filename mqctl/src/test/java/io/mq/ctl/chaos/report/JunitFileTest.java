@@ -29,7 +29,13 @@ class JunitFileTest {
     file.finish();
 
     assertEquals(
-        List.of("pass", "failure VIOLATION", "error UNDECIDED", "skipped SKIPPED", "error ERROR"),
+        List.of(
+            "pass",
+            "failure VIOLATION",
+            "error UNDECIDED",
+            "skipped SKIPPED",
+            "skipped ACCEPTED",
+            "error ERROR"),
         JunitXml.results(path));
     try (Stream<Path> files = Files.list(path.getParent())) {
       assertEquals(List.of(path), files.toList());
