@@ -82,6 +82,11 @@ public record SeenFailure(
     return new SeenFailure(time, names, quote, sign, absence, count + more.count);
   }
 
+  /** Returns the names of its cases, or one empty name for a command without a report. */
+  public List<String> names() {
+    return cases.isEmpty() ? List.of("") : cases;
+  }
+
   /** Returns a text such as {@code test_order} or {@code the test}. */
   public String subject() {
     return cases.isEmpty()

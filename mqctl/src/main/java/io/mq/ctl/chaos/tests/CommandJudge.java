@@ -24,7 +24,8 @@ final class CommandJudge {
   private static final long LATE_MILLIS = 1_000;
 
   final TestSights sights = new TestSights();
-  final TestResult.Leniency leniency;
+  final FailedCases failedCases = new FailedCases();
+ final TestResult.Leniency leniency;
 
   private final Map<String, Baseline> baselines;
   private final boolean isRepeatable;
@@ -96,7 +97,8 @@ final class CommandJudge {
       failures = List.of(new Failure("", detail, Sign.CUT_OFF, Absence.NONE, false));
       result = new TestResult(TestEnd.UNCLEAR, detail, result.output());
     }
-    sights.ran(ended);
+    failedCases.add(command, ended, phase == Phase.BEFORE ? TestEnd.PASSED : result.end());
+ sights.ran(ended);
     boolean isLate =
         sights.hasOpenWaits()
             && (result.end() != TestEnd.PASSED

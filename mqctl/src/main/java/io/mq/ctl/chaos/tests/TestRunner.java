@@ -86,6 +86,7 @@ final class TestRunner implements AutoCloseable {
     }
     judge.sights.report(nanos, log);
     recorder.quotes().forEach(log::add);
+    judge.failedCases.report(nanos, log);
   }
 
   static long millis(String option, String text) {

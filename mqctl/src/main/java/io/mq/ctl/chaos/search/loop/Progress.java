@@ -7,6 +7,7 @@ import io.mq.ctl.chaos.search.judge.Ledger;
 import io.mq.ctl.chaos.search.judge.Ledger.Tally;
 import io.mq.ctl.chaos.search.judge.Oddities;
 import io.mq.ctl.chaos.search.judge.ParallelSafety;
+import io.mq.ctl.chaos.search.judge.Site;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.KnownPoint;
 import io.mq.ctl.chaos.search.model.Layout;
@@ -83,8 +84,22 @@ public final class Progress {
     return plan.attempts().filter(known::isOpen).toList();
   }
 
+  /** Returns the findings that are not accepted. */
   public List<Finding> findings() {
+    return known.findings.open();
+  }
+
+  public List<Finding> allFindings() {
     return known.findings.all();
+  }
+
+  public boolean isAccepted(Finding finding) {
+    return known.findings.isAccepted(finding);
+  }
+
+  /** Returns the place that an entry for a finding names. */
+  public Site site(Finding finding) {
+    return known.findings.site(finding);
   }
 
   /** Returns the findings that need more runs. */
@@ -117,6 +132,11 @@ public final class Progress {
   /** Returns every way in which the tests have failed. */
   public List<Oddities.Shown> testFailures() {
     return known.oddities.shown();
+  }
+
+  /** Returns all oddities, also those whose words a violation quotes. */
+  public List<Outcome> allOddities() {
+    return known.oddities.beside(List.of());
   }
 
   /**
@@ -196,7 +216,8 @@ public final class Progress {
                 idle.orElse(Outcome.UNTRIED),
                 Optional.empty(),
                 Optional.empty(),
-                0));
+                0,
+                false));
   }
 
   private Cell cell(Service service, Outage outage, Attempt attempt) {
@@ -219,7 +240,14 @@ public final class Progress {
             .map(nodes -> known.layout.service(nodes.getLast()))
             .filter(other -> !other.equals(service));
     long millis = twin.isPresent() ? 0 : tally.map(Tally::spentMillis).orElse(0L);
-    return new Cell(service, outage, outcome, finding, twin, millis);
+    return new Cell(
+        service,
+        outage,
+        outcome,
+        finding,
+        twin,
+        millis,
+        finding.filter(this::isAccepted).isPresent());
   }
 
   /** Returns all points that have been seen. */
