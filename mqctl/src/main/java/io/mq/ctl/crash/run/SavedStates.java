@@ -94,7 +94,7 @@ public record SavedStates(Path path) {
     if (!Files.isDirectory(data, LinkOption.NOFOLLOW_LINKS)) {
       throw ClusterException.usage("%s has no state of a finding %d.".formatted(path, number));
     }
-    Folder saved = Worker.read(() -> FolderReader.read(roots.under(data)), data.toString());
+    Folder saved = LiveWorker.read(() -> FolderReader.read(roots.under(data)), data.toString());
     return UntouchedFiles.restore(saved, finding(number), roots, progress);
   }
 

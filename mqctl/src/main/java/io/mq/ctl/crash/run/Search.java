@@ -117,7 +117,7 @@ final class Search {
 
   /** Does tasks until none or no time is left. */
   void work(Worker worker) throws IOException, InterruptedException {
-    for (Optional<Worker.Task> task = next(); task.isPresent(); task = next()) {
+    for (Optional<Worker.Task<Worker>> task = next(); task.isPresent(); task = next()) {
       task.get().run(worker);
     }
   }
@@ -136,7 +136,7 @@ final class Search {
     return event.failsCalls() ? failures.get(event) : states.get(event);
   }
 
-  private synchronized Optional<Worker.Task> next() {
+  private synchronized Optional<Worker.Task<Worker>> next() {
     if (isStopped || System.nanoTime() - end() >= 0) {
       return Optional.empty();
     }
@@ -158,7 +158,7 @@ final class Search {
     return Optional.of(worker -> fail(worker, item));
   }
 
-  private Worker.Task checkOf(Backlog<CrashState> backlog, Event event) {
+  private Worker.Task<Worker> checkOf(Backlog<CrashState> backlog, Event event) {
     Item<CrashState> item = backlog.take();
     return worker -> {
       long began = System.nanoTime();

@@ -31,6 +31,17 @@ public record Untested(List<Path> files, int count) {
     return count == 0;
   }
 
+  String changedBy(String who) {
+    return "the %s changed %s outside the tested folders".formatted(who, text(3));
+  }
+
+  /** Tells a user whose programs pass files to each other outside the folders why they fail. */
+  String hint(String who) {
+    return isEmpty()
+        ? ""
+        : "; %s, and later runs see that only with --data or --writable".formatted(changedBy(who));
+  }
+
   /** Returns words such as "conf/g, /tmp/x and 3 more". */
   String text(int limit) {
     Path here = Path.of("").toAbsolutePath();

@@ -1,7 +1,8 @@
 /**
- * Job: tests every crash of one command. {@code CrashRun} records the command. In a {@code Search},
- * {@code Worker}s then judge the states of the model by a {@code Rule}, and fail the command's
- * calls. {@code Grouping} and {@code Verifier} turn what was rejected into a {@code CrashResult}.
+ * Job: tests every crash of one command. {@code CrashRun} records the command, and a {@code Judge}
+ * takes over. In its {@code Search}, {@code Worker}s judge the states of the model by a {@code
+ * Rule}, and fail the command's calls. {@code Grouping} and {@code Verifier} turn what was rejected
+ * into a {@code CrashResult}.
  *
  * <p>The user's files are only ever read. Each process runs in a {@code Scene}: a view of this
  * machine with a state in place of the tested folders, which discards what is written elsewhere. So

@@ -1,0 +1,56 @@
+package io.mq.ctl.crash.run;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.Cases;
+import io.mq.ctl.crash.run.CrashResult.Verdict;
+import io.mq.ctl.crash.run.Habits.Drawn;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** The laws of a verdict, on programs whose right verdict is known. */
+class GeneratedProgramsTest {
+
+  private static final int PROGRAMS = Integer.getInteger("programs", Cases.of(2_000));
+
+  @Test
+  void no_planted_bug_passes_no_sound_program_is_convicted_and_few_are_doubted() throws Exception {
+    Map<String, Integer> table = new TreeMap<>();
+    Map<String, Integer> undecided = new TreeMap<>();
+    List<String> wrong = new ArrayList<>();
+    for (int seed = 1; seed <= PROGRAMS; seed++) {
+      Drawn drawn = Habits.draw(seed, 0);
+      CrashResult result = SimulatedWorker.test(drawn.script(), drawn.jobs());
+      table.merge((drawn.isSound() ? "sound " : "buggy ") + result.verdict(), 1, Integer::sum);
+      if (result.verdict() == (drawn.isSound() ? Verdict.VIOLATION : Verdict.OK)) {
+        wrong.add("seed %d, %s: %s %s".formatted(seed, drawn, result.verdict(), result.reason()));
+      } else if (result.verdict() == Verdict.UNDECIDED) {
+        undecided.merge((drawn.habit() + " " + drawn.bug()).strip(), 1, Integer::sum);
+      }
+    }
+    String counts = table + ", and undecided are " + undecided;
+    System.out.println(counts);
+
+    assertEquals("", String.join("\n", wrong.subList(0, Math.min(wrong.size(), 10))), counts);
+    assertTrue(table.get("sound OK") >= 9 * table.getOrDefault("sound UNDECIDED", 0), counts);
+    assertTrue(
+        table.get("buggy VIOLATION") >= 4 * table.getOrDefault("buggy UNDECIDED", 0), counts);
+  }
+
+  @Test
+  void names_other_files_and_jobs_change_no_verdict() throws Exception {
+    for (int seed = 1; seed <= PROGRAMS / 8; seed++) {
+      Drawn one = Habits.draw(seed, 1);
+      Drawn other = Habits.draw(seed, 2);
+
+      assertEquals(
+          SimulatedWorker.test(one.script(), one.jobs()).verdict(),
+          SimulatedWorker.test(other.script(), other.jobs()).verdict(),
+          "seed " + seed + ":\n" + one + "\n" + other);
+    }
+  }
+}
