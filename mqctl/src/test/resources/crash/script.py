@@ -5,7 +5,7 @@ import sys
 import time
 
 values: dict[str, str] = {}
-ports = []
+ports: list[object] = []
 
 
 def read(path):
@@ -75,8 +75,9 @@ def run(verb, a="", b="", c=""):
         case "listen":
             import socket
 
-            ports.append(socket.socket(socket.AF_UNIX))
-            ports[-1].bind("\0" + os.getcwd()[-100:])
+            port = socket.socket(socket.AF_UNIX)
+            ports.append(port)
+            port.bind("\0" + os.getcwd()[-100:])
             time.sleep(0.1)
         case "stop-unless":
             if b not in values[a]:

@@ -98,7 +98,9 @@ public final class Agenda {
   private static String shape(Replay replay, Failure failure) {
     return failure.errno()
         + " "
-        + (failure.lasts() ? "from then on" : replay.shape(failure.call()));
+        + (!failure.lasts()
+            ? replay.shape(failure.call())
+            : failure.kind() == Failure.Kind.NAME ? "no new name from then on" : "from then on");
   }
 
   private static boolean isShort(Replay replay, Failure failure) {

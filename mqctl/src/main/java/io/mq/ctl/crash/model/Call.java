@@ -46,8 +46,12 @@ public sealed interface Call {
     }
   }
 
-  /** A truncation, also by opening the file, or an allocation that changes the size. */
-  record Resize(int inode, String path, long size) implements Call {
+  /**
+   * A truncation, also by opening the file, or an allocation that changes the size.
+   *
+   * @param needsSpace whether it has allocated blocks
+   */
+  record Resize(int inode, String path, long size, boolean needsSpace) implements Call {
     @Override
     public String text() {
       return "truncate " + path + " to " + size + " bytes";
@@ -112,8 +116,12 @@ public sealed interface Call {
   /** What a name stands for after a call: an inode, or {@link Folder#NONE}. */
   record Name(int directory, String name, int inode) {}
 
-  /** An atomic change of one or two names. A rename lists its source first. */
-  record Names(String text, List<Name> changes) implements Call {
+  /**
+   * An atomic change of one or two names. A rename lists its source first.
+   *
+   * @param needsSpace whether it adds a name to a directory, and does not just replace one
+   */
+  record Names(String text, List<Name> changes, boolean needsSpace) implements Call {
     public Names {
       changes = List.copyOf(changes);
     }
@@ -161,14 +169,16 @@ public sealed interface Call {
     }
   }
 
-  /** A call that was made to fail: a write with ENOSPC, or a sync with EIO. */
-  record Failed(Failure.Errno errno, int inode, String path) implements Call {
+  /**
+   * A call that was made to fail: one that needs space with ENOSPC, or a sync with EIO.
+   *
+   * @param inode the file, or the directory that was to get a name
+   * @param attempt words such as "write to f" or "mkdir old"
+   */
+  record Failed(Failure.Errno errno, int inode, String path, String attempt) implements Call {
     @Override
     public String text() {
-      return (errno == Failure.Errno.EIO ? "sync of " : "write to ")
-          + path
-          + " fails with "
-          + errno;
+      return attempt + " fails with " + errno;
     }
   }
 }

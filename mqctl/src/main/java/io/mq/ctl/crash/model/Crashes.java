@@ -310,6 +310,11 @@ final class Crashes {
                 : withPages(now.resize(size), old, dirty.subList(i, dirty.size()));
         Version version = new Version(left, earliest, 0, start, Long.MAX_VALUE);
         crashes.add(split(Crash.ofFile(point, Loss.LATER_PAGES, inode, version), dirty, i));
+        if (i == 1 && now.size() == oldSize && disk.recent.size() > 1) {
+          // A journal that was not synced is lost just when the file needs it.
+          Crash both = Crash.of(point, Loss.LATER_PAGES, Data.LOST);
+          crashes.add(split(both.withFiles(Map.of(inode, version)), dirty, i));
+        }
       }
       if (i < dirty.size() - 1) {
         Version version = new Version(now.withPageOf(old, page), earliest, 0, start, start + PAGE);
@@ -326,7 +331,7 @@ final class Crashes {
     Disk.Pending each = Trie.get(disk.pending, inode);
     for (int i = 0; each != null && i < MAX_CALLS_AFTER_TRUNCATION; i++, each = each.earlier()) {
       Bytes before = replay.disk(each.call()).synced.bytes(inode);
-      if (replay.call(each.call()) instanceof Call.Resize(_, _, long size)
+      if (replay.call(each.call()) instanceof Call.Resize(_, _, long size, _)
           && size < before.size()) {
         if (size % PAGE != 0 && size < lost.size()) {
           Version version =

@@ -15,20 +15,42 @@ import java.util.Set;
  * A call to fail in a further run of the command.
  *
  * @param call its index in the log of the run without failures
- * @param earlier how many calls before it can fail with the same error, as {@link #errnoOf} tells.
- *     This finds the call again in a run whose temporary names differ.
+ * @param earlier how many calls before it {@link #matches} too. This finds the call again in a run
+ *     whose temporary names differ.
+ * @param aim the shape of the calls that count, or empty for all of its kind
  */
-public record Failure(DiskError error, int call, int earlier) {
+public record Failure(DiskError error, Kind kind, int call, int earlier, String aim) {
+
+  /** In a run with no more calls that can fail than this, each of them does. */
+  private static final int FEW_CALLS = 40;
+
+  /** The calls that can fail. Each kind is counted apart. */
+  public enum Kind {
+    WRITE,
+    ALLOCATION,
+    /** A new file, folder or link, or a rename to a name that is free. */
+    NAME,
+    SYNC;
+
+    /** Returns words such as "write to f", given the path, or the text of a change of names. */
+    public String attempt(String subject) {
+      return switch (this) {
+        case WRITE -> "write to " + subject;
+        case ALLOCATION -> "allocation for " + subject;
+        case NAME -> subject;
+        case SYNC -> "sync of " + subject;
+      };
+    }
+  }
 
   /** Returns the first form of an error, or the one in which later calls fail too. */
-  public static Failure of(Errno errno, int call, int earlier, boolean lasts) {
+  public static Failure of(Kind kind, int call, int earlier, boolean lasts) {
+    // Bytes that are gone need no run of their own: the states after the run have that loss.
     DiskError error =
-        switch (errno) {
-          case ENOSPC -> lasts ? DiskError.STAYS_FULL : DiskError.FULL_ONCE;
-          // Bytes that are gone need no run of their own: the states after the run have that loss.
-          case EIO -> lasts ? DiskError.READ_ONLY : DiskError.SYNC_KEEPS_BYTES;
-        };
-    return new Failure(error, call, earlier);
+        kind == Kind.SYNC
+            ? lasts ? DiskError.READ_ONLY : DiskError.SYNC_KEEPS_BYTES
+            : lasts ? DiskError.STAYS_FULL : DiskError.FULL_ONCE;
+    return new Failure(error, kind, call, earlier, "");
   }
 
   public Errno errno() {
@@ -40,21 +62,69 @@ public record Failure(DiskError error, int call, int earlier) {
   }
 
   public enum Errno {
-    /** A write is made short if it can be, and the next write to the file fails. */
+    /** A call that needs space fails. A write is first made short, if it can be. */
     ENOSPC,
     /** A sync fails. The data stays readable, and is lost when the machine goes down. */
     EIO
   }
 
-  /** Returns the error with which a call can fail, or null. */
-  public static Errno errnoOf(Call call) {
+  /** Returns how a call can fail, or null. */
+  public static Kind kindOf(Call call) {
     return switch (call) {
       case Call.Write write when !write.isStore() && write.room() < write.bytes().length ->
-          Errno.ENOSPC;
+          Kind.WRITE;
+      case Call.Resize resize when resize.needsSpace() -> Kind.ALLOCATION;
+      case Call.Names names when names.needsSpace() -> Kind.NAME;
       case Call.Sync sync when sync.verb().equals("fsync") || sync.verb().equals("fdatasync") ->
-          Errno.EIO;
+          Kind.SYNC;
       default -> null;
     };
+  }
+
+  /** Returns the words for a call that can fail, or has failed. */
+  public static String attemptOf(Call call) {
+    return switch (call) {
+      case Call.Write write -> Kind.WRITE.attempt(write.path());
+      case Call.Resize resize -> Kind.ALLOCATION.attempt(resize.path());
+      case Call.Sync sync -> Kind.SYNC.attempt(sync.path());
+      case Call.Failed failed -> failed.attempt();
+      default -> call.text();
+    };
+  }
+
+  /** Returns what these words have in common with those for the same call in another run. */
+  public static String shapeOf(Call call) {
+    return Shapes.of(attemptOf(call));
+  }
+
+  /** Returns true for the calls that {@link #earlier} counts, and the one to fail. */
+  public boolean matches(Kind other, String attempt) {
+    return other == kind && (aim.isEmpty() || aim.equals(Shapes.of(attempt)));
+  }
+
+  public boolean matches(Call other) {
+    return kindOf(other) == kind && matches(kind, attemptOf(other));
+  }
+
+  /** Returns the same failure for a command whose threads take their files in another order. */
+  public Failure aimedAtItsFile(CallLog log) {
+    Failure aimed = new Failure(error, kind, call, 0, shapeOf(log.calls().get(call)));
+    int before = (int) log.calls().stream().limit(call).filter(aimed::matches).count();
+    return new Failure(error, kind, call, before, aimed.aim);
+  }
+
+  /**
+   * Returns true if a later call fails too, as long as the disk stays full. A directory mostly has
+   * room for one more name, unless that is what has failed. A new directory always needs a block.
+   */
+  public boolean alsoStops(Kind other, String attempt) {
+    return other == Kind.NAME
+        ? kind == Kind.NAME || attempt.startsWith("mkdir ")
+        : other == Kind.WRITE || other == Kind.ALLOCATION;
+  }
+
+  public boolean alsoStops(Call other) {
+    return kindOf(other) != null && alsoStops(kindOf(other), attemptOf(other));
   }
 
   /**
@@ -67,23 +137,23 @@ public record Failure(DiskError error, int call, int earlier) {
   }
 
   /**
-   * Returns the calls to fail. Each costs a run, so of the calls with the same neighbours only a
+   * Returns the calls to fail. Each costs a run, so of many calls with the same neighbours only a
    * few are chosen, spread over the log. One of each kind comes before any second one. Last comes
    * one failure of each kind that lasts, if that makes a difference.
    */
   public static List<Failure> choose(CallLog log) {
     List<Call> calls = log.calls();
-    Map<Errno, Integer> counts = new HashMap<>();
+    Map<Kind, Integer> counts = new HashMap<>();
     Map<String, List<Failure>> alike = new LinkedHashMap<>();
     for (int i = 0; i < calls.size(); i++) {
-      Errno errno = errnoOf(calls.get(i));
-      if (errno != null) {
+      Kind kind = kindOf(calls.get(i));
+      if (kind != null) {
         boolean isShort =
             calls.get(i) instanceof Call.Write write
                 && shortLength(write.offset(), write.bytes().length, write.room()) > 0;
         alike
             .computeIfAbsent(isShort + Shapes.around(calls, i), _ -> new ArrayList<>())
-            .add(of(errno, i, counts.merge(errno, 1, Integer::sum) - 1, false));
+            .add(of(kind, i, counts.merge(kind, 1, Integer::sum) - 1, false));
       }
     }
     Set<Failure> chosen = new LinkedHashSet<>();
@@ -93,10 +163,13 @@ public record Failure(DiskError error, int call, int earlier) {
           .values()
           .forEach(all -> chosen.add(all.get(Math.ceilDiv((all.size() - 1) * thirds, 3))));
     }
+    if (alike.values().stream().mapToInt(List::size).sum() <= FEW_CALLS) {
+      alike.values().forEach(chosen::addAll);
+    }
     for (List<Failure> all : alike.values()) {
       Failure one = all.get((all.size() - 1) / 3);
       if (wouldFailLaterCall(log, one)) {
-        chosen.add(of(one.errno(), one.call(), one.earlier(), true));
+        chosen.add(of(one.kind(), one.call(), one.earlier(), true));
       }
     }
     return List.copyOf(chosen);
@@ -108,7 +181,7 @@ public record Failure(DiskError error, int call, int earlier) {
       return log.initial().inode(sync.inode()) instanceof Inode.Directory
           && later.stream().anyMatch(Failure::needsJournal);
     }
-    return later.stream().anyMatch(call -> errnoOf(call) == Errno.ENOSPC);
+    return later.stream().anyMatch(failure::alsoStops);
   }
 
   /** Returns true for a call that a file system refuses once it could not write its journal. */

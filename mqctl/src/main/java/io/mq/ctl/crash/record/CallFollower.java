@@ -1,11 +1,11 @@
 package io.mq.ctl.crash.record;
 
-import static io.mq.ctl.crash.model.Failure.Errno.EIO;
-import static io.mq.ctl.crash.model.Failure.Errno.ENOSPC;
 import static java.lang.Integer.MAX_VALUE;
 
 import io.mq.ctl.crash.model.Call;
 import io.mq.ctl.crash.model.Failure;
+import io.mq.ctl.crash.model.Failure.Kind;
+import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.record.LiveFolder.Node;
 import io.mq.ctl.os.disk.Blocks;
 import io.mq.ctl.os.disk.CallDecoder;
@@ -57,6 +57,9 @@ final class CallFollower {
         throw new IllegalStateException("the call must wait");
       };
 
+  /** The flag of {@code fallocate} that only reserves space. */
+  private static final int KEEP_SIZE = 1;
+
   /** The decoder needs a folder only for {@code syncfs}, which is decoded here. */
   private static final Path ROOT = Path.of("/");
 
@@ -64,7 +67,7 @@ final class CallFollower {
   private final Surroundings surroundings;
   private final PinnedFile output;
   private final Object outputKey;
-  private final Optional<Failure> failure;
+  private final FailingCalls failing;
   private final Set<Node> mapped = new LinkedHashSet<>();
   private final Set<Node> writable = new LinkedHashSet<>();
   private final Set<String> refused = new LinkedHashSet<>();
@@ -75,14 +78,10 @@ final class CallFollower {
   private final Map<Long, Node> unreportedToMappings = new HashMap<>();
 
   private Completion completion;
-  private boolean hasFailed;
   private boolean isErrorUnseenBySyncfs;
 
   /** A file system that could not write its journal refuses all further changes. */
   private boolean isReadOnly;
-
-  /** Null until a write has failed or was made short. */
-  private FullDisk full;
 
   CallFollower(
       LiveFolder folder,
@@ -94,13 +93,13 @@ final class CallFollower {
     this.folder = folder;
     this.surroundings = surroundings;
     this.output = output;
-    this.failure = failure;
+    failing = new FailingCalls(folder, failure);
     this.processes = processes;
     outputKey = Caller.target(output.path()).orElseThrow().key();
   }
 
   boolean hasFailed() {
-    return hasFailed;
+    return failing.hasFailed();
   }
 
   List<String> refused() {
@@ -269,7 +268,7 @@ final class CallFollower {
     } else if (write.extent() == FileCall.Extent.WHOLE_RANGE) {
       return Optional.of(
           () ->
-              lacksSpace(file, write, held)
+              needsBlocks(file, write, held) && failing.refuses(Kind.ALLOCATION, file)
                   ? new Answer.Fail(Linux.ENOSPC)
                   : changeRange(file, held));
     }
@@ -281,48 +280,32 @@ final class CallFollower {
 
   private Answer write(Node file, FileCall.Write write, int length) throws IOException {
     int room = folder.room(file, write.from(), length);
-    if (room > 0 && room < length && full != null && full.isFullFor(file.number)) {
+    if (room > 0 && room < length && failing.isFullFor(file)) {
       completion = result -> written(file, write, result);
       return new Answer.Shorten(room);
     }
-    if (room < length && isRefused(file)) {
+    if (room < length && failing.refuses(Kind.WRITE, file)) {
       return new Answer.Fail(Linux.ENOSPC);
     }
-    if (room == length || !isDue(ENOSPC)) {
+    if (room == length || !failing.begins(Kind.WRITE, file)) {
       return then(result -> written(file, write, result));
     }
-    full = new FullDisk(file.number, failure.orElseThrow().lasts());
     int fitting = Failure.shortLength(write.from(), length, room);
-    if (fitting == 0 && isRefused(file)) {
-      fail(ENOSPC, file);
+    if (fitting == 0 && failing.refuses(Kind.WRITE, file)) {
       return new Answer.Fail(Linux.ENOSPC);
     }
     completion =
         result -> {
           written(file, write, result);
-          fail(ENOSPC, file);
+          failing.log(Kind.WRITE, file);
         };
     return new Answer.Shorten(fitting);
   }
 
-  private boolean lacksSpace(Node file, FileCall call, Held held) throws IOException {
+  private static boolean needsBlocks(Node file, FileCall call, Held held) throws IOException {
     return Blocks.neededBy(held, call)
-            .filter(it -> file.blocks.room(it.from(), it.length()) < it.length())
-            .isPresent()
-        && isRefused(file);
-  }
-
-  /** Returns true if the disk is full for a call that needs space. Each file is logged once. */
-  private boolean isRefused(Node file) throws IOException {
-    if (full == null) {
-      return false;
-    }
-    boolean isLogged = full.hasHit(file.number);
-    boolean isRefused = full.refuses(file.number, System.nanoTime());
-    if (isRefused && !isLogged) {
-      fail(ENOSPC, file);
-    }
-    return isRefused;
+        .filter(it -> file.blocks.room(it.from(), it.length()) < it.length())
+        .isPresent();
   }
 
   private void written(Node file, FileCall.Write write, OptionalLong result) throws IOException {
@@ -357,18 +340,25 @@ final class CallFollower {
 
   /** Logs the effect of a call whose result does not tell what it has changed. */
   private void compare(Node file) throws IOException {
-    folder.followSize(file);
+    folder.followSize(file, false);
     folder.followPages(file, false);
   }
 
   private Answer resize(Node file, FileCall.Resize resize, Held held) throws IOException {
     boolean allocates = held.call().orElseThrow() == Syscall.FALLOCATE;
-    if (lacksSpace(file, resize, held)) {
+    boolean needsSpace = needsBlocks(file, resize, held);
+    // The log has only the allocations that change the size, so only those can be the first.
+    if (needsSpace
+        && held.argument(2) + held.argument(3) > folder.bytes(file).size()
+        && (held.argument(1) & KEEP_SIZE) == 0) {
+      var _ = failing.begins(Kind.ALLOCATION, file);
+    }
+    if (needsSpace && failing.refuses(Kind.ALLOCATION, file)) {
       return new Answer.Fail(Linux.ENOSPC);
     }
     return then(
         result -> {
-          folder.followSize(file);
+          folder.followSize(file, needsSpace);
           if (allocates && result.orElse(-1) == 0) {
             file.blocks.add(held.argument(2), held.argument(2) + held.argument(3));
           }
@@ -379,9 +369,9 @@ final class CallFollower {
   }
 
   private Answer sync(Node node, FileCall.Sync sync, Held held) throws IOException {
-    if (isDue(EIO)) {
-      fail(EIO, node);
-      isReadOnly = failure.orElseThrow().lasts();
+    if (failing.begins(Kind.SYNC, node)) {
+      failing.log(Kind.SYNC, node);
+      isReadOnly = failing.lasts();
       isErrorUnseenBySyncfs = true;
       failedSyncs.add(sync.file().key(), processes.get());
       noteFailedMappings(node);
@@ -436,18 +426,6 @@ final class CallFollower {
     return SKIP;
   }
 
-  private boolean isDue(Failure.Errno errno) {
-    return !hasFailed
-        && failure.isPresent()
-        && failure.get().errno() == errno
-        && folder.failable(errno) >= failure.get().earlier();
-  }
-
-  private void fail(Failure.Errno errno, Node node) throws IOException {
-    hasFailed = true;
-    folder.add(new Call.Failed(errno, node.number, folder.path(node)));
-  }
-
   private static String verb(Syscall call) {
     return switch (call) {
       case OPEN, CREAT, OPENAT, OPENAT2 -> "create";
@@ -463,10 +441,12 @@ final class CallFollower {
         names.add(new Name(directory.get(), FolderReader.text(path.getFileName())));
       }
     }
-    return names.isEmpty() ? Optional.empty() : Optional.of(() -> beginChange(verb, names));
+    boolean mayAdd =
+        !List.of("unlink", "rmdir").contains(verb) && folder.parentOf(paths.getLast()).isPresent();
+    return names.isEmpty() ? Optional.empty() : Optional.of(() -> beginChange(verb, names, mayAdd));
   }
 
-  private Answer beginChange(String verb, List<Name> names) throws IOException {
+  private Answer beginChange(String verb, List<Name> names, boolean mayAdd) throws IOException {
     for (Name each : names) {
       folder.prepareChange(each.directory(), each.name());
     }
@@ -474,6 +454,11 @@ final class CallFollower {
         names.stream()
             .map(each -> folder.path(each.directory(), each.name()))
             .collect(Collectors.joining(" to ", verb + " ", ""));
+    boolean needsSpace =
+        mayAdd && isFree(names.getLast()) && (names.size() == 1 || !isFree(names.getFirst()));
+    if (needsSpace && failing.refusesName(names.getLast().directory(), text)) {
+      return new Answer.Fail(Linux.ENOSPC);
+    }
     return then(
         result -> {
           List<Call.Name> changes = new ArrayList<>();
@@ -484,9 +469,13 @@ final class CallFollower {
             }
           }
           if (!changes.isEmpty()) {
-            folder.changed(text, changes);
+            folder.changed(new Call.Names(text, changes, needsSpace));
           }
         });
+  }
+
+  private boolean isFree(Name name) {
+    return folder.logged(name.directory(), name.name()) == Folder.NONE;
   }
 
   private void noteMapping(Node file, boolean isWritable) {

@@ -5,7 +5,6 @@ import static io.mq.ctl.os.disk.Loss.PAGE;
 import io.mq.ctl.crash.model.Bytes;
 import io.mq.ctl.crash.model.Call;
 import io.mq.ctl.crash.model.CallLog;
-import io.mq.ctl.crash.model.Failure;
 import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.model.Inode;
 import io.mq.ctl.crash.model.Times;
@@ -25,7 +24,6 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +56,6 @@ final class LiveFolder implements AutoCloseable {
   private final Map<Object, Integer> numbers;
   private final Map<Integer, Node> nodes = new HashMap<>();
   private final List<Call> calls = new ArrayList<>();
-  private final Map<Failure.Errno, Integer> failable = new EnumMap<>(Failure.Errno.class);
   private Folder initial;
   private Folder now;
   private int nextNumber;
@@ -104,9 +101,8 @@ final class LiveFolder implements AutoCloseable {
     return calls.size();
   }
 
-  /** Returns how many of the calls so far could have failed with an error. */
-  int failable(Failure.Errno errno) {
-    return failable.getOrDefault(errno, 0);
+  Call call(int index) {
+    return calls.get(index);
   }
 
   void add(Call call) throws IOException {
@@ -114,10 +110,6 @@ final class LiveFolder implements AutoCloseable {
     calls.add(call);
     journals.ifPresent(each -> each.note(call));
     now = now.after(call);
-    Failure.Errno errno = Failure.errnoOf(call);
-    if (errno != null) {
-      failable.merge(errno, 1, Integer::sum);
-    }
   }
 
   /** Returns the inode of a file or directory, if it is tested or followed. */
@@ -221,8 +213,8 @@ final class LiveFolder implements AutoCloseable {
   }
 
   /** Logs a change of names. A directory that comes from outside brings all that is in it. */
-  void changed(String text, List<Call.Name> changes) throws IOException {
-    for (Call.Name change : changes) {
+  void changed(Call.Names call) throws IOException {
+    for (Call.Name change : call.changes()) {
       if (change.inode() != Folder.NONE
           && now.inode(change.inode()) instanceof Inode.Directory
           && isInTree(change.directory())
@@ -230,7 +222,7 @@ final class LiveFolder implements AutoCloseable {
         adoptEntries(change.inode(), nodes.get(change.inode()).pin.path(), 1);
       }
     }
-    add(new Call.Names(text, changes));
+    add(call);
   }
 
   private void adoptEntries(int directory, Path path, int depth) throws IOException {
@@ -357,13 +349,13 @@ final class LiveFolder implements AutoCloseable {
   }
 
   /** Logs the size of a file, if it has changed. */
-  void followSize(Node file) throws IOException {
+  void followSize(Node file, boolean needsSpace) throws IOException {
     long size = file.pin.size();
     long before = now.bytes(file.number).size();
     if (size != before) {
       requireRoom(size, 0);
       file.lastWrite = FileTime.from(Instant.now());
-      add(new Call.Resize(file.number, path(file), size));
+      add(new Call.Resize(file.number, path(file), size, needsSpace));
       if (size < before) {
         file.blocks.remove(size, Long.MAX_VALUE);
       }

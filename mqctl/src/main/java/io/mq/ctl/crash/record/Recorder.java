@@ -4,7 +4,6 @@ import io.mq.ctl.crash.model.Failure;
 import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.record.Recording.End;
 import io.mq.ctl.os.disk.PinnedFile;
-import io.mq.ctl.os.linux.Linux;
 import io.mq.ctl.os.trace.Architecture;
 import io.mq.ctl.os.trace.Caller;
 import io.mq.ctl.os.trace.Syscall;
@@ -19,7 +18,6 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -45,7 +43,6 @@ public final class Recorder implements Tracer.Handler {
   private final int killAt;
   private final Reports reports;
   private final Map<Integer, Integer> reads = new HashMap<>();
-  private final Set<Integer> loaded = new HashSet<>();
   private Tracer tracer;
   private volatile boolean isKillDue;
   private volatile String gap;
@@ -152,7 +149,6 @@ public final class Recorder implements Tracer.Handler {
         follower.refused(),
         folder.journalsOverlap(),
         Map.copyOf(reads),
-        Set.copyOf(loaded),
         outside);
   }
 
@@ -182,10 +178,7 @@ public final class Recorder implements Tracer.Handler {
     }
   }
 
-  private void noteRead(Path file, long flags) {
-    if ((flags & Linux.O_PATH) == 0) {
-      folder.numberAt(file).ifPresent(loaded::add);
-    }
+  private void noteRead(Path file) {
     folder.numberAt(file).ifPresent(number -> reads.putIfAbsent(number, folder.callCount()));
   }
 

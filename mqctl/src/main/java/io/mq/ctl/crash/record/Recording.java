@@ -4,7 +4,6 @@ import io.mq.ctl.crash.model.CallLog;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * One run of a command.
@@ -14,9 +13,8 @@ import java.util.Set;
  * @param gap why the log is incomplete, so that no state may be made from it
  * @param refused the ways to write that the command asked for and was denied, such as io_uring
  * @param journalsOverlap whether it changed folders on two file systems with no sync in between
- * @param reads for each inode that it opened for reading, how many calls came before; if that was
- *     asked for
- * @param loaded those of them that it did not just look up, as mv does with its target
+ * @param reads for each inode that it opened for reading, also through a link, how many calls came
+ *     before; if that was asked for
  */
 public record Recording(
     CallLog log,
@@ -27,7 +25,6 @@ public record Recording(
     List<String> refused,
     boolean journalsOverlap,
     Map<Integer, Integer> reads,
-    Set<Integer> loaded,
     Outside outside) {
 
   public enum End {

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.ObjLongConsumer;
+import java.util.function.Consumer;
 
 /**
  * Watches what a command does outside the tested folders.
@@ -148,10 +148,10 @@ final class Surroundings {
   /**
    * Notes which file a call opens in a way that lets it read the old contents.
    *
-   * @param opened takes the file and the flags of the call
+   * @param opened takes the file, unless the call only looks it up, as mv does with its target
    * @return true if the call does nothing else
    */
-  boolean noteIfRead(Held held, ObjLongConsumer<Path> opened) {
+  boolean noteIfRead(Held held, Consumer<Path> opened) {
     Syscall call = held.call().orElse(null);
     int name = call == Syscall.OPEN ? 0 : 1;
     if (call != Syscall.OPEN && call != Syscall.OPENAT) {
@@ -161,10 +161,11 @@ final class Surroundings {
     boolean onlyReads = (flags & (Linux.O_ACCMODE | Linux.O_CREAT | Linux.O_TRUNC)) == 0;
     Caller caller = new Caller(held.thread());
     try {
-      Path file =
-          caller.path(name == 0 ? Caller.AT_FDCWD : held.argument(0), held.argument(name), false);
-      if ((flags & (O_WRONLY | Linux.O_TRUNC)) == 0) {
-        opened.accept(file, flags);
+      long directory = name == 0 ? Caller.AT_FDCWD : held.argument(0);
+      Path file = caller.path(directory, held.argument(name), false);
+      if ((flags & (O_WRONLY | Linux.O_TRUNC | Linux.O_PATH)) == 0) {
+        opened.accept(
+            Files.isSymbolicLink(file) ? caller.path(directory, held.argument(name), true) : file);
       }
       caller
           .ownName(file)

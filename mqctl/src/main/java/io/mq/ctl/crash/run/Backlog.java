@@ -55,19 +55,21 @@ final class Backlog<T> {
     covered.add(item.shape());
   }
 
-  /** Drops an item that cannot be tried. Another one of its shape takes its place. */
-  void drop(Item<T> item) {
-    total--;
+  /** Leaves an item undone that cannot be tried. Another one of its shape takes its place. */
+  void miss(Item<T> item) {
     if (item.isFirst() && !covered.contains(item.shape())) {
       Optional<Item<T>> other =
           left.stream().filter(each -> each.shape().equals(item.shape())).findFirst();
-      other.ifPresentOrElse(
+      other.ifPresent(
           next -> {
             left.remove(next);
             left.addFirst(new Item<>(next.work(), next.shape(), next.key(), true));
-          },
-          () -> shapes.remove(item.shape()));
+          });
     }
+  }
+
+  boolean covers(Item<T> item) {
+    return covered.contains(item.shape());
   }
 
   Count items() {
@@ -75,7 +77,7 @@ final class Backlog<T> {
   }
 
   Count shapes() {
-    return new Count((int) covered.stream().filter(shapes::contains).count(), shapes.size());
+    return new Count(covered.size(), shapes.size());
   }
 
   /** Returns how many of the items passed in earlier runs. */

@@ -75,7 +75,7 @@ public record Checkpoint(String test, long start, long recording, Set<Long> pass
     // Where these play no part, the tests of earlier releases are still continued.
     String more =
         String.join("\0", plan.ignored().globs())
-            + (rule instanceof OldOrNew files && files.hasSources() ? "sources" : "");
+            + (rule instanceof OldOrNew files && files.followsData() ? "follows data" : "");
     Bytes bytes = plan.input().bytes();
     String input = bytes.size() == 0 ? "" : Long.toString(bytes.hash());
     return new Digests(

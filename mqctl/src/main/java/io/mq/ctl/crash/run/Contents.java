@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Compares the files of states. An instance finds those that a run has changed by what they hold.
@@ -31,7 +32,14 @@ final class Contents {
 
   /** Returns a new or changed file with the same contents, unless those are empty. */
   Optional<String> holding(Inode file) {
-    List<Entry> alike = bySize.getOrDefault(size(file), List.of());
+    return holding(file, _ -> true);
+  }
+
+  Optional<String> holding(Inode file, Predicate<String> counts) {
+    List<Entry> alike =
+        bySize.getOrDefault(size(file), List.of()).stream()
+            .filter(it -> counts.test(it.path()))
+            .toList();
     return alike.stream()
         .filter(it -> it.inode().equals(file))
         .findFirst()

@@ -59,6 +59,8 @@ public record CrashResult(
     CUT_APPEND,
     /** A file is damaged, but its old contents are there under another name. */
     COPY_REMAINS,
+    /** A file is damaged while it gets the data of another, as an old backup does. */
+    OLD_BACKUP,
     /** A file is damaged beside a journal, or is gone although the program may not need it. */
     MAY_RECOVER;
 

@@ -67,9 +67,9 @@ public final class CrashText {
     if (found.event() == Event.FULL_DISK) {
       lines.add(
           found.needsSpaceBack()
-              ? "The disk was full for that one write only, and then space came back. A disk that"
+              ? "The disk was full for that one call only, and then space came back. A disk that"
                   + " stays full may not show this."
-              : "The disk stayed full from that write on: no space came back.");
+              : "The disk stayed full from that call on: no space came back.");
     }
     found.otherReasons().stream()
         .limit(MAX_OTHER_FILES)
@@ -94,6 +94,10 @@ public final class CrashText {
   static String doubt(Found found, CrashPlan plan) {
     Path file =
         Path.of("").toAbsolutePath().relativize(plan.places().roots().base().resolve(found.file()));
+    if (found.harm() == CrashResult.Harm.OLD_BACKUP) {
+      return "is %s only a backup? Then add --ignore for it, and else replace it by a rename: after %s, %s"
+          .formatted(found.file(), found.finding().event(), found.finding().reason());
+    }
     Inode magic =
         new Inode.File(Bytes.of("SQLite format 3".getBytes(StandardCharsets.US_ASCII)), 0);
     boolean isSqlite =
@@ -101,7 +105,7 @@ public final class CrashText {
             && Contents.file(found.run().last(), found.file())
                 .filter(it -> Contents.startsWith(it, magic))
                 .isPresent();
-    return "add --read %s, since the program may recover by itself: after %s, %s"
+    return "add --read %s, since only the program can tell whether data is lost: after %s, %s"
         .formatted(
             isSqlite ? "'sqlite3 " + file + " .dump'" : "CMD with a command that prints the data",
             found.finding().event(),

@@ -3,29 +3,26 @@ package io.mq.ctl.crash.run;
 import static io.mq.ctl.crash.run.Contents.file;
 import static io.mq.ctl.crash.run.Contents.hasData;
 import static io.mq.ctl.crash.run.Contents.isSame;
-import static java.util.stream.Collectors.partitioningBy;
+import static io.mq.ctl.crash.run.Experiments.withBytes;
 
 import io.mq.ctl.crash.model.Bytes;
 import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.model.Inode;
 import io.mq.ctl.crash.model.Trees;
-import io.mq.ctl.crash.record.Intervention;
-import io.mq.ctl.crash.record.Recording;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Looks for evidence that a command has done its work although it exits with an error.
  *
  * <p>A linter that has mended a file and a program that dies before it saves end alike, and both
  * may have changed files. So the change must be one that the user's {@code --read} or check is
- * about, or a <em>mend</em>: a file has other data than before, and a second run leaves it at that.
- * A log, a counter or a file with a pid changes again, and a new or removed file proves nothing.
+ * about, or a <em>mend</em>: a file has other data than before, a second run leaves it at that, and
+ * the command succeeds once nothing is wrong with its files. A log, a counter or a file with a pid
+ * changes again, and a new or removed file proves nothing.
  */
 final class FailedCommand {
 
@@ -33,22 +30,19 @@ final class FailedCommand {
   private final Worker worker;
   private final Answers answers;
   private final Recorded clean;
-  private final Set<Integer> loaded;
+  private final Set<Integer> read;
+  private final Experiments experiments;
   private final long deadline;
 
   FailedCommand(
-      CrashPlan plan,
-      Worker worker,
-      Answers answers,
-      Recorded clean,
-      Set<Integer> loaded,
-      long deadline) {
-    this.loaded = loaded;
+      CrashPlan plan, Worker worker, Answers answers, Judge.FirstRun first, long deadline) {
     this.plan = plan;
     this.worker = worker;
     this.answers = answers;
-    this.clean = clean;
     this.deadline = deadline;
+    clean = Recorded.of(first.recording(), Optional.empty());
+    read = first.recording().reads().keySet();
+    experiments = new Experiments(plan, worker, first.nanos(), deadline);
   }
 
   /** Returns the doubt about a command without such evidence, given how it has ended. */
@@ -69,11 +63,8 @@ final class FailedCommand {
       return true; // The check itself requires the change once the command has ended.
     }
     List<String> mended = mended(recordedAt);
-    Folder emptied = clean.last();
-    for (String path : mended) {
-      emptied = withBytes(emptied, path, Bytes.EMPTY);
-    }
-    return !mended.isEmpty() && (isRejected(emptied) || isRejected(without(clean.last(), mended)));
+    return !mended.isEmpty()
+        && (isRejected(emptied(clean.last(), mended)) || isRejected(without(clean.last(), mended)));
   }
 
   private boolean isRejected(Folder folder) throws IOException, InterruptedException {
@@ -100,37 +91,45 @@ final class FailedCommand {
     }
     // A file with the time of day must change again.
     TimeUnit.NANOSECONDS.sleep(recordedAt + TimeUnit.SECONDS.toNanos(1) - System.nanoTime());
-    Optional<Recorded> again = runOn(start);
+    Optional<Recorded> again = experiments.on(start);
     List<String> stable = rewritten.stream().filter(path -> endsAlike(again, path)).toList();
-    if (again.filter(run -> run.exit().orElseThrow() == 0).isPresent()) {
+    if (stable.isEmpty() || isDone(again)) {
       return stable;
     }
-    // It fails even with nothing left to mend. A linter then lists what remains, as its output. An
-    // error may have stopped the program halfway, and so may have left a file empty.
-    return worker.hasPrintedAnError()
-        ? List.of()
-        : withoutCaches(stable.stream().filter(path -> hasData(clean.last(), path)).toList());
-  }
-
-  /** A cache is read and refreshed as a mended file is, but comes back if it is removed. */
-  private List<String> withoutCaches(List<String> paths) throws IOException, InterruptedException {
-    Map<Boolean, List<String>> byRead =
-        paths.stream()
-            .collect(partitioningBy(path -> loaded.contains(numberOf(clean.first(), path))));
-    if (byRead.get(true).isEmpty()) {
-      return paths;
+    // It fails even with nothing left to mend. A linter then lists what remains, as its output, and
+    // has nothing to complain of in empty files. A program that dies halfway does so again.
+    if (again.orElseThrow().atEnd().said().length == 0 || worker.hasPrintedAnError()) {
+      return List.of();
     }
-    Optional<Recorded> run = runOn(without(clean.first(), byRead.get(true)));
-    Stream<String> lost =
-        byRead.get(true).stream().filter(path -> run.isPresent() && !endsAlike(run, path));
-    return Stream.concat(byRead.get(false).stream(), lost).toList();
+    List<String> inputs =
+        read.stream()
+            .flatMap(inode -> clean.first().paths(inode).stream())
+            .filter(path -> isRegular(clean.first(), path))
+            .toList();
+    return isDone(experiments.onMadeUp(emptied(start, stable)))
+            || isDone(experiments.onMadeUp(emptied(start, inputs)))
+        ? stable.stream().filter(path -> hasData(clean.last(), path)).toList()
+        : List.of();
   }
 
-  /** Returns nothing if the run is incomplete. */
-  private Optional<Recorded> runOn(Folder start) throws IOException, InterruptedException {
-    Recording run = worker.record(start, new Intervention.None(), deadline);
-    return Optional.of(Recorded.of(run, Optional.empty()))
-        .filter(it -> run.gap().isEmpty() && it.exit().isPresent());
+  /** Returns true if a run succeeds, and changes no file that the first run did not get to. */
+  private boolean isDone(Optional<Recorded> run) {
+    Set<String> tested = Trees.differingPaths(clean.first(), clean.last());
+    return run.filter(it -> it.exit().orElseThrow() == 0)
+        .filter(
+            it ->
+                Trees.differingPaths(it.first(), it.last()).stream()
+                    .filter(path -> hasData(it.first(), path) && !plan.ignored().has(path))
+                    .allMatch(tested::contains))
+        .isPresent();
+  }
+
+  private static Folder emptied(Folder folder, List<String> paths) {
+    Folder rest = folder;
+    for (String path : paths) {
+      rest = withBytes(rest, path, Bytes.EMPTY);
+    }
+    return rest;
   }
 
   private boolean endsAlike(Optional<Recorded> run, String path) {
@@ -149,20 +148,11 @@ final class FailedCommand {
     return file(folder, path).filter(it -> !(it instanceof Inode.Symlink)).isPresent();
   }
 
-  private static int numberOf(Folder folder, String path) {
-    return Trees.find(folder, path).orElseThrow().number();
-  }
-
   private static Folder without(Folder folder, List<String> paths) {
     Folder rest = folder;
     for (String path : paths) {
       rest = Trees.link(rest, path, Folder.NONE);
     }
     return rest;
-  }
-
-  private static Folder withBytes(Folder folder, String path, Bytes bytes) {
-    int number = numberOf(folder, path);
-    return folder.with(number, new Inode.File(bytes, folder.mode(number)));
   }
 }

@@ -13,19 +13,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** What one run does to each file, and what that says about the file. */
 final class FileHistory {
-  private static final Pattern JOURNAL =
-      Pattern.compile("(?is).*(^|[-._/])(journal|wal|shm|undo|redo|swp)(/[^/]*)?");
 
   /**
    * The folder before each call, and after the last. To keep each version of each page would take
-   * much memory, so writes show only from the next change of a name or a size, the next read, or
-   * the end.
+   * much memory, so writes show only from the next change of a name or a size, the next read, the
+   * first change of a further path, or the end.
    */
   private final List<Folder> folders = new ArrayList<>();
 
@@ -57,6 +53,9 @@ final class FileHistory {
               || i + 1 == calls.size();
       folders.add(isKept ? now : folders.get(i));
       for (String path : Trees.differingPaths(before, now)) {
+        if (!byPath.containsKey(path)) {
+          folders.set(i, before);
+        }
         byPath.computeIfAbsent(path, _ -> new ArrayList<>()).add(i);
       }
       int inode =
@@ -82,12 +81,16 @@ final class FileHistory {
     return calls.size();
   }
 
+  Call call(int index) {
+    return calls.get(index);
+  }
+
   Folder at(int point) {
     return folders.get(point);
   }
 
   /** Returns the calls that write or sync the file which has a path in the end. */
-  List<Integer> writesOf(String path) {
+  private List<Integer> writesOf(String path) {
     return Trees.find(folders.getLast(), path)
         .map(it -> byInode.get(it.number()))
         .orElse(List.of());
@@ -120,27 +123,19 @@ final class FileHistory {
                     && readOf(path).filter(read -> read <= i).isEmpty());
   }
 
-  /** Returns the files that are named like a journal, or are synced although they do not last. */
-  List<String> journals() {
-    Stream<String> synced =
-        IntStream.range(0, end())
-            .boxed()
-            .flatMap(
-                i ->
-                    calls.get(i) instanceof Call.Sync sync
-                            && sync.inode() != Folder.NONE
-                            && folders.getLast().paths(sync.inode()).isEmpty()
-                        ? at(i).paths(sync.inode()).stream()
-                        : Stream.empty());
-    // A draft that was renamed into place, and replaced again, does not last either.
-    Stream<String> removed =
-        synced.filter(
-            path ->
-                changesOf(path).stream()
-                    .noneMatch(
-                        i -> calls.get(i) instanceof Call.Names it && it.changes().size() > 1));
-    return Stream.concat(paths().stream().filter(JOURNAL.asMatchPredicate()), removed)
+  boolean isRename(int index) {
+    return calls.get(index) instanceof Call.Names names && names.changes().size() > 1;
+  }
+
+  /** Returns the inodes whose bytes a range of calls changes. */
+  List<Integer> writtenIn(int from, int to) {
+    return calls.subList(from, to).stream()
+        .flatMap(call -> call instanceof Call.OnBytes it ? Stream.of(it.inode()) : Stream.empty())
         .distinct()
         .toList();
+  }
+
+  boolean isRead(int inode) {
+    return reads.containsKey(inode);
   }
 }

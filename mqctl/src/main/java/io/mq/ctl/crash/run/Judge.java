@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Takes the record of a command, searches its states, and explains what the rule rejects. */
 final class Judge {
@@ -70,7 +71,12 @@ final class Judge {
     this.deadline = deadline;
     recording = first.recording();
     clean = Recorded.of(recording, Optional.empty());
-    files = new OldOrNew(clean, recording.reads(), plan.ignored());
+    files =
+        new OldOrNew(
+            clean,
+            recording.reads(),
+            plan.ignored(),
+            new Links(plan.places().roots().base().toString()));
     coverage = Coverage.none(clean.log());
   }
 
@@ -82,6 +88,10 @@ final class Judge {
 
   /** Derives the rule. Returns false, after noting the doubt, if no state can be judged. */
   boolean prepare() throws IOException, InterruptedException {
+    if (plan.criterion().kind() == CrashPlan.Kind.OLD_OR_NEW) {
+      long until = Math.min(deadline, System.nanoTime() + plan.time().toNanos() / 4);
+      files.learn(new Experiments(plan, workers.getFirst(), first.nanos(), until));
+    }
     if (!calibrate()) {
       return false;
     }
@@ -139,6 +149,9 @@ final class Judge {
                     : ", except the " + all.all().earlier() + " that passed earlier"));
     if (plan.criterion().kind() != CrashPlan.Kind.OLD_OR_NEW) {
       keepOneWorkerIfChecksCollide();
+    }
+    if (all.failedCalls().total() - all.failedCalls().done() > 1) {
+      keepOneWorkerIfCommandsCollide();
     }
     Workers.each(
         workers,
@@ -211,8 +224,7 @@ final class Judge {
   /** The states are still searched, because a violation among them is real. */
   private void doubtFailure() throws IOException, InterruptedException {
     if (recording.exitCode() != 0) {
-      FailedCommand command =
-          new FailedCommand(plan, workers.getFirst(), answers, clean, recording.loaded(), deadline);
+      FailedCommand command = new FailedCommand(plan, workers.getFirst(), answers, first, deadline);
       if (command.hasDoneItsWork(first.endedAt())) {
         warnings.add("without any crash, the command " + first.ending());
       } else {
@@ -260,12 +272,35 @@ final class Judge {
                 .reason()
                 .ifPresent(reasons::add));
     if (!reasons.isEmpty()) {
-      workers.forEach(Worker::close);
-      workers.subList(1, workers.size()).clear();
-      warnings.add(
-          "checks that run at once disturb each other (%s), so one runs at a time"
-              .formatted(Collections.min(reasons)));
+      keepOneWorker("checks", Collections.min(reasons));
     }
+  }
+
+  /** A run that finds its port taken may give up before it does the harm of a failed call. */
+  private void keepOneWorkerIfCommandsCollide() throws IOException, InterruptedException {
+    if (workers.size() == 1) {
+      return;
+    }
+    AtomicBoolean collides = new AtomicBoolean();
+    Workers.each(
+        workers.subList(0, 2),
+        worker -> {
+          Experiments runs = new Experiments(plan, worker, first.nanos(), deadline);
+          if (runs.on(clean.first()).filter(it -> it.exit().equals(clean.exit())).isEmpty()) {
+            collides.set(true);
+          }
+        });
+    if (collides.get() && System.nanoTime() - deadline < 0) {
+      keepOneWorker("commands", "one of two did not end as it does alone");
+    }
+  }
+
+  private void keepOneWorker(String what, String reason) {
+    workers.forEach(Worker::close);
+    workers.subList(1, workers.size()).clear();
+    warnings.add(
+        "%s that run at once disturb each other (%s), so one runs at a time"
+            .formatted(what, reason));
   }
 
   /** Looks for reasons why the check could pass what it should not. */

@@ -1,7 +1,5 @@
 package io.mq.ctl.crash.run;
 
-import static io.mq.ctl.crash.run.Contents.file;
-import static io.mq.ctl.crash.run.Contents.hasData;
 import static io.mq.ctl.crash.run.Contents.isSame;
 import static io.mq.ctl.crash.run.Contents.size;
 import static io.mq.ctl.crash.run.Contents.startsWith;
@@ -15,8 +13,10 @@ import io.mq.ctl.crash.model.Folder.Entry;
 import io.mq.ctl.crash.model.Inode;
 import io.mq.ctl.crash.model.Trees;
 import io.mq.ctl.crash.run.CrashResult.Harm;
-import io.mq.ctl.crash.run.Replacements.Target;
+import io.mq.ctl.crash.run.Replacement.Target;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -24,7 +24,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -40,7 +42,12 @@ final class OldOrNew implements Rule {
   private final Recorded clean;
   private final FileHistory history;
   private final Replacements replacements;
-  private final List<String> journals;
+  private final Journals journals;
+  private final Links links;
+
+  /** The paths that lead through a link which the command changes. */
+  private final Set<String> linked = new TreeSet<>();
+
   private final Ignored ignored;
   private final Map<String, List<Inode>> versions;
 
@@ -57,26 +64,47 @@ final class OldOrNew implements Rule {
   private final Set<String> renamed = ConcurrentHashMap.newKeySet();
 
   /** Takes the run without any fault, with what {@link FileHistory} needs. */
-  OldOrNew(Recorded clean, Map<Integer, Integer> reads, Ignored ignored) {
+  OldOrNew(Recorded clean, Map<Integer, Integer> reads, Ignored ignored, Links links) {
     this.clean = clean;
     this.ignored = ignored;
-    versions = versions(clean.log());
+    this.links = links;
     history = new FileHistory(clean.log(), reads);
+    history.paths().forEach(path -> linked.addAll(links.pathsThrough(clean.first(), path)));
+    // A folder may also give way to a link.
+    history.paths().stream()
+        .flatMap(path -> links.pathsThrough(clean.last(), path).stream())
+        .forEach(linked::add);
+    linked.removeIf(path -> !isCovered(clean, path));
+    versions = versions(clean.log());
     replacements = new Replacements(history, ignored);
-    journals = history.journals();
+    journals = new Journals(history);
+  }
+
+  /** Finds out where the data of the files goes that the command gives up. Not thread-safe. */
+  void learn(Experiments experiments) throws IOException, InterruptedException {
+    replacements.learn(clean, experiments);
+  }
+
+  private Optional<Inode> file(Folder folder, String path) {
+    return links.file(folder, path);
+  }
+
+  private boolean hasData(Folder folder, String path) {
+    return links.hasData(folder, path);
   }
 
   FileHistory history() {
     return history;
   }
 
-  boolean hasSources() {
-    return !replacements.isEmpty();
+  /** Returns true if the rule follows data to other files, or through links. */
+  boolean followsData() {
+    return !replacements.isEmpty() || !linked.isEmpty();
   }
 
   /** Returns true if the command touches no file that the rule is about. */
   boolean isVacuous() {
-    return !hasSources() && history.paths().stream().noneMatch(path -> isCovered(clean, path));
+    return !followsData() && history.paths().stream().noneMatch(path -> isCovered(clean, path));
   }
 
   /**
@@ -107,14 +135,14 @@ final class OldOrNew implements Rule {
   }
 
   /** Returns the last version of each file, and those that were complete when they got its name. */
-  private static Map<String, List<Inode>> versions(CallLog log) {
+  private Map<String, List<Inode>> versions(CallLog log) {
     Map<String, List<Inode>> versions = new HashMap<>();
     Map<String, Inode> arrived = new HashMap<>();
     Folder folder = log.initial();
     for (Call call : log.calls()) {
       Folder next = folder.after(call);
       for (String path :
-          call instanceof Call.Names ? Trees.differingPaths(folder, next) : Set.<String>of()) {
+          call instanceof Call.Names ? differingPaths(folder, next) : Set.<String>of()) {
         Optional<Inode> before = file(folder, path);
         if (before.isPresent() && before.get().equals(arrived.remove(path))) {
           versions.computeIfAbsent(path, _ -> new ArrayList<>()).add(before.get());
@@ -126,10 +154,21 @@ final class OldOrNew implements Rule {
       }
       folder = next;
     }
-    for (String path : Trees.differingPaths(log.initial(), folder)) {
+    for (String path : differingPaths(log.initial(), folder)) {
       file(folder, path).ifPresent(versions.computeIfAbsent(path, _ -> new ArrayList<>())::add);
     }
     return versions;
+  }
+
+  /** Also returns the paths that differ because a link does. */
+  private Set<String> differingPaths(Folder before, Folder after) {
+    Set<String> paths = Trees.differingPaths(before, after);
+    if (paths.stream()
+        .flatMap(path -> Contents.file(after, path).stream())
+        .anyMatch(Inode.Symlink.class::isInstance)) {
+      linked.stream().filter(it -> !file(before, it).equals(file(after, it))).forEach(paths::add);
+    }
+    return paths;
   }
 
   @Override
@@ -151,27 +190,26 @@ final class OldOrNew implements Rule {
     for (String path : changedFiles(run, state)) {
       Optional<Inode> found = file(state, path);
       Inode old = file(run.first(), path).orElseThrow();
-      Optional<List<Target>> targets = replacements.of(path);
+      Optional<Replacement> replacement = replacements.of(path);
       if (isSame(found, Optional.of(old))) {
         continue;
       }
-      if (targets.filter(it -> !it.isEmpty()).isPresent()) {
+      if (replacement.filter(it -> !it.targets().isEmpty()).isPresent()) {
         if (contents.holding(old).isEmpty() && found.filter(it -> startsWith(it, old)).isEmpty()) {
-          targets.get().stream()
-              .filter(it -> !isWhole(it, run, state, contents))
-              .findFirst()
-              .ifPresent(it -> damages.add(ofSource(path, old, it, state)));
+          ofSource(path, replacement.get(), run, state, contents).ifPresent(damages::add);
         }
       } else if (isCovered(run, path)
-          && found.map(it -> !isNew(run, path, it)).orElse(targets.isEmpty())) {
+          && found.map(it -> !isNew(run, path, it)).orElse(replacement.isEmpty())) {
         damages.add(ofFile(path, old, state, contents));
       }
     }
     return damages;
   }
 
-  private boolean isWhole(Target target, Recorded run, Folder state, Contents contents) {
-    if (contents.holding(target.contents()).isPresent()
+  /** It may still have the name of its draft. Another part with the same bytes does not count. */
+  private boolean isWhole(
+      Target target, Set<String> all, Recorded run, Folder state, Contents contents) {
+    if (contents.holding(target.contents(), path -> !all.contains(path)).isPresent()
         || file(state, target.path())
             .filter(it -> startsWith(it, target.contents()) || isNew(run, target.path(), it))
             .isPresent()) {
@@ -181,6 +219,7 @@ final class OldOrNew implements Rule {
     return run.failure().isPresent()
         && renamed.contains(target.path())
         && Trees.differingPaths(run.first(), state).stream()
+            .filter(path -> file(clean.last(), path).isEmpty())
             .anyMatch(
                 path ->
                     isSame(file(state, path), file(run.last(), path))
@@ -193,7 +232,21 @@ final class OldOrNew implements Rule {
                             .isPresent());
   }
 
-  private Damage ofSource(String path, Inode old, Target target, Folder state) {
+  private Optional<Damage> ofSource(
+      String path, Replacement replacement, Recorded run, Folder state, Contents contents) {
+    Set<String> all = replacement.targets().stream().map(Target::path).collect(Collectors.toSet());
+    List<Target> broken =
+        replacement.targets().stream()
+            .filter(it -> !isWhole(it, all, run, state, contents))
+            .toList();
+    if (broken.isEmpty()) {
+      return Optional.empty();
+    }
+    boolean isLost =
+        replacement.isLostWithout(broken)
+            && replacement.drafts().stream().allMatch(it -> contents.holding(it).isEmpty())
+            && !replacements.isReused(path);
+    Target target = Collections.max(broken, Comparator.comparing(Target::tie));
     Optional<Inode> found = file(state, target.path());
     String sentence =
         "%s is %s, and %s, which %s it, is %s"
@@ -203,15 +256,11 @@ final class OldOrNew implements Rule {
                     .map(it -> size(it) == 0 ? "emptied" : "overwritten")
                     .orElse("gone"),
                 target.path(),
-                target.isGuess() ? "may replace" : "replaces",
+                isLost ? "replaces" : "may replace",
                 found.map(it -> size(it) == 0 ? "empty" : "incomplete").orElse("missing"));
-    boolean isOnlyAppend = found.filter(it -> startsWith(it, old)).isPresent();
-    return new Damage(
-        target.isGuess() || journals.contains(path)
-            ? Harm.MAY_RECOVER
-            : isOnlyAppend ? Harm.CUT_APPEND : Harm.DAMAGE,
-        path,
-        sentence);
+    Inode old = file(run.first(), path).orElseThrow();
+    Harm harm = found.filter(it -> startsWith(it, old)).isPresent() ? Harm.CUT_APPEND : Harm.DAMAGE;
+    return Optional.of(new Damage(isLost ? harm : Harm.MAY_RECOVER, path, sentence));
   }
 
   private Damage ofFile(String path, Inode old, Folder state, Contents contents) {
@@ -220,13 +269,17 @@ final class OldOrNew implements Rule {
     String sentence =
         path + " is " + found.map(file -> describe(path, file, old)).orElse("missing");
     Optional<String> copy = contents.holding(old).filter(it -> isSpare(it, old));
-    Optional<String> journal = journals.stream().filter(it -> guards(it, path, state)).findFirst();
+    Optional<String> original = replacements.originalOf(path);
+    Optional<String> journal = journals.of(path, state);
     if (copy.isPresent()) {
       return new Damage(
           Harm.COPY_REMAINS, path, sentence + "; its old contents are in " + copy.get());
+    } else if (original.isPresent()) {
+      return new Damage(
+          Harm.OLD_BACKUP, path, sentence + "; it was to get the data of " + original.get());
     } else if (journal.isPresent()) {
       return new Damage(
-          Harm.MAY_RECOVER, path, sentence + "; " + journal.get() + " looks like a journal");
+          Harm.MAY_RECOVER, path, sentence + "; " + journal.get() + " may be its journal");
     } else if (startsWith(last, old) && found.filter(it -> startsWith(it, old)).isPresent()) {
       return new Damage(
           Harm.CUT_APPEND,
@@ -241,20 +294,16 @@ final class OldOrNew implements Rule {
     return file(clean.last(), path).map(it -> isSame(it, old)).orElse(true);
   }
 
-  /** Between two commits, a database is neither old nor new, and its journal is gone. */
-  private static boolean guards(String journal, String path, Folder state) {
-    return journal.startsWith(path)
-        ? hasData(state, journal) || hasData(state, path)
-        : journal.startsWith(path.substring(0, path.lastIndexOf('/') + 1))
-            && hasData(state, journal)
-            && hasData(state, path);
-  }
-
   /** Returns the files of the start that differ in a state. */
   private List<String> changedFiles(Recorded run, Folder state) {
-    return Trees.differences(run.first(), state).stream()
-        .filter(change -> change.before() != null && !Trees.isOfDirectory(change))
-        .flatMap(change -> Trees.below(change.before()).stream().map(Entry::path))
+    Stream<String> direct =
+        Trees.differences(run.first(), state).stream()
+            .filter(change -> change.before() != null && !Trees.isOfDirectory(change))
+            .flatMap(change -> Trees.below(change.before()).stream().map(Entry::path));
+    Stream<String> throughLinks =
+        linked.stream().filter(it -> !file(run.first(), it).equals(file(state, it)));
+    return Stream.concat(direct, throughLinks)
+        .distinct()
         .filter(path -> file(run.first(), path).isPresent() && !ignored.has(path))
         .toList();
   }
@@ -263,6 +312,8 @@ final class OldOrNew implements Rule {
     long last = size(file(clean.last(), path).orElseThrow());
     if (size(found) == 0) {
       return "empty";
+    } else if (found instanceof Inode.Symlink(String target) && !(old instanceof Inode.Symlink)) {
+      return "a link that leads nowhere: " + target;
     } else if (size(found) == last || size(found) == size(old)) {
       return "neither old nor new: it has the %s size, but other bytes"
           .formatted(size(found) == last ? "new" : "old");

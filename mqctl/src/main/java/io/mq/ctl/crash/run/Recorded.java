@@ -66,13 +66,13 @@ final class Recorded {
     return failure.isEmpty() ? exit.isPresent() : exit.equals(OptionalInt.of(0));
   }
 
-  /** Returns true if a write has failed for lack of space, and a later one has found some. */
+  /** Returns true if a call has failed for lack of space, and a later one has found some. */
   boolean hasRegainedSpace(int point) {
     return failure.filter(it -> it.errno() == Failure.Errno.ENOSPC && !it.lasts()).isPresent()
         && log.calls().stream()
             .limit(point)
             .dropWhile(call -> !(call instanceof Call.Failed))
-            .anyMatch(call -> Failure.errnoOf(call) == Failure.Errno.ENOSPC);
+            .anyMatch(failure.get()::alsoStops);
   }
 
   Question at(CrashState state) {

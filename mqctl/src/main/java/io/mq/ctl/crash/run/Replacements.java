@@ -5,70 +5,153 @@ import static io.mq.ctl.crash.run.Contents.hasData;
 import static io.mq.ctl.crash.run.Contents.isSame;
 import static io.mq.ctl.crash.run.Contents.size;
 
+import io.mq.ctl.crash.model.Call;
 import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.model.Folder.Entry;
 import io.mq.ctl.crash.model.Inode;
 import io.mq.ctl.crash.model.Trees;
+import io.mq.ctl.crash.run.Replacement.Target;
+import io.mq.ctl.crash.run.Replacement.Tie;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * The files whose data a command takes elsewhere, as gzip and logrotate do, and where it goes. Such
  * a <em>source</em> ends up missing, empty, or with the next file of a rotation under its name.
  */
 final class Replacements {
-  /**
-   * A file that must be whole once its source is gone.
-   *
-   * @param contents what it holds when the command is done with the source; it may grow further
-   * @param isGuess whether nothing but the order of the calls ties it to the source
-   */
-  record Target(String path, Inode contents, boolean isGuess) {}
+
+  /** With one target that is written in time, an experiment seldom changes anything. */
+  private static final int MAX_PLAIN_EXPERIMENTS = 8;
 
   private final FileHistory history;
+  private final Ignored ignored;
   private final Folder first;
   private final Folder last;
   private final Contents atEnd;
-  private final List<String> written;
+  private final List<String> given;
   private final TreeSet<Integer> sourceReads = new TreeSet<>();
-  private final Map<String, List<Target>> targets = new HashMap<>();
+  private final Map<String, Replacement> bySource = new TreeMap<>();
+
+  /** The files that the command fills with the data of another one, and that original. */
+  private final Map<String, String> originals = new HashMap<>();
 
   Replacements(FileHistory history, Ignored ignored) {
     this.history = history;
+    this.ignored = ignored;
     first = history.at(0);
     last = history.at(history.end());
     atEnd = new Contents(first, last);
-    List<String> paths = history.paths().stream().filter(it -> !ignored.has(it)).toList();
-    written =
-        paths.stream().filter(it -> hasData(last, it) && !history.writesOf(it).isEmpty()).toList();
-    List<String> sources =
-        paths.stream().filter(it -> file(first, it).isPresent() && isVacated(it)).toList();
+    given =
+        history.paths().stream()
+            .filter(it -> !ignored.has(it) && file(first, it).isPresent())
+            .toList();
+    List<String> sources = given.stream().filter(this::isVacated).toList();
     sources.forEach(it -> history.readOf(it).ifPresent(sourceReads::add));
-    sources.forEach(it -> targets.put(it, hasData(first, it) ? find(it) : List.of()));
+    sources.forEach(it -> bySource.put(it, hasData(first, it) ? find(it) : Replacement.NONE));
     // A rotation moves the last archive aside, and packs the log under its name.
-    targets.values().stream()
-        .flatMap(List::stream)
+    bySource.values().stream()
+        .flatMap(it -> it.targets().stream())
         .map(Target::path)
+        .distinct()
         .toList()
-        .forEach(path -> moved(path).ifPresent(to -> targets.putIfAbsent(path, List.of(to))));
+        .forEach(path -> moved(path).ifPresent(to -> bySource.putIfAbsent(path, only(to))));
   }
 
-  /**
-   * Returns what replaces a source, which is nothing if it is simply deleted; empty for other
-   * files.
-   */
-  Optional<List<Target>> of(String path) {
-    return Optional.ofNullable(targets.get(path));
+  /** Returns what replaces a source; empty for other files. */
+  Optional<Replacement> of(String path) {
+    return Optional.ofNullable(bySource.get(path));
   }
 
   boolean isEmpty() {
-    return targets.values().stream().allMatch(List::isEmpty);
+    return bySource.values().stream().allMatch(it -> it.targets().isEmpty());
+  }
+
+  /**
+   * Returns the file whose data the command puts in the place of this one's, which it gives up
+   * unread. That is how an old backup is refreshed, but also how a new version is installed.
+   */
+  Optional<String> originalOf(String path) {
+    return Optional.ofNullable(originals.get(path));
+  }
+
+  /** Follows the data with experiments, as far as they can be made. Not thread-safe. */
+  void learn(Recorded clean, Experiments experiments) throws IOException, InterruptedException {
+    List<String> open = new ArrayList<>();
+    List<String> plain = new ArrayList<>();
+    bySource.forEach(
+        (source, it) -> {
+          List<Tie> ties = it.targets().stream().map(Target::tie).toList();
+          if (!ties.isEmpty() && !ties.contains(Tie.NEEDED)) {
+            (ties.equals(List.of(Tie.DERIVED)) ? plain : open).add(source);
+          }
+        });
+    plain.stream().limit(MAX_PLAIN_EXPERIMENTS).forEach(open::add);
+    for (String source : open) {
+      bySource.put(source, bySource.get(source).narrowed(source, clean, experiments));
+    }
+    Set<String> givenUp = new HashSet<>(given.stream().filter(this::isGivenUp).toList());
+    for (String path : givenUp.isEmpty() ? List.<String>of() : given) {
+      for (String copy : copiesOf(path, givenUp, clean, experiments)) {
+        originals.putIfAbsent(copy, path);
+      }
+    }
+  }
+
+  /** A file that is replaced by a rename is never damaged on the way, so it is left out. */
+  private boolean isGivenUp(String path) {
+    int change = history.changesOf(path).getFirst();
+    return hasData(last, path)
+        && !history.isRename(change)
+        && history.readOf(path).filter(read -> read <= change).isEmpty()
+        && atEnd.holding(file(first, path).orElseThrow()).isEmpty();
+  }
+
+  /** Returns those of some files that get the old data of one which the command then changes. */
+  private List<String> copiesOf(
+      String path, Set<String> some, Recorded clean, Experiments experiments)
+      throws IOException, InterruptedException {
+    if (bySource.containsKey(path)) {
+      return bySource.get(path).targets().stream()
+          .filter(it -> it.tie() != Tie.LATER && some.contains(it.path()))
+          .map(Target::path)
+          .toList();
+    }
+    int change = history.changesOf(path).getFirst();
+    Inode old = file(first, path).orElseThrow();
+    List<String> written =
+        history.writtenIn(Math.min(history.readOf(path).orElse(change), change), change).stream()
+            .flatMap(inode -> last.paths(inode).stream())
+            .filter(it -> some.contains(it) && history.changesOf(it).getLast() < change)
+            .toList();
+    if (written.stream().allMatch(it -> isSame(file(last, it), Optional.of(old)))) {
+      return written;
+    }
+    Optional<Recorded> run =
+        experiments.onMadeUp(Experiments.withBytes(first, path, Replacement.noise(size(old))));
+    return written.stream()
+        .filter(
+            it ->
+                isSame(file(last, it), Optional.of(old))
+                    || (run.isPresent()
+                        && hasData(run.get().last(), it)
+                        && !isSame(file(run.get().last(), it), file(first, it))
+                        && Replacement.isResized(it, run.get(), clean)))
+        .toList();
+  }
+
+  private static Replacement only(Target target) {
+    return new Replacement(List.of(target), List.of());
   }
 
   private boolean isVacated(String path) {
@@ -89,10 +172,10 @@ final class Replacements {
                 last.paths(old.number()).stream()
                     .filter(it -> !it.equals(path) && !history.changesOf(it).isEmpty())
                     .findFirst()
-                    .map(it -> new Target(it, last.inode(old.number()), false)));
+                    .map(it -> new Target(it, last.inode(old.number()), Tie.NEEDED)));
   }
 
-  private List<Target> find(String source) {
+  private Replacement find(String source) {
     Optional<Integer> read = history.readOf(source);
     Entry old = Trees.find(first, source).orElseThrow();
     Optional<Target> same =
@@ -100,9 +183,9 @@ final class Replacements {
             .or(
                 () ->
                     read.flatMap(_ -> atEnd.holding(old.inode()))
-                        .map(it -> new Target(it, old.inode(), false)));
+                        .map(it -> new Target(it, old.inode(), Tie.NEEDED)));
     if (same.isPresent() || read.isEmpty()) {
-      return same.stream().toList();
+      return same.map(Replacements::only).orElse(Replacement.NONE);
     }
     int gone =
         IntStream.range(read.get(), history.end())
@@ -113,42 +196,29 @@ final class Replacements {
             .findFirst()
             .orElse(history.end());
     int done = Objects.requireNonNullElse(sourceReads.ceiling(gone), history.end());
-    List<String> meanwhile = writtenIn(read.get(), gone);
-    List<String> all = writtenIn(read.get(), done);
-    // The likeliest come first: a.gz for a, then a new archive, then a file that it was added to.
-    List<String> sure =
-        Stream.of(
-                all.stream().filter(it -> isNamedAfter(it, source)),
-                meanwhile.stream().filter(it -> !hasData(first, it)),
-                meanwhile.stream())
-            .map(Stream::toList)
-            .filter(it -> !it.isEmpty())
-            .findFirst()
-            .orElse(List.of());
-    Stream<String> chosen =
-        sure.isEmpty() ? all.stream().filter(it -> !hasData(first, it)) : sure.stream();
-    return chosen
-        .map(
-            it ->
-                new Target(
-                    it,
-                    history.at(done).inode(Trees.find(last, it).orElseThrow().number()),
-                    sure.isEmpty()))
-        .toList();
+    Set<Integer> meanwhile = new HashSet<>(history.writtenIn(read.get(), gone));
+    List<Target> targets = new ArrayList<>();
+    List<Inode> drafts = new ArrayList<>();
+    for (int inode : history.writtenIn(read.get(), done)) {
+      Optional<String> path = last.paths(inode).stream().filter(it -> !ignored.has(it)).findFirst();
+      Inode contents = history.at(done).inode(inode);
+      if (inode == old.number()) {
+        continue;
+      } else if (path.isPresent() && size(last.inode(inode)) > 0) {
+        Tie tie = meanwhile.contains(inode) ? Tie.DERIVED : Tie.LATER;
+        targets.add(new Target(path.get(), contents, tie));
+      } else if (path.isEmpty() && meanwhile.contains(inode) && history.isRead(inode)) {
+        drafts.add(contents);
+      }
+    }
+    return new Replacement(targets, drafts);
   }
 
-  private List<String> writtenIn(int from, int to) {
-    return written.stream()
-        .filter(path -> history.writesOf(path).stream().anyMatch(i -> i >= from && i < to))
-        .toList();
-  }
-
-  /** Compares up to the first dot. A lock is named after its file too, but holds no data. */
-  private static boolean isNamedAfter(String one, String other) {
-    return stem(one).equals(stem(other)) && !other.matches("(?s).*[.](lock|pid|tmp)");
-  }
-
-  private static String stem(String path) {
-    return path.substring(path.lastIndexOf('/') + 1).replaceFirst("(?s)(?<=.)[.].*", "");
+  /** Returns true if the command overwrites a source itself, as it does with a journal. */
+  boolean isReused(String source) {
+    long size = size(file(first, source).orElseThrow());
+    return history.changesOf(source).stream()
+        .limit(1)
+        .anyMatch(i -> history.call(i) instanceof Call.OnBytes write && write.offset() < size);
   }
 }

@@ -23,7 +23,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -57,7 +60,15 @@ final class Search {
   private final Set<Event> failing = EnumSet.noneOf(Event.class);
   private final Set<String> doubts = new LinkedHashSet<>();
   private final Set<String> warnings = new LinkedHashSet<>();
-  private int missedFailures;
+  private final List<Item<Failure>> missed = new ArrayList<>();
+
+  /** A run that is repeated takes the write lock, so that nothing else can disturb it. */
+  private final ReadWriteLock turns = new ReentrantReadWriteLock(true);
+
+  /** The shapes of the calls that can fail in the run without a fault. */
+  private final Set<String> knownCalls;
+
+  private volatile boolean namesVary;
   private int statesAfterFailures;
   private long keptBytes;
   private boolean isStopped;
@@ -81,6 +92,11 @@ final class Search {
     this.commandNanos = commandNanos;
     this.deadline = deadline;
     passed = new HashSet<>(earlier);
+    knownCalls =
+        clean.log().calls().stream()
+            .filter(call -> Failure.kindOf(call) != null)
+            .map(Failure::shapeOf)
+            .collect(Collectors.toSet());
     rejected.add(new Rejected(clean, new LinkedHashMap<>()));
     List<CrashState> possible = CrashStates.of(clean.log(), plan.fileSystems(), true);
     anyState = possible.getFirst();
@@ -161,8 +177,14 @@ final class Search {
   private Worker.Task<Worker> checkOf(Backlog<CrashState> backlog, Event event) {
     Item<CrashState> item = backlog.take();
     return worker -> {
+      turns.readLock().lockInterruptibly();
       long began = System.nanoTime();
-      Answer answer = answers.of(worker, clean, clean.at(item.work()), deadline);
+      Answer answer;
+      try {
+        answer = answers.of(worker, clean, clean.at(item.work()), deadline);
+      } finally {
+        turns.readLock().unlock();
+      }
       synchronized (this) {
         spent.merge(event, System.nanoTime() - began, Long::sum);
         finish(backlog, item, answer);
@@ -183,37 +205,86 @@ final class Search {
     }
   }
 
+  /**
+   * A run that went another way has not tried its call. Another run may have held its port, or its
+   * threads may have taken their files in another order. So it is repeated while nothing else runs.
+   */
   private void fail(Worker worker, Item<Failure> item) throws IOException, InterruptedException {
     Event event = Event.of(item.work());
     long began = System.nanoTime();
-    long patience = Math.max(TimeUnit.SECONDS.toNanos(10), 5 * commandNanos);
-    boolean hasTime = deadline - began > patience;
-    Recording run =
-        worker.record(
-            clean.first(),
-            new Intervention.Fail(item.work()),
-            hasTime ? began + patience : deadline);
-    boolean isStuck = run.end() == Recording.End.TIMED_OUT;
-    boolean isOfUse = run.gap().isEmpty() && run.isHit() && (hasTime || !isStuck);
-    Answer answer =
-        isOfUse
-            ? checkAfterFailure(worker, Recorded.of(run, Optional.of(item.work())))
-            : Answer.UNKNOWN;
+    Optional<Answer> answer = attempt(worker, item.work(), plan.jobs() == 1);
+    if (answer.isEmpty()) {
+      answer = attempt(worker, item.work().aimedAtItsFile(clean.log()), true);
+    }
+    if (answer.isEmpty()) {
+      answer = attempt(worker, item.work(), true);
+    }
     synchronized (this) {
-      finish(failures.get(event), item, answer);
-      run.gap().ifPresent(gap -> doubts.add("in a run with a failed call, " + gap));
-      if (isOfUse && isStuck) {
-        warnings.add("the command did not end after a failed call, and was killed");
-      } else if (run.gap().isEmpty() && !run.isHit() && !isStuck) {
-        // A run with threads can make fewer calls than the first one did.
-        missedFailures++;
-        failures.get(event).drop(item);
+      if (answer.isPresent()) {
+        finish(failures.get(event), item, answer.get());
+      } else if (System.nanoTime() - deadline < 0) {
+        missed.add(item);
+        failures.get(event).miss(item);
       }
       spent.merge(event, System.nanoTime() - began - commandNanos, Long::sum);
     }
   }
 
-  private Answer checkAfterFailure(Worker worker, Recorded run)
+  /** Returns nothing if the run went another way, and did no harm. */
+  private Optional<Answer> attempt(Worker worker, Failure failure, boolean isAlone)
+      throws IOException, InterruptedException {
+    Lock turn = isAlone ? turns.writeLock() : turns.readLock();
+    turn.lockInterruptibly();
+    try {
+      long began = System.nanoTime();
+      long patience = Experiments.patience(commandNanos);
+      boolean hasTime = deadline - began > patience;
+      if (began - deadline >= 0) {
+        return Optional.of(Answer.UNKNOWN);
+      }
+      Recording run =
+          worker.record(
+              clean.first(), new Intervention.Fail(failure), hasTime ? began + patience : deadline);
+      boolean isStuck = run.end() == Recording.End.TIMED_OUT;
+      synchronized (this) {
+        run.gap().ifPresent(gap -> doubts.add("in a run with a failed call, " + gap));
+        if (isStuck && hasTime && run.isHit()) {
+          warnings.add("the command did not end after a failed call, and was killed");
+        }
+      }
+      if (run.gap().isPresent() || (isStuck && !hasTime)) {
+        return Optional.of(Answer.UNKNOWN);
+      }
+      return run.isHit()
+          ? checkAfterFailure(worker, Recorded.of(run, Optional.of(failure)))
+              .filter(it -> !it.equals(Answer.PASSED) || hasHit(failure, run, isAlone))
+          : Optional.empty();
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  /**
+   * Returns true if the call that has failed is the one that was to fail. It may be on a file with
+   * a new name, once a run that nothing could disturb has shown that the names vary.
+   */
+  private boolean hasHit(Failure failure, Recording run, boolean isAlone) {
+    String hit =
+        Failure.shapeOf(
+            run.log().calls().stream()
+                .filter(Call.Failed.class::isInstance)
+                .findFirst()
+                .orElseThrow());
+    if (knownCalls.contains(hit)) {
+      return hit.equals(Failure.shapeOf(clean.log().calls().get(failure.call())));
+    } else if (isAlone) {
+      namesVary = true;
+    }
+    return namesVary;
+  }
+
+  /** Returns nothing if a run without any fault, which was needed to judge, went another way. */
+  private Optional<Answer> checkAfterFailure(Worker worker, Recorded run)
       throws IOException, InterruptedException {
     Event event = Event.of(run.failure().orElseThrow());
     Map<CrashState, String> bad = new LinkedHashMap<>();
@@ -233,8 +304,10 @@ final class Search {
           && isKillAloneHarmful(worker, run, state)) {
         continue;
       } else if (answer.reason().isPresent() && !plan.criterion().isCheck() && bad.isEmpty()) {
-        answer =
-            compareRuns(worker) ? answers.of(worker, run, run.at(state), deadline) : Answer.UNKNOWN;
+        if (!compareRuns(worker)) {
+          return Optional.empty();
+        }
+        answer = answers.of(worker, run, run.at(state), deadline);
       }
       synchronized (this) {
         statesAfterFailures += answer.isKnown() ? 1 : 0;
@@ -243,10 +316,10 @@ final class Search {
       isKnown = answer.isKnown();
     }
     if (bad.isEmpty()) {
-      return isKnown ? Answer.PASSED : Answer.UNKNOWN;
+      return Optional.of(isKnown ? Answer.PASSED : Answer.UNKNOWN);
     }
     reject(event, new Rejected(run, bad));
-    return Answer.failed(bad.values().iterator().next());
+    return Optional.of(Answer.failed(bad.values().iterator().next()));
   }
 
   /**
@@ -280,15 +353,16 @@ final class Search {
 
   /**
    * What is new may differ from run to run, if only by a time in it. A run without any fault that
-   * comes after the rejected one shows that. Returns false if the time is up.
+   * comes after the rejected one shows that. Returns false if that run ends otherwise.
    */
   private boolean compareRuns(Worker worker) throws IOException, InterruptedException {
     Recording control = worker.record(clean.first(), new Intervention.None(), deadline);
     Recorded run = Recorded.of(control, Optional.empty());
-    if (control.gap().isEmpty() && run.exit().equals(clean.exit())) {
-      answers.rule().compare(answers.probe(worker, deadline), run);
+    if (control.gap().isPresent() || !run.exit().equals(clean.exit())) {
+      return false;
     }
-    return System.nanoTime() - deadline < 0;
+    answers.rule().compare(answers.probe(worker, deadline), run);
+    return true;
   }
 
   private synchronized void reject(Event event, Rejected run) {
@@ -301,11 +375,12 @@ final class Search {
   }
 
   synchronized Coverage coverage() {
+    boolean hasDoubts = !doubts.isEmpty() || answers.rule().doubt().isPresent();
     Map<Event, Tally> events = new EnumMap<>(Event.class);
     for (Event event : Event.values()) {
       Backlog<?> work = backlog(event);
       if (work != null) {
-        boolean isInDoubt = failing.contains(event) || (event.failsCalls() && !doubts().isEmpty());
+        boolean isInDoubt = failing.contains(event) || (event.failsCalls() && hasDoubts);
         events.put(event, new Tally(work.shapes(), work.items(), work.earlier(), isInDoubt));
       }
     }
@@ -330,26 +405,24 @@ final class Search {
   synchronized List<String> doubts() {
     List<String> all = new ArrayList<>(doubts);
     answers.rule().doubt().ifPresent(all::add);
-    if (2 * missedFailures > plannedFailures()) {
-      all.add(missed() + "; the command must do the same in each run");
-    }
+    missed.stream()
+        .filter(item -> !failures.get(Event.of(item.work())).covers(item))
+        .mapToInt(item -> item.work().call())
+        .min()
+        .ifPresent(
+            call ->
+                all.add(
+                    ("call %d (%s) was to fail, but three further runs went another way; let the"
+                            + " command do the same in each run")
+                        .formatted(call + 1, clean.log().calls().get(call).text())));
     return all;
   }
 
   synchronized List<String> warnings() {
     List<String> all = new ArrayList<>(warnings);
-    if (missedFailures > 0) {
-      all.add(missed());
+    if (!missed.isEmpty()) {
+      all.add(CrashResult.counted(missed.size(), "call") + " that should fail did not occur again");
     }
     return all;
-  }
-
-  private int plannedFailures() {
-    return missedFailures + failures.values().stream().mapToInt(each -> each.items().total()).sum();
-  }
-
-  private String missed() {
-    return "%d of %d calls that were to fail did not occur again"
-        .formatted(missedFailures, plannedFailures());
   }
 }

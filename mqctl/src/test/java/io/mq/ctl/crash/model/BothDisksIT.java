@@ -103,7 +103,7 @@ class BothDisksIT {
     List<String> real =
         python(prepared("-c pass"), "-m full_disk real").start().inputReader().lines().toList();
     Path data = prepared("-m full_disk prepare");
-    Intervention staysFull = new Intervention.Fail(Failure.of(Failure.Errno.ENOSPC, 0, 0, true));
+    Intervention staysFull = new Intervention.Fail(Failure.of(Failure.Kind.WRITE, 0, 0, true));
 
     assertTrue(real.stream().anyMatch(line -> line.endsWith("ENOSPC")), real.toString());
     assertIterableEquals(

@@ -277,7 +277,8 @@ class CrashStatesTest {
     program.fsync(".").append("g", "1").fsync(".").print("ok");
 
     assertEquals(
-        List.of(Failure.of(Errno.ENOSPC, 0, 0, true), Failure.of(Errno.EIO, 2, 1, true)),
+        List.of(
+            Failure.of(Failure.Kind.WRITE, 0, 0, true), Failure.of(Failure.Kind.SYNC, 2, 1, true)),
         Failure.choose(program.log()).stream().filter(Failure::lasts).toList());
   }
 
@@ -310,9 +311,9 @@ class CrashStatesTest {
 
     assertEquals(
         List.of(
-            Failure.of(Errno.ENOSPC, 100, 33, false),
-            Failure.of(Errno.EIO, 101, 33, false),
-            Failure.of(Errno.ENOSPC, 302, 100, false)),
+            Failure.of(Failure.Kind.WRITE, 100, 33, false),
+            Failure.of(Failure.Kind.SYNC, 101, 33, false),
+            Failure.of(Failure.Kind.WRITE, 302, 100, false)),
         chosen.subList(0, 3));
     assertEquals(9, chosen.stream().filter(failure -> !failure.lasts()).count());
   }

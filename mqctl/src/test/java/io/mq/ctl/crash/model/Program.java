@@ -132,7 +132,7 @@ public final class Program {
     return size == size(path)
         ? this
         : call(
-            new Call.Resize(inodeAt(path), path, size),
+            new Call.Resize(inodeAt(path), path, size, false),
             "os.truncate('%s', %d)".formatted(path, size));
   }
 
@@ -156,7 +156,8 @@ public final class Program {
   }
 
   public Program fail(Failure.Errno errno, String path) {
-    return call(new Call.Failed(errno, inodeAt(path), path), null);
+    Failure.Kind kind = errno == Failure.Errno.EIO ? Failure.Kind.SYNC : Failure.Kind.WRITE;
+    return call(new Call.Failed(errno, inodeAt(path), path, kind.attempt(path)), null);
   }
 
   public Program print(String line) {
@@ -211,7 +212,9 @@ public final class Program {
   }
 
   private Program names(String text, String code, Call.Name... changes) {
-    return call(new Call.Names(text, List.of(changes)), code);
+    Call.Name last = changes[changes.length - 1];
+    boolean isNew = now.lookUp(last.directory(), last.name()) == Folder.NONE;
+    return call(new Call.Names(text, List.of(changes), isNew), code);
   }
 
   private Program call(Call call, String code) {

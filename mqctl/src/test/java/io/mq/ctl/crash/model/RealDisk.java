@@ -125,13 +125,13 @@ final class RealDisk implements AutoCloseable {
       long earlier =
           log.calls().stream()
               .limit(sync)
-              .filter(call -> Failure.errnoOf(call) == Failure.Errno.EIO)
+              .filter(call -> Failure.kindOf(call) == Failure.Kind.SYNC)
               .count();
       log =
           record(
               seed,
               real,
-              new Intervention.Fail(Failure.of(Failure.Errno.EIO, sync, (int) earlier, false)));
+              new Intervention.Fail(Failure.of(Failure.Kind.SYNC, sync, (int) earlier, false)));
     }
     Assertions.assertEquals(
         String.join("\n", lines),

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.crash.model.Call;
 import io.mq.ctl.crash.model.Failure;
-import io.mq.ctl.crash.model.Failure.Errno;
+import io.mq.ctl.crash.model.Failure.Kind;
 import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.os.linux.MountTable;
 import java.io.IOException;
@@ -50,8 +50,8 @@ class RecorderIT {
     return calls(program, new Intervention.None());
   }
 
-  private String calls(String program, Errno errno, int earlier, boolean lasts) throws Exception {
-    return calls(program, new Intervention.Fail(Failure.of(errno, 0, earlier, lasts)));
+  private String calls(String program, Kind kind, int earlier, boolean lasts) throws Exception {
+    return calls(program, new Intervention.Fail(Failure.of(kind, 0, earlier, lasts)));
   }
 
   private String calls(String program, Intervention intervention) throws Exception {
@@ -148,7 +148,7 @@ class RecorderIT {
             while sendfile(g, f, None, 1 << 20): pass
             attempt(write, new('h'), b'x')
             """,
-            Errno.ENOSPC,
+            Kind.WRITE,
             1,
             false));
   }
@@ -160,10 +160,32 @@ class RecorderIT {
 
     assertEquals(
         start + "write 1 byte to h at 0; write 1 byte to f at 0",
-        calls(program, Errno.ENOSPC, 0, false));
+        calls(program, Kind.WRITE, 0, false));
     assertEquals(
         start + "write to h fails with ENOSPC; print \"ENOSPC\"; write 1 byte to f at 0",
-        calls(program, Errno.ENOSPC, 0, true));
+        calls(program, Kind.WRITE, 0, true));
+  }
+
+  @Test
+  void a_full_disk_also_refuses_new_names_and_allocations() throws Exception {
+    String program =
+        """
+        attempt(new, 'g'); attempt(link, 'f', 'h'); attempt(rename, 'f', 'i')
+        attempt(posix_fallocate, f, 0, 20000); attempt(mkdir, 'd')
+        """;
+
+    assertEquals(
+        "create g; link h fails with ENOSPC; print \"ENOSPC\"; rename f to i; truncate i to 20000"
+            + " bytes; mkdir d",
+        calls(program, Kind.NAME, 1, false));
+    assertEquals(
+        "create g fails with ENOSPC; print \"ENOSPC\"; print \"ENOSPC\"; print \"ENOSPC\";"
+            + " allocation for f fails with ENOSPC; print \"ENOSPC\"; print \"ENOSPC\"",
+        calls(program, Kind.NAME, 0, true));
+    assertEquals(
+        "create g; link h; rename f to i; allocation for h fails with ENOSPC; print \"ENOSPC\";"
+            + " mkdir d fails with ENOSPC; print \"ENOSPC\"",
+        calls(program, Kind.ALLOCATION, 0, true));
   }
 
   @Test
@@ -176,7 +198,7 @@ class RecorderIT {
             early = new('f'); write(f, b'x'); attempt(fsync, f); late = new('f')
             for each in f, early, early, late: attempt(fsync, each)
             """,
-            Errno.EIO,
+            Kind.SYNC,
             0,
             false));
   }
@@ -191,7 +213,7 @@ class RecorderIT {
             mapping = mmap.mmap(new('f'), 4096)
             attempt(fsync, f); attempt(mapping.flush); attempt(mapping.flush)
             """,
-            Errno.EIO,
+            Kind.SYNC,
             0,
             false));
   }
@@ -202,7 +224,7 @@ class RecorderIT {
         "sync of . fails with EIO; print \"EIO\"; print \"EROFS\"; print \"EROFS\"",
         calls(
             "attempt(fsync, open('.', O_RDONLY)); attempt(unlink, 'f'); attempt(write, f, b'x')",
-            Errno.EIO,
+            Kind.SYNC,
             0,
             true));
   }

@@ -27,14 +27,15 @@ class BacklogTest {
   }
 
   @Test
-  void a_call_that_does_not_occur_again_leaves_its_shape_to_another() {
+  void a_call_that_does_not_occur_again_leaves_its_shape_to_another_or_uncovered() {
     Backlog<String> backlog = new Backlog<>(ITEMS, Set.of());
 
-    backlog.drop(backlog.take());
+    backlog.miss(backlog.take());
 
     assertTrue(backlog.hasNewShape());
-    assertEquals("a2", backlog.take().work());
-    backlog.drop(backlog.take());
-    assertEquals(new Count(0, 1), backlog.shapes());
+    backlog.finish(backlog.take());
+    backlog.miss(backlog.take());
+    assertEquals(new Count(1, 2), backlog.shapes());
+    assertEquals(new Count(1, 3), backlog.items());
   }
 }

@@ -289,13 +289,14 @@ final class Habits {
 
   /** Overwrites a file behind an undo journal. Most users say how the program reads it. */
   private void database() {
-    plant("no sync", "ignores a write");
+    plant("no sync", "removes first");
     String file = name();
     String journal = name();
     script.files.put(file, ("old row " + dice.nextInt(100) + "\n").repeat(700));
     script.add("read", "old", file).add("let", "undo", "journal", "old");
     write(journal, "undo", bug);
-    script.add("let", "new", "mend", "old").add("overwrite", file, "new").add("sync", file);
+    script.add("let", "new", "mend", "old").add("overwrite", file, "new");
+    syncUnless(has("removes first"), file);
     script.add("unlink", journal);
     script.reader = oneIn(4) ? Optional.empty() : Optional.of(new Script.Reader(file, journal));
   }

@@ -33,7 +33,8 @@ class OldOrNewTest {
     return new OldOrNew(
         run,
         Map.of(Trees.find(run.first(), "f").orElseThrow().number(), 0),
-        new Ignored(List.of("*.cache"), new Places(List.of(Path.of("/d")), List.of())));
+        new Ignored(List.of("*.cache"), new Places(List.of(Path.of("/d")), List.of())),
+        new Links("/d"));
   }
 
   private static Set<String> harms(Program program) {
@@ -155,7 +156,7 @@ class OldOrNewTest {
             .filter(it -> it.startsWith("f"))
             .collect(Collectors.toSet()));
     assertEquals(
-        Set.of("f DAMAGE"),
+        Set.of("f MAY_RECOVER"),
         harms(old().unlink("f").create("f.gz").append("f.gz", "packed").fsync("f.gz")));
     assertEquals(
         Set.of(), harms(old().create("f.gz").append("f.gz", "packed").fsync("f.gz").unlink("f")));

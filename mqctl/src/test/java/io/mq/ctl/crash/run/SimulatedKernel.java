@@ -155,19 +155,24 @@ final class SimulatedKernel {
   }
 
   private void change(String text, Call.Name... names) throws IOException {
-    log(new Call.Names(text, List.of(names)));
+    Call.Name last = names[names.length - 1];
+    Call change = new Call.Names(text, List.of(names), lookUp(last) == Folder.NONE);
+    if (fails(change)) {
+      fail(change, last.directory());
+    }
+    log(change);
   }
 
   void truncate(int file) throws IOException {
     if (size(file) > 0) {
-      log(new Call.Resize(file, pathOf(file), 0));
+      log(new Call.Resize(file, pathOf(file), 0, false));
     }
   }
 
   void sync(int inode) throws IOException {
     Call sync = Call.Sync.fsync(inode, pathOf(inode));
-    if (isDue(sync)) {
-      fail(new Call.Failed(Errno.EIO, inode, pathOf(inode)));
+    if (fails(sync)) {
+      fail(sync, inode);
     }
     log(sync);
   }
@@ -175,24 +180,22 @@ final class SimulatedKernel {
   void write(int file, long offset, byte[] bytes) throws IOException {
     int room = Math.clamp(Math.ceilDiv(size(file), PAGE) * PAGE - offset, 0, bytes.length);
     Call write = new Call.Write(file, pathOf(file), offset, bytes, room, false);
-    if (isDue(write) || (room < bytes.length && lasts(Errno.ENOSPC))) {
+    if (fails(write)) {
       int fitting = hasFailed ? room : Failure.shortLength(offset, bytes.length, room);
       if (fitting > 0) {
         log(new Call.Write(file, pathOf(file), offset, Arrays.copyOf(bytes, fitting), room, false));
       }
-      fail(new Call.Failed(Errno.ENOSPC, file, pathOf(file)));
+      fail(write, file);
     }
     log(write);
   }
 
-  private boolean isDue(Call call) {
-    return !hasFailed
-        && failure
-            .filter(it -> it.errno() == Failure.errnoOf(call))
-            .filter(
-                it ->
-                    calls.stream().filter(c -> Failure.errnoOf(c) == it.errno()).count()
-                        >= it.earlier())
+  private boolean fails(Call call) {
+    return hasFailed
+        ? lasts(Errno.ENOSPC) && failure.orElseThrow().alsoStops(call)
+        : failure
+            .filter(it -> it.matches(call))
+            .filter(it -> calls.stream().filter(it::matches).count() >= it.earlier())
             .isPresent();
   }
 
@@ -200,8 +203,9 @@ final class SimulatedKernel {
     return hasFailed && failure.filter(it -> it.lasts() && it.errno() == errno).isPresent();
   }
 
-  private void fail(Call.Failed call) throws IOException {
-    log(call);
+  private void fail(Call call, int inode) throws IOException {
+    Errno errno = failure.orElseThrow().errno();
+    log(new Call.Failed(errno, inode, pathOf(inode), Failure.attemptOf(call)));
     hasFailed = true;
     throw new IOException(call.text());
   }
@@ -230,7 +234,6 @@ final class SimulatedKernel {
         List.of(),
         false,
         reads,
-        reads.keySet(),
         new Outside(false, Set.of(), Set.of(), Set.of(), Optional.empty()));
   }
 }
