@@ -27,6 +27,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -55,6 +56,11 @@ final class ConfigParser {
           .maxNumberLength(JsonLimits.MAX_NUMBER_LENGTH)
           .maxNameLength(JsonLimits.MAX_NAME_LENGTH)
           .build();
+
+  /** Checks the top value of a file, which an empty file lacks. */
+  private interface Shape {
+    ConfigValue check(Optional<ConfigValue> root) throws ConfigException;
+  }
 
   private final JsonParser in;
   private int values;
@@ -93,6 +99,27 @@ final class ConfigParser {
   static ConfigValue parseWhole(String written, boolean json, String ifEmpty)
       throws ConfigException {
     ConfigValue root = parse(written, json, ifEmpty);
+    rejectSkipped(written, json);
+    return root;
+  }
+
+  static List<ConfigValue> parseList(String written) throws ConfigException {
+    ConfigValue root = parse(written, false, ConfigParser::asList);
+    rejectSkipped(written, false);
+    return root.elements();
+  }
+
+  private static ConfigValue asList(Optional<ConfigValue> root) throws ConfigException {
+    if (root.filter(it -> it.value() != null && !"".equals(it.value())).isEmpty()) {
+      return new ConfigValue("", 1, List.of(), "");
+    }
+    if (!(root.get().value() instanceof List)) {
+      throw root.get().wrong("expected a list, in which each entry begins with \"- \"");
+    }
+    return root.get();
+  }
+
+  private static void rejectSkipped(String written, boolean json) throws ConfigException {
     try (JsonParser in = parser(withoutByteOrderMark(written), json)) {
       int documents = 0;
       for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
@@ -114,7 +141,6 @@ final class ConfigParser {
     } catch (IOException e) {
       throw new ConfigException(e.getMessage());
     }
-    return root;
   }
 
   /** See {@link ConfigValue#checkRest}. */
@@ -192,26 +218,41 @@ final class ConfigParser {
   }
 
   static ConfigValue parse(String written, boolean json, String ifEmpty) throws ConfigException {
+    return parse(
+        written,
+        json,
+        found -> {
+          ConfigValue root =
+              found.orElseThrow(() -> new ConfigException("line 1: the file is empty; " + ifEmpty));
+          root.fields();
+          return root;
+        });
+  }
+
+  private static ConfigValue parse(String written, boolean json, Shape shape)
+      throws ConfigException {
     if (written.length() > MAX_BYTES) {
       throw tooLarge();
     }
     String text = withoutByteOrderMark(written);
     try {
-      return document(text, json, ifEmpty);
+      return document(text, json, shape);
     } catch (ConfigException e) {
-      blame(NO_BREAK_SPACE, NO_BREAK_ADVICE, text, json);
-      blame(TAB, "has a tab, which YAML does not allow there; use spaces", text, json);
+      blame(NO_BREAK_SPACE, NO_BREAK_ADVICE, text, json, shape);
+      blame(TAB, "has a tab, which YAML does not allow there; use spaces", text, json, shape);
       throw e;
     }
   }
 
   /** Reports a character as the cause if the text is valid with spaces in its place. */
-  private static void blame(Pattern character, String advice, String text, boolean json)
+  private static void blame(
+      Pattern character, String advice, String text, boolean json, Shape shape)
       throws ConfigException {
     if (!character.matcher(text).find()
         || !isValid(
             character.matcher(text).replaceAll(found -> found.group().equals("\t") ? "  " : " "),
-            json)) {
+            json,
+            shape)) {
       return;
     }
     List<String> lines = text.lines().toList();
@@ -222,25 +263,23 @@ final class ConfigParser {
     }
   }
 
-  private static boolean isValid(String text, boolean json) {
+  private static boolean isValid(String text, boolean json, Shape shape) {
     try {
-      document(text, json, "");
+      document(text, json, shape);
       return true;
     } catch (ConfigException e) {
       return false;
     }
   }
 
-  private static ConfigValue document(String text, boolean json, String ifEmpty)
+  private static ConfigValue document(String text, boolean json, Shape shape)
       throws ConfigException {
     try (JsonParser in = parser(text, json)) {
       try {
-        if (in.nextToken() == null) {
-          throw new ConfigException("line 1: the file is empty; " + ifEmpty);
-        }
-        ConfigValue root = new ConfigParser(in).value("");
-        root.fields();
-        return root;
+        return shape.check(
+            in.nextToken() == null
+                ? Optional.empty()
+                : Optional.of(new ConfigParser(in).value("")));
       } catch (StreamConstraintsException e) {
         throw new ConfigException(
             "line " + in.currentLocation().getLineNr() + ": " + Json.describe(e));

@@ -39,6 +39,11 @@ public record ConfigValue(String path, int line, Object value, String written) {
     return ConfigParser.parse(text, json, ifEmpty);
   }
 
+  /** Parses a YAML file that is one list, or has only comments. */
+  public static List<ConfigValue> parseList(String text) throws ConfigException {
+    return ConfigParser.parseList(text);
+  }
+
   /**
    * Warns of anything after the first document of a file, which {@link #parse} does not read.
    *

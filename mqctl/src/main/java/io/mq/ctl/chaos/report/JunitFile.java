@@ -44,6 +44,8 @@ public final class JunitFile {
     UNDECIDED,
     /** There was nothing to test, such as the power loss of a service without data. */
     SKIPPED,
+    /** A finding that the team has accepted. It is skipped, as an expected failure is in pytest. */
+    ACCEPTED,
     /** There is no verdict, for example because a cluster did not start. */
     ERROR
   }
@@ -164,7 +166,10 @@ public final class JunitFile {
   private void write(XMLStreamWriter xml, List<Case> all) throws XMLStreamException {
     long passes = all.stream().filter(each -> each.outcome() == Outcome.OK).count();
     long failures = all.stream().filter(each -> each.outcome() == Outcome.VIOLATION).count();
-    long skipped = all.stream().filter(each -> each.outcome() == Outcome.SKIPPED).count();
+    long skipped =
+        all.stream()
+            .filter(each -> each.outcome() == Outcome.SKIPPED || each.outcome() == Outcome.ACCEPTED)
+            .count();
     xml.writeStartDocument("UTF-8", "1.0");
     for (String element : List.of("testsuites", "testsuite")) {
       xml.writeCharacters("\n");
@@ -197,7 +202,7 @@ public final class JunitFile {
         switch (each.outcome()) {
           case OK -> "system-out";
           case VIOLATION -> "failure";
-          case SKIPPED -> "skipped";
+          case SKIPPED, ACCEPTED -> "skipped";
           case UNDECIDED, ERROR -> "error";
         });
     if (each.outcome() != Outcome.OK) {
