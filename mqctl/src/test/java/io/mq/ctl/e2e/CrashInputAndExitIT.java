@@ -109,6 +109,12 @@ class CrashInputAndExitIT {
   }
 
   @Test
+  void nor_is_one_that_rewrites_a_file_and_fails_without_an_error_message() {
+    assertSays(5, DOUBT, crash(MEND + "; exit 1"));
+    assertSays(5, DOUBT, crash(MEND + "; echo step 1 done; exit 1"));
+  }
+
+  @Test
   void a_change_that_the_check_or_read_ignores_is_no_work() {
     String script = "echo running > t; mv t pid; exit 1";
 
@@ -120,9 +126,10 @@ class CrashInputAndExitIT {
   @Test
   void a_linter_that_mends_a_file_is_tested() {
     String ok = "^OK[^\n]*the command exits with 1";
+    String listsTheRest = MEND + "; ! grep new f";
 
-    assertSays(0, ok, crash(MEND + "; exit 1"));
-    assertSays(0, ok, crash("echo new > t; mv t f; exit 1", "--check", "test -s $MQ_DATA/f"));
+    assertSays(0, ok, crash(listsTheRest));
+    assertSays(0, ok, crash(listsTheRest, "--check", "test -s $MQ_DATA/f"));
     assertSays(0, ok, crash("grep -q new f && exit; echo new > t; mv t f; exit 1"));
     assertSays(0, ok, crash("test -s f || exit 0; : > f; echo Fixing f >&2; exit 1"));
     assertSays(4, "^VIOLATION[^\n]*f is empty", crash("echo new > f; exit 1"));

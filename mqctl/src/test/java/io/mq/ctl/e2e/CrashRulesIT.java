@@ -79,9 +79,7 @@ class CrashRulesIT {
     String script = "mv f f~ && echo new > t && sync t && mv t f && sync . && rm f~";
 
     assertSays(
-        5,
-        "^UNDECIDED add --read[^\n]*f is missing; its old contents are in f~.*Next: [^\n]*--read",
-        crash(script));
+        5, "^UNDECIDED add --read[^\n]*f is missing; its old contents are in f~", crash(script));
     assertSays(
         0, "^OK.*Rule: the output of --read", crash(script, "--read", inData("cat f || cat f~")));
     assertSays(
@@ -203,6 +201,38 @@ class CrashRulesIT {
   void gzip_can_lose_both_copies_unless_it_syncs() {
     assertSays(4, "^VIOLATION[^\n]*f is gone, and f.gz.*Fix: sync", crash("gzip f"));
     assertSays(0, "^OK", crash("gzip --synchronous f"));
+  }
+
+  @Test
+  void an_accepted_finding_is_shown_and_hides_no_other() throws IOException {
+    String unsynced = "echo new > t && mv t f";
+    String offer = crash(unsynced).out().replaceFirst("(?s).*give a reason:\n(.*)Report.*", "$1");
+    Path file = Files.writeString(folder.resolve("a.yaml"), offer.replace("\"\"", "It is a cache"));
+    Path xml = folder.resolve("junit.xml");
+
+    assertSays(
+        0,
+        "^OK[^\n]*accepted: f.*Accepted: after a power loss.*It is a cache",
+        crash(unsynced, "--accept=" + file, "--junit=" + xml));
+    assertTrue(Files.readString(xml).contains("<skipped type=\"ACCEPTED\""));
+    assertEquals(1, saved().objects("accepted").size());
+    assertSays(
+        4,
+        "^VIOLATION after a kill[^\n]*f is missing",
+        crash("rm f && " + unsynced, "--accept=" + file));
+    assertSays(0, "Stale entry: [^\n]*at f", crash(SAVE, "--accept=" + file));
+    assertSays(2, "does not exist", crash(SAVE, "--accept=" + file + "x"));
+  }
+
+  @Test
+  void a_call_that_no_further_run_gets_to_has_not_passed() throws IOException {
+    Path once = Files.createDirectory(folder.resolve("real")).resolve("once");
+    String script = SAVE + " && if mkdir " + once + "; then echo new > g; fi";
+
+    assertSays(
+        5,
+        "^UNDECIDED call 5 .create g. was to fail, but three further runs went another way",
+        crash(script, "--writable", once.getParent().toString(), "--only=full-disk"));
   }
 
   @Test

@@ -81,13 +81,16 @@ public final class CrashPage {
         .filter(doubt -> !doubt.equals(result.reason()))
         .forEach(doubt -> add("p", "", "Also, " + doubt + "."));
     result.warnings().forEach(warning -> add("p", "", "Warning: " + warning + "."));
+    if (!result.review().open().isEmpty()) {
+      add("pre", "soft", String.join("\n", result.review().offer()));
+    }
   }
 
   private void addFinding(Found found, int number, Path folder) {
     add(
         "h2",
         "",
-        number + ". " + (found.isNote() ? "Note: " + found.title() : sentence(found.title())));
+        number + ". " + (found.isViolation() ? sentence(found.title()) : found.headline()));
     List<Call> calls = found.log().calls();
     int point = found.finding().state().point();
     Set<Integer> lost = new HashSet<>(found.finding().state().lost());

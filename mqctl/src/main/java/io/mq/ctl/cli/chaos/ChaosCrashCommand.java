@@ -24,7 +24,9 @@ import io.mq.ctl.crash.run.Ignored;
 import io.mq.ctl.crash.run.Places;
 import io.mq.ctl.crash.run.SavedStates;
 import io.mq.ctl.os.disk.FileSystemKind;
+import io.mq.ctl.support.AcceptedFindings;
 import io.mq.ctl.support.ClusterException;
+import io.mq.shared.config.ConfigException;
 import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,6 +36,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -74,6 +77,8 @@ final class ChaosCrashCommand extends BaseCommand {
   private static final int MAX_GLOBS = 1_000;
   private static final int MAX_JOBS = 64;
   private static final int MAX_DEFAULT_JOBS = 8;
+  private static final int MAX_DETAILED = 3;
+  private static final int MAX_LISTED = 10;
   private static final Duration MAX_TIME = Duration.ofHours(24);
 
   /** The values of {@code --fs}. */
@@ -190,6 +195,8 @@ final class ChaosCrashCommand extends BaseCommand {
   @Option(names = "--fresh", description = "Start again instead of continuing an unfinished test")
   boolean isFresh;
 
+  @Mixin AcceptOption accept;
+
   @Mixin JunitOption junit;
 
   @Parameters(arity = "1..*", paramLabel = "COMMAND", description = "Command to test, after --")
@@ -203,13 +210,14 @@ final class ChaosCrashCommand extends BaseCommand {
     return junit.around("chaos crash", this::test);
   }
 
-  private ExitCode test() throws IOException, InterruptedException {
+  private ExitCode test() throws IOException, InterruptedException, ConfigException {
+    AcceptedFindings accepted = accept.read("crash");
     Places places = places();
     Path parent = parentOfResults();
     warnOfTakenOptions();
     CrashResult result;
     try (ShutdownGuard _ = new ShutdownGuard()) {
-      result = runWithInput(places, parent);
+      result = runWithInput(places, parent, accepted);
       Path folder =
           RunFolder.create(parent, "crash", LocalDateTime.now(ZoneId.systemDefault())).path();
       new SavedStates(folder).write(result);
@@ -224,7 +232,7 @@ final class ChaosCrashCommand extends BaseCommand {
     return ExitCode.valueOf(result.verdict().name());
   }
 
-  private CrashResult runWithInput(Places places, Path parent)
+  private CrashResult runWithInput(Places places, Path parent, AcceptedFindings accepted)
       throws IOException, InterruptedException {
     // The input of a script or a shell is its further commands.
     boolean isOwn =
@@ -235,7 +243,7 @@ final class ChaosCrashCommand extends BaseCommand {
             duration("--time", time),
             warning -> warn("warning: " + warning + "."));
     while (true) {
-      CrashResult result = CrashRun.run(plan(places, parent, input), progress());
+      CrashResult result = CrashRun.run(plan(places, parent, input, accepted), progress());
       if (result.wasInterrupted() || !input.hasResumed()) {
         return result;
       }
@@ -293,7 +301,8 @@ final class ChaosCrashCommand extends BaseCommand {
         isDurable);
   }
 
-  private CrashPlan plan(Places places, Path parent, CommandInput input) {
+  private CrashPlan plan(
+      Places places, Path parent, CommandInput input, AcceptedFindings accepted) {
     Events events = new Events(new TreeSet<>(only), new TreeSet<>(skip));
     if (Stream.of(Event.values()).noneMatch(events::isChosen)) {
       throw ClusterException.usage("--skip leaves no event to test; take one out of it.");
@@ -307,6 +316,7 @@ final class ChaosCrashCommand extends BaseCommand {
         command,
         input,
         ignored(places),
+        accepted,
         criterion(),
         Optional.ofNullable(checkTimeout).map(span -> duration("--check-timeout", span)),
         events,
@@ -417,12 +427,7 @@ final class ChaosCrashCommand extends BaseCommand {
     if (!isViolation) {
       lines.add(result.verdict() + " " + result.reason());
     }
-    for (int i = 0; i < result.findings().size(); i++) {
-      Found found = result.findings().get(i);
-      lines.addAll(lines.isEmpty() ? List.of() : List.of(""));
-      lines.add((found.isNote() ? "Note: " : "VIOLATION ") + found.title());
-      details(found, i + 1, folder).forEach(line -> lines.add("  " + line));
-    }
+    addFindings(lines, result.findings(), folder);
     if (!result.coverage().isEmpty()) {
       lines.add("");
       lines.addAll(aligned(CrashText.table(result)));
@@ -430,8 +435,38 @@ final class ChaosCrashCommand extends BaseCommand {
     }
     result.doubts().stream().skip(isViolation ? 0 : 1).forEach(d -> lines.add("Also, " + d + "."));
     lines.addAll(CrashText.summary(result));
+    lines.addAll(result.review().offer());
     lines.add("Report: " + folder.resolve("report.html"));
     return lines;
+  }
+
+  /**
+   * Explains the findings on which the verdict rests, or else the first note, and only names the
+   * others. Advice that several of them share is printed once.
+   */
+  private static void addFindings(List<String> lines, List<Found> findings, Path folder) {
+    long violations = findings.stream().filter(Found::isViolation).count();
+    int detailed = Math.min(findings.size(), Math.clamp(violations, 1, MAX_DETAILED));
+    Set<String> advice = new HashSet<>();
+    for (int i = 0; i < detailed; i++) {
+      Found found = findings.get(i);
+      lines.addAll(lines.isEmpty() ? List.of() : List.of(""));
+      lines.add(found.headline());
+      List<String> details = details(found, i + 1, folder);
+      if (!advice.add(found.finding().advice())) {
+        details.remove(found.finding().advice());
+      }
+      details.forEach(line -> lines.add("  " + line));
+    }
+    if (findings.size() > detailed) {
+      lines.addAll(List.of("", "The report also explains:"));
+    }
+    for (int i = detailed; i < Math.min(findings.size(), MAX_LISTED); i++) {
+      lines.add("  " + (i + 1) + ". " + findings.get(i).headline());
+    }
+    if (findings.size() > MAX_LISTED) {
+      lines.add("  and " + (findings.size() - MAX_LISTED) + " more");
+    }
   }
 
   private static List<String> aligned(List<List<String>> rows) {
@@ -453,22 +488,27 @@ final class ChaosCrashCommand extends BaseCommand {
     return lines;
   }
 
-  /** Adds a case for each violation, or else one for the whole test. */
+  /**
+   * Adds a case for each violation, or else one for the whole test, and one for what is accepted.
+   */
   private void addCases(CrashResult result, Path folder) throws IOException {
     String name = String.join(" ", command);
     if (result.verdict() != Verdict.VIOLATION) {
       Outcome outcome = Outcome.valueOf(result.verdict().name());
       junit.add(new Case(name, outcome, result.reason(), lines(result, folder), result.time()));
     }
-    for (int i = 0; i < result.findings().size() && !result.findings().get(i).isNote(); i++) {
+    for (int i = 0; i < result.findings().size(); i++) {
       Found found = result.findings().get(i);
+      if (!found.isViolation() && found.acceptedBecause().isEmpty()) {
+        continue;
+      }
       junit.add(
           new Case(
               name + " [finding " + (i + 1) + "]",
-              Outcome.VIOLATION,
-              found.title(),
+              found.isViolation() ? Outcome.VIOLATION : Outcome.ACCEPTED,
+              found.isViolation() ? found.title() : found.headline(),
               details(found, i + 1, folder),
-              i == 0 ? result.time() : Duration.ZERO));
+              i == 0 && found.isViolation() ? result.time() : Duration.ZERO));
     }
   }
 }

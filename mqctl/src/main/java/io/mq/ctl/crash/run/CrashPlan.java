@@ -1,6 +1,7 @@
 package io.mq.ctl.crash.run;
 
 import io.mq.ctl.os.disk.FileSystemKind;
+import io.mq.ctl.support.AcceptedFindings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,6 +26,7 @@ public record CrashPlan(
     List<String> command,
     CommandInput input,
     Ignored ignored,
+    AcceptedFindings accepted,
     Criterion criterion,
     Optional<Duration> checkTimeout,
     Events events,

@@ -4,6 +4,8 @@ import io.mq.ctl.crash.model.CallLog;
 import io.mq.ctl.crash.model.CrashState;
 import io.mq.ctl.crash.model.Finding;
 import io.mq.ctl.crash.model.Trees;
+import io.mq.ctl.support.AcceptReview;
+import io.mq.ctl.support.FindingKey;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -22,7 +24,7 @@ import java.util.function.Predicate;
  *
  * @param log the run in which nothing failed
  * @param exitCode of that run
- * @param findings the violations, the worst first, and then the notes
+ * @param findings the violations, the worst first, and then the others
  * @param doubts what keeps the verdict from being OK
  * @param untested what the command changed outside the tested folders
  * @param checkpoint empty if no state was checked
@@ -37,6 +39,7 @@ public record CrashResult(
     List<String> warnings,
     Untested untested,
     Buffering buffering,
+    AcceptReview review,
     Optional<Checkpoint> checkpoint,
     boolean wasInterrupted,
     Duration time) {
@@ -169,8 +172,9 @@ public record CrashResult(
    * @param calls how many calls it had made
    * @param after the last of them
    * @param reason empty if the check passed what it left
+   * @param isSameState whether it left the state of the finding
    */
-  public record RealKill(int calls, String after, Optional<String> reason) {}
+  public record RealKill(int calls, String after, Optional<String> reason, boolean isSameState) {}
 
   /** One kind of damage to one file, or to several with one cause. */
   public static final class Found {
@@ -188,6 +192,7 @@ public record CrashResult(
     private final Map<Event, Set<Object>> evidence = new EnumMap<>(Event.class);
 
     private Optional<RealKill> realKill = Optional.empty();
+    private Optional<String> acceptedBecause = Optional.empty();
 
     Found(Finding finding, Recorded run, String file, Harm harm, boolean isNote) {
       this.finding = finding;
@@ -239,7 +244,26 @@ public record CrashResult(
     }
 
     boolean isDoubt() {
-      return harm.isDoubt() && !isNote;
+      return harm.isDoubt() && !isNote && acceptedBecause.isEmpty();
+    }
+
+    public boolean isViolation() {
+      return !isNote() && acceptedBecause.isEmpty();
+    }
+
+    /** Returns the team's reason for accepting it. */
+    public Optional<String> acceptedBecause() {
+      return acceptedBecause;
+    }
+
+    void accept(String reason) {
+      acceptedBecause = Optional.of(reason);
+    }
+
+    /** Returns the title behind a word such as "VIOLATION". */
+    public String headline() {
+      return (isViolation() ? "VIOLATION " : acceptedBecause.isPresent() ? "Accepted: " : "Note: ")
+          + title();
     }
 
     boolean needsSpaceBack() {
@@ -310,7 +334,7 @@ public record CrashResult(
 
   /** OK needs one state of each shape. What is left beyond that is part of its reason. */
   public Verdict verdict() {
-    if (findings.stream().anyMatch(found -> !found.isNote())) {
+    if (findings.stream().anyMatch(Found::isViolation)) {
       return Verdict.VIOLATION;
     }
     Tally all = coverage.all();
@@ -321,7 +345,7 @@ public record CrashResult(
 
   /** Returns the verdict for one of the chosen events. */
   Verdict verdict(Event event) {
-    if (findings.stream().anyMatch(found -> !found.isNote() && found.follows(event))) {
+    if (findings.stream().anyMatch(found -> found.isViolation() && found.follows(event))) {
       return Verdict.VIOLATION;
     }
     Tally tally = coverage.of(event::includes);
@@ -333,6 +357,7 @@ public record CrashResult(
   /** Returns the words that follow the verdict. */
   public String reason() {
     Count shapes = coverage.all().shapes();
+    List<String> accepted = review.accepted().stream().map(FindingKey::place).toList();
     return switch (verdict()) {
       case VIOLATION -> findings.getFirst().title();
       case OK ->
@@ -340,9 +365,10 @@ public record CrashResult(
               + (coverage.isComplete()
                   ? ""
                   : ", with at least one of each of their " + shapes.of("kind"))
-              + (plan.criterion().kind() == CrashPlan.Kind.OLD_OR_NEW
+              + (plan.criterion().kind() == CrashPlan.Kind.OLD_OR_NEW && accepted.isEmpty()
                   ? "; each file is old or new"
                   : "")
+              + (accepted.isEmpty() ? "" : "; accepted: " + CrashText.some(accepted, 3))
               + (exitCode == 0 ? "" : "; the command exits with " + exitCode)
               + (buffering == Buffering.LIKELY ? "; the output may have been buffered" : "")
               + (untested.isEmpty() ? "" : "; not tested: " + untested.text(1));

@@ -2,7 +2,9 @@ package io.mq.ctl.crash.run;
 
 import io.mq.ctl.crash.model.Bytes;
 import io.mq.ctl.crash.model.Finding;
+import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.model.Inode;
+import io.mq.ctl.crash.model.Trees;
 import io.mq.ctl.crash.run.CrashResult.Count;
 import io.mq.ctl.crash.run.CrashResult.Coverage;
 import io.mq.ctl.crash.run.CrashResult.Found;
@@ -87,6 +89,7 @@ public final class CrashText {
     if (found.isNote() && !found.harm().isDoubt() && !found.finding().state().isOnlyPosix()) {
       lines.add("If a command that has succeeded must never be undone, add --durable.");
     }
+    found.acceptedBecause().ifPresent(reason -> lines.add("Accepted because: " + reason));
     return lines;
   }
 
@@ -128,7 +131,7 @@ public final class CrashText {
     String where = "after call %d (%s)".formatted(kill.calls(), kill.after());
     return kill.reason()
         .map(reason -> "Confirmed with a real kill " + where + ": " + reason)
-        .orElse("Not confirmed: in another run, a real kill " + where + " did no harm.");
+        .orElse("In another run, a real kill " + where + " left another state, which passed.");
   }
 
   /** Returns the verdict of each event in rows of cells, below a row of headings. */
@@ -138,15 +141,18 @@ public final class CrashText {
     for (Event event : Event.values()) {
       Tally tally = result.coverage().of(event::includes);
       rows.add(
-          result.plan().events().isChosen(event)
-              ? List.of(
-                  event.toString(),
-                  result.verdict(event).name(),
-                  tally.work().of(event.failsCalls() ? "failed call" : "state"),
-                  tally.shapes().done() + " of " + tally.shapes().total(),
-                  some(
-                      numbers(result, event).stream().map(Object::toString).toList(), MAX_UNTESTED))
-              : List.of(event.toString(), "skipped", "", "", ""));
+          !result.plan().events().isChosen(event)
+              ? List.of(event.toString(), "skipped", "", "", "")
+              : tally.work().total() == 0
+                  ? List.of(event.toString(), "-", "no such call", "", "")
+                  : List.of(
+                      event.toString(),
+                      result.verdict(event).name(),
+                      tally.work().of(event.failsCalls() ? "failed call" : "state"),
+                      tally.shapes().done() + " of " + tally.shapes().total(),
+                      some(
+                          numbers(result, event).stream().map(Object::toString).toList(),
+                          MAX_UNTESTED)));
     }
     return rows;
   }
@@ -155,7 +161,7 @@ public final class CrashText {
   private static List<Integer> numbers(CrashResult result, Event event) {
     List<Found> all = result.findings();
     return IntStream.rangeClosed(1, all.size())
-        .filter(number -> !all.get(number - 1).isNote() && all.get(number - 1).follows(event))
+        .filter(number -> all.get(number - 1).isViolation() && all.get(number - 1).follows(event))
         .boxed()
         .toList();
   }
@@ -188,6 +194,7 @@ public final class CrashText {
               + " If the command buffers it, the check missed earlier promises; flush each line.");
     }
     untested(result).ifPresent(lines::add);
+    lines.addAll(result.review().staleNotes());
     return lines;
   }
 
@@ -197,16 +204,24 @@ public final class CrashText {
     return switch (criterion.kind()) {
       case CHECK, STAYING_CHECK -> List.of();
       case READ -> List.of("Rule: the output of --read must be old or new" + end);
-      case OLD_OR_NEW ->
-          List.of(
-              "Rule: each file must be old or new, or whole in what replaces it" + end,
-              result.verdict() != Verdict.OK
-                  ? "Next: if the program recovers by itself, as from a backup or a journal, add"
-                      + " --read CMD with a command that prints its data. --ignore GLOB leaves"
-                      + " out a file that does not matter."
-                  : "Next: to test that the files also fit each other, add --read CMD with a"
-                      + " command that prints the program's data.");
+      case OLD_OR_NEW -> {
+        String rule = "Rule: each file must be old or new, or whole in what replaces it" + end;
+        yield result.verdict() == Verdict.OK && changesSeveralFiles(result)
+            ? List.of(
+                rule,
+                "Next: to test that the files also fit each other, add --read CMD with a command"
+                    + " that prints the program's data.")
+            : List.of(rule);
+      }
     };
+  }
+
+  private static boolean changesSeveralFiles(CrashResult result) {
+    Folder last = result.log().last();
+    return Trees.differingPaths(result.log().initial(), last).stream()
+            .filter(path -> Contents.hasData(last, path))
+            .count()
+        > 1;
   }
 
   /** Returns what was covered beyond {@link Coverage#text}. */
@@ -281,6 +296,7 @@ public final class CrashText {
             "millis",
             result.time().toMillis());
     fields.putAll(fieldsOfScope(result));
+    fields.putAll(result.review().asMap());
     return fields;
   }
 
@@ -329,7 +345,7 @@ public final class CrashText {
         label(result.buffering()));
   }
 
-  private static String label(Enum<?> value) {
+  static String label(Enum<?> value) {
     return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
@@ -343,7 +359,11 @@ public final class CrashText {
         "number",
         number,
         "kind",
-        found.isNote() ? "note" : "violation",
+        found.isViolation()
+            ? "violation"
+            : found.acceptedBecause().isPresent() ? "accepted" : "note",
+        "accepted_because",
+        found.acceptedBecause().orElse(""),
         "event",
         finding.event(),
         "loss",

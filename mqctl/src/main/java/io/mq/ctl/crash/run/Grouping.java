@@ -32,8 +32,10 @@ final class Grouping {
   /** Beyond so many changed files, those that get the same calls are explained together. */
   private static final int FEW_FILES = 40;
 
-  /** What is explained apart: a harm, and a file or what is done to many. */
-  private record Subject(Harm harm, Object file) {}
+  /**
+   * What is explained apart: a harm, a file or what is done to many, and whether it is accepted.
+   */
+  private record Subject(Harm harm, Object file, boolean isAccepted) {}
 
   /** A finding with what tells whether another has its cause, and how bad it is. */
   private record Candidate(Found found, String cause, String pattern, String kind, int loss) {}
@@ -43,15 +45,23 @@ final class Grouping {
   private final OldOrNew files;
   private final Recorded clean;
   private final Diagnosis diagnosis;
+  private final Acceptance acceptance;
   private final long end;
   private final Map<String, Object> treatments = new HashMap<>();
 
   Grouping(
-      CrashPlan plan, Worker worker, Answers answers, OldOrNew files, Recorded clean, long end) {
+      CrashPlan plan,
+      Worker worker,
+      Answers answers,
+      OldOrNew files,
+      Recorded clean,
+      Acceptance acceptance,
+      long end) {
     this.plan = plan;
     this.answers = answers;
     this.files = files;
     this.clean = clean;
+    this.acceptance = acceptance;
     this.end = end;
     diagnosis = new Diagnosis(worker, answers, files, clean);
   }
@@ -92,7 +102,7 @@ final class Grouping {
       Answer answer = diagnosis.ask(answers, run, run.at(state));
       answer.reason().stream()
           .flatMap(reason -> diagnosis.of(run, state, reason).stream())
-          .filter(it -> subjectOf(it).equals(subject))
+          .filter(it -> subjectOf(run, state, it).equals(subject))
           .findFirst()
           .ifPresent(it -> damages.putIfAbsent(state.key(), it));
       return damage(state) != null
@@ -110,17 +120,26 @@ final class Grouping {
     }
   }
 
-  private Subject subjectOf(Damage damage) {
+  private Subject subjectOf(Recorded run, CrashState state, Damage damage) {
     FileHistory history = files.history();
     return new Subject(
         damage.harm(),
         history.paths().size() <= FEW_FILES
             ? damage.file()
-            : treatments.computeIfAbsent(damage.file(), history::treatmentOf));
+            : treatments.computeIfAbsent(damage.file(), history::treatmentOf),
+        reasonToAccept(run, state, damage).isPresent());
+  }
+
+  private Optional<String> reasonToAccept(Recorded run, CrashState state, Damage damage) {
+    return acceptance.reason(Event.of(state, run.failure()), damage).filter(_ -> !isNote(state));
+  }
+
+  private boolean isNote(CrashState state) {
+    return state.isOnlyPosix() && !plan.isPosixBinding();
   }
 
   /**
-   * Returns the violations, and then the notes.
+   * Returns the violations, the doubts, what is accepted, and then the notes.
    *
    * @param runs that without a failed call first
    * @param atEnd the states that a crash can leave once the command has ended
@@ -143,7 +162,7 @@ final class Grouping {
     List<Found> all = joined(candidates);
     if (!plan.criterion().isCheck()
         && !plan.criterion().isDurable()
-        && all.stream().allMatch(it -> it.isNote() && !it.isDoubt())) {
+        && all.stream().noneMatch(it -> it.isViolation() || it.isDoubt())) {
       undone(atEnd).ifPresent(all::addFirst);
     }
     return all;
@@ -156,7 +175,12 @@ final class Grouping {
         .forEach(
             (state, reason) -> {
               for (Damage damage : diagnosis.of(rejected.run(), state, reason)) {
-                all.computeIfAbsent(subjectOf(damage), it -> new Inquiry(rejected.run(), it))
+                if (!isNote(state)) {
+                  acceptance.note(Event.of(state, rejected.run().failure()), damage);
+                }
+                all.computeIfAbsent(
+                        subjectOf(rejected.run(), state, damage),
+                        it -> new Inquiry(rejected.run(), it))
                     .add(state, damage);
               }
             });
@@ -201,7 +225,7 @@ final class Grouping {
     Damage damage = inquiry.damage(state);
     Optional<String> wiped = files.wipedFile(run, state.folder());
     String file = damage.file().isEmpty() ? wiped.orElse(state.file()) : damage.file();
-    boolean isNote = state.isOnlyPosix() && !plan.isPosixBinding();
+    boolean isNote = isNote(state);
     Harm harm =
         damage.harm() == Harm.DAMAGE && diagnosis.passesWithoutPromise(run, state)
             ? Harm.BROKEN_PROMISE
@@ -212,11 +236,18 @@ final class Grouping {
                 .filter(it -> isNote || plan.isPosixBinding() || !it.isOnlyPosix())
                 .toList());
     Found found = new Found(reworded(run, counted, file), run, file, harm, isNote);
+    if (inquiry.subject.isAccepted()) {
+      // A smaller state may stand for the same folder, but belong to another event.
+      CrashState listed = inquiry.states.keySet().iterator().next();
+      reasonToAccept(run, state, damage)
+          .or(() -> reasonToAccept(run, listed, inquiry.damage(listed)))
+          .ifPresent(found::accept);
+    }
     found
         .otherFiles()
         .addAll(inquiry.hit.getOrDefault(List.of(found.event(), damage.kind()), Set.of()));
     found.otherFiles().removeAll(List.of("", file));
-    String scope = isNote + " " + damage.harm();
+    String scope = isNote + " " + inquiry.subject.isAccepted() + " " + damage.harm();
     String cause =
         isMild(harm)
             ? ""
@@ -241,8 +272,9 @@ final class Grouping {
 
   private List<Found> joined(List<Candidate> candidates) {
     candidates.sort(
-        Comparator.comparing((Candidate it) -> it.found().isNote())
-            .thenComparing(it -> it.found().isNote() && !it.found().isDoubt())
+        Comparator.comparing((Candidate it) -> !it.found().isViolation())
+            .thenComparing(it -> !it.found().isDoubt())
+            .thenComparing(it -> it.found().acceptedBecause().isEmpty())
             .thenComparing(it -> isMild(it.found().harm()))
             .thenComparing(it -> it.found().finding().isBeforeOutput())
             .thenComparing(it -> it.found().harm())
@@ -254,7 +286,14 @@ final class Grouping {
     Map<Found, Set<String>> kinds = new HashMap<>();
     for (Candidate each : candidates) {
       Found found = each.found();
-      String ofFile = found.isNote() + " " + found.harm() + " " + found.file();
+      String ofFile =
+          found.isNote()
+              + " "
+              + found.acceptedBecause().isPresent()
+              + " "
+              + found.harm()
+              + " "
+              + found.file();
       List<String> keys = new ArrayList<>(List.of(each.cause(), each.pattern()));
       if (found.event() == Event.KILL) {
         // Kills in one row of calls leave a file first empty and then short, and have one cure.

@@ -52,6 +52,7 @@ final class Judge {
   private final long deadline;
   private final List<String> doubts = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
+  private final Acceptance acceptance;
   private Answers answers;
   private Coverage coverage;
   private List<Found> findings = List.of();
@@ -77,6 +78,7 @@ final class Judge {
             recording.reads(),
             plan.ignored(),
             new Links(plan.places().roots().base().toString()));
+    acceptance = new Acceptance(plan);
     coverage = Coverage.none(clean.log());
   }
 
@@ -127,7 +129,8 @@ final class Judge {
       workers.forEach(Worker::close);
       findings = explain(search);
     }
-    coverage = isInDoubt ? search.coverage().inDoubt() : search.coverage();
+    coverage = search.coverage(acceptance::excuses);
+    coverage = isInDoubt ? coverage.inDoubt() : coverage;
     note(search.doubts(), search.warnings());
     if (coverage.all().work().total() == 0) {
       doubts.add("the command makes no call that can meet the chosen events; choose others");
@@ -136,7 +139,7 @@ final class Judge {
   }
 
   private void search(Search search) throws IOException, InterruptedException {
-    Coverage all = search.coverage();
+    Coverage all = search.coverage(_ -> false);
     progress.note(
         "Recorded %d calls; checking %d states and %d failed calls of %d kinds%s."
             .formatted(
@@ -187,11 +190,14 @@ final class Judge {
             return;
           }
           // A third of the time is kept for verifying, which matters more than a tried fix.
-          Grouping grouping = new Grouping(plan, worker, answers, files, clean, until - nanos / 3);
+          Grouping grouping =
+              new Grouping(plan, worker, answers, files, clean, acceptance, until - nanos / 3);
           Verifier verifier = new Verifier(worker, answers, needsOutside, until, grace);
           all.addAll(verifier.verified(grouping.of(rejected, search.statesAtEnd())));
           doubts.addAll(0, verifier.doubts());
+          // Beside a violation, which comes first, a doubt is only a note.
           all.stream()
+              .limit(1)
               .filter(Found::isDoubt)
               .findFirst()
               .ifPresent(it -> doubts.addFirst(CrashText.doubt(it, plan)));
@@ -228,7 +234,14 @@ final class Judge {
       if (command.hasDoneItsWork(first.endedAt())) {
         warnings.add("without any crash, the command " + first.ending());
       } else {
-        doubts.addFirst(FailedCommand.doubt(first.ending()));
+        acceptance
+            .noteExit(first.ending())
+            .ifPresentOrElse(
+                reason ->
+                    warnings.add(
+                        "the command %s, which is accepted: %s"
+                            .formatted(first.ending(), reason.replaceFirst("[.]$", ""))),
+                () -> doubts.addFirst(FailedCommand.doubt(first.ending())));
       }
     }
   }
@@ -347,6 +360,7 @@ final class Judge {
         List.copyOf(warnings),
         first.ofCommand(),
         buffering,
+        acceptance.review(clean, coverage.isComplete()),
         checkpoint,
         wasInterrupted,
         Duration.ofNanos(System.nanoTime() - began));

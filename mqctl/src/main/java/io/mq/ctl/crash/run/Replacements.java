@@ -59,13 +59,6 @@ final class Replacements {
     List<String> sources = given.stream().filter(this::isVacated).toList();
     sources.forEach(it -> history.readOf(it).ifPresent(sourceReads::add));
     sources.forEach(it -> bySource.put(it, hasData(first, it) ? find(it) : Replacement.NONE));
-    // A rotation moves the last archive aside, and packs the log under its name.
-    bySource.values().stream()
-        .flatMap(it -> it.targets().stream())
-        .map(Target::path)
-        .distinct()
-        .toList()
-        .forEach(path -> moved(path).ifPresent(to -> bySource.putIfAbsent(path, only(to))));
   }
 
   /** Returns what replaces a source; empty for other files. */
@@ -100,6 +93,19 @@ final class Replacements {
     for (String source : open) {
       bySource.put(source, bySource.get(source).narrowed(source, clean, experiments));
     }
+    // A rotation moves the last archive aside, and packs the log under its name.
+    bySource.values().stream()
+        .flatMap(it -> it.targets().stream())
+        .filter(it -> it.tie() != Tie.LATER)
+        .map(Target::path)
+        .distinct()
+        .filter(
+            it ->
+                history.changesOf(it).stream()
+                    .limit(1)
+                    .anyMatch(i -> file(history.at(i + 1), it).isEmpty()))
+        .toList()
+        .forEach(path -> moved(path).ifPresent(to -> bySource.putIfAbsent(path, only(to))));
     Set<String> givenUp = new HashSet<>(given.stream().filter(this::isGivenUp).toList());
     for (String path : givenUp.isEmpty() ? List.<String>of() : given) {
       for (String copy : copiesOf(path, givenUp, clean, experiments)) {

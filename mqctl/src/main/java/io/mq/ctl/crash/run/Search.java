@@ -11,6 +11,7 @@ import io.mq.ctl.crash.record.Intervention;
 import io.mq.ctl.crash.record.Recording;
 import io.mq.ctl.crash.run.CrashResult.Coverage;
 import io.mq.ctl.crash.run.CrashResult.Tally;
+import io.mq.ctl.os.point.StableText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -58,6 +60,7 @@ final class Search {
   private final Set<Long> passed;
   private final List<Rejected> rejected = new ArrayList<>();
   private final Set<Event> failing = EnumSet.noneOf(Event.class);
+  private final Set<Event> unexplained = EnumSet.noneOf(Event.class);
   private final Set<String> doubts = new LinkedHashSet<>();
   private final Set<String> warnings = new LinkedHashSet<>();
   private final List<Item<Failure>> missed = new ArrayList<>();
@@ -294,14 +297,13 @@ final class Search {
           state.isAfterPowerLoss()
               ? !plan.events().losesPowerAfter(event)
               : !state.isAtEnd() && plan.events().skip().contains(Event.KILL);
-      // A mild damage must not hide a worse one, which would still be there at the end.
-      if (isSkipped || !isKnown || (!bad.isEmpty() && !state.isAtEnd())) {
+      if (isSkipped || !isKnown) {
         continue;
       }
       Answer answer = answers.of(worker, run, run.at(state), deadline);
       if (answer.reason().isPresent()
           && !state.isAtEnd()
-          && isKillAloneHarmful(worker, run, state)) {
+          && isKillAloneHarmful(worker, run, state, answer.reason().get())) {
         continue;
       } else if (answer.reason().isPresent() && !plan.criterion().isCheck() && bad.isEmpty()) {
         if (!compareRuns(worker)) {
@@ -326,7 +328,7 @@ final class Search {
    * After a failed call, the command is also stopped where it prints. If that does harm without the
    * failure too, as by a stale lock, the failure is not to blame.
    */
-  private boolean isKillAloneHarmful(Worker worker, Recorded run, CrashState state)
+  private boolean isKillAloneHarmful(Worker worker, Recorded run, CrashState state, String harm)
       throws IOException, InterruptedException {
     int prints = prints(run).indexOf(state.point() - 1);
     List<Integer> ofClean = prints(clean);
@@ -340,7 +342,13 @@ final class Search {
         rejected.getFirst().states().put(kill, reason.get());
       }
     }
-    return reason.isPresent();
+    // The harm of the kill may be accepted, and must then not stand for another.
+    return reason
+        .filter(
+            it ->
+                plan.accepted().entries().isEmpty()
+                    || StableText.of(it).equals(StableText.of(harm)))
+        .isPresent();
   }
 
   private static List<Integer> prints(Recorded run) {
@@ -371,16 +379,22 @@ final class Search {
       for (Call call : run.run().log().calls()) {
         keptBytes += BYTES_OF_CALL + (call instanceof Call.Write write ? write.bytes().length : 0);
       }
+    } else {
+      unexplained.add(event);
     }
   }
 
-  synchronized Coverage coverage() {
+  /** Takes the events whose rejected states are all accepted. */
+  synchronized Coverage coverage(Predicate<Event> isExcused) {
     boolean hasDoubts = !doubts.isEmpty() || answers.rule().doubt().isPresent();
     Map<Event, Tally> events = new EnumMap<>(Event.class);
     for (Event event : Event.values()) {
       Backlog<?> work = backlog(event);
       if (work != null) {
-        boolean isInDoubt = failing.contains(event) || (event.failsCalls() && hasDoubts);
+        boolean isInDoubt =
+            (failing.contains(event) && !isExcused.test(event))
+                || unexplained.contains(event)
+                || (event.failsCalls() && hasDoubts);
         events.put(event, new Tally(work.shapes(), work.items(), work.earlier(), isInDoubt));
       }
     }
@@ -405,6 +419,9 @@ final class Search {
   synchronized List<String> doubts() {
     List<String> all = new ArrayList<>(doubts);
     answers.rule().doubt().ifPresent(all::add);
+    if (!unexplained.isEmpty() && !plan.accepted().entries().isEmpty()) {
+      all.add("too many runs did harm to compare them all with the accepted findings; fix some");
+    }
     missed.stream()
         .filter(item -> !failures.get(Event.of(item.work())).covers(item))
         .mapToInt(item -> item.work().call())

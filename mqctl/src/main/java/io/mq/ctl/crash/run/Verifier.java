@@ -10,6 +10,7 @@ import io.mq.ctl.os.disk.Loss;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -53,7 +54,7 @@ final class Verifier {
   List<Found> verified(List<Found> all) throws IOException, InterruptedException {
     List<Found> kept = new ArrayList<>();
     for (Found found : all) {
-      if (found.isNote()) {
+      if (!found.isViolation()) {
         kept.add(found);
         continue;
       }
@@ -73,7 +74,13 @@ final class Verifier {
       } else if ((again.isKnown() || doubts.isEmpty())
           && failsWithFilesOutside(found, kept.isEmpty())) {
         found.confirm(isOfPlainKill(found) ? kill(found) : Optional.empty());
-        kept.add(found);
+        if (found.realKill().filter(it -> it.isSameState() && it.reason().isEmpty()).isEmpty()) {
+          kept.add(found);
+        } else {
+          doubts.add(
+              "the check rejected a state (%s), but passed it after a real kill; let it depend only on the files and the output"
+                  .formatted(found.finding().reason()));
+        }
       }
     }
     return kept;
@@ -136,7 +143,12 @@ final class Verifier {
     Answer answer = answers.ask(worker.checker(), killed, killed.atEnd(), afterGrace());
     List<Call> calls = run.log().calls();
     String after = calls.isEmpty() ? "the start" : calls.getLast().text();
-    return Optional.of(new RealKill(calls.size(), after, answer.reason()))
+    Question asked = found.question();
+    boolean isSameState =
+        killed.last().identity() == asked.folder().identity()
+            && Arrays.equals(killed.atEnd().said(), asked.said())
+            && asked.exit().isEmpty();
+    return Optional.of(new RealKill(calls.size(), after, answer.reason(), isSameState))
         .filter(_ -> answer.isKnown());
   }
 }

@@ -9,8 +9,8 @@
  * there is nothing to restore, however mqctl ends.
  *
  * <p>Import rule: the JDK, {@code shared}, the rest of {@code ctl.crash}, the list of losses in
- * {@code ctl.os.disk}, and what starts and ends processes in {@code ctl.cluster.host}, {@code
- * ctl.os.sandbox} and its views, {@code ctl.os.trace}, {@code ctl.os.linux} and {@code
- * ctl.support}.
+ * {@code ctl.os.disk}, the stable texts of {@code ctl.os.point}, and what starts and ends processes
+ * in {@code ctl.cluster.host}, {@code ctl.os.sandbox} and its views, {@code ctl.os.trace}, {@code
+ * ctl.os.linux} and {@code ctl.support}.
  */
 package io.mq.ctl.crash.run;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.crash.model.Call;
 import io.mq.ctl.crash.run.Habits.Drawn;
+import io.mq.ctl.support.AcceptedFindings;
 import io.mq.ctl.support.Progress;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,7 +39,9 @@ class GeneratedProgramsIT {
         List<String> command = new ArrayList<>(List.of(python(), "-IS", interpreter.toString()));
         command.addAll(drawn.script().lines());
         Path data = folderOf(drawn.script(), home.toRealPath().resolve("data" + seed));
-        CrashPlan plan = SimulatedWorker.plan(drawn.script(), data, command, drawn.jobs());
+        CrashPlan plan =
+            SimulatedWorker.plan(
+                drawn.script(), data, command, drawn.jobs(), AcceptedFindings.none("crash"));
 
         assertEquals(
             facts(SimulatedWorker.test(drawn.script(), drawn.jobs())),

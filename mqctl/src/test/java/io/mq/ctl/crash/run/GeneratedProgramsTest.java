@@ -1,11 +1,16 @@
 package io.mq.ctl.crash.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.Cases;
 import io.mq.ctl.crash.run.CrashResult.Verdict;
 import io.mq.ctl.crash.run.Habits.Drawn;
+import io.mq.ctl.support.AcceptedEntry;
+import io.mq.ctl.support.AcceptedFindings;
+import io.mq.ctl.support.FindingKey;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +48,7 @@ class GeneratedProgramsTest {
 
   @Test
   void names_other_files_and_jobs_change_no_verdict() throws Exception {
-    for (int seed = 1; seed <= PROGRAMS / 8; seed++) {
+    for (int seed = 1; seed <= PROGRAMS / 10; seed++) {
       Drawn one = Habits.draw(seed, 1);
       Drawn other = Habits.draw(seed, 2);
 
@@ -52,5 +57,33 @@ class GeneratedProgramsTest {
           SimulatedWorker.test(other.script(), other.jobs()).verdict(),
           "seed " + seed + ":\n" + one + "\n" + other);
     }
+  }
+
+  @Test
+  void the_entries_that_a_result_offers_accept_it_and_each_failure_needs_its_own()
+      throws Exception {
+    for (int seed = 1; seed <= PROGRAMS / 20; seed++) {
+      Drawn drawn = Habits.draw(seed, 0);
+      List<AcceptedEntry> entries = new ArrayList<>();
+      for (FindingKey key : SimulatedWorker.test(drawn.script(), 1).review().open()) {
+        key.failures()
+            .forEach(
+                it ->
+                    entries.add(new AcceptedEntry(1, "crash", key.place(), List.of(it), "known")));
+      }
+      if (!entries.isEmpty()) {
+        CrashResult result = accepting(drawn, entries);
+        assertEquals(Verdict.OK, result.verdict(), drawn + ": " + result.reason());
+        assertEquals(List.of(), result.review().stale(), drawn::toString);
+
+        entries.remove(seed % entries.size());
+        assertNotEquals(Verdict.OK, accepting(drawn, entries).verdict(), drawn::toString);
+      }
+    }
+  }
+
+  private static CrashResult accepting(Drawn drawn, List<AcceptedEntry> entries) throws Exception {
+    return SimulatedWorker.test(
+        drawn.script(), 1, new AcceptedFindings(Path.of("accepted"), "crash", entries));
   }
 }

@@ -6,6 +6,7 @@ import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.record.Intervention;
 import io.mq.ctl.crash.record.Recording;
 import io.mq.ctl.os.disk.FileSystemKind;
+import io.mq.ctl.support.AcceptedFindings;
 import io.mq.ctl.support.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,7 +36,8 @@ final class SimulatedWorker implements Worker, Checker {
   }
 
   /** Returns the plan that a user would give for a script in a folder. */
-  static CrashPlan plan(Script script, Path data, List<String> command, int jobs) {
+  static CrashPlan plan(
+      Script script, Path data, List<String> command, int jobs, AcceptedFindings accepted) {
     Places places = new Places(List.of(data), List.of());
     String read =
         """
@@ -49,6 +51,7 @@ final class SimulatedWorker implements Worker, Checker {
         command,
         new CommandInput(OptionalInt.empty(), TIME, _ -> {}),
         new Ignored(List.of(), places),
+        accepted,
         new CrashPlan.Criterion(
             script.reader.isPresent() ? CrashPlan.Kind.READ : CrashPlan.Kind.OLD_OR_NEW,
             script.reader.map(it -> read.formatted(it.journal(), it.file())).orElse(""),
@@ -64,10 +67,12 @@ final class SimulatedWorker implements Worker, Checker {
   }
 
   static CrashResult test(Script script, int jobs) throws IOException, InterruptedException {
-    return test(script, plan(script, SimulatedKernel.BASE, List.of("script"), jobs));
+    return test(script, jobs, AcceptedFindings.none("crash"));
   }
 
-  static CrashResult test(Script script, CrashPlan plan) throws IOException, InterruptedException {
+  static CrashResult test(Script script, int jobs, AcceptedFindings accepted)
+      throws IOException, InterruptedException {
+    CrashPlan plan = plan(script, SimulatedKernel.BASE, List.of("script"), jobs, accepted);
     Semaphore port = new Semaphore(1);
     List<SimulatedWorker> workers =
         Stream.generate(() -> new SimulatedWorker(script, port)).limit(plan.jobs()).toList();
