@@ -105,7 +105,7 @@ class CrashIT {
   void a_rename_needs_a_sync_before_it_and_a_promise_needs_one_after_it() {
     assertSays(
         4, "^VIOLATION after a power loss.*Fix: sync", crash("echo new > t && mv t f", AS_SAID));
-    assertSays(0, "^OK checked \\d+ states of 4 calls, and 2 failed", crash(SAFE_SAVE, AS_SAID));
+    assertSays(0, "^OK checked \\d+ states of 4 calls, and 4 failed", crash(SAFE_SAVE, AS_SAID));
     assertSays(4, "Fix: sync the directory", crash(SAFE_SAVE + " && echo saved", AS_SAID));
     assertSays(0, "^OK", crash(SAFE_SAVE + " && sync . && echo saved", AS_SAID));
   }

@@ -126,8 +126,8 @@ class CrashRulesIT {
   void the_check_sees_whether_and_how_the_command_ended() {
     String check =
         inData(
-            "case $MQ_EXIT:$(cat f) in :* | 0:new | 1:old) ;; *) echo \"exit $MQ_EXIT\"; exit 1 ;;"
-                + " esac");
+            "case $MQ_EXIT:$(cat f) in :* | 0:new | [12]:old) ;; *) echo \"exit $MQ_EXIT\"; exit 1"
+                + " ;; esac");
     String stays =
         "while read -r d s; do [ \"$(cat $s.exit):$(cat $d/f)\" = 0:old ] && echo = undone || echo"
             + " = ok; done";

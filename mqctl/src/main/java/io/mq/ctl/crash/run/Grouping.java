@@ -162,7 +162,8 @@ final class Grouping {
     List<Found> all = joined(candidates);
     if (!plan.criterion().isCheck()
         && !plan.criterion().isDurable()
-        && all.stream().noneMatch(it -> it.isViolation() || it.isDoubt())) {
+        && all.stream()
+            .allMatch(it -> it.isNote() && !it.isDoubt() && it.acceptedBecause().isEmpty())) {
       undone(atEnd).ifPresent(all::addFirst);
     }
     return all;

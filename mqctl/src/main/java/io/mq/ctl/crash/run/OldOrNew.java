@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -48,6 +49,9 @@ final class OldOrNew implements Rule {
   /** The paths that lead through a link which the command changes. */
   private final Set<String> linked = new TreeSet<>();
 
+  /** Those of them that are new, and ready when their link is switched, each with that link. */
+  private final Map<String, String> published = new TreeMap<>();
+
   private final Ignored ignored;
   private final Map<String, List<Inode>> versions;
 
@@ -70,14 +74,25 @@ final class OldOrNew implements Rule {
     this.links = links;
     history = new FileHistory(clean.log(), reads);
     history.paths().forEach(path -> linked.addAll(links.pathsThrough(clean.first(), path)));
-    // A folder may also give way to a link.
-    history.paths().stream()
-        .flatMap(path -> links.pathsThrough(clean.last(), path).stream())
-        .forEach(linked::add);
-    linked.removeIf(path -> !isCovered(clean, path));
+    history.paths().forEach(this::followLink);
+    linked.removeIf(path -> !isCovered(clean, path) && !published.containsKey(path));
     versions = versions(clean.log());
     replacements = new Replacements(history, ignored);
     journals = new Journals(history);
+  }
+
+  /** Notes where a link leads in the end. It may have taken the place of a folder. */
+  private void followLink(String link) {
+    Folder switched = history.at(history.changesOf(link).getLast() + 1);
+    for (String path : links.pathsThrough(clean.last(), link)) {
+      linked.add(path);
+      if (Trees.find(clean.first(), link).isPresent()
+          && file(clean.first(), path).isEmpty()
+          && isSame(file(switched, path), file(clean.last(), path))
+          && !ignored.has(path)) {
+        published.put(path, link);
+      }
+    }
   }
 
   /** Finds out where the data of the files goes that the command gives up. Not thread-safe. */
@@ -203,6 +218,14 @@ final class OldOrNew implements Rule {
         damages.add(ofFile(path, old, state, contents));
       }
     }
+    published.forEach(
+        (path, link) -> {
+          if (Contents.file(state, link).equals(Contents.file(clean.last(), link))
+              && file(state, path).filter(it -> isNew(run, path, it)).isEmpty()) {
+            String sentence = path + " is incomplete, although " + link + " already leads to it";
+            damages.add(new Damage(Harm.MAY_RECOVER, path, sentence));
+          }
+        });
     return damages;
   }
 

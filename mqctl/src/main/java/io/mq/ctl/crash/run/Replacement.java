@@ -12,6 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Where the data of one source may be once the source is gone. It survives if all targets are
@@ -73,15 +76,23 @@ record Replacement(List<Target> targets, List<Inode> drafts) {
     Bytes noise = noise(old.size());
     Optional<Recorded> run = runWith(noise, source, clean, experiments);
     if (run.isPresent()) {
-      return new Replacement(following(noise.size(), run.get(), clean, experiments), drafts);
+      return keeping(following(noise.size(), run.get(), clean, experiments), run.get(), clean);
     } else if (old.size() > MAX_DOUBLED_BYTES) {
       return this;
     }
-    return runWith(old.write(old.size(), old.toArray()), source, clean, experiments)
-        .map(doubled -> resized(doubled, clean))
-        .filter(resized -> !resized.isEmpty())
-        .map(resized -> new Replacement(resized, drafts))
-        .orElse(this);
+    run = runWith(old.write(old.size(), old.toArray()), source, clean, experiments);
+    List<Target> resized = run.map(doubled -> resized(doubled, clean)).orElse(List.of());
+    return resized.isEmpty() ? this : keeping(resized, run.orElseThrow(), clean);
+  }
+
+  /** A large file that changes is never ruled out: it may take the data into its free pages. */
+  private Replacement keeping(List<Target> shown, Recorded run, Recorded clean) {
+    Set<String> paths = shown.stream().map(Target::path).collect(Collectors.toSet());
+    Stream<Target> large =
+        targets.stream()
+            .filter(it -> !paths.contains(it.path()) && !endsAlike(it, run, clean))
+            .filter(it -> sizeOf(run.last(), it.path()) > NOISE_BYTES / 2);
+    return new Replacement(Stream.concat(shown.stream(), large).toList(), drafts);
   }
 
   /** Returns lines of random letters, which differ in length from a file. */
@@ -113,7 +124,8 @@ record Replacement(List<Target> targets, List<Inode> drafts) {
           .map(it -> isNeeded(it, resized, run.last(), noise) ? it.as(Tie.NEEDED) : it)
           .toList();
     }
-    // No file has room for the data, but one may hold what the command wanted of it, such as a sum.
+    // No file has grown with the data, but one may hold what the command wanted of it, such as a
+    // sum.
     List<Target> changed = targets.stream().filter(it -> !endsAlike(it, run, clean)).toList();
     Optional<Recorded> control =
         changed.isEmpty() ? Optional.empty() : experiments.on(clean.first());

@@ -55,6 +55,21 @@ class JudgeTest {
   }
 
   @Test
+  void so_is_a_file_that_only_the_new_release_has() throws Exception {
+    String steps =
+        "let x copy new; mkdir v2; write v2/b x; %s v2/b; sync .; symlink v2 t; rename t current";
+    Script unsynced = script(steps.formatted("read y"));
+    Script synced = script(steps.formatted("sync"));
+    for (Script script : List.of(unsynced, synced)) {
+      script.files.put("v1/a", "release 1\n");
+      script.links.put("current", "v1");
+    }
+
+    assertSays("UNDECIDED .*current/b is incomplete.*", unsynced);
+    assertSays("OK .*", synced);
+  }
+
+  @Test
   void the_user_is_asked_about_a_backup_that_is_overwritten() throws Exception {
     assertSays(
         "UNDECIDED is g only a backup\\?.*g is empty; it was to get the data of f",
