@@ -1,4 +1,7 @@
-"""Runs the steps of a generated program, one in each argument, in the folder $MQ_DATA. SimulatedRun does the same in memory."""
+"""Runs the steps of a generated program, one in each argument, in the folder $MQ_DATA.
+
+SimulatedRun does the same in memory.
+"""
 import itertools
 import os
 import sys
@@ -44,54 +47,43 @@ def write(path, flags, text):
         data = data[os.write(file, data) :]
 
 
-def run(verb, a="", b="", c=""):
-    match verb:
-        case "read":
-            values[a] = read(b)
-        case "let":
-            values[a] = FORMS[b]("".join(values.get(name, name + "\n") for name in c.split("+")))
-        case "write":
-            write(a, os.O_TRUNC, values[b])
-        case "append":
-            write(a, os.O_APPEND, values[b])
-        case "overwrite":
-            write(a, 0, values[b])
-        case "sync":
-            os.fsync(os.open(a, os.O_RDONLY))
-        case "move":
-            os.rename(a, os.path.join(b, os.path.basename(a)) if os.path.isdir(b) else b)
-        case "rename":
-            os.rename(a, b)
-        case "link":
-            os.link(a, b)
-        case "symlink":
-            os.symlink(a.replace("$", os.getcwd()), b)
-        case "unlink":
-            os.unlink(a)
-        case "mkdir":
-            os.mkdir(a, 0o755)
-        case "rmdir":
-            os.rmdir(a)
-        case "listen":
-            import socket
+def listen():
+    import socket
 
-            port = socket.socket(socket.AF_UNIX)
-            ports.append(port)
-            port.bind("\0" + os.getcwd()[-100:])
-            time.sleep(0.1)
-        case "stop-unless":
-            if b not in values[a]:
-                sys.exit(0)
-        case "print":
-            os.write(1, a.encode() + b"\n")
-        case "exit":
-            sys.exit(int(a))
+    port = socket.socket(socket.AF_UNIX)
+    ports.append(port)
+    port.bind("\0" + os.getcwd()[-100:])
+    time.sleep(0.1)
 
+
+def let(name, form, parts=""):
+    values[name] = FORMS[form]("".join(values.get(part, part + "\n") for part in parts.split("+")))
+
+
+STEPS = {
+    "read": lambda name, path: values.update({name: read(path)}),
+    "let": let,
+    "write": lambda path, name: write(path, os.O_TRUNC, values[name]),
+    "overwrite": lambda path, name: write(path, 0, values[name]),
+    "sync": lambda path: os.fsync(os.open(path, os.O_RDONLY)),
+    "move": lambda old, new: os.rename(old, os.path.join(new, os.path.basename(old)) if os.path.isdir(new) else new),
+    "rename": os.rename,
+    "link": os.link,
+    "symlink": lambda target, path: os.symlink(target.replace("$", os.getcwd()), path),
+    "unlink": os.unlink,
+    "mkdir": lambda path: os.mkdir(path, 0o755),
+    "rmdir": os.rmdir,
+    "listen": listen,
+    "stop-unless": lambda name, word: word in values[name] or sys.exit(0),
+    "print": lambda word: os.write(1, word.encode() + b"\n"),
+    "exit": lambda code: sys.exit(int(code)),
+}
 
 os.chdir(os.environ["MQ_DATA"])
 for step in sys.argv[1:]:
+    verb, *words = step.removeprefix("-").split()
     try:
-        run(*step.removeprefix("-").split())
+        STEPS[verb](*words)
     except OSError as error:
         if not step.startswith("-"):
             sys.exit(str(error))

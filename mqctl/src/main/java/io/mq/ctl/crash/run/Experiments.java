@@ -22,12 +22,13 @@ final class Experiments {
     this.plan = plan;
     this.worker = worker;
     this.deadline = deadline;
-    patience = patience(commandNanos);
+    patience = patience(plan, commandNanos);
   }
 
   /** Returns after how many nanoseconds a run counts as stuck, given how long the first took. */
-  static long patience(long commandNanos) {
-    return Math.max(TimeUnit.SECONDS.toNanos(10), 5 * commandNanos);
+  static long patience(CrashPlan plan, long commandNanos) {
+    long least = Math.min(TimeUnit.SECONDS.toNanos(10), plan.time().toNanos() / 4);
+    return Math.max(least, 5 * commandNanos);
   }
 
   /** Returns nothing if the run is incomplete. */

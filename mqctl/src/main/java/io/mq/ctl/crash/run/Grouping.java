@@ -237,7 +237,7 @@ final class Grouping {
                 .filter(it -> isNote || plan.isPosixBinding() || !it.isOnlyPosix())
                 .toList());
     Found found = new Found(reworded(run, counted, file), run, file, harm, isNote);
-    if (inquiry.subject.isAccepted()) {
+    if (inquiry.subject.isAccepted() || inquiry.states.keySet().stream().allMatch(this::isNote)) {
       // A smaller state may stand for the same folder, but belong to another event.
       CrashState listed = inquiry.states.keySet().iterator().next();
       reasonToAccept(run, state, damage)

@@ -210,7 +210,8 @@ final class Replacements {
       Inode contents = history.at(done).inode(inode);
       if (inode == old.number()) {
         continue;
-      } else if (path.isPresent() && size(last.inode(inode)) > 0) {
+      }
+      if (path.isPresent() && size(last.inode(inode)) > 0) {
         Tie tie = meanwhile.contains(inode) ? Tie.DERIVED : Tie.LATER;
         targets.add(new Target(path.get(), contents, tie));
       } else if (path.isEmpty() && meanwhile.contains(inode) && history.isRead(inode)) {

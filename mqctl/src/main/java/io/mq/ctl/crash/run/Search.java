@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -70,6 +71,12 @@ final class Search {
 
   /** The shapes of the calls that can fail in the run without a fault. */
   private final Set<String> knownCalls;
+
+  /**
+   * The calls after whose failure the command hangs, harmlessly and with no further call. A failure
+   * that lasts would be the same long run again.
+   */
+  private final Set<Integer> hangsAt = ConcurrentHashMap.newKeySet();
 
   private volatile boolean namesVary;
   private int statesAfterFailures;
@@ -180,10 +187,11 @@ final class Search {
   private Worker.Task<Worker> checkOf(Backlog<CrashState> backlog, Event event) {
     Item<CrashState> item = backlog.take();
     return worker -> {
-      turns.readLock().lockInterruptibly();
-      long began = System.nanoTime();
+      long began;
       Answer answer;
+      turns.readLock().lockInterruptibly();
       try {
+        began = System.nanoTime();
         answer = answers.of(worker, clean, clean.at(item.work()), deadline);
       } finally {
         turns.readLock().unlock();
@@ -215,7 +223,10 @@ final class Search {
   private void fail(Worker worker, Item<Failure> item) throws IOException, InterruptedException {
     Event event = Event.of(item.work());
     long began = System.nanoTime();
-    Optional<Answer> answer = attempt(worker, item.work(), plan.jobs() == 1);
+    Optional<Answer> answer =
+        item.work().lasts() && hangsAt.contains(item.work().call())
+            ? Optional.of(Answer.PASSED)
+            : attempt(worker, item.work(), plan.jobs() == 1);
     if (answer.isEmpty()) {
       answer = attempt(worker, item.work().aimedAtItsFile(clean.log()), true);
     }
@@ -240,7 +251,7 @@ final class Search {
     turn.lockInterruptibly();
     try {
       long began = System.nanoTime();
-      long patience = Experiments.patience(commandNanos);
+      long patience = Experiments.patience(plan, commandNanos);
       boolean hasTime = deadline - began > patience;
       if (began - deadline >= 0) {
         return Optional.of(Answer.UNKNOWN);
@@ -258,10 +269,19 @@ final class Search {
       if (run.gap().isPresent() || (isStuck && !hasTime)) {
         return Optional.of(Answer.UNKNOWN);
       }
-      return run.isHit()
-          ? checkAfterFailure(worker, Recorded.of(run, Optional.of(failure)))
-              .filter(it -> !it.equals(Answer.PASSED) || hasHit(failure, run, isAlone))
-          : Optional.empty();
+      if (!run.isHit()) {
+        return Optional.empty();
+      }
+      Optional<Answer> answer =
+          checkAfterFailure(worker, Recorded.of(run, Optional.of(failure)))
+              .filter(it -> !it.equals(Answer.PASSED) || hasHit(failure, run, isAlone));
+      if (isStuck
+          && answer.equals(Optional.of(Answer.PASSED))
+          && run.log().calls().stream().dropWhile(it -> !(it instanceof Call.Failed)).count()
+              == 1) {
+        hangsAt.add(failure.call());
+      }
+      return answer;
     } finally {
       turn.unlock();
     }

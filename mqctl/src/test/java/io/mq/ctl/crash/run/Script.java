@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * A small program that saves files, with the folder on which it starts. {@link SimulatedWorker}
@@ -48,7 +47,6 @@ final class Script {
 
   @Override
   public String toString() {
-    return "files %s, links %s: %s"
-        .formatted(files.keySet(), links, lines().stream().collect(Collectors.joining("; ")));
+    return "files %s, links %s: %s".formatted(files.keySet(), links, String.join("; ", lines()));
   }
 }

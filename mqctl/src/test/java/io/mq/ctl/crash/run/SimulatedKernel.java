@@ -117,7 +117,7 @@ final class SimulatedKernel {
     return inode == Folder.ROOT ? "." : now.paths(inode).getFirst();
   }
 
-  long size(int file) {
+  private long size(int file) {
     return now.bytes(file).size();
   }
 
@@ -177,13 +177,13 @@ final class SimulatedKernel {
     log(sync);
   }
 
-  void write(int file, long offset, byte[] bytes) throws IOException {
-    int room = Math.clamp(Math.ceilDiv(size(file), PAGE) * PAGE - offset, 0, bytes.length);
-    Call write = new Call.Write(file, pathOf(file), offset, bytes, room, false);
+  void write(int file, byte[] bytes) throws IOException {
+    int room = Math.clamp(Math.ceilDiv(size(file), PAGE) * PAGE, 0, bytes.length);
+    Call write = new Call.Write(file, pathOf(file), 0, bytes, room, false);
     if (fails(write)) {
-      int fitting = hasFailed ? room : Failure.shortLength(offset, bytes.length, room);
+      int fitting = hasFailed ? room : Failure.shortLength(0, bytes.length, room);
       if (fitting > 0) {
-        log(new Call.Write(file, pathOf(file), offset, Arrays.copyOf(bytes, fitting), room, false));
+        log(new Call.Write(file, pathOf(file), 0, Arrays.copyOf(bytes, fitting), room, false));
       }
       fail(write, file);
     }

@@ -65,7 +65,7 @@ final class SimulatedRun {
     switch (verb) {
       case "read" -> values.put(a, kernel.text(kernel.openForReading(b)));
       case "let" -> values.put(a, form(b, joined(words.get(2))));
-      case "write", "append", "overwrite" -> write(verb, a, values.get(b));
+      case "write", "overwrite" -> write(verb, a, values.get(b));
       case "sync" -> kernel.sync(kernel.openForReading(a));
       case "move" ->
           kernel.rename(
@@ -106,7 +106,7 @@ final class SimulatedRun {
       kernel.truncate(file);
     }
     if (!text.isEmpty()) {
-      kernel.write(file, verb.equals("append") ? kernel.size(file) : 0, text.getBytes(ISO_8859_1));
+      kernel.write(file, text.getBytes(ISO_8859_1));
     }
   }
 

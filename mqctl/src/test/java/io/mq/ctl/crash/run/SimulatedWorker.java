@@ -39,12 +39,6 @@ final class SimulatedWorker implements Worker, Checker {
   static CrashPlan plan(
       Script script, Path data, List<String> command, int jobs, AcceptedFindings accepted) {
     Places places = new Places(List.of(data), List.of());
-    String read =
-        """
-        cd "$MQ_DATA"
-        if [ -e %1$s ] && tail -c 3 %1$s | grep -qx END && tr -d '\\0' < %1$s | cmp -s - %1$s
-        then head -c -3 %1$s; else cat %2$s; fi
-        """;
     return new CrashPlan(
         places,
         Optional.empty(),
@@ -54,7 +48,7 @@ final class SimulatedWorker implements Worker, Checker {
         accepted,
         new CrashPlan.Criterion(
             script.reader.isPresent() ? CrashPlan.Kind.READ : CrashPlan.Kind.OLD_OR_NEW,
-            script.reader.map(it -> read.formatted(it.journal(), it.file())).orElse(""),
+            script.reader.map(SimulatedWorker::readCommand).orElse(""),
             false),
         Optional.empty(),
         new CrashPlan.Events(new TreeSet<>(), new TreeSet<>()),
@@ -64,6 +58,16 @@ final class SimulatedWorker implements Worker, Checker {
         jobs,
         Optional.empty(),
         Map.of("PATH", System.getenv("PATH")));
+  }
+
+  /** Does in the shell what {@link #check} does. */
+  private static String readCommand(Script.Reader reader) {
+    return """
+    cd "$MQ_DATA"
+    if [ -e %1$s ] && tail -c 3 %1$s | grep -qx END && tr -d '\\0' < %1$s | cmp -s - %1$s
+    then head -c -3 %1$s; else cat %2$s; fi
+    """
+        .formatted(reader.journal(), reader.file());
   }
 
   static CrashResult test(Script script, int jobs) throws IOException, InterruptedException {
