@@ -11,6 +11,7 @@ import io.mq.ctl.crash.record.Intervention;
 import io.mq.ctl.crash.record.Recording;
 import io.mq.ctl.crash.run.CrashResult.Coverage;
 import io.mq.ctl.crash.run.CrashResult.Tally;
+import io.mq.ctl.os.point.StableText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,7 +24,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -55,9 +61,24 @@ final class Search {
   private final Set<Long> passed;
   private final List<Rejected> rejected = new ArrayList<>();
   private final Set<Event> failing = EnumSet.noneOf(Event.class);
+  private final Set<Event> unexplained = EnumSet.noneOf(Event.class);
   private final Set<String> doubts = new LinkedHashSet<>();
   private final Set<String> warnings = new LinkedHashSet<>();
-  private int missedFailures;
+  private final List<Item<Failure>> missed = new ArrayList<>();
+
+  /** A run that is repeated takes the write lock, so that nothing else can disturb it. */
+  private final ReadWriteLock turns = new ReentrantReadWriteLock(true);
+
+  /** The shapes of the calls that can fail in the run without a fault. */
+  private final Set<String> knownCalls;
+
+  /**
+   * The calls after whose failure the command hangs, harmlessly and with no further call. A failure
+   * that lasts would be the same long run again.
+   */
+  private final Set<Integer> hangsAt = ConcurrentHashMap.newKeySet();
+
+  private volatile boolean namesVary;
   private int statesAfterFailures;
   private long keptBytes;
   private boolean isStopped;
@@ -81,6 +102,11 @@ final class Search {
     this.commandNanos = commandNanos;
     this.deadline = deadline;
     passed = new HashSet<>(earlier);
+    knownCalls =
+        clean.log().calls().stream()
+            .filter(call -> Failure.kindOf(call) != null)
+            .map(Failure::shapeOf)
+            .collect(Collectors.toSet());
     rejected.add(new Rejected(clean, new LinkedHashMap<>()));
     List<CrashState> possible = CrashStates.of(clean.log(), plan.fileSystems(), true);
     anyState = possible.getFirst();
@@ -117,7 +143,7 @@ final class Search {
 
   /** Does tasks until none or no time is left. */
   void work(Worker worker) throws IOException, InterruptedException {
-    for (Optional<Worker.Task> task = next(); task.isPresent(); task = next()) {
+    for (Optional<Worker.Task<Worker>> task = next(); task.isPresent(); task = next()) {
       task.get().run(worker);
     }
   }
@@ -136,7 +162,7 @@ final class Search {
     return event.failsCalls() ? failures.get(event) : states.get(event);
   }
 
-  private synchronized Optional<Worker.Task> next() {
+  private synchronized Optional<Worker.Task<Worker>> next() {
     if (isStopped || System.nanoTime() - end() >= 0) {
       return Optional.empty();
     }
@@ -158,11 +184,18 @@ final class Search {
     return Optional.of(worker -> fail(worker, item));
   }
 
-  private Worker.Task checkOf(Backlog<CrashState> backlog, Event event) {
+  private Worker.Task<Worker> checkOf(Backlog<CrashState> backlog, Event event) {
     Item<CrashState> item = backlog.take();
     return worker -> {
-      long began = System.nanoTime();
-      Answer answer = answers.of(worker, clean, clean.at(item.work()), deadline);
+      long began;
+      Answer answer;
+      turns.readLock().lockInterruptibly();
+      try {
+        began = System.nanoTime();
+        answer = answers.of(worker, clean, clean.at(item.work()), deadline);
+      } finally {
+        turns.readLock().unlock();
+      }
       synchronized (this) {
         spent.merge(event, System.nanoTime() - began, Long::sum);
         finish(backlog, item, answer);
@@ -183,37 +216,98 @@ final class Search {
     }
   }
 
+  /**
+   * A run that went another way has not tried its call. Another run may have held its port, or its
+   * threads may have taken their files in another order. So it is repeated while nothing else runs.
+   */
   private void fail(Worker worker, Item<Failure> item) throws IOException, InterruptedException {
     Event event = Event.of(item.work());
     long began = System.nanoTime();
-    long patience = Math.max(TimeUnit.SECONDS.toNanos(10), 5 * commandNanos);
-    boolean hasTime = deadline - began > patience;
-    Recording run =
-        worker.record(
-            clean.first(),
-            new Intervention.Fail(item.work()),
-            hasTime ? began + patience : deadline);
-    boolean isStuck = run.end() == Recording.End.TIMED_OUT;
-    boolean isOfUse = run.gap().isEmpty() && run.isHit() && (hasTime || !isStuck);
-    Answer answer =
-        isOfUse
-            ? checkAfterFailure(worker, Recorded.of(run, Optional.of(item.work())))
-            : Answer.UNKNOWN;
+    Optional<Answer> answer =
+        item.work().lasts() && hangsAt.contains(item.work().call())
+            ? Optional.of(Answer.PASSED)
+            : attempt(worker, item.work(), plan.jobs() == 1);
+    if (answer.isEmpty()) {
+      answer = attempt(worker, item.work().aimedAtItsFile(clean.log()), true);
+    }
+    if (answer.isEmpty()) {
+      answer = attempt(worker, item.work(), true);
+    }
     synchronized (this) {
-      finish(failures.get(event), item, answer);
-      run.gap().ifPresent(gap -> doubts.add("in a run with a failed call, " + gap));
-      if (isOfUse && isStuck) {
-        warnings.add("the command did not end after a failed call, and was killed");
-      } else if (run.gap().isEmpty() && !run.isHit() && !isStuck) {
-        // A run with threads can make fewer calls than the first one did.
-        missedFailures++;
-        failures.get(event).drop(item);
+      if (answer.isPresent()) {
+        finish(failures.get(event), item, answer.get());
+      } else if (System.nanoTime() - deadline < 0) {
+        missed.add(item);
+        failures.get(event).miss(item);
       }
       spent.merge(event, System.nanoTime() - began - commandNanos, Long::sum);
     }
   }
 
-  private Answer checkAfterFailure(Worker worker, Recorded run)
+  /** Returns nothing if the run went another way, and did no harm. */
+  private Optional<Answer> attempt(Worker worker, Failure failure, boolean isAlone)
+      throws IOException, InterruptedException {
+    Lock turn = isAlone ? turns.writeLock() : turns.readLock();
+    turn.lockInterruptibly();
+    try {
+      long began = System.nanoTime();
+      long patience = Experiments.patience(plan, commandNanos);
+      boolean hasTime = deadline - began > patience;
+      if (began - deadline >= 0) {
+        return Optional.of(Answer.UNKNOWN);
+      }
+      Recording run =
+          worker.record(
+              clean.first(), new Intervention.Fail(failure), hasTime ? began + patience : deadline);
+      boolean isStuck = run.end() == Recording.End.TIMED_OUT;
+      synchronized (this) {
+        run.gap().ifPresent(gap -> doubts.add("in a run with a failed call, " + gap));
+        if (isStuck && hasTime && run.isHit()) {
+          warnings.add("the command did not end after a failed call, and was killed");
+        }
+      }
+      if (run.gap().isPresent() || (isStuck && !hasTime)) {
+        return Optional.of(Answer.UNKNOWN);
+      }
+      if (!run.isHit()) {
+        return Optional.empty();
+      }
+      Optional<Answer> answer =
+          checkAfterFailure(worker, Recorded.of(run, Optional.of(failure)))
+              .filter(it -> !it.equals(Answer.PASSED) || hasHit(failure, run, isAlone));
+      if (isStuck
+          && answer.equals(Optional.of(Answer.PASSED))
+          && run.log().calls().stream().dropWhile(it -> !(it instanceof Call.Failed)).count()
+              == 1) {
+        hangsAt.add(failure.call());
+      }
+      return answer;
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  /**
+   * Returns true if the call that has failed is the one that was to fail. It may be on a file with
+   * a new name, once a run that nothing could disturb has shown that the names vary.
+   */
+  private boolean hasHit(Failure failure, Recording run, boolean isAlone) {
+    String hit =
+        Failure.shapeOf(
+            run.log().calls().stream()
+                .filter(Call.Failed.class::isInstance)
+                .findFirst()
+                .orElseThrow());
+    if (knownCalls.contains(hit)) {
+      return hit.equals(Failure.shapeOf(clean.log().calls().get(failure.call())));
+    } else if (isAlone) {
+      namesVary = true;
+    }
+    return namesVary;
+  }
+
+  /** Returns nothing if a run without any fault, which was needed to judge, went another way. */
+  private Optional<Answer> checkAfterFailure(Worker worker, Recorded run)
       throws IOException, InterruptedException {
     Event event = Event.of(run.failure().orElseThrow());
     Map<CrashState, String> bad = new LinkedHashMap<>();
@@ -223,18 +317,19 @@ final class Search {
           state.isAfterPowerLoss()
               ? !plan.events().losesPowerAfter(event)
               : !state.isAtEnd() && plan.events().skip().contains(Event.KILL);
-      // A mild damage must not hide a worse one, which would still be there at the end.
-      if (isSkipped || !isKnown || (!bad.isEmpty() && !state.isAtEnd())) {
+      if (isSkipped || !isKnown) {
         continue;
       }
       Answer answer = answers.of(worker, run, run.at(state), deadline);
       if (answer.reason().isPresent()
           && !state.isAtEnd()
-          && isKillAloneHarmful(worker, run, state)) {
+          && isKillAloneHarmful(worker, run, state, answer.reason().get())) {
         continue;
       } else if (answer.reason().isPresent() && !plan.criterion().isCheck() && bad.isEmpty()) {
-        answer =
-            compareRuns(worker) ? answers.of(worker, run, run.at(state), deadline) : Answer.UNKNOWN;
+        if (!compareRuns(worker)) {
+          return Optional.empty();
+        }
+        answer = answers.of(worker, run, run.at(state), deadline);
       }
       synchronized (this) {
         statesAfterFailures += answer.isKnown() ? 1 : 0;
@@ -243,17 +338,17 @@ final class Search {
       isKnown = answer.isKnown();
     }
     if (bad.isEmpty()) {
-      return isKnown ? Answer.PASSED : Answer.UNKNOWN;
+      return Optional.of(isKnown ? Answer.PASSED : Answer.UNKNOWN);
     }
     reject(event, new Rejected(run, bad));
-    return Answer.failed(bad.values().iterator().next());
+    return Optional.of(Answer.failed(bad.values().iterator().next()));
   }
 
   /**
    * After a failed call, the command is also stopped where it prints. If that does harm without the
    * failure too, as by a stale lock, the failure is not to blame.
    */
-  private boolean isKillAloneHarmful(Worker worker, Recorded run, CrashState state)
+  private boolean isKillAloneHarmful(Worker worker, Recorded run, CrashState state, String harm)
       throws IOException, InterruptedException {
     int prints = prints(run).indexOf(state.point() - 1);
     List<Integer> ofClean = prints(clean);
@@ -267,7 +362,13 @@ final class Search {
         rejected.getFirst().states().put(kill, reason.get());
       }
     }
-    return reason.isPresent();
+    // The harm of the kill may be accepted, and must then not stand for another.
+    return reason
+        .filter(
+            it ->
+                plan.accepted().entries().isEmpty()
+                    || StableText.of(it).equals(StableText.of(harm)))
+        .isPresent();
   }
 
   private static List<Integer> prints(Recorded run) {
@@ -280,15 +381,16 @@ final class Search {
 
   /**
    * What is new may differ from run to run, if only by a time in it. A run without any fault that
-   * comes after the rejected one shows that. Returns false if the time is up.
+   * comes after the rejected one shows that. Returns false if that run ends otherwise.
    */
   private boolean compareRuns(Worker worker) throws IOException, InterruptedException {
     Recording control = worker.record(clean.first(), new Intervention.None(), deadline);
     Recorded run = Recorded.of(control, Optional.empty());
-    if (control.gap().isEmpty() && run.exit().equals(clean.exit())) {
-      answers.rule().compare(answers.probe(worker, deadline), run);
+    if (control.gap().isPresent() || !run.exit().equals(clean.exit())) {
+      return false;
     }
-    return System.nanoTime() - deadline < 0;
+    answers.rule().compare(answers.probe(worker, deadline), run);
+    return true;
   }
 
   private synchronized void reject(Event event, Rejected run) {
@@ -297,15 +399,22 @@ final class Search {
       for (Call call : run.run().log().calls()) {
         keptBytes += BYTES_OF_CALL + (call instanceof Call.Write write ? write.bytes().length : 0);
       }
+    } else {
+      unexplained.add(event);
     }
   }
 
-  synchronized Coverage coverage() {
+  /** Takes the events whose rejected states are all accepted. */
+  synchronized Coverage coverage(Predicate<Event> isExcused) {
+    boolean hasDoubts = !doubts.isEmpty() || answers.rule().doubt().isPresent();
     Map<Event, Tally> events = new EnumMap<>(Event.class);
     for (Event event : Event.values()) {
       Backlog<?> work = backlog(event);
       if (work != null) {
-        boolean isInDoubt = failing.contains(event) || (event.failsCalls() && !doubts().isEmpty());
+        boolean isInDoubt =
+            (failing.contains(event) && !isExcused.test(event))
+                || unexplained.contains(event)
+                || (event.failsCalls() && hasDoubts);
         events.put(event, new Tally(work.shapes(), work.items(), work.earlier(), isInDoubt));
       }
     }
@@ -330,26 +439,27 @@ final class Search {
   synchronized List<String> doubts() {
     List<String> all = new ArrayList<>(doubts);
     answers.rule().doubt().ifPresent(all::add);
-    if (2 * missedFailures > plannedFailures()) {
-      all.add(missed() + "; the command must do the same in each run");
+    if (!unexplained.isEmpty() && !plan.accepted().entries().isEmpty()) {
+      all.add("too many runs did harm to compare them all with the accepted findings; fix some");
     }
+    missed.stream()
+        .filter(item -> !failures.get(Event.of(item.work())).covers(item))
+        .mapToInt(item -> item.work().call())
+        .min()
+        .ifPresent(
+            call ->
+                all.add(
+                    ("call %d (%s) was to fail, but three further runs went another way; let the"
+                            + " command do the same in each run")
+                        .formatted(call + 1, clean.log().calls().get(call).text())));
     return all;
   }
 
   synchronized List<String> warnings() {
     List<String> all = new ArrayList<>(warnings);
-    if (missedFailures > 0) {
-      all.add(missed());
+    if (!missed.isEmpty()) {
+      all.add(CrashResult.counted(missed.size(), "call") + " that should fail did not occur again");
     }
     return all;
-  }
-
-  private int plannedFailures() {
-    return missedFailures + failures.values().stream().mapToInt(each -> each.items().total()).sum();
-  }
-
-  private String missed() {
-    return "%d of %d calls that were to fail did not occur again"
-        .formatted(missedFailures, plannedFailures());
   }
 }
