@@ -59,19 +59,19 @@ public final class Course {
   public record FailedCase(long time, String name, int runs) implements Observation {}
 
   /**
-   * Why such a case failed in so many runs, unless its words say that it got no answer.
-   *
-   * @param wasAnswered whether each of its requests is known to have got a good answer
-   */
-  public record TestFailure(long time, String name, String quote, boolean wasAnswered, int runs)
-      implements Observation {}
-
-  /**
    * Why a run of the tests has failed, in its own words.
    *
    * @param op its number in the history
    */
   public record TestQuote(long time, long op, String quote) implements Observation {}
+
+  /**
+   * Why one case has failed in a run of a command.
+   *
+   * @param isLatest whether that is its latest run that failed, or its first with a wrong answer
+   */
+  public record CaseQuote(long time, String command, boolean isLatest, String name, String quote)
+      implements Observation {}
 
   /**
    * How far the tests have reached.

@@ -11,6 +11,7 @@ import io.mq.ctl.chaos.evidence.Evidence;
 import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.evidence.LogLine;
+import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.chaos.nemesis.Recovery;
@@ -133,7 +134,7 @@ final class Reading {
             evidence.all(Course.FailedCase.class).stream()
                 .collect(
                     Collectors.toMap(Course.FailedCase::name, Course.FailedCase::runs, Math::max)),
-            evidence.all(Course.TestFailure.class),
+            evidence.all(SeenFailure.class),
             keepFailing,
             evidence.last(Course.SharedReports.class).isPresent()),
         new Result.Sights(
@@ -322,11 +323,14 @@ final class Reading {
   }
 
   private Outcome failed(String reason) throws IOException {
-    return outcome(Outcome.Kind.FAILED, verdict.symptom().orElseThrow().label(), reason, 0);
+    return outcome(Outcome.Kind.FAILED, verdict.symptom().orElseThrow().label(), reason, 0)
+        .signed(Signature.of(verdict, layout));
   }
 
   private Outcome unclear(String reason) throws IOException {
-    return outcome(Outcome.Kind.DOUBT, "unclear", sentence(reason), 0);
+    List<String> signature = new ArrayList<>(Signature.of(verdict, layout));
+    signature.add(Outcome.line("unclear", "", reason));
+    return outcome(Outcome.Kind.DOUBT, "unclear", sentence(reason), 0).signed(signature);
   }
 
   private Outcome back() throws IOException {

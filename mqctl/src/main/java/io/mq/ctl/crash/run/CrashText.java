@@ -2,7 +2,9 @@ package io.mq.ctl.crash.run;
 
 import io.mq.ctl.crash.model.Bytes;
 import io.mq.ctl.crash.model.Finding;
+import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.model.Inode;
+import io.mq.ctl.crash.model.Trees;
 import io.mq.ctl.crash.run.CrashResult.Count;
 import io.mq.ctl.crash.run.CrashResult.Coverage;
 import io.mq.ctl.crash.run.CrashResult.Found;
@@ -67,9 +69,9 @@ public final class CrashText {
     if (found.event() == Event.FULL_DISK) {
       lines.add(
           found.needsSpaceBack()
-              ? "The disk was full for that one write only, and then space came back. A disk that"
+              ? "The disk was full for that one call only, and then space came back. A disk that"
                   + " stays full may not show this."
-              : "The disk stayed full from that write on: no space came back.");
+              : "The disk stayed full from that call on: no space came back.");
     }
     found.otherReasons().stream()
         .limit(MAX_OTHER_FILES)
@@ -87,6 +89,7 @@ public final class CrashText {
     if (found.isNote() && !found.harm().isDoubt() && !found.finding().state().isOnlyPosix()) {
       lines.add("If a command that has succeeded must never be undone, add --durable.");
     }
+    found.acceptedBecause().ifPresent(reason -> lines.add("Accepted because: " + reason));
     return lines;
   }
 
@@ -94,6 +97,10 @@ public final class CrashText {
   static String doubt(Found found, CrashPlan plan) {
     Path file =
         Path.of("").toAbsolutePath().relativize(plan.places().roots().base().resolve(found.file()));
+    if (found.harm() == CrashResult.Harm.OLD_BACKUP) {
+      return "is %s only a backup? Then add --ignore for it, and else replace it by a rename: after %s, %s"
+          .formatted(found.file(), found.finding().event(), found.finding().reason());
+    }
     Inode magic =
         new Inode.File(Bytes.of("SQLite format 3".getBytes(StandardCharsets.US_ASCII)), 0);
     boolean isSqlite =
@@ -101,7 +108,7 @@ public final class CrashText {
             && Contents.file(found.run().last(), found.file())
                 .filter(it -> Contents.startsWith(it, magic))
                 .isPresent();
-    return "add --read %s, since the program may recover by itself: after %s, %s"
+    return "add --read %s, since only the program can tell whether data is lost: after %s, %s"
         .formatted(
             isSqlite ? "'sqlite3 " + file + " .dump'" : "CMD with a command that prints the data",
             found.finding().event(),
@@ -124,7 +131,7 @@ public final class CrashText {
     String where = "after call %d (%s)".formatted(kill.calls(), kill.after());
     return kill.reason()
         .map(reason -> "Confirmed with a real kill " + where + ": " + reason)
-        .orElse("Not confirmed: in another run, a real kill " + where + " did no harm.");
+        .orElse("In another run, a real kill " + where + " left another state, which passed.");
   }
 
   /** Returns the verdict of each event in rows of cells, below a row of headings. */
@@ -134,15 +141,18 @@ public final class CrashText {
     for (Event event : Event.values()) {
       Tally tally = result.coverage().of(event::includes);
       rows.add(
-          result.plan().events().isChosen(event)
-              ? List.of(
-                  event.toString(),
-                  result.verdict(event).name(),
-                  tally.work().of(event.failsCalls() ? "failed call" : "state"),
-                  tally.shapes().done() + " of " + tally.shapes().total(),
-                  some(
-                      numbers(result, event).stream().map(Object::toString).toList(), MAX_UNTESTED))
-              : List.of(event.toString(), "skipped", "", "", ""));
+          !result.plan().events().isChosen(event)
+              ? List.of(event.toString(), "skipped", "", "", "")
+              : tally.work().total() == 0
+                  ? List.of(event.toString(), "-", "no such call", "", "")
+                  : List.of(
+                      event.toString(),
+                      result.verdict(event).name(),
+                      tally.work().of(event.failsCalls() ? "failed call" : "state"),
+                      tally.shapes().done() + " of " + tally.shapes().total(),
+                      some(
+                          numbers(result, event).stream().map(Object::toString).toList(),
+                          MAX_UNTESTED)));
     }
     return rows;
   }
@@ -151,7 +161,7 @@ public final class CrashText {
   private static List<Integer> numbers(CrashResult result, Event event) {
     List<Found> all = result.findings();
     return IntStream.rangeClosed(1, all.size())
-        .filter(number -> !all.get(number - 1).isNote() && all.get(number - 1).follows(event))
+        .filter(number -> all.get(number - 1).isViolation() && all.get(number - 1).follows(event))
         .boxed()
         .toList();
   }
@@ -184,6 +194,7 @@ public final class CrashText {
               + " If the command buffers it, the check missed earlier promises; flush each line.");
     }
     untested(result).ifPresent(lines::add);
+    lines.addAll(result.review().staleNotes());
     return lines;
   }
 
@@ -193,16 +204,24 @@ public final class CrashText {
     return switch (criterion.kind()) {
       case CHECK, STAYING_CHECK -> List.of();
       case READ -> List.of("Rule: the output of --read must be old or new" + end);
-      case OLD_OR_NEW ->
-          List.of(
-              "Rule: each file must be old or new, or whole in what replaces it" + end,
-              result.verdict() != Verdict.OK
-                  ? "Next: if the program recovers by itself, as from a backup or a journal, add"
-                      + " --read CMD with a command that prints its data. --ignore GLOB leaves"
-                      + " out a file that does not matter."
-                  : "Next: to test that the files also fit each other, add --read CMD with a"
-                      + " command that prints the program's data.");
+      case OLD_OR_NEW -> {
+        String rule = "Rule: each file must be old or new, or whole in what replaces it" + end;
+        yield result.verdict() == Verdict.OK && changesSeveralFiles(result)
+            ? List.of(
+                rule,
+                "Next: to test that the files also fit each other, add --read CMD with a command"
+                    + " that prints the program's data.")
+            : List.of(rule);
+      }
     };
+  }
+
+  private static boolean changesSeveralFiles(CrashResult result) {
+    Folder last = result.log().last();
+    return Trees.differingPaths(result.log().initial(), last).stream()
+            .filter(path -> Contents.hasData(last, path))
+            .count()
+        > 1;
   }
 
   /** Returns what was covered beyond {@link Coverage#text}. */
@@ -277,6 +296,7 @@ public final class CrashText {
             "millis",
             result.time().toMillis());
     fields.putAll(fieldsOfScope(result));
+    fields.putAll(result.review().asMap());
     return fields;
   }
 
@@ -325,7 +345,7 @@ public final class CrashText {
         label(result.buffering()));
   }
 
-  private static String label(Enum<?> value) {
+  static String label(Enum<?> value) {
     return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
@@ -339,7 +359,11 @@ public final class CrashText {
         "number",
         number,
         "kind",
-        found.isNote() ? "note" : "violation",
+        found.isViolation()
+            ? "violation"
+            : found.acceptedBecause().isPresent() ? "accepted" : "note",
+        "accepted_because",
+        found.acceptedBecause().orElse(""),
         "event",
         finding.event(),
         "loss",

@@ -434,8 +434,8 @@ class LoopTest {
         first.result().orElseThrow(),
         ((Task.Try) first.job().task()).attempts(),
         search.progress());
-    narrator.announce(search.progress());
-    narrator.announce(search.progress());
+    narrator.announce(search.progress(), false);
+    narrator.announce(search.progress(), false);
 
     assertEquals("[2/2] db:kill: KEEPS_FAILING? (to be confirmed)", lines.getFirst());
     assertEquals(1, lines.stream().filter(it -> it.contains("VIOLATION")).count());
@@ -469,7 +469,7 @@ class LoopTest {
         inTable.verdict().matches("UNDECIDED .*db:reset.* a good answer: \"expected 1, got 2\".*"),
         inTable.verdict());
     assertTrue(
-        atPoint.verdict().matches("UNDECIDED .* as in no plain outage: \"expected 1, got 2\".*"),
+        atPoint.verdict().matches("UNDECIDED .*reset before.*\"expected 1, got 2\".*"),
         atPoint.verdict());
   }
 

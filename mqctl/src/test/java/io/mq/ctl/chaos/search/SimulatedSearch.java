@@ -17,6 +17,7 @@ import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.search.order.Heuristic;
 import io.mq.ctl.chaos.search.order.Lanes;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
+import io.mq.ctl.support.AcceptedFindings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -54,8 +56,9 @@ final class SimulatedSearch {
   private final Options options;
   private final Random random;
   private Lanes.Capacity capacity = new Lanes.Capacity(8, false);
-  private UnaryOperator<Result> distortion = UnaryOperator.identity();
+  private BiFunction<Task.Script, Result, Result> distortion = (_, result) -> result;
   private final Set<Heuristic> heuristics = EnumSet.allOf(Heuristic.class);
+  private Acceptance acceptance;
   private Loop loop;
   private long now;
   private int mostAtOnce;
@@ -64,6 +67,7 @@ final class SimulatedSearch {
     this.model = model;
     this.layout = model.layout();
     this.options = options;
+    acceptance = new Acceptance(AcceptedFindings.none("search"), layout);
     // The first numbers of generators with close seeds are close, too.
     random = new Random(new SplittableRandom(seed).nextLong());
     loop = new Loop(layout, options, capacity, Saved.START);
@@ -95,6 +99,11 @@ final class SimulatedSearch {
 
   /** Changes each result before the loop gets it. */
   SimulatedSearch distorting(UnaryOperator<Result> change) {
+    return rewriting((_, result) -> change.apply(result));
+  }
+
+  /** Does the same, knowing what was run. */
+  SimulatedSearch rewriting(BiFunction<Task.Script, Result, Result> change) {
     distortion = change;
     return this;
   }
@@ -102,7 +111,14 @@ final class SimulatedSearch {
   /** Continues with a saved search. */
   SimulatedSearch from(Saved saved) {
     loop = new Loop(layout, options, capacity, saved, heuristics);
+    loop.accept(acceptance::accepts);
     return this;
+  }
+
+  /** Uses these entries from now on, as a new call would. */
+  SimulatedSearch accepting(AcceptedFindings file) {
+    acceptance = new Acceptance(file, layout);
+    return from(saved());
   }
 
   /** Makes one call of the command. */
@@ -171,7 +187,11 @@ final class SimulatedSearch {
     // Half of a run is waiting, which a busy machine does not make longer.
     long slowed =
         Math.round(millis * (1 + Math.max(1, load(count))) / 2 * random.nextDouble(0.9, 1.1));
-    return new Running(job, result.map(distortion), slowed, now + slowed);
+    return new Running(
+        job,
+        result.map(it -> distortion.apply(job.task().run().orElseThrow(), it)),
+        slowed,
+        now + slowed);
   }
 
   private long warmUpMillis() {
@@ -205,7 +225,7 @@ final class SimulatedSearch {
 
   SearchResult result() {
     return new SearchResult(
-        Path.of("runs"), progress(), options, Optional.of("60s"), Optional.empty());
+        Path.of("runs"), progress(), options, acceptance, Optional.of("60s"), Optional.empty());
   }
 
   Status status() {

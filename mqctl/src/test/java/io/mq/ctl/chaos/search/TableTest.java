@@ -105,6 +105,7 @@ class TableTest {
                             List.of(),
                             List.of("test_mail"),
                             true,
+                            List.of(),
                             List.of()));
     SimulatedSearch search = search(model, "kill", "points").call(HOURS);
 
@@ -121,7 +122,8 @@ class TableTest {
   @Test
   void a_service_that_only_fetches_data_is_back_only_if_a_test_has_missed_it() {
     Topology fetching =
-        new Topology(List.of("n2"), List.of(), List.of("n2"), List.of(), false, List.of());
+        new Topology(
+            List.of("n2"), List.of(), List.of("n2"), List.of(), false, List.of(), List.of());
     Model worker =
         soundShop().with(it -> it.topology = fetching).with(it -> it.failsInOutage = false);
     Model idler =
@@ -137,7 +139,8 @@ class TableTest {
   }
 
   @Test
-  void a_wait_on_a_dead_connection_gets_advice_and_does_not_put_off_another_bug() {
+  void
+      a_wait_on_a_dead_connection_is_pointed_out_without_a_guessed_cure_and_does_not_put_off_another_bug() {
     Model model =
         shop(
             Effect.DAMAGE,
@@ -154,7 +157,9 @@ class TableTest {
             .toList();
 
     assertEquals(List.of(Outage.VANISH, Outage.REBOOT), repeatedAmongTrials.reversed());
-    assertTrue(search.result().notes().getLast().contains("only by a timeout or a heartbeat"));
+    assertEquals(
+        "The system got over a kill, but not over an outage that closes no connection.",
+        search.result().notes().getLast());
   }
 
   @Test
