@@ -241,7 +241,7 @@ public record Inputs(String command, String files, Optional<String> contents) {
     @Override
     public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
       if (AcceptedFindings.isFileOfEntries(file, accepted)) {
- var _ = visitEntry(file);
+        var _ = visitEntry(file);
         return FileVisitResult.CONTINUE;
       }
       boolean isSource =

@@ -345,8 +345,8 @@ public final class SearchResult {
   public List<String> notes() {
     List<String> notes = new ArrayList<>(Notes.all(progress));
     coverage.flatMap(Coverage::pointless).filter(_ -> isPointlessAccepted()).ifPresent(notes::add);
- notes.addAll(FailureList.lines(progress));
- return notes;
+    notes.addAll(FailureList.lines(progress));
+    return notes;
   }
 
   /** Returns the headings and rows of a table that counts the points; empty without any. */
@@ -388,20 +388,28 @@ public final class SearchResult {
     Entry verdict = entries().getFirst();
     Map<String, Object> map =
         Json.object(
-            "folder", folder.toString(),
-            "verdict", verdict.status().name(),
-            "reason", verdict.reason(),
-            "back_within", backWithin.orElse(null),
-            "fault_ms", progress.pace().map(Pace::forMillis).orElse(null),
-            "cells", cells.stream().map(this::asMap).toList(),
+            "folder",
+            folder.toString(),
+            "verdict",
+            verdict.status().name(),
+            "reason",
+            verdict.reason(),
+            "back_within",
+            backWithin.orElse(null),
+            "fault_ms",
+            progress.pace().map(Pace::forMillis).orElse(null),
+            "cells",
+            cells.stream().map(this::asMap).toList(),
             "points",
-                coverage
-                    .map(it -> it.asMap(otherFindings().map(this::asMap).toList()))
-                    .orElse(null),
-            "test_failures", FailureList.asMaps(progress),
-"left", left(),
-            "not_tried", untried(),
-            "notes", notes());
+            coverage.map(it -> it.asMap(otherFindings().map(this::asMap).toList())).orElse(null),
+            "test_failures",
+            FailureList.asMaps(progress),
+            "left",
+            left(),
+            "not_tried",
+            untried(),
+            "notes",
+            notes());
     map.putAll(review().asMap());
     return map;
   }

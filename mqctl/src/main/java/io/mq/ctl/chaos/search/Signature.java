@@ -1,10 +1,10 @@
 package io.mq.ctl.chaos.search;
 
 import io.mq.ctl.chaos.evidence.Course;
-import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.evidence.ExitWatch;
 import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
 import io.mq.ctl.chaos.evidence.NodeWitness.MissingNode;
+import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.verdict.Facts;

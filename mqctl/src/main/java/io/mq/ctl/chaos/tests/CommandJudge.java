@@ -25,7 +25,7 @@ final class CommandJudge {
 
   final TestSights sights = new TestSights();
   final FailedCases failedCases = new FailedCases();
- final TestResult.Leniency leniency;
+  final TestResult.Leniency leniency;
 
   private final Map<String, Baseline> baselines;
   private final boolean isRepeatable;
@@ -98,7 +98,7 @@ final class CommandJudge {
       result = new TestResult(TestEnd.UNCLEAR, detail, result.output());
     }
     failedCases.add(command, ended, phase == Phase.BEFORE ? TestEnd.PASSED : result.end());
- sights.ran(ended);
+    sights.ran(ended);
     boolean isLate =
         sights.hasOpenWaits()
             && (result.end() != TestEnd.PASSED

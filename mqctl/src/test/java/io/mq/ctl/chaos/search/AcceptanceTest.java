@@ -178,7 +178,15 @@ class AcceptanceTest {
 
   /** Lets each run with a fault have one failure although its requests were answered. */
   private static UnaryOperator<Result> answering(String words) {
-    List<SeenFailure> failures = List.of(new SeenFailure(0, List.of("test_pay"), words, SeenFailure.Sign.ANSWERED, SeenFailure.Absence.NONE, 1));
+    List<SeenFailure> failures =
+        List.of(
+            new SeenFailure(
+                0,
+                List.of("test_pay"),
+                words,
+                SeenFailure.Sign.ANSWERED,
+                SeenFailure.Absence.NONE,
+                1));
     return it ->
         it.faults().haveActed()
             ? new Result(

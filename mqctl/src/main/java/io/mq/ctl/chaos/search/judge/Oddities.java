@@ -102,7 +102,14 @@ public final class Oddities {
       Optional<Outcome> doubt =
           standing.compareTo(Standing.IN_DOUBT) < 0
               ? Optional.empty()
-              : Optional.of(result.outcome().doubted(question(last, it)).signed(it.names().stream().map(name -> Outcome.line("doubt", name, it.quote())).toList()));
+              : Optional.of(
+                  result
+                      .outcome()
+                      .doubted(question(last, it))
+                      .signed(
+                          it.names().stream()
+                              .map(name -> Outcome.line("doubt", name, it.quote()))
+                              .toList()));
       add(new Seen(it, standing, last.place(), doubt));
     }
   }
@@ -157,7 +164,10 @@ public final class Oddities {
                 rows.set(
                     rows.indexOf(old),
                     new Seen(
-                        old.failure().plus(failure), old.standing(), old.place(), old.outcome().map(it -> it.alsoSigned(seen.outcome().orElse(it))))),
+                        old.failure().plus(failure),
+                        old.standing(),
+                        old.place(),
+                        old.outcome().map(it -> it.alsoSigned(seen.outcome().orElse(it))))),
             () -> rows.add(seen));
   }
 
