@@ -95,7 +95,9 @@ class TidyTest {
   void short_commands_start_no_virtual_threads_which_would_hold_up_their_end() {
     List<String> wrong = new ArrayList<>();
     for (Source source : sources) {
-      if (source.isMain() && SHORT_LIVED.matcher(source.packageName()).matches()) {
+      // No command starts a consumer, and idle ones need virtual threads for their waits.
+      boolean isConsumer = source.path().endsWith("MqConsumer.java");
+      if (source.isMain() && !isConsumer && SHORT_LIVED.matcher(source.packageName()).matches()) {
         collect(source, VIRTUAL, "use CallThreads, which says why", wrong);
       }
     }

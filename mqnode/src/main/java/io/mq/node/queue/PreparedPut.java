@@ -5,8 +5,13 @@ import io.mq.node.queue.command.Message;
 import io.mq.node.queue.command.TopicSettings;
 import io.mq.node.queue.command.TopicSettings.Deduplication;
 import io.mq.shared.wire.Formats;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The messages of a put with their sizes and fingerprints, which are computed once however many
@@ -70,5 +75,27 @@ final class PreparedPut {
               : Fingerprint.of(message.body(), format);
     }
     return Optional.of(keys[position]);
+  }
+
+  /**
+   * Returns the positions of the messages that repeat a recent one, or an earlier one of this put,
+   * with the ids of those.
+   */
+  SortedMap<Integer, Long> duplicates(RecentIds recent, Deduplication rule, long nextId) {
+    TreeMap<Integer, Long> duplicates = new TreeMap<>();
+    Map<Fingerprint, Long> inPut = new LinkedHashMap<>();
+    for (int i = 0; i < count(); i++) {
+      Optional<Fingerprint> key = key(i, rule);
+      if (key.isPresent()) {
+        Long sameInPut = inPut.putIfAbsent(key.get(), nextId + i - duplicates.size());
+        OptionalLong earlier = recent.find(key.get());
+        if (earlier.isPresent()) {
+          duplicates.put(i, earlier.getAsLong());
+        } else if (sameInPut != null) {
+          duplicates.put(i, sameInPut);
+        }
+      }
+    }
+    return duplicates;
   }
 }

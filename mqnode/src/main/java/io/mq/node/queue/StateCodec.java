@@ -173,7 +173,7 @@ final class StateCodec {
       if (format >= Formats.LEASES_AHEAD) {
         putInt(leases.returned());
         putInt(leases.lost());
-        putByte(leases.latest().ordinal());
+        putByte(AheadLeases.Latest.STORED.indexOf(leases.latest()));
       }
     }
 

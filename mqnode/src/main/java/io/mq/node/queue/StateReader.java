@@ -194,7 +194,7 @@ final class StateReader<E extends Exception> {
       return AheadLeases.NONE;
     }
     try {
-      return AheadLeases.of(getInt(), getInt(), AheadLeases.Latest.values()[number(1).get(0)]);
+      return AheadLeases.of(getInt(), getInt(), AheadLeases.Latest.STORED.get(number(1).get(0)));
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       throw new DamagedException("the leases of a message are invalid");
     }

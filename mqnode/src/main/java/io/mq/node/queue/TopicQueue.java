@@ -17,9 +17,7 @@ import io.mq.node.queue.command.TopicSettings.Deduplication;
 import io.mq.node.queue.command.TopicSettings.Limits;
 import io.mq.shared.wire.Formats;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -262,20 +260,7 @@ final class TopicQueue {
     if (settings.deduplication() == Deduplication.OFF) {
       return inSource;
     }
-    TreeMap<Integer, Long> duplicates = new TreeMap<>();
-    Map<Fingerprint, Long> inPut = new LinkedHashMap<>();
-    for (int i = 0; i < put.count(); i++) {
-      Optional<Fingerprint> key = put.key(i, settings.deduplication());
-      if (key.isPresent()) {
-        Long sameInPut = inPut.putIfAbsent(key.get(), nextId + i - duplicates.size());
-        OptionalLong earlier = recent.find(key.get());
-        if (earlier.isPresent()) {
-          duplicates.put(i, earlier.getAsLong());
-        } else if (sameInPut != null) {
-          duplicates.put(i, sameInPut);
-        }
-      }
-    }
+    SortedMap<Integer, Long> duplicates = put.duplicates(recent, settings.deduplication(), nextId);
     duplicates.putAll(inSource);
     return duplicates;
   }

@@ -56,7 +56,7 @@ public final class Replica {
   private final PendingReads reads = new PendingReads();
   private final Deliveries deliveries;
   private final WaitingRequests waiting;
-  private final ChainedPuts chained;
+
   private final RequestRouting routing;
   private final MemberChanges members;
   private final RoleChanges roles;
@@ -110,20 +110,12 @@ public final class Replica {
     this.core = standing.start(self, settings.raft(), restored, random, rules);
     this.deliveries = new Deliveries(core, environment);
     this.waiting = new WaitingRequests(settings.maxWaitingRequests(), this::execute, this::propose);
-    this.chained = new ChainedPuts(settings.maxHeldRequests(), settings.raft().tickMillis());
+
     int electionTicks = settings.raft().electionTicksMax();
     this.comparison =
         new StateComparison(
             self, core, standing, environment, settings.raft().tickMillis(), appliedTimeMillis);
-    this.routing =
-        new RequestRouting(
-            core,
-            standing,
-            settings.maxHeldRequests(),
-            waiting,
-            electionTicks,
-            this::isBusy,
-            comparison);
+    this.routing = new RequestRouting(core, standing, settings, waiting, this::isBusy, comparison);
     this.admission = new AdmissionControl(environment, settings, core, this::appliedIndex);
     this.roles = new RoleChanges(core, environment, proposals, compaction, electionTicks);
     this.disk = new DiskHealth(core, standing, environment, compaction);
@@ -280,7 +272,7 @@ public final class Replica {
       return;
     }
     if (command instanceof Command.InSession in && in.after() > 0) {
-      chained.add(in, tick, () -> execute(in.following(0), memory, client), client);
+      routing.chain(in, () -> execute(in.following(0), memory, client), client);
       return;
     }
     // A command that would change nothing is not logged (lesson 29). A new leader may not have
@@ -388,12 +380,7 @@ public final class Replica {
 
   /** Ends a batch of events: proposes the collected commands, and takes a snapshot if due. */
   public void endBatch() {
-    if (routing.serves()) {
-      chained.release(queues, tick, core.logTimeMillis());
-      waiting.serve(queues, core.logTimeMillis());
-    } else {
-      chained.failAll(ErrorCode.NO_LEADER);
-    }
+    routing.serveHeld(queues);
     // Commands wait while more than they are being replicated, so that under load few large batches
     // share messages and fsyncs.
     if (core.role() != RoleName.LEADER || batch.size() >= proposals.size()) {
@@ -423,7 +410,7 @@ public final class Replica {
     proposals.failAll(ErrorCode.OUTCOME_UNKNOWN);
     members.close();
     routing.close();
-    chained.failAll(ErrorCode.STOPPING);
+
     reads.failAll(ErrorCode.STOPPING);
     deliveries.close();
     compaction.close();
@@ -432,7 +419,7 @@ public final class Replica {
 
   /** Returns true if no request is pending. */
   public boolean isIdle() {
-    return pendingRequests() + routing.heldRequests() + chained.size() == 0;
+    return pendingRequests() + routing.heldRequests() == 0;
   }
 
   private int pendingRequests() {

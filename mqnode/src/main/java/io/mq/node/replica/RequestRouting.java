@@ -1,5 +1,7 @@
 package io.mq.node.replica;
 
+import io.mq.node.queue.QueueState;
+import io.mq.node.queue.command.Command;
 import io.mq.node.raft.RaftCore;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.replica.identity.Standing;
@@ -18,6 +20,7 @@ final class RequestRouting {
   private final RaftCore core;
   private final Standing standing;
   private final HeldRequests held;
+  private final ChainedPuts chained;
   private final WaitingRequests waiting;
   private final int electionTicks;
   private final BooleanSupplier isBusy;
@@ -30,28 +33,27 @@ final class RequestRouting {
   /**
    * Creates the state for a replica that has just started.
    *
-   * @param electionTicks how long to hold requests without a leader
    * @param isBusy returns true while this replica has too many requests
    */
   RequestRouting(
       RaftCore core,
       Standing standing,
-      int maxHeld,
+      ReplicaSettings settings,
       WaitingRequests waiting,
-      int electionTicks,
       BooleanSupplier isBusy,
       StateComparison comparison) {
     this.comparison = comparison;
     this.core = core;
     this.standing = standing;
-    this.held = new HeldRequests(maxHeld);
+    this.held = new HeldRequests(settings.maxHeldRequests());
+    this.chained = new ChainedPuts(settings.maxHeldRequests(), settings.raft().tickMillis());
     this.waiting = waiting;
-    this.electionTicks = electionTicks;
+    this.electionTicks = settings.raft().electionTicksMax();
     this.isBusy = isBusy;
   }
 
   int heldRequests() {
-    return held.size();
+    return held.size() + chained.size();
   }
 
   boolean serves() {
@@ -115,6 +117,21 @@ final class RequestRouting {
     }
   }
 
+  /** Holds a put until the request that it follows has been applied. */
+  void chain(Command.InSession put, Runnable run, Consumer<Answer> client) {
+    chained.add(put, tick, run, client);
+  }
+
+  /** Serves the chained puts whose turn has come, and the requests that wait for messages. */
+  void serveHeld(QueueState queues) {
+    if (serves()) {
+      chained.release(queues, tick, core.logTimeMillis());
+      waiting.serve(queues, core.logTimeMillis());
+    } else {
+      chained.failAll(ErrorCode.NO_LEADER);
+    }
+  }
+
   void tick(long now) {
     tick = now;
     held.expire(tick);
@@ -139,6 +156,7 @@ final class RequestRouting {
 
   void close() {
     held.failAll(ErrorCode.STOPPING);
+    chained.failAll(ErrorCode.STOPPING);
     waiting.endAll(Answer.failed(ErrorCode.STOPPING));
   }
 }

@@ -174,7 +174,7 @@ final class RandomCommands {
               topic,
               someReceipts(),
               random.nextInt(300),
-              Command.Handling.values()[drawsAhead() ? random.nextInt(3) : 0]);
+              Command.Handling.STORED.get(drawsAhead() ? random.nextInt(3) : 0));
       default -> new Command.Return(topic, someReceipts());
     };
   }

@@ -41,6 +41,12 @@ final class Background implements Executor {
   }
 
   /** Runs a task that does not block, after some time. */
+  @SuppressWarnings("FutureReturnValueIgnored")
+  void runAfter(Runnable task, long nanos) {
+    schedule(task, nanos);
+  }
+
+  /** Like {@link #runAfter}, for a task that may be cancelled. */
   Future<?> schedule(Runnable task, long nanos) {
     return timer.schedule(task, nanos, TimeUnit.NANOSECONDS);
   }

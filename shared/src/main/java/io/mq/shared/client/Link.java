@@ -217,12 +217,13 @@ final class Link {
       nanosPerByte = Math.min(MAX_NANOS_PER_BYTE, Math.max(allowed, nanosPerByte / 2));
     }
     long sample = Math.clamp(nanos, 1, MAX_ROUND_TRIP_NANOS);
+    long usual = usualNanos;
+    long fastest = fastestNanos;
     if (transfer.uploadBytes <= SMALL_BYTES) {
-      usualNanos = usualNanos == 0 ? sample : (3 * usualNanos + sample) / 4;
-      // It creeps up, in case the way has become longer.
-      fastestNanos += fastestNanos / 32;
+      usualNanos = usual == 0 ? sample : (3 * usual + sample) / 4;
+      fastest += fastest / 32; // It creeps up, in case the way has become longer.
     }
-    fastestNanos = fastestNanos == 0 ? sample : Math.min(sample, fastestNanos);
+    fastestNanos = fastest == 0 ? sample : Math.min(sample, fastest);
   }
 
   /** Transfers that began later may have been queued behind this one. */

@@ -177,6 +177,7 @@ public final class MqConsumer implements AutoCloseable {
   }
 
   /** Returns false if the thread is to end. */
+  @SuppressWarnings("WaitNotInLoop") // The loop is that of its caller.
   private boolean awaitWork() {
     idleThreads++;
     try {

@@ -171,7 +171,7 @@ final class PutBuffer {
     callArrived.signal();
     try {
       while (puts.isFull() && call.deadline() > time()) {
-        long unused = putsEnded.awaitNanos(sleepFor(call.deadline() - time()));
+        putsEnded.awaitNanos(sleepFor(call.deadline() - time()));
       }
       return !puts.isFull();
     } finally {
@@ -360,7 +360,7 @@ final class PutBuffer {
         if (end - now <= 0) {
           return true;
         }
-        long unused = callArrived.awaitNanos(Math.min(end - now, patience));
+        callArrived.awaitNanos(Math.min(end - now, patience));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

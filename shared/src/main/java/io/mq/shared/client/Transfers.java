@@ -135,7 +135,7 @@ final class Transfers {
 
   private void keepChecking() {
     if (!isChecking.get() && isChecking.compareAndSet(false, true)) {
-      var unused = background.schedule(this::check, Link.CHECK_NANOS);
+      background.runAfter(this::check, Link.CHECK_NANOS);
     }
   }
 

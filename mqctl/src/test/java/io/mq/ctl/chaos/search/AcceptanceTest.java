@@ -241,7 +241,7 @@ class AcceptanceTest {
   void the_printed_entries_make_this_search_and_the_next_one_ok_and_each_of_them_is_needed() {
     for (Model model : buggy()) {
       SimulatedSearch first = search(model, "", "").call(HOURS);
-      assertEquals(Status.VIOLATION, first.status());
+      assertEquals(Status.VIOLATION, first.status(), first.verdict());
       List<FindingKey> printed = first.result().review().open();
       List<FindingKey> allButOne = new ArrayList<>(printed);
       FindingKey missing = allButOne.removeLast();

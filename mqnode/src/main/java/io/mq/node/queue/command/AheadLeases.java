@@ -1,5 +1,7 @@
 package io.mq.node.queue.command;
 
+import java.util.List;
+
 /**
  * What has become of the leases that consumers took of one message {@linkplain Command.Ahead ahead}
  * of its handling. Such a lease counts as a delivery only if the handler fails.
@@ -14,13 +16,16 @@ package io.mq.node.queue.command;
  */
 public record AheadLeases(int returned, int lost, Latest latest) {
 
-  /** The state of the latest lease. Snapshots contain the ordinals. */
+  /** The state of the latest lease. */
   public enum Latest {
     /** It is an ordinary lease, or its consumer has said how it ended. */
     SETTLED,
     AHEAD,
     /** The consumer has announced that it starts the handler. */
-    STARTED
+    STARTED;
+
+    /** Snapshots and hashes contain the positions in this list. */
+    public static final List<Latest> STORED = List.of(SETTLED, AHEAD, STARTED);
   }
 
   /** The record of a message that was never leased ahead. */
@@ -78,6 +83,6 @@ public record AheadLeases(int returned, int lost, Latest latest) {
 
   /** Adds this record to a hash. {@link #NONE} leaves it as older formats have it. */
   public long addTo(long hash) {
-    return equals(NONE) ? hash : Hashes.of(hash, returned, lost, latest.ordinal());
+    return equals(NONE) ? hash : Hashes.of(hash, returned, lost, Latest.STORED.indexOf(latest));
   }
 }

@@ -223,11 +223,14 @@ public sealed interface Command {
     private static final Feature FEATURE = new Feature("leases ahead", Formats.LEASES_AHEAD);
   }
 
-  /** What a consumer reports about messages that it has leased ahead. The log has the ordinals. */
+  /** What a consumer reports about messages that it has leased ahead. */
   enum Handling {
     UNREPORTED,
     STARTED,
-    FAILED
+    FAILED;
+
+    /** The log and hashes contain the positions in this list. */
+    public static final List<Handling> STORED = List.of(UNREPORTED, STARTED, FAILED);
   }
 
   /** Removes leased messages. Stale receipts are rejected individually (lesson 35). */

@@ -264,7 +264,7 @@ public final class CommandCodec {
         writeReceipts(extend, out);
         out.putLong(extend.leaseMillis());
         if (tag(extend) == EXTEND_WITH_REPORT) {
-          out.put((byte) extend.handling().ordinal());
+          out.put((byte) Command.Handling.STORED.indexOf(extend.handling()));
         }
       }
       case ReceiptCommand settle -> writeReceipts(settle, out);
@@ -326,7 +326,7 @@ public final class CommandCodec {
           new Lease(topic, in.getInt(), in.getLong())
               .with(new Command.Ahead(in.getInt(), in.getInt()));
       case EXTEND_WITH_REPORT ->
-          new Extend(topic, readReceipts(in), in.getLong(), Command.Handling.values()[in.get()]);
+          new Extend(topic, readReceipts(in), in.getLong(), Command.Handling.STORED.get(in.get()));
       case ACKNOWLEDGE -> new Acknowledge(topic, readReceipts(in));
       case RETURN -> new Return(topic, readReceipts(in));
       case EXTEND -> new Extend(topic, readReceipts(in), in.getLong());

@@ -96,7 +96,8 @@ public final class Hashes {
           case Command.Acknowledge acknowledge -> of(7, of(acknowledge.receipts()));
           case Command.Return back -> of(8, of(back.receipts()));
           case Command.Extend extend ->
-              of(9, of(extend.receipts()), extend.leaseMillis()) + extend.handling().ordinal();
+              of(9, of(extend.receipts()), extend.leaseMillis())
+                  + Command.Handling.STORED.indexOf(extend.handling());
           case Command.Purge _ -> 10;
           case Command.Redrive redrive -> of(11, of(redrive.target().orElse("")));
         };
