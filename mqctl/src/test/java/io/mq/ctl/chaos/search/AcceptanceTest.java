@@ -233,7 +233,7 @@ class AcceptanceTest {
     return List.of(
         failing(Outage.KILL, Outage.FAILOVER),
         shop(Effect.EXITS, (hit, _, _) -> hit.stops() && hit.spot().isPresent()),
-        Models.named("charges twice, ordinary tests"),
+        Models.named("sends a command again after a kill"),
         Models.named("crash in recovery"));
   }
 
