@@ -72,9 +72,10 @@ final class Route {
 
   /** Stops using a node that failed, and tries another one next. */
   void leave(String url) {
-    boolean wasLeader = leader.compareAndSet(url, null);
+    leader.compareAndSet(url, null);
     int position = next.get();
-    if (!wasLeader || url(position).equals(url)) {
+    // If each call that failed there moved on by one, three of them would come back to that node.
+    if (url(position).equals(url)) {
       next.compareAndSet(position, position + 1);
     }
   }
