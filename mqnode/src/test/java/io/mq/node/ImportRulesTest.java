@@ -102,7 +102,7 @@ class ImportRulesTest {
   void the_decisions_of_the_client_need_no_thread_clock_or_socket() {
     String pure =
         "Call|Route|Link|Deadline|Numbering|PutQueue|PutWindow|SessionClock|Consumption|Fetches"
-            + "|Leases|Prefetch|RetryPauses";
+            + "|Leases|Court|Prefetch|RetryPauses";
     String drivers = "Clock|Background|Http|Caller|Transfers|Lane|PutBuffer|MqClient|MqConsumer";
     noClasses()
         .that()

@@ -2,6 +2,7 @@ package io.mq.shared.client;
 
 import io.mq.shared.json.Json;
 import io.mq.shared.wire.Headers;
+import io.mq.shared.wire.Pipelining;
 import java.util.Map;
 
 /**
@@ -43,15 +44,17 @@ record Change(HttpRequest request, String operation, Piggyback piggyback) {
     return new Change(request, operation, other);
   }
 
-  /** Returns this put in a session, to take effect only after the request before it. */
+  /** Returns this list of puts in a session, to take effect only after the request before it. */
   Change chained(long session, long sequence, long confirmed) {
+    String body =
+        "{\"" + Pipelining.AFTER + "\":" + (sequence - 1) + "," + request.body().substring(1);
     return alone(
-        request.withHeaders(
-            Map.of(
-                Headers.SESSION, Long.toString(session),
-                Headers.SEQUENCE, Long.toString(sequence),
-                Headers.CONFIRMED, Long.toString(confirmed),
-                Headers.AFTER, Long.toString(sequence - 1))));
+        HttpRequest.json(request.method(), request.path(), body)
+            .withHeaders(
+                Map.of(
+                    Headers.SESSION, Long.toString(session),
+                    Headers.SEQUENCE, Long.toString(sequence),
+                    Headers.CONFIRMED, Long.toString(confirmed))));
   }
 
   /** Returns this command in a session. It confirms the responses to all commands before it. */

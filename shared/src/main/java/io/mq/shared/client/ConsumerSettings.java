@@ -58,8 +58,8 @@ public final class ConsumerSettings {
   }
 
   /**
-   * Returns a copy that waits this long, up to 12 hours, after every failed attempt. It waits
-   * longer only if failing messages would otherwise take more than half of the handler's time.
+   * Returns a copy that waits this long, up to 12 hours, after every failed attempt. Many failing
+   * messages can then starve the rest, which the default prevents.
    */
   public ConsumerSettings withRetryDelayMillis(long millis) {
     check("retryDelayMillis", millis, 0, MAX_LEASE_MILLIS);

@@ -85,12 +85,12 @@ final class Consumption {
   private Outcome<Long> result;
   private boolean isOver;
 
-  Consumption(Route route, String topic, ConsumerSettings settings, Log log) {
+  Consumption(Route route, String topic, ConsumerSettings settings, Court court, Log log) {
     this.route = route;
     this.topic = topic;
     this.settings = settings;
     this.log = log;
-    this.leases = new Leases(settings.threads, MILLISECONDS.toNanos(settings.leaseMillis));
+    this.leases = new Leases(settings.threads, MILLISECONDS.toNanos(settings.leaseMillis), court);
     this.prefetch = new Prefetch(settings.threads, route.link);
     this.pauses = new RetryPauses(settings.retryDelayMillis);
     this.fetches = new Fetches(route, topic);
@@ -325,9 +325,7 @@ final class Consumption {
     if (!fetched.messages().isEmpty()) {
       lastFetchNanos = call.transferNanos();
       long bytes = fetched.messages().stream().mapToLong(message -> message.size).sum();
-      if (!call.hasWaited()) {
-        prefetch.fetched(bytes, call.attemptNanos());
-      }
+      prefetch.fetched(bytes, call.transferNanos(), call.attemptNanos());
       gatherUntil = now + Math.min(prefetch.fetchNanos() / 3, LINGER_NANOS);
     } else if (call.outcome() instanceof Outcome.Refused<?> refused
         && refused.code() == ErrorCode.BUSY) {

@@ -22,8 +22,8 @@ import java.util.function.Predicate;
  * the handler has succeeded with all earlier messages of its group.
  *
  * <p>A message whose leases keep expiring is a <em>suspect</em>: it may crash its process. Its
- * start is announced, so that the next expiry counts against it. Only one suspect is on trial at a
- * time, so that a crash counts against no other.
+ * start is announced, so that the next expiry counts against it. Only one suspect of a process is
+ * on trial at a time, so that a crash counts against no other.
  */
 final class Leases {
 
@@ -100,6 +100,7 @@ final class Leases {
 
   private final int threads;
   private final long leaseNanos;
+  private final Court court;
   private final Set<Lease> held = new LinkedHashSet<>();
   private final ArrayDeque<Lease> waiting = new ArrayDeque<>();
 
@@ -128,7 +129,8 @@ final class Leases {
   /** The suspect whose start is announced, until its end is confirmed. Null without one. */
   private Lease onTrial;
 
-  Leases(int threads, long leaseNanos) {
+  Leases(int threads, long leaseNanos, Court court) {
+    this.court = court;
     this.threads = threads;
     this.leaseNanos = leaseNanos;
   }
@@ -148,7 +150,7 @@ final class Leases {
 
   /** Returns the number of messages that have a thread, or wait for nothing else. */
   int work() {
-    return busyThreads + waiting.size() - (onTrial == null ? 0 : waitingSuspects);
+    return busyThreads + waiting.size() - (court.isFree() ? 0 : waitingSuspects);
   }
 
   long waitingBytes() {
@@ -217,9 +219,7 @@ final class Leases {
     if (!hasIdleThread() || (isOrdered && busyGroups.size() == groups.size())) {
       return null;
     }
-    // A suspect that hangs must not keep the others waiting for ever.
-    boolean isCourtFree =
-        onTrial == null || (onTrial.state == State.RUNNING && now - onTrial.startedAt > leaseNanos);
+    boolean isCourtFree = court.isFree();
     Set<Optional<String>> passedGroups = waitingSuspects > 0 ? new HashSet<>() : Set.of();
     for (Lease lease : waiting) {
       if (now >= lease.expires) {
@@ -241,7 +241,7 @@ final class Leases {
       return run(onTrial, now);
     }
     Lease lease = nextToStart(now);
-    if (lease == null) {
+    if (lease == null || (lease.isSuspect && !court.tryEnter())) {
       return null;
     }
     waiting.remove(lease);
@@ -318,6 +318,9 @@ final class Leases {
   void abandonRunning() {
     held.removeIf(lease -> lease.state == State.RUNNING);
     busyThreads = 0;
+    if (onTrial != null) {
+      endTrial(onTrial);
+    }
   }
 
   /** Ends the handler's part. A lease that is not held any more has nothing to report. */
@@ -337,8 +340,15 @@ final class Leases {
     if (held.contains(lease)) {
       returning += step == Step.RETURN ? 1 : 0;
       queue(lease, now);
-    } else if (lease.equals(onTrial)) {
+    } else {
+      endTrial(lease);
+    }
+  }
+
+  private void endTrial(Lease lease) {
+    if (lease.equals(onTrial)) {
       onTrial = null;
+      court.leave();
     }
   }
 
@@ -422,7 +432,7 @@ final class Leases {
       if (!isExtension(update)) {
         held.remove(lease);
         returning -= lease.end == Step.RETURN ? 1 : 0;
-        onTrial = lease.equals(onTrial) ? null : onTrial;
+        endTrial(lease);
       } else if (lease.state != State.ENDED && stale.contains(lease.receipt)) {
         lose(lease, now);
         lost++;

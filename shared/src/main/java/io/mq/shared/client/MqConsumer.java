@@ -31,6 +31,8 @@ public final class MqConsumer implements AutoCloseable {
   /** Two handlers that closed each other's consumers would otherwise wait for each other. */
   private static final ThreadLocal<Boolean> IS_HANDLER = ThreadLocal.withInitial(() -> false);
 
+  private static final Court COURT = new Court();
+
   private final MqClient client;
   private final String topic;
   private final int maxThreads;
@@ -64,6 +66,7 @@ public final class MqConsumer implements AutoCloseable {
             client.route(),
             topic,
             settings,
+            COURT,
             (text, isFatal) -> log(isFatal ? Level.ERROR : Level.WARNING, text, null));
   }
 

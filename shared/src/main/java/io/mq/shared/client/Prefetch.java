@@ -93,13 +93,14 @@ final class Prefetch {
     isClogged = true;
   }
 
-  /** Takes the measure of a response for which the node did not wait. */
-  void fetched(long bytes, long nanos) {
+  /** Takes the measure of a response. Its time is a range, because the node may have waited. */
+  void fetched(long bytes, long leastNanos, long mostNanos) {
+    long nanos = Math.clamp(fetchNanos(), leastNanos, mostNanos);
     fetchNanos = fetchNanos == UNKNOWN ? nanos : (3 * fetchNanos + nanos) / 4;
     long enough = 2 * link.fastestNanos() + TRANSFER_NANOS;
-    if (nanos > 2 * enough) {
+    if (leastNanos > 2 * enough) {
       shrink();
-    } else if (nanos < enough && 2 * bytes >= maxBytes) {
+    } else if (mostNanos < enough && 2 * bytes >= maxBytes) {
       int most = link.fastestNanos() < FAR_NANOS ? NEAR_BYTES : Pipelining.MAX_BYTES;
       maxBytes = Math.min(2 * maxBytes, most);
     }

@@ -204,7 +204,7 @@ final class PutQueue {
       return null;
     }
     SessionCall newest = group.getLast().call();
-    Change change = changeOf(group);
+    Change change = changeOf(group, !flights.isEmpty());
     boolean isLate = newest.expires() < clock.time(now);
     Optional<Outcome<Boolean>> refusal =
         isLate ? Optional.of(timedOut(newest)) : Changes.refusal(change.request());
@@ -282,9 +282,9 @@ final class PutQueue {
     return group;
   }
 
-  private static Change changeOf(List<BufferedPut> group) {
+  private static Change changeOf(List<BufferedPut> group, boolean isChained) {
     BufferedPut first = group.getFirst();
-    if (group.size() == 1 && !first.hasOptions()) {
+    if (group.size() == 1 && !first.hasOptions() && !isChained) {
       return Changes.putOne(first.topic(), first.json());
     }
     boolean asObjects = group.stream().anyMatch(BufferedPut::hasOptions);

@@ -8,7 +8,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
  * <p>It then has its old place, at the head of the topic. With enough failing messages, the first
  * would be back before the last has failed, and no other message would get its turn. So each
  * failure also books twice its cost in a calendar, and a retry waits for the bookings before it.
- * That leaves half of the time to other messages.
+ * That leaves half of the time to other messages. A pause that the user has set stays as it is.
  */
 final class RetryPauses {
 
@@ -20,9 +20,6 @@ final class RetryPauses {
    * again. So a single failure after a long outage does not wait for hours.
    */
   private static final int STRETCH_BITS = 3;
-
-  /** Shorter bookings are not worth a pause. */
-  private static final long MIN_BOOKED_MILLIS = 20;
 
   private final long delayMillis;
   private long bookedUntil;
@@ -43,7 +40,7 @@ final class RetryPauses {
   long pauseMillis(int attempt, long costNanos, long now) {
     long booked = NANOSECONDS.toMillis(bookedUntil - now);
     bookedUntil = Math.max(bookedUntil, now) + 2 * costNanos;
-    if (booked < MIN_BOOKED_MILLIS) {
+    if (delayMillis != ConsumerSettings.GROWING || booked < FIRST_MILLIS) {
       return leastMillis(attempt);
     }
     // Rounded up, so that messages which fail together share a request.

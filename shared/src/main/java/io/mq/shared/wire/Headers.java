@@ -18,9 +18,6 @@ public final class Headers {
   /** The client will not retry requests of its session up to this sequence number. */
   public static final String CONFIRMED = "Mq-Confirmed";
 
-  /** A put takes effect only after the request with this sequence number has succeeded. */
-  public static final String AFTER = "Mq-After";
-
   /** The receipt of a leased message that is sent as raw bytes. */
   public static final String RECEIPT = "Mq-Receipt";
 

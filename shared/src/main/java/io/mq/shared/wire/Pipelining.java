@@ -17,5 +17,11 @@ public final class Pipelining {
    */
   public static final int MAX_HOLD_MILLIS = 5_000;
 
+  /**
+   * The field of a put that names the request which must succeed first. It is no header, because a
+   * gateway that drops unknown ones would then reorder and lose puts.
+   */
+  public static final String AFTER = "afterSequence";
+
   private Pipelining() {}
 }

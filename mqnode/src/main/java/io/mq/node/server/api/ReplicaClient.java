@@ -96,8 +96,12 @@ public final class ReplicaClient {
   <R extends Result> CompletableFuture<R> start(
       HttpRequest request, TopicCommand command, Class<R> type) throws ApiException {
     checkAttributes(command);
-    CompletableFuture<Answer> pending =
-        replica.execute(Requests.inSession(request, command), memory(request));
+    return startAsItIs(request, Requests.inSession(request, command), type);
+  }
+
+  private <R extends Result> CompletableFuture<R> startAsItIs(
+      HttpRequest request, Command command, Class<R> type) {
+    CompletableFuture<Answer> pending = replica.execute(command, memory(request));
     return withTimeout(pending, ErrorCode.OUTCOME_UNKNOWN, commandTimedOut)
         .thenApplyAsync(answer -> result(answer, type), request.selector());
   }
@@ -135,16 +139,15 @@ public final class ReplicaClient {
         request.selector());
   }
 
-  /** Like {@link #start}, with the failures of {@link #explain}. */
-  CompletableFuture<Result.Appended> startPut(HttpRequest request, Command.Put put)
-      throws ApiException {
-    return start(request, put, Result.Appended.class)
+  /** Like {@link #start}, for a put that has its session, with the failures of {@link #explain}. */
+  CompletableFuture<Result.Appended> startPut(HttpRequest request, Command put) {
+    return startAsItIs(request, put, Result.Appended.class)
         .exceptionallyCompose(
             failure ->
                 failure instanceof ApiException e && e.code() == ErrorCode.TOPIC_FULL
                     ? request.onThread(
                         () -> {
-                          throw explain(e, put, request.caller());
+                          throw explain(e, (Command.Put) put.bare(), request.caller());
                         })
                     : CompletableFuture.failedFuture(failure));
   }

@@ -12,6 +12,7 @@ import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Headers;
+import io.mq.shared.wire.Pipelining;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -43,7 +44,8 @@ final class Requests {
   private static final Pattern RECEIPT =
       Pattern.compile("([1-9][0-9]{0,17})-([1-9][0-9]{0,8})(?:-([1-7][0-9a-f]{7}|[0-9a-f]{1,7}))?");
 
-  private static final List<String> PUT_FIELDS = List.of("messages", "messagesBase64");
+  private static final List<String> PUT_FIELDS =
+      List.of("messages", "messagesBase64", Pipelining.AFTER);
 
   private static final List<String> MESSAGE_FIELDS =
       List.of("message", "messageBase64", "group", "deduplicationId", "delayMillis", "attributes");
@@ -95,20 +97,35 @@ final class Requests {
     return text;
   }
 
-  /** Returns the messages of a put: raw bytes, or a batch of strings or of base64 as JSON. */
-  static List<Message> messages(HttpRequest request) throws ApiException, JsonException {
+  /** Returns a put in its session. Its body is raw bytes, or strings or base64 in JSON. */
+  static Command put(HttpRequest request) throws ApiException, JsonException {
+    String topic = topic(request);
     String contentType = request.header("Content-Type");
     String type = contentType == null ? "" : contentType.split(";", 2)[0].strip();
     return switch (type.toLowerCase(Locale.ROOT)) {
       case "", "application/octet-stream", "text/plain" ->
-          List.of(Message.of(Body.of(request.body())));
-      case "application/json" -> batch(request, json(request));
+          inSession(request, Command.Put.of(topic, List.of(Body.of(request.body()))));
+      case "application/json" -> {
+        JsonObject json = json(request);
+        yield chained(inSession(request, new Command.Put(topic, batch(request, json))), json);
+      }
       default ->
           throw new ApiException(
               ErrorCode.UNSUPPORTED_MEDIA_TYPE,
               "Content-Type must be application/octet-stream, text/plain or application/json; got "
                   + contentType);
     };
+  }
+
+  /** Lets a put follow the request that its body names, if any. */
+  static Command chained(Command put, JsonObject json) throws ApiException, JsonException {
+    if (!json.has(Pipelining.AFTER)) {
+      return put;
+    }
+    if (!(put instanceof Command.InSession in)) {
+      throw ApiException.badRequest(Pipelining.AFTER + " requires the header " + Headers.SESSION);
+    }
+    return in.following(json.number(Pipelining.AFTER, 0, in.sequence() - 1));
   }
 
   private static List<Message> batch(HttpRequest request, JsonObject json)
@@ -293,14 +310,13 @@ final class Requests {
     }
     long number = positive(Headers.SEQUENCE, sequence);
     String confirmed = request.header(Headers.CONFIRMED);
-    String after = command instanceof Command.Put ? request.header(Headers.AFTER) : null;
+
     return new Command.InSession(
-            request.caller().sessionId(positive(Headers.SESSION, session)),
-            number,
-            confirmed == null ? 0 : confirmed(confirmed, number),
-            Long.MAX_VALUE,
-            command)
-        .following(after == null ? 0 : number(Headers.AFTER, after, 0, number - 1));
+        request.caller().sessionId(positive(Headers.SESSION, session)),
+        number,
+        confirmed == null ? 0 : confirmed(confirmed, number),
+        Long.MAX_VALUE,
+        command);
   }
 
   /** A client that confirms responses may have at most as many others as a session remembers. */

@@ -126,7 +126,7 @@ final class RrmqRoutes implements Route.Api {
     String topic = Requests.topic(json.text("topic"));
     Body message = Requests.message(json.text("message"));
     return replica
-        .startPut(request, Command.Put.of(topic, List.of(message)))
+        .startPut(request, Requests.inSession(request, Command.Put.of(topic, List.of(message))))
         .thenApply(_ -> HttpResponse.json(201, SUCCESS));
   }
 

@@ -215,7 +215,9 @@ final class Schemas {
     Map<String, Object> put =
         object(
             "messages?", newMessages(),
-            "messagesBase64?", list(BASE64, Requests.MAX_PUT_MESSAGES));
+            "messagesBase64?", list(BASE64, Requests.MAX_PUT_MESSAGES),
+            "afterSequence?",
+                count("Take effect only after this request of the session has succeeded."));
     return Json.object(
         "NewMessage",
         message(
@@ -225,7 +227,7 @@ final class Schemas {
         with(
             put,
             "description",
-            "Has exactly one of its fields. The messages are all texts or all objects."),
+            "Has exactly one of its lists. The messages are all texts or all objects."),
         "Appended",
         object(
             "firstMessageId?", count("The ids of the others follow it."),

@@ -94,13 +94,6 @@ final class V1Descriptions {
                   "text/plain",
                   Schemas.text("One message.")),
               true)
-          .with(
-              parameter(
-                  "header",
-                  Headers.AFTER,
-                  Schemas.count(
-                      "Take effect only after the request with this sequence number has"
-                          + " succeeded.")))
           .returns(Schemas.json("Appended"))
           .failsWith(TOPIC_FULL, QUEUES_FULL, DISK_FULL);
   static final Description PURGE =

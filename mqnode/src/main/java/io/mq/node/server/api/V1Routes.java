@@ -276,8 +276,7 @@ final class V1Routes {
 
   private CompletableFuture<HttpResponse> put(HttpRequest request)
       throws ApiException, JsonException {
-    Command.Put put = new Command.Put(Requests.topic(request), Requests.messages(request));
-    return replica.startPut(request, put).thenApply(V1Routes::appended);
+    return replica.startPut(request, Requests.put(request)).thenApply(V1Routes::appended);
   }
 
   private static HttpResponse appended(Result.Appended appended) {

@@ -85,10 +85,7 @@ public final class SocketlessApi {
                       .ifPresent(value -> fields.put(name, Long.valueOf(value))));
       var json = Json.parse(Json.write(fields));
       Command command = BatchOperation.of(json).parse(json, Caller.ANYONE, new UnknownFields());
-      String after = request.headers().get(Headers.AFTER);
-      return after == null
-          ? command
-          : ((Command.InSession) command).following(Long.parseLong(after));
+      return Requests.chained(command, json);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

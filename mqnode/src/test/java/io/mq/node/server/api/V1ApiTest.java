@@ -319,11 +319,12 @@ final class V1ApiTest {
 
   @Test
   void a_put_can_follow_an_earlier_request_of_its_session() throws Exception {
-    answer("POST", MESSAGES, "one", "Mq-Session", "42", "Mq-Sequence", "2", "Mq-After", "1");
-    String itself =
-        answer("POST", MESSAGES, "one", "Mq-Session", "42", "Mq-Sequence", "2", "Mq-After", "2");
+    String[] second = {JSON[0], JSON[1], "Mq-Session", "42", "Mq-Sequence", "2"};
+    String put = "{\"messages\":[\"one\"],\"afterSequence\":";
+    answer("POST", MESSAGES, put + "1}", second);
 
-    assertTrue(itself.startsWith("400") && itself.contains("from 0 to 1"), itself);
+    assertEquals(400, node.http.call("POST", MESSAGES, put + "2}", second).statusCode());
+    assertEquals(400, node.http.call("POST", MESSAGES, put + "1}", JSON).statusCode());
     assertEquals(
         List.of(
             new Command.InSession(42, 2, Command.Put.of("a", List.of(Body.of("one"))))
