@@ -24,8 +24,10 @@ class LeasesTest {
   private Leases holding(int count, int lostLeases) throws IOException {
     List<MqMessage> messages = new ArrayList<>();
     for (int id = 1; id <= count; id++) {
-      String json = "{'id':%d,'attempt':1,'receipt':'r%1$d','message':'m','lostLeases':%d}";
-      messages.add(new MqMessage(Json.parse(json.formatted(id, lostLeases).replace('\'', '"'))));
+      String json =
+          "{'id':%d,'attempt':1,'receipt':'r%d','message':'m','lostLeases':%d}"
+              .formatted(id, id, lostLeases);
+      messages.add(new MqMessage(Json.parse(json.replace('\'', '"'))));
     }
     Leases leases = new Leases(2, LEASE, court);
     leases.add(messages, true, LEASE, 0);
