@@ -148,7 +148,7 @@ final class TopicMessages {
     ready.continueWith(group);
   }
 
-  /** Holds a group back, and goes on with the others, until {@link #offerAgain}. */
+  /** Skips a group until {@link #offerAgain}. */
   void passOver(Fingerprint group) {
     ready.continueWith(Optional.empty());
     ready.hold(group);

@@ -95,7 +95,7 @@ final class Caller {
 
   /**
    * Finds the leader among nodes that do not redirect by asking each for {@code GET /status}.
-   * Returns false if there is none.
+   * Returns false if no node leads.
    */
   private boolean findLeader(long timeoutMillis) {
     if (!route.settings.asksForLeader() || route.knowsLeader()) {

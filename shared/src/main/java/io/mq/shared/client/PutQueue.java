@@ -250,7 +250,7 @@ final class PutQueue {
     return flight.call;
   }
 
-  /** Goes on with a chained command whose attempt has failed, now that it is the first. */
+  /** Resends or ends a failed chained command that is now first in line. */
   private Call<Boolean> repeat(long now) {
     Flight first = flights.getFirst();
     if (!first.mayHaveTakenEffect && !hasDoneFlight()) {

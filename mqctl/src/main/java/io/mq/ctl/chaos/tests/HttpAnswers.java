@@ -215,7 +215,7 @@ final class HttpAnswers {
     }
   }
 
-  /** Its request is not known. A test that retries goes on with the one that was due. */
+  /** Its request is not known. A test that retries sends that request next. */
   private void weighRefusal(Step error, List<Step> earlier, List<Step> later) {
     Optional<Step> next = later.stream().findFirst();
     Optional<Step> due =

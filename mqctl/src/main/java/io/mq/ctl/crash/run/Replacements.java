@@ -78,7 +78,7 @@ final class Replacements {
     return Optional.ofNullable(originals.get(path));
   }
 
-  /** Follows the data with experiments, as far as they can be made. Not thread-safe. */
+  /** Traces the data with experiments where possible. Not thread-safe. */
   void learn(Recorded clean, Experiments experiments) throws IOException, InterruptedException {
     List<String> open = new ArrayList<>();
     List<String> plain = new ArrayList<>();

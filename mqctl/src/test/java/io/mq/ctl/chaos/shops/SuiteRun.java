@@ -97,7 +97,7 @@ public final class SuiteRun {
     suiteMillis = now - begin;
   }
 
-  /** A script ends at its first failure, and a runner goes on with its next case. */
+  /** A script stops at its first failure, whereas a runner continues with its next case. */
   private void run(String name, Case body) {
     if (hasFailed && !suite.hasReport()) {
       return;
@@ -184,7 +184,7 @@ public final class SuiteRun {
     return reply.status() != wanted && (reply.status() == 0 || reply.status() >= 429);
   }
 
-  /** Returns a reply with the status 0 if there is none. */
+  /** Returns status 0 if no reply arrives. */
   private Reply send(String method, String what, long id, LongFunction<Reply> server) {
     if (kept.isPresent() && services.suffers(FRONT, Outage.KILL, keptSinceMillis, now)) {
       return end(Contact.End.BY_NODE, "Remote end closed connection without response");

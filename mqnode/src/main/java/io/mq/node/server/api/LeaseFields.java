@@ -27,7 +27,7 @@ interface LeaseFields {
       Schemas.choice(
           "What has become of messages that were leased ahead.", List.of("started", "failed"));
 
-  /** Returns a number, or {@code absent} if there is none. */
+  /** Returns the value of a field, or {@code absent} if it is missing. */
   long number(String name, long min, long max, long absent) throws ApiException, JsonException;
 
   static LeaseFields of(HttpRequest request) {
