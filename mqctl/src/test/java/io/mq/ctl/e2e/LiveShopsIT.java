@@ -42,14 +42,14 @@ class LiveShopsIT {
   void a_shop_that_confirms_unpaid_orders() throws Exception {
     assertLiveAsSimulated(
         it -> it.bug() == Bug.CONFIRMS_UNPAID && it.suite().check() == Check.READS_THREE_TIMES,
-        new Looks(Shop.Paths.ONE_FOR_ALL, 120, 0, true, true));
+        new Looks(Shop.Paths.ONE_FOR_ALL, 120, 0, true, true, 1));
   }
 
   @Test
   void a_sound_shop_whose_report_is_late() throws Exception {
     assertLiveAsSimulated(
         it -> it.bug() == Bug.NONE && it.suite().hasReport() && it.suite().browses(),
-        new Looks(Shop.Paths.WITH_RANDOM_WORDS, 1, 300, false, false));
+        new Looks(Shop.Paths.WITH_RANDOM_WORDS, 1, 300, false, false, 1));
   }
 
   @Test
@@ -59,7 +59,7 @@ class LiveShopsIT {
             it.bug() == Bug.CONFIRMS_UNPAID
                 && it.suite().check() == Check.POLLS
                 && it.suite().patienceMillis() == 2_000,
-        new Looks(Shop.Paths.WITH_NUMBERS, 0, 0, true, true));
+        new Looks(Shop.Paths.WITH_NUMBERS, 0, 0, true, true, 1));
   }
 
   /** Takes the first shop that fits, and has what the programs implement. */

@@ -1,7 +1,9 @@
 package io.mq.ctl.chaos.evidence;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** What a run observes about itself, in the usual order. */
 public final class Course {
@@ -93,7 +95,31 @@ public final class Course {
    *     releases did not note that
    */
   public record Talks(long time, List<Talk> connections, List<Talk> data, Optional<List<Talk>> http)
-      implements Observation {}
+      implements Observation {
+
+    /** Returns some nodes, and all to which data has flowed from them, also by way of others. */
+    public Set<String> fedBy(List<String> nodes) {
+      return reached(nodes, data);
+    }
+
+    /**
+     * Returns those among them that a chain of calls leads to. A worker fetches its jobs by itself,
+     * so its data flows against the direction of its connection.
+     */
+    public Set<String> calledBy(List<String> nodes) {
+      return reached(nodes, data.stream().filter(connections::contains).toList());
+    }
+
+    private static Set<String> reached(List<String> nodes, List<Talk> flows) {
+      Set<String> reached = new HashSet<>(nodes);
+      for (boolean grows = true; grows; ) {
+        grows =
+            reached.addAll(
+                flows.stream().filter(it -> reached.contains(it.from())).map(Talk::to).toList());
+      }
+      return reached;
+    }
+  }
 
   public record Talk(String from, String to) {}
 

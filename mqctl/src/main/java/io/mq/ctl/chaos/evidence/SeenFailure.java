@@ -23,7 +23,10 @@ public record SeenFailure(
   /** A message that comes with so many different small numbers has a counter in it. */
   public static final int MAX_VARIANTS = 3;
 
-  private static final int MAX_CASES = 3;
+  /** An accepted doubt names each of its cases, so that it cannot hide another. */
+  private static final int MAX_CASES = 200;
+
+  private static final int MAX_NAMED = 3;
 
   /** A count or a status, as opposed to an id, a time or a part of an address. */
   private static final Pattern SMALL_NUMBER =
@@ -42,6 +45,7 @@ public record SeenFailure(
     UNCLEAR("it met an error, which may or may not be the reason"),
     CUT_OFF("it made more requests than mqctl can follow"),
     UNREAD("it got answers that mqctl cannot read"),
+    UNUSUAL("an answer had words that it never has without faults, which may report an error"),
     WAITED("it waited in vain for long after the fault"),
     ANSWERED("each request got a good answer");
 
@@ -55,6 +59,11 @@ public record SeenFailure(
     public boolean isExcuse() {
       return compareTo(HTTP_ERROR) <= 0;
     }
+
+    /** Returns true if each request got an answer with a good status. */
+    public boolean isAnswered() {
+      return this == ANSWERED || this == UNUSUAL;
+    }
   }
 
   /** For how much of the run a fault kept away a node that the test does not use itself. */
@@ -62,6 +71,8 @@ public record SeenFailure(
     NONE,
     /** The test ended during the fault, or before the node had to be back. */
     PARTLY,
+    /** The same, but the test was waiting for an answer when the fault began, and got it. */
+    AWAITED,
     THROUGHOUT
   }
 
@@ -89,9 +100,11 @@ public record SeenFailure(
 
   /** Returns a text such as {@code test_order} or {@code the test}. */
   public String subject() {
-    return cases.isEmpty()
-        ? "the test"
-        : String.join(", ", cases) + (cases.size() == MAX_CASES ? " and perhaps others" : "");
+    int more = cases.size() - MAX_NAMED;
+    if (more > 0) {
+      return String.join(", ", cases.subList(0, MAX_NAMED)) + " and " + more + " more";
+    }
+    return cases.isEmpty() ? "the test" : String.join(", ", cases);
   }
 
   /** Returns the quote for a sentence. */
@@ -102,6 +115,12 @@ public record SeenFailure(
   /** Returns a text such as {@code test_order failed 3 times}. */
   public String counted() {
     return subject() + " failed " + (count == 1 ? "once" : count + " times");
+  }
+
+  /** Returns the question that only the user can answer, if nothing explains it. */
+  public String question() {
+    return "%s failed, and %s: %s. May a fault cause that? If so, name it with --tolerate."
+        .formatted(subject(), sign.clause, quoted());
   }
 
   /** Returns its fields for programs. The names are stable. */

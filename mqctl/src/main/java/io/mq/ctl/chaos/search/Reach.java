@@ -5,7 +5,6 @@ import io.mq.ctl.chaos.evidence.Evidence;
 import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.search.model.Topology;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -23,14 +22,8 @@ final class Reach {
     List<String> unreached = List.of();
     List<String> unproven = List.of();
     if (talks.isPresent() && tests.isPresent()) {
-      List<Course.Talk> data = talks.get().data();
-      // A worker fetches its jobs by itself, so its data flows against the direction of its
-      // connection.
-      Set<String> fed = reached(tests.get().nodes(), data);
-      Set<String> called =
-          reached(
-              tests.get().nodes(),
-              data.stream().filter(talks.get().connections()::contains).toList());
+      Set<String> fed = talks.get().fedBy(tests.get().nodes());
+      Set<String> called = talks.get().calledBy(tests.get().nodes());
       unreached = nodes.stream().filter(node -> !fed.contains(node)).toList();
       unproven =
           nodes.stream().filter(node -> fed.contains(node) && !called.contains(node)).toList();
@@ -59,18 +52,5 @@ final class Reach {
                 talks.connections().stream()
                     .noneMatch(it -> it.to().equals(node) && nodes.contains(it.from())))
         .toList();
-  }
-
-  private static Set<String> reached(List<String> contacted, List<Course.Talk> flows) {
-    Set<String> reached = new HashSet<>(contacted);
-    for (boolean grows = true; grows; ) {
-      grows =
-          reached.addAll(
-              flows.stream()
-                  .filter(it -> reached.contains(it.from()))
-                  .map(Course.Talk::to)
-                  .toList());
-    }
-    return reached;
   }
 }

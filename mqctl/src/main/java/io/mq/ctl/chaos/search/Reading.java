@@ -84,7 +84,7 @@ final class Reading {
       long lostMillis)
       throws IOException {
     this.result = result;
-    this.verdict = result.verdict().without(Rules.MISSED_FAULT);
+    this.verdict = result.verdict().without(Rules.MISSED_FAULT, Rules.UNEXPLAINED_FAILURE);
     this.facts = verdict.facts();
     this.layout = layout;
     this.moves = script.moves();

@@ -147,7 +147,7 @@ final class Signature {
   private void addWrongAnswers() {
     List<String> known = new ArrayList<>(lines);
     facts.evidence().all(SeenFailure.class).stream()
-        .filter(it -> it.sign() == SeenFailure.Sign.ANSWERED)
+        .filter(it -> it.sign().isAnswered())
         .flatMap(it -> it.names().stream().map(name -> line("", name, it.quote())))
         .filter(words -> known.stream().noneMatch(it -> it.endsWith(words)))
         .forEach(words -> lines.add("wrong answer" + words));

@@ -31,6 +31,7 @@ public final class Baseline {
   /** The nodes that end connections by themselves, as those of HTTP/1.0 do after each answer. */
   private final Set<String> closing;
 
+  private final Set<Integer> emptyRoutes;
   private final boolean isCutOff;
   private final List<HttpAnswers.Step> steps;
   private final List<List<Object>> losses;
@@ -48,9 +49,14 @@ public final class Baseline {
     closing = nodes(traffic, Contact::isEndedByNode);
     isCutOff = traffic.view() == Traffic.View.CUT_OFF;
     steps =
-        HttpAnswers.steps(traffic, List.of(), httpNodes, closing).stream()
+        HttpAnswers.steps(traffic, List.of(), httpNodes, closing, Set.of()).stream()
             .filter(it -> it.status() != HttpAnswers.LOST)
             .toList();
+    emptyRoutes =
+        steps.stream()
+            .filter(it -> it.status() == Contact.Exchange.EMPTY)
+            .map(HttpAnswers.Step::route)
+            .collect(Collectors.toSet());
     losses = traffic.contacts().stream().filter(Contact::isLost).map(Baseline::shape).toList();
   }
 
@@ -77,7 +83,7 @@ public final class Baseline {
   /** Compares the HTTP of a later run with its own; see {@link HttpAnswers}. */
   HttpAnswers compare(Traffic traffic, List<Outage> outages, boolean mayStopEarly) {
     return new HttpAnswers(
-        HttpAnswers.steps(traffic, outages, httpNodes, closing), steps, mayStopEarly);
+        HttpAnswers.steps(traffic, outages, httpNodes, closing, emptyRoutes), steps, mayStopEarly);
   }
 
   /** Returns true if some contacts have brought as many answers as its own. */

@@ -47,6 +47,8 @@ final class FailureSigns {
   /** Whether there is a setback or a wait for each of the other failures. */
   private final boolean areAllExplained;
 
+  private final boolean mayReportError;
+
   /**
    * Takes a run.
    *
@@ -76,6 +78,7 @@ final class FailureSigns {
         new FailureJudge(
             cases, traffic, outages, run.fromMillis(), run.toMillis(), hasAllAnswers());
     areAllExplained = match(quotes);
+    mayReportError = outages.stream().anyMatch(this::hasUnusualAnswer);
   }
 
   /** One error fails one case, unless several fail with it in a shared fixture. */
@@ -181,9 +184,24 @@ final class FailureSigns {
     if (isReadable && mayHaveTimedOut(index, words)) {
       return Sign.DISTURBED;
     }
-    return isAllSeen() || (isReadable && hasAllAnswers())
-        ? Sign.ANSWERED
-        : unseen(index, end, words);
+    Sign sign =
+        isAllSeen() || (isReadable && hasAllAnswers()) ? Sign.ANSWERED : unseen(index, end, words);
+    return sign == Sign.ANSWERED && mayReportError ? Sign.UNUSUAL : sign;
+  }
+
+  /**
+   * Many servers report an error with a good status, for as long as a node that they need is away
+   * or starting. But a node that answers a later request itself is past its own fault.
+   */
+  private boolean hasUnusualAnswer(Outage outage) {
+    long endMillis = Math.min(outage.toMillis(), run.toMillis());
+    return http
+        .awaited(outage.fromMillis(), endMillis + (outage.cutsClients() ? GRACE_MILLIS : 0))
+        .stream()
+        .filter(it -> !outage.hits(it.node()) || it.askedMillis() <= outage.fromMillis())
+        .filter(
+            it -> it.askedMillis() <= endMillis || it.status() != HttpURLConnection.HTTP_NOT_FOUND)
+        .anyMatch(http::isUnusual);
   }
 
   /** Judges a case of which not all answers could be read. */
@@ -268,7 +286,9 @@ final class FailureSigns {
     boolean isInside =
         outages.stream()
             .anyMatch(it -> it.fromMillis() <= firstMillis() && it.toMillis() >= lastMillis());
-    return isInside ? Absence.THROUGHOUT : Absence.PARTLY;
+    boolean isAwaited =
+        outages.stream().anyMatch(it -> !http.awaited(it.fromMillis(), it.fromMillis()).isEmpty());
+    return isInside ? Absence.THROUGHOUT : isAwaited ? Absence.AWAITED : Absence.PARTLY;
   }
 
   /** Returns false if the command is known not to talk to a node that a fault has hit. */

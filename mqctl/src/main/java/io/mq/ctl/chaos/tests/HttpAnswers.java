@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,15 @@ final class HttpAnswers {
   private static final int OTHER = 0;
 
   /** A request and its end; see {@link Exchange}. The request is 0 if none was seen. */
-  record Step(long millis, String node, int request, int route, int status, int answer) {}
+  record Step(
+      long askedMillis,
+      long millis,
+      String node,
+      int request,
+      int route,
+      int status,
+      int answer,
+      String words) {}
 
   /** A request that was repeated to the end, while its answer brought no news. */
   record Wait(long fromMillis, long toMillis) {}
@@ -55,6 +64,7 @@ final class HttpAnswers {
   private final Set<Integer> sharedRequests;
   private final Set<Integer> sharedRoutes;
   private final Map<Integer, Integer> usualRepeats = new HashMap<>();
+  private final Map<List<Integer>, Set<String>> usualWords = new HashMap<>();
   private final boolean isComplete;
   private final boolean hasSkippedNothing;
 
@@ -68,6 +78,8 @@ final class HttpAnswers {
     this.usual = usual;
     sharedRequests = shared(Step::request);
     sharedRoutes = shared(Step::route);
+    usual.forEach(
+        it -> usualWords.computeIfAbsent(form(it), _ -> new HashSet<>()).addAll(words(it)));
     repeats(usual)
         .forEach(same -> usualRepeats.merge(route(same.getFirst()), same.size(), Math::max));
     List<Integer> errors = sortAnswers();
@@ -109,21 +121,28 @@ final class HttpAnswers {
    *
    * @param httpNodes the nodes that are known to speak HTTP
    * @param closing the nodes that also end connections without faults
+   * @param emptyRoutes those whose answers have no body without faults either
    */
   static List<Step> steps(
-      Traffic traffic, List<Outage> outages, Set<String> httpNodes, Set<String> closing) {
+      Traffic traffic,
+      List<Outage> outages,
+      Set<String> httpNodes,
+      Set<String> closing,
+      Set<Integer> emptyRoutes) {
     List<Step> steps = new ArrayList<>();
     for (Contact it : traffic.contacts()) {
       boolean isHit = outages.stream().anyMatch(outage -> outage.touches(it));
       for (Exchange each : it.exchanges()) {
         steps.add(
             new Step(
+                each.askedMillis(),
                 each.answeredMillis(),
                 it.node(),
                 each.request(),
                 each.route(),
-                status(each, it, isHit),
-                each.answer()));
+                status(each, it, isHit && !emptyRoutes.contains(each.route())),
+                each.answer(),
+                each.words()));
       }
       boolean hasAsked = it.askedMillis() != 0;
       // The next request on a connection that a node has closed never reaches the network.
@@ -133,7 +152,14 @@ final class HttpAnswers {
       if ((it.isLost() || isClosed) && (it.route() != 0 || httpNodes.contains(it.node()))) {
         steps.add(
             new Step(
-                it.endedMillis(), it.node(), hasAsked ? it.request() : 0, it.route(), LOST, 0));
+                it.askedMillis(),
+                it.endedMillis(),
+                it.node(),
+                hasAsked ? it.request() : 0,
+                it.route(),
+                LOST,
+                0,
+                ""));
       }
     }
     steps.sort(Comparator.comparingLong(Step::millis));
@@ -244,6 +270,36 @@ final class HttpAnswers {
       }
     }
     return waits;
+  }
+
+  /**
+   * Returns the final answers for which the test was waiting at some time: with one request, or by
+   * repeating it until the answer changed.
+   */
+  List<Step> awaited(long fromMillis, long toMillis) {
+    List<Step> awaited = new ArrayList<>();
+    for (List<Step> polls : repeats(good)) {
+      Step last = polls.getLast();
+      Step first = last.answer() == polls.getFirst().answer() ? last : polls.getFirst();
+      if (first.askedMillis() <= toMillis && last.millis() >= fromMillis) {
+        awaited.add(last);
+      }
+    }
+    return awaited;
+  }
+
+  /** Returns true if the pass without faults never got its status there, or one of its words. */
+  boolean isUnusual(Step step) {
+    Set<String> known = usualWords.get(form(step));
+    return known == null ? !usual.isEmpty() : !known.containsAll(words(step));
+  }
+
+  private List<Integer> form(Step step) {
+    return List.of(route(step), step.status());
+  }
+
+  private static List<String> words(Step step) {
+    return step.words().isEmpty() ? List.of() : List.of(step.words().split(" "));
   }
 
   /** Returns for how much longer than without faults the test has repeated a request. */

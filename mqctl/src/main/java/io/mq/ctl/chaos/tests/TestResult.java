@@ -177,7 +177,7 @@ record TestResult(
       }
       boolean mayBeEarly =
           signs.wasTooEarly(i)
-              || (!isCheck && sign != Sign.ANSWERED && Clue.last(words) == Clue.NO_ANSWER);
+              || (!isCheck && !sign.isAnswered() && Clue.last(words) == Clue.NO_ANSWER);
       String quote = quotes.get(i).isEmpty() ? code : quotes.get(i);
       failures.add(new Failure(each.name(), quote, sign, signs.absence(), mayBeEarly));
       if (WEIGHTS.indexOf(end) > WEIGHTS.indexOf(worst)) {

@@ -8,6 +8,9 @@ public final class Rules {
   /** A search asks which of its faults struck, and judges the run by the other rules. */
   public static final Rule MISSED_FAULT = FaultRules::missedFault;
 
+  /** A search weighs the failures of its tests across all runs, and so leaves this out too. */
+  public static final Rule UNEXPLAINED_FAILURE = TestVerdict::unexplainedFailure;
+
   /**
    * Their order never changes whether a run is OK, a violation or undecided. It chooses the
    * sentence among answers of equal weight, so causes come before their consequences.
@@ -35,6 +38,7 @@ public final class Rules {
           RunRules::failedDrain,
           MISSED_FAULT,
           HistoryRule::undecided,
+          UNEXPLAINED_FAILURE,
           FaultRules::unprovenFault,
           FaultRules::ineffectiveNetwork,
           FaultRules::ineffectiveFaults,

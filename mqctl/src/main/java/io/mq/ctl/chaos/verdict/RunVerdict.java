@@ -68,9 +68,9 @@ public record RunVerdict(
     return judge(Facts.read(folder), rules);
   }
 
-  /** Judges the same run again, without one of the usual rules. */
-  public RunVerdict without(Rule rule) throws IOException {
-    return judge(facts, Rules.ALL.stream().filter(each -> !each.equals(rule)).toList());
+  /** Judges the same run again, without some of the usual rules. */
+  public RunVerdict without(Rule... rules) throws IOException {
+    return judge(facts, Rules.ALL.stream().filter(each -> !List.of(rules).contains(each)).toList());
   }
 
   private static RunVerdict judge(Facts facts, List<Rule> rules) throws IOException {

@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Cued;
+import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.chaos.verdict.RunVerdict.Summary;
 import io.mq.ctl.chaos.workload.TestEnd;
@@ -9,7 +10,9 @@ import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
 import io.mq.shared.check.Violation;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -77,6 +80,35 @@ public final class TestVerdict {
     return hasMet
         ? Optional.empty()
         : Optional.of(Answer.doubt("no test ran while a fault had an effect"));
+  }
+
+  /**
+   * The rule that {@code --back-within} allows for an outage, but not for a wrong answer. That
+   * convicts only if {@code --fragile} says which cases to believe.
+   */
+  static Optional<Answer> unexplainedFailure(Facts facts) {
+    Map<String, String> options = facts.history().history().header().options();
+    boolean areAllCalled = hitOnlyCalledNodes(facts);
+    return facts.evidence().all(SeenFailure.class).stream()
+        .filter(_ -> options.containsKey(TestsWorkload.BACK_WITHIN))
+        .filter(_ -> !options.containsKey(TestsWorkload.FRAGILE))
+        .filter(it -> it.sign().isAnswered() || it.sign() == SeenFailure.Sign.WAITED)
+        .filter(it -> areAllCalled || it.absence() == SeenFailure.Absence.NONE)
+        .findFirst()
+        .map(it -> Answer.doubt(it.question()));
+  }
+
+  /** While a node is away that no chain of calls leads to, its work may only be late. */
+  private static boolean hitOnlyCalledNodes(Facts facts) {
+    Set<String> called =
+        facts
+            .evidence()
+            .last(Course.TestReach.class)
+            .flatMap(
+                tests ->
+                    facts.evidence().last(Course.Talks.class).map(it -> it.calledBy(tests.nodes())))
+            .orElse(Set.of());
+    return facts.faults().stream().allMatch(it -> called.containsAll(it.victims()));
   }
 
   /** Returns how long a control run must last; empty unless a test has failed after a fault. */

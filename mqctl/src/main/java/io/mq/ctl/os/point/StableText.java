@@ -81,6 +81,15 @@ public final class StableText {
         : name.substring(0, name.offsetByCodePoints(0, maxChars)).strip();
   }
 
+  /** Returns true for letters whose case changes as that of no word does. */
+  public static boolean isRandom(String text) {
+    return text.length() >= MIN_RANDOM_CHARS && TOKEN.matcher(text).matches() && !isWord(text);
+  }
+
+  private static boolean isWord(String letters) {
+    return WORDS.matcher(letters).matches();
+  }
+
   private static String token(String token) {
     Matcher parts = NUMBERED.matcher(token);
     if (HEX.matcher(token).matches() || !parts.matches()) {
@@ -88,7 +97,7 @@ public final class StableText {
     }
     if (token.length() >= MIN_RANDOM_CHARS
         && parts.group(2).length() > 1
-        && !WORDS.matcher(parts.group(2)).matches()) {
+        && !isWord(parts.group(2))) {
       return "#";
     }
     return (parts.group(1).isEmpty() ? "" : "#")

@@ -60,10 +60,17 @@ public record Contact(
    * @param route a hash of the method and the path without numbers and ids, which comes again in
    *     the next run
    * @param answer a hash of the body of the answer
+   * @param words the first {@link Words} of that body
    * @param askedMillis when the request began
    */
   public record Exchange(
-      long answeredMillis, int request, int route, int status, int answer, long askedMillis) {
+      long answeredMillis,
+      int request,
+      int route,
+      int status,
+      int answer,
+      String words,
+      long askedMillis) {
 
     /** The status of an answer that has begun, but has not arrived whole. */
     public static final int CUT_SHORT = 0;

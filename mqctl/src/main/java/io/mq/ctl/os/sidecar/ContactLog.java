@@ -66,6 +66,7 @@ public final class ContactLog {
     private int answers;
     private long requestMillis;
     private int request;
+    private Words requestWords = new Words();
     private String method = "";
     private int route;
     private boolean isInHead;
@@ -101,6 +102,8 @@ public final class ContactLog {
         Matcher line = REQUEST.matcher(data);
         if (line.lookingAt()) {
           request = line.group().hashCode();
+          requestWords = new Words();
+          requestWords.add(line.group() + " ");
           route = StableText.of(line.group(1)).hashCode();
           method = data.substring(0, data.indexOf(' '));
           requestMillis = clock.getAsLong();
@@ -111,7 +114,9 @@ public final class ContactLog {
         // Headers differ from one attempt to the next, with their dates and trace ids.
         int end = isInHead ? data.indexOf(END_OF_HEAD) : 0;
         if (isAnswerDue && end >= 0) {
-          request = hash(request, isInHead ? data.substring(end + END_OF_HEAD.length()) : data);
+          String body = isInHead ? data.substring(end + END_OF_HEAD.length()) : data;
+          request = hash(request, body);
+          requestWords.add(body);
           isInHead = false;
         }
       }
@@ -122,12 +127,12 @@ public final class ContactLog {
       synchronized (ContactLog.this) {
         if (answer.isPresent() && !exchanges.isEmpty()) {
           answer.get().add(data.get());
-          note(exchanges.removeLast().answeredMillis());
+          note(exchanges.removeLast().answeredMillis(), answer.get().status());
         } else if (isAnswerDue && open.contains(this)) {
           answer = HttpAnswer.begunBy(data.get(), method);
           if (answer.isPresent()) {
             isAnswerDue = false;
-            note(clock.getAsLong());
+            note(clock.getAsLong(), answer.get().status());
             exchangeCount++;
             forgetOldest();
           }
@@ -135,11 +140,17 @@ public final class ContactLog {
       }
     }
 
-    private void note(long millis) {
+    private void note(long millis, int status) {
       HttpAnswer known = answer.orElseThrow();
       exchanges.add(
           new Contact.Exchange(
-              millis, request, route, known.status(), known.bodyHash(), requestMillis));
+              millis,
+              request,
+              route,
+              status,
+              known.bodyHash(),
+              known.words(requestWords),
+              requestMillis));
     }
 
     /** Notes data of the node. */
@@ -170,6 +181,12 @@ public final class ContactLog {
     public void end(Contact.End how) {
       synchronized (ContactLog.this) {
         if (open.remove(this)) {
+          if (how == Contact.End.BROKEN
+              && closedMillis == 0
+              && !exchanges.isEmpty()
+              && answer.filter(HttpAnswer::endsWithConnection).isPresent()) {
+            note(exchanges.removeLast().answeredMillis(), Contact.Exchange.CUT_SHORT);
+          }
           ended.addLast(contact(how));
           exchanges.clear();
           forgetOldest();

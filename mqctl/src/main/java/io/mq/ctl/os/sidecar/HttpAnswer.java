@@ -29,8 +29,9 @@ final class HttpAnswer {
 
   private final int status;
   private final boolean hasBody;
-  private final boolean isToGet;
+
   private final StringBuilder head = new StringBuilder();
+  private final Words words = new Words();
   private boolean isInBody;
   private boolean isChunked;
   private boolean hasLength;
@@ -40,7 +41,7 @@ final class HttpAnswer {
 
   private HttpAnswer(int status, String method) {
     this.status = status;
-    isToGet = method.equals("GET");
+
     hasBody =
         !method.equals("HEAD")
             && status != HttpURLConnection.HTTP_NO_CONTENT
@@ -69,11 +70,10 @@ final class HttpAnswer {
         Matcher length = LENGTH.matcher(fields);
         isInBody = true;
         isChunked = CHUNKED.matcher(fields).find();
-        // A body that ends with its connection has no length. Only its absence can be seen, and
-        // that is usual unless something was asked for.
+        // A body that ends with its connection has no length. Only its absence can be seen.
         hasLength = length.find();
-        long least = isToGet ? 1 : 0;
-        missingBytes = hasLength ? Long.parseLong(length.group(1)) : least;
+
+        missingBytes = hasLength ? Long.parseLong(length.group(1)) : 1;
         addBody(head.substring(end + END_OF_HEAD.length()));
         head.setLength(0);
         head.trimToSize();
@@ -84,6 +84,7 @@ final class HttpAnswer {
   private void addBody(String data) {
     missingBytes -= data.length();
     bodyHash = ContactLog.hash(bodyHash, data);
+    words.add(data);
     if (isChunked) {
       String last = tail + data.substring(Math.max(0, data.length() - MAX_TAIL));
       tail = last.substring(Math.max(0, last.length() - MAX_TAIL));
@@ -94,8 +95,18 @@ final class HttpAnswer {
     return bodyHash;
   }
 
+  /** Returns its words, apart from those that repeat the request; none until it is whole. */
+  String words(Words request) {
+    return isWhole() ? words.without(request) : "";
+  }
+
   private boolean isWhole() {
     return isInBody && (!hasBody || (isChunked ? hasLastChunk() : missingBytes <= 0));
+  }
+
+  /** Returns true if only the orderly end of its connection says that its body is whole. */
+  boolean endsWithConnection() {
+    return hasBody && !isChunked && !hasLength;
   }
 
   private boolean hasLastChunk() {

@@ -234,6 +234,7 @@ class AcceptanceTest {
         failing(Outage.KILL, Outage.FAILOVER),
         shop(Effect.EXITS, (hit, _, _) -> hit.stops() && hit.spot().isPresent()),
         Models.named("sends a command again after a kill"),
+        Models.named("charges twice, ordinary tests"),
         Models.named("crash in recovery"));
   }
 

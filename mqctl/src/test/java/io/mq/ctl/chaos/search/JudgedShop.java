@@ -95,7 +95,7 @@ final class JudgedShop {
     String only = outage == Outage.KILL ? "kill" : "kill," + outage.word();
     SimulatedSearch search =
         new SimulatedSearch(model, seed, SimulatedSearch.options(only, ""))
-            .withJobs(1)
+            .withJobs(looks.jobs())
             .rewriting(this::play)
             .callUntilViolation(Stories.HOURS);
     List<Entry> entries = search.result().entries();

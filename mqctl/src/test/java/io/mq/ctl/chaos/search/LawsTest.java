@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.Cases;
 import io.mq.ctl.chaos.shops.Shop.Bug;
-import io.mq.ctl.chaos.shops.Shop.Trouble;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -27,8 +26,7 @@ class LawsTest {
   /** What is true of a shop. */
   private enum Truth {
     SOUND,
-    /** No observation tells its errors from wrong answers. Its team would name them. */
-    SOUND_WITH_ERRORS_AS_200,
+
     BUG_SEEN,
     /** A sound shop that is late leaves the same records. */
     BUG_SEEN_BY_A_HASTY_TEST,
@@ -42,11 +40,7 @@ class LawsTest {
       return switch (judged.sighting) {
         case CLEAR -> BUG_SEEN;
         case HASTY -> BUG_SEEN_BY_A_HASTY_TEST;
-        case NONE -> {
-          Truth sound =
-              judged.shop.trouble() == Trouble.ANSWERS_200 ? SOUND_WITH_ERRORS_AS_200 : SOUND;
-          yield judged.shop.bug() == Bug.NONE ? sound : BUG_NOT_SEEN;
-        }
+        case NONE -> judged.shop.bug() == Bug.NONE ? SOUND : BUG_NOT_SEEN;
       };
     }
 
@@ -55,7 +49,7 @@ class LawsTest {
         case SOUND -> status == Status.VIOLATION;
         case BUG_SEEN -> status == Status.OK;
         case TESTS_CACHED -> status != Status.UNDECIDED;
-        case SOUND_WITH_ERRORS_AS_200, BUG_SEEN_BY_A_HASTY_TEST, BUG_NOT_SEEN -> false;
+        case BUG_SEEN_BY_A_HASTY_TEST, BUG_NOT_SEEN -> false;
       };
     }
   }
@@ -77,10 +71,7 @@ class LawsTest {
     table.forEach((truth, verdicts) -> System.out.println(truth + " " + verdicts));
 
     assertEquals(List.of(), wrong);
-    Map<Status, Integer> sound = new EnumMap<>(table.get(Truth.SOUND));
-    table
-        .getOrDefault(Truth.SOUND_WITH_ERRORS_AS_200, Map.of())
-        .forEach((status, count) -> sound.merge(status, count, Integer::sum));
+    Map<Status, Integer> sound = table.get(Truth.SOUND);
     int all = sound.values().stream().mapToInt(count -> count).sum();
     assertTrue(10 * sound.get(Status.OK) >= 9 * all, sound.toString());
   }
@@ -99,7 +90,7 @@ class LawsTest {
   }
 
   @Test
-  void names_other_requests_late_reports_and_the_language_never_make_a_verdict_wrong() {
+  void names_other_requests_late_reports_the_language_and_jobs_never_make_a_verdict_wrong() {
     for (long seed = 0; seed < SEEDS / 10; seed++) {
       JudgedShop one = new JudgedShop(seed, 0);
       JudgedShop other = new JudgedShop(seed, 1);

@@ -87,7 +87,8 @@ public record Shop(
       int otherRequests,
       long reportDelayMillis,
       boolean keepsConnection,
-      boolean isEnglish) {
+      boolean isEnglish,
+      int jobs) {
 
     public static Looks draw(SplittableRandom dice) {
       return new Looks(
@@ -95,7 +96,8 @@ public record Shop(
           dice.nextInt(25) == 0 ? 120 : pick(dice, 0, 0, 1, 4),
           pick(dice, 0, 20, 300, 1_500),
           dice.nextBoolean(),
-          dice.nextInt(4) > 0);
+          dice.nextInt(4) > 0,
+          pick(dice, 1, 1, 3));
     }
   }
 

@@ -218,7 +218,7 @@ public final class SuiteRun {
       return end(Contact.End.BROKEN, "Connection reset by peer");
     }
     flow.answered();
-    flow.received(() -> isHttp ? answer(reply) : "\u0017\u0003\u0003");
+    flow.received(() -> isHttp ? answer(reply, id) : "\u0017\u0003\u0003");
     keptSinceMillis = now;
     if (!looks.keepsConnection()) {
       close();
@@ -251,13 +251,16 @@ public final class SuiteRun {
     return word.toString();
   }
 
-  private static String answer(Reply reply) {
+  /** An answer repeats the name under which the test has asked. */
+  private String answer(Reply reply, long id) {
+    String name = looks.paths() == Shop.Paths.WITH_RANDOM_WORDS ? word(id + fromMillis) : "" + id;
+    String body = name + ": " + reply.body();
     return "HTTP/1.1 "
         + reply.status()
         + " \r\nContent-Length: "
-        + reply.body().length()
+        + body.length()
         + "\r\n\r\n"
-        + reply.body();
+        + body;
   }
 
   public ContactLog.Report contacts() {

@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -271,7 +272,7 @@ class TestResultTest {
         Contact.End.BY_TEST,
         List.of(
             new Contact.Exchange(
-                millis + 1, request.hashCode(), request.hashCode(), status, 0, millis)),
+                millis + 1, request.hashCode(), request.hashCode(), status, 0, "", millis)),
         request.hashCode(),
         request.hashCode(),
         1);
@@ -307,6 +308,37 @@ class TestResultTest {
     assertEquals(
         TestEnd.FAILED, inOutage(http(700, "POST /a", 503), http(800, "POST /a", 201)).end());
     assertEquals(TestEnd.FAILED, end(1, "got 502", http(700, "POST /a", 502)));
+  }
+
+  private static Contact said(long askedMillis, long millis, String request, String words) {
+    int id = request.hashCode();
+    Contact.Exchange exchange =
+        new Contact.Exchange(millis, id, id, 200, words.hashCode(), words, askedMillis);
+    return new Contact(
+        "n2",
+        askedMillis,
+        true,
+        millis,
+        millis,
+        0,
+        millis,
+        Contact.End.BY_TEST,
+        List.of(exchange),
+        id,
+        id,
+        1);
+  }
+
+  @Test
+  void an_answer_with_new_words_may_report_an_error_until_the_victim_had_to_be_back() {
+    Baseline usual = usually(said(10, 11, "POST /a", "paid"), said(12, 13, "GET /a", "item paid"));
+    Contact order = said(390, 610, "POST /a", "paid");
+    Function<Contact, Sign> sign =
+        read -> inOutage(usual, "no", order, read).failures().getFirst().sign();
+
+    assertEquals(Sign.UNUSUAL, sign.apply(said(620, 621, "GET /a", "errors")));
+    assertEquals(Sign.ANSWERED, sign.apply(said(620, 621, "GET /a", "item")));
+    assertEquals(Sign.ANSWERED, sign.apply(said(9_000, 9_001, "GET /a", "errors")));
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.EvidenceLog;
 import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
+import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.nemesis.Recovery;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +36,11 @@ class SymptomTest {
   /** Judges a run whose test passes, and then ends in some ways during the kill and after it. */
   private Optional<Symptom> symptom(
       String options, String during, String after, Optional<Exit> exit) throws IOException {
+    return verdict(options, during, after, log -> exit.ifPresent(log::add)).symptom();
+  }
+
+  private RunVerdict verdict(
+      String options, String during, String after, Consumer<EvidenceLog> more) throws IOException {
     RunFolder folder = new RunFolder(Files.createTempDirectory(path, "run"));
     String test = "\"process\":\"c1\",\"f\":\"test\",\"topic\":\"./test\"";
     String kill =
@@ -63,11 +70,11 @@ class SymptomTest {
       log.add(
           new FaultOutcome(
               3_000_000, "kill", 1, List.of("n1"), "", Optional.empty(), List.of(), ""));
-      exit.ifPresent(log::add);
+      more.accept(log);
       log.add(new Recovery.Healed(6_000_000, new Recovery(1, true, "")));
       log.add(new Course.End(9_000_000, 0));
     }
-    return RunVerdict.judge(folder, Rules.ALL).symptom();
+    return RunVerdict.judge(folder, Rules.ALL);
   }
 
   private Symptom.Kind kind(String options, String during, String after) throws IOException {
@@ -78,6 +85,32 @@ class SymptomTest {
   void a_test_that_fails_only_during_the_outage_is_no_symptom() throws IOException {
     assertEquals(
         Optional.empty(), symptom(LIMIT, fails("failed: exit code 1"), PASSES, Optional.empty()));
+  }
+
+  private RunVerdict afterFailure(SeenFailure.Sign sign, Course.Talk... calls) throws IOException {
+    return verdict(
+        LIMIT,
+        fails("failed: exit code 1"),
+        PASSES,
+        log -> {
+          log.add(new SeenFailure(0, List.of(), "got 2", sign, SeenFailure.Absence.PARTLY, 1));
+          log.add(new Course.TestReach(0, List.of("n2"), List.of(), false));
+          log.add(new Course.Talks(0, List.of(calls), List.of(calls), Optional.empty()));
+        });
+  }
+
+  @Test
+  void a_wrong_answer_during_the_outage_is_a_question_unless_only_a_worker_was_away()
+      throws IOException {
+    Course.Talk call = new Course.Talk("n2", "n1");
+    RunVerdict wrong = afterFailure(SeenFailure.Sign.ANSWERED, call);
+
+    assertEquals(RunVerdict.Status.UNDECIDED, wrong.status());
+    assertTrue(wrong.reason().contains("\"got 2\". May a fault cause that?"), wrong.reason());
+    assertEquals(RunVerdict.Status.OK, afterFailure(SeenFailure.Sign.HTTP_ERROR, call).status());
+    assertEquals(
+        RunVerdict.Status.OK,
+        afterFailure(SeenFailure.Sign.ANSWERED, new Course.Talk("n1", "n2")).status());
   }
 
   @Test

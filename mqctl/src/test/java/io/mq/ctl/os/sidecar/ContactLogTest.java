@@ -16,16 +16,20 @@ class ContactLogTest {
   private static final String OK = "HTTP/1.1 200 OK\r\n";
 
   private static int status(String method, String... packets) {
+    return exchange(method + " /a", Contact.End.BY_NODE, packets).status();
+  }
+
+  private static Contact.Exchange exchange(String request, Contact.End end, String... packets) {
     ContactLog log = new ContactLog();
     ContactLog.Flow flow = log.open(NodeId.parse("n1").orElseThrow());
-    flow.sent(() -> method + " /a HTTP/1.1");
+    flow.sent(() -> request + " HTTP/1.1");
     for (String packet : packets) {
       flow.received(() -> packet);
     }
-    flow.end(Contact.End.BY_NODE);
+    flow.end(end);
     List<Contact.Exchange> exchanges = log.since(0).contacts().getFirst().exchanges();
     assertEquals(1, exchanges.size());
-    return exchanges.getFirst().status();
+    return exchanges.getFirst();
   }
 
   @Test
@@ -62,9 +66,25 @@ class ContactLogTest {
     assertEquals(200, status("GET", OK + "\r\n", "hello"));
     assertEquals(Contact.Exchange.EMPTY, status("GET", OK + "\r\n"));
     assertEquals(503, status("GET", "HTTP/1.0 503 No\r\n\r\n"));
-    assertEquals(200, status("POST", OK + "\r\n"));
+    assertEquals(Contact.Exchange.EMPTY, status("POST", OK + "\r\n"));
     assertEquals(200, status("HEAD", OK + "Content-Length: 5\r\n\r\n"));
     assertEquals(204, status("PUT", "HTTP/1.1 204 No Content\r\n\r\n"));
+  }
+
+  @Test
+  void a_reset_cuts_short_an_answer_that_only_the_end_of_its_connection_could_complete() {
+    assertEquals(CUT_SHORT, exchange("POST /a", Contact.End.BROKEN, OK + "\r\nhel").status());
+    assertEquals(
+        200, exchange("POST /a", Contact.End.BROKEN, OK + "Content-Length: 1\r\n\r\nx").status());
+  }
+
+  @Test
+  void the_words_of_an_answer_leave_out_numbers_ids_and_what_the_request_has_said() {
+    String body = "[{\"item\":\"kiwi\",\"key\":\"x7\",\"tag\":\"qZkRtW\"},{\"item\":2,\"err";
+
+    assertEquals(
+        "item key tag errors",
+        exchange("GET /kiwi", Contact.End.BY_NODE, OK + "\r\n" + body, "ors\":[]}]").words());
   }
 
   private static void ask(ContactLog.Flow flow, String answer, String... packets) {

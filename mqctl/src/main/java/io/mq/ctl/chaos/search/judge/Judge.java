@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.search.judge;
 
 import io.mq.ctl.chaos.evidence.SeenFailure;
+import io.mq.ctl.chaos.evidence.SeenFailure.Absence;
 import io.mq.ctl.chaos.evidence.SeenFailure.Sign;
 import io.mq.ctl.chaos.faults.OutagePart.Lasts;
 import io.mq.ctl.chaos.search.judge.Ledger.State;
@@ -15,6 +16,7 @@ import io.mq.ctl.chaos.verdict.Symptom;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -27,6 +29,9 @@ public final class Judge {
 
     /** Returns the test cases that are not believed during some attempts; empty if none is. */
     Optional<List<String>> fragile(List<Attempt> attempts);
+
+    /** Returns the cells that show what the outages of some attempts do at no particular point. */
+    Set<Attempt> plain(List<Attempt> attempts);
   }
 
   private static final long SERIES_MILLIS = 120_000;
@@ -190,8 +195,9 @@ public final class Judge {
 
   /**
    * Returns true if a trusted case has failed in a way that convicts no one. In a protocol that
-   * mqctl cannot read, an error that one service passes on looks like a wrong answer. And a case
-   * that has ridden out a plain outage may still be too quick for a longer one.
+   * mqctl cannot read, an error that one service passes on looks like a wrong answer, and so does
+   * one with a good status. A case that has ridden out a plain outage may still be too quick for a
+   * longer one, and one that has not may be too quick for any.
    */
   private boolean mayBeNoWrongAnswer(Task.Try task, Result result) {
     List<SeenFailure> failures =
@@ -202,11 +208,20 @@ public final class Judge {
     boolean hasCalls = known.targets().stream().anyMatch(known.baseline.topology()::isCalled);
     boolean isLonger =
         task.script().moves().stream().anyMatch(it -> it.forMillis() > known.pace().forMillis());
+    boolean isOnProbation =
+        intent.plain(task.attempts()).stream().anyMatch(known.trust::isOnProbation);
     return failures.stream()
         .allMatch(
             it ->
-                (hasCalls && (it.sign() == Sign.UNREAD || it.sign() == Sign.DISTURBED))
-                    || (isLonger && it.absence() != SeenFailure.Absence.NONE));
+                it.sign() == Sign.UNUSUAL
+                    || (hasCalls && (it.sign() == Sign.UNREAD || it.sign() == Sign.DISTURBED))
+                    || (isLonger && it.absence() != Absence.NONE)
+                    || (isOnProbation && !hasWaitedForAnswer(it)));
+  }
+
+  private static boolean hasWaitedForAnswer(SeenFailure failure) {
+    return failure.sign() == Sign.ANSWERED
+        && (failure.absence() == Absence.NONE || failure.absence() == Absence.AWAITED);
   }
 
   private static boolean passesOnDiskError(Task.Try task, Result result) {

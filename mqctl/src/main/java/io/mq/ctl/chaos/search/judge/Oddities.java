@@ -105,7 +105,7 @@ public final class Oddities {
               : Optional.of(
                   result
                       .outcome()
-                      .doubted(question(last, it))
+                      .doubted("In the trial " + last.place() + ", " + it.question())
                       .signed(
                           it.names().stream()
                               .map(name -> Outcome.line("doubt", name, it.quote()))
@@ -118,6 +118,9 @@ public final class Oddities {
     boolean isPlain = attempts.stream().allMatch(Attempt::isCell);
     // Resets lose replies, so one of them may meet the very bug that a trial at a point looks for.
     boolean losesReplies = attempts.stream().anyMatch(it -> it.outage().has(Open.RESET));
+    // That experiment takes nothing away that a test would have to wait for.
+    boolean losesOneReply =
+        !isPlain && Attempt.moves(attempts).stream().allMatch(it -> it.outage().has(Open.RESET));
     // While a service in the background is away, its work is only late.
     boolean isWorkLate =
         failure.absence() != Absence.NONE
@@ -130,10 +133,10 @@ public final class Oddities {
       case NO_ANSWER, HTTP_ERROR -> Standing.EXPLAINED;
       case TOLERATED, BEFORE_FAULTS, PASSED_LATER, HUNG -> Standing.SHOWN;
       case DISTURBED -> inOutage;
-      case GAVE_UP -> inQuietOutage;
+      case GAVE_UP -> losesOneReply ? Standing.UNEXPLAINED : inQuietOutage;
       case UNCLEAR -> Standing.IN_DOUBT;
       case UNREAD -> isWorkLate ? inQuietOutage : Standing.UNEXPLAINED;
-      case ANSWERED -> {
+      case ANSWERED, UNUSUAL -> {
         boolean wasAway = failure.absence() == Absence.THROUGHOUT && !losesReplies;
         yield isWorkLate ? (wasAway ? inOutage : Standing.IN_DOUBT) : Standing.UNEXPLAINED;
       }
@@ -178,7 +181,7 @@ public final class Oddities {
     if (seen.standing() == Standing.FLAKY || (isOpen && isLike(shape, seen, Standing.FLAKY))) {
       return Optional.of("it also fails like this without faults");
     }
-    if (seen.standing() == Standing.EXPLAINED && (sign == Sign.ANSWERED || sign == Sign.UNREAD)) {
+    if (seen.standing() == Standing.EXPLAINED && (sign.isAnswered() || sign == Sign.UNREAD)) {
       return Optional.of("a service in the background was away, so its work was late");
     }
     if (!isOpen) {
@@ -239,10 +242,5 @@ public final class Oddities {
         .filter(it -> quoted.stream().noneMatch(reason -> reason.contains(it.cause())))
         .map(Oddity::outcome)
         .toList();
-  }
-
-  private static String question(Attempt attempt, SeenFailure failure) {
-    return "In the trial %s, %s failed, and %s: %s. May a fault cause that? If so, name it with --tolerate."
-        .formatted(attempt.place(), failure.subject(), failure.sign().clause, failure.quoted());
   }
 }

@@ -1,5 +1,7 @@
 package io.mq.ctl.chaos.search.judge;
 
+import io.mq.ctl.chaos.evidence.SeenFailure;
+import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Move;
 import io.mq.ctl.chaos.search.model.Pace;
@@ -31,9 +33,11 @@ public final class Trust {
    *
    * @param failedCases the cases that have failed in each of them, with the fewest runs of the
    *     tests in which they did
+   * @param wereAnswered whether all those failures came on answers with the usual words; absent up
+   *     to release 0.7
    */
-  public record Runs(int count, Map<String, Integer> failedCases) {
-    private static final Runs NONE = new Runs(0, Map.of());
+  public record Runs(int count, Map<String, Integer> failedCases, Optional<Boolean> wereAnswered) {
+    private static final Runs NONE = new Runs(0, Map.of(), Optional.of(true));
   }
 
   /**
@@ -69,7 +73,27 @@ public final class Trust {
       failed.keySet().retainAll(runs(cell).failedCases().keySet());
       failed.replaceAll((name, runs) -> Math.min(runs, runs(cell).failedCases().get(name)));
     }
-    cells.put(cell.key(), new Runs(runs(cell).count() + 1, failed));
+    boolean areAnswered =
+        tests.failures().stream()
+            .allMatch(it -> it.sign().isExcuse() || it.sign() == SeenFailure.Sign.ANSWERED);
+    long quoted = tests.failures().stream().filter(it -> !it.sign().isExcuse()).count();
+    cells.put(
+        cell.key(),
+        new Runs(
+            runs(cell).count() + 1,
+            failed,
+            runs(cell).wereAnswered().map(it -> it && areAnswered && quoted > 0)));
+  }
+
+  /**
+   * Returns true if cases fail on wrong answers whenever connections are reset for a while. That
+   * may be the outage, or a bug that each lost reply sets off. An experiment tells: they are
+   * believed at a point, where only one connection is reset.
+   */
+  public boolean isOnProbation(Attempt cell) {
+    return cell.outage().has(Open.RESET)
+        && !runs(cell).failedCases().isEmpty()
+        && runs(cell).wereAnswered().orElse(false);
   }
 
   void failedWithoutFault(Collection<String> cases) {
@@ -100,7 +124,9 @@ public final class Trust {
   /** Returns the cases that are not believed during some moves; empty if none is. */
   public Optional<List<String>> fragile(List<Move> moves, Collection<Attempt> plain, Pace pace) {
     SortedSet<String> names = new TreeSet<>(flaky);
-    plain.forEach(cell -> names.addAll(runs(cell).failedCases().keySet()));
+    plain.stream()
+        .filter(cell -> !isOnProbation(cell))
+        .forEach(cell -> names.addAll(runs(cell).failedCases().keySet()));
     boolean believesNone =
         names.contains(WHOLE)
             || pace.outlastsOutage()

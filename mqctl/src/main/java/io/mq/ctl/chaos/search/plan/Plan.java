@@ -162,8 +162,8 @@ public final class Plan implements Judge.Intent {
         });
   }
 
-  /** Returns those for all moves of some attempts. */
-  Set<Attempt> plain(List<Attempt> attempts) {
+  @Override
+  public Set<Attempt> plain(List<Attempt> attempts) {
     Set<Attempt> all = new LinkedHashSet<>();
     for (Attempt attempt : attempts) {
       for (Move move : attempt.moves()) {
