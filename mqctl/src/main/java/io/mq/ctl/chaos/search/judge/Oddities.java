@@ -118,9 +118,6 @@ public final class Oddities {
     boolean isPlain = attempts.stream().allMatch(Attempt::isCell);
     // Resets lose replies, so one of them may meet the very bug that a trial at a point looks for.
     boolean losesReplies = attempts.stream().anyMatch(it -> it.outage().has(Open.RESET));
-    // That experiment takes nothing away that a test would have to wait for.
-    boolean losesOneReply =
-        !isPlain && Attempt.moves(attempts).stream().allMatch(it -> it.outage().has(Open.RESET));
     // While a service in the background is away, its work is only late.
     boolean isWorkLate =
         failure.absence() != Absence.NONE
@@ -133,7 +130,7 @@ public final class Oddities {
       case NO_ANSWER, HTTP_ERROR -> Standing.EXPLAINED;
       case TOLERATED, BEFORE_FAULTS, PASSED_LATER, HUNG -> Standing.SHOWN;
       case DISTURBED -> inOutage;
-      case GAVE_UP -> losesOneReply ? Standing.UNEXPLAINED : inQuietOutage;
+      case GAVE_UP -> inQuietOutage;
       case UNCLEAR -> Standing.IN_DOUBT;
       case UNREAD -> isWorkLate ? inQuietOutage : Standing.UNEXPLAINED;
       case ANSWERED, UNUSUAL -> {
