@@ -45,11 +45,15 @@ public final class ErrorLine {
               + " code).*|.*\\b(see|visit|background on this error|more info|learn"
               + " more)\\b.*https?://.*|\\W*");
 
-  /** What test runners print after the failures. That of pytest cuts the assertion off. */
+  /**
+   * What test runners print after the failures, and the fields of an assertion in Node.js. The
+   * summary of pytest cuts the assertion off.
+   */
   private static final Pattern SUMMARY =
       Pattern.compile(
-          "(FAILED|ERROR) .*\\.{3}|=+ .* =+|-+ generated xml .*|\\[INFO].*|\\[ERROR] *(|(Tests"
-              + " run:|Failed to execute|See |Please refer|->|To see|Re-run|For more|\\[Help).*)");
+          "FAILED \\(\\w+=[0-9].*|\\s+(expected|code): .*,|(FAILED|ERROR) .*\\.{3}|=+ .* =+|-+"
+              + " generated xml .*|\\[INFO].*|\\[ERROR] *(|(Tests run:|Failed to execute|See"
+              + " |Please refer|->|To see|Re-run|For more|\\[Help).*)");
 
   private ErrorLine() {}
 

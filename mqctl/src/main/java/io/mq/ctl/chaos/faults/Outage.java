@@ -127,11 +127,11 @@ public enum Outage {
 
   /** Returns the outages that can strike at a point. */
   public static List<Outage> at(Point point) {
-    return Stream.of(KILL, RESET, POWER_LOSS, DISK_FAIL, DISK_FULL, PAUSE)
+    return Stream.of(KILL, RESET, POWER_LOSS, DISK_FAIL, DISK_FULL, PAUSE, RESTART)
         .filter(
             each ->
                 switch (each) {
-                  case RESET -> point.kind() == Point.Kind.MESSAGE;
+                  case RESET, RESTART -> point.kind() == Point.Kind.MESSAGE;
                   case POWER_LOSS -> point.unsyncedBytes() > 0;
                   case DISK_FAIL -> point.syncs();
                   case DISK_FULL -> point.grows();
@@ -204,6 +204,25 @@ public enum Outage {
     return leavesDeadConnections() || has(AT_NEW_ADDRESS) || has(OVER_A_MINUTE);
   }
 
+  /** Returns true for the outages that each team asks about first. */
+  public boolean isEveryday() {
+    return List.of(KILL, RESTART, PAUSE, CUT_OFF).contains(this);
+  }
+
+  /**
+   * Returns true if its callers wait, and it ends before their timeouts do. What they do after a
+   * timeout then shows only in a longer form, unless the list has one.
+   */
+  public boolean endsBeforeTimeouts() {
+    return (has(Open.FROZEN) || has(SILENCE))
+        && !needsDisk()
+        && !has(AT_NEW_ADDRESS)
+        && Stream.of(values())
+            .filter(it -> it.has(OVER_A_MINUTE))
+            .noneMatch(
+                it -> it.parts.stream().allMatch(part -> has(part) || part == OVER_A_MINUTE));
+  }
+
   /** Returns the longest time that it may need to take effect. */
   public long beginMillis() {
     return has(FROM_THE_START) ? ATTEMPT_MILLIS : 0;
@@ -217,7 +236,7 @@ public enum Outage {
   /** Returns the outages at points that do to the work in flight what this one does. */
   public List<Outage> aimed() {
     if (!has(AS_IT_WAS)) {
-      return needsDisk() ? List.of(this, KILL) : List.of(KILL);
+      return needsDisk() || this == RESTART ? List.of(this, KILL) : List.of(KILL);
     }
     return List.of(has(Open.RESET) || has(Open.KEPT) ? RESET : PAUSE);
   }

@@ -1,7 +1,6 @@
 package io.mq.ctl.chaos.report;
 
 import io.mq.ctl.chaos.files.RunFolder;
-import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.shared.page.PageFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,10 +19,20 @@ public record SearchPage(
     List<String> legend,
     List<Section> sections,
     List<List<List<String>>> tables) {
+  /** The class of a cell in the page's style. */
+  public enum Look {
+    PLAIN,
+    PASSED,
+    /** No fault has acted there, so nothing is known. */
+    UNTRIED,
+    UNDECIDED,
+    VIOLATION
+  }
+
   /** A cell of the table, with the folder of its trial if it has one. */
-  public record Cell(String text, String folder, Status status) {
+  public record Cell(String text, String folder, Look look) {
     public static Cell plain(String text) {
-      return new Cell(text, "", Status.OK);
+      return new Cell(text, "", Look.PLAIN);
     }
   }
 
@@ -45,7 +54,7 @@ public record SearchPage(
           cell ->
               html.append(
                   "<td class=\""
-                      + cell.status()
+                      + cell.look()
                       + "\">"
                       + link(cell.text(), cell.folder())
                       + "</td>"));

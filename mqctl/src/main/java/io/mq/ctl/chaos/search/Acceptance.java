@@ -6,6 +6,7 @@ import io.mq.ctl.chaos.search.judge.Ledger.State;
 import io.mq.ctl.chaos.search.judge.Ledger.Tally;
 import io.mq.ctl.chaos.search.judge.Site;
 import io.mq.ctl.chaos.search.loop.Progress;
+import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Selection;
@@ -93,7 +94,7 @@ record Acceptance(AcceptedFindings file, Layout layout) {
 
   private String place(Site site) {
     if (site.point().isEmpty()) {
-      return withGroup(site.attempt());
+      return withGroup(Attempt.firstKey(site.attempt()));
     }
     String[] point = site.point().split(":", 2);
     return (point[0].isEmpty() ? "" : point[0] + ":")

@@ -138,11 +138,11 @@ final class Coverage {
     }
     long unreached = count(rows, Standing.UNREACHED);
     long skipped = count(rows, Standing.SKIPPED);
-    return "%d of the %d points that this load reached were tried, in %d trials%s%s."
+    return "%d of the %d points that this load reached were tried, in %s%s%s."
         .formatted(
             count(rows, Standing.TRIED),
             rows.size(),
-            trials,
+            trials == 1 ? "1 trial" : trials + " trials",
             unreached == 0 ? "" : "; " + unreached + " did not come again",
             skipped == 0 ? "" : "; " + skipped + " skipped");
   }

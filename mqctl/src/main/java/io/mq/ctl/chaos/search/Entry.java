@@ -57,7 +57,7 @@ public record Entry(Status status, String reason, List<String> details, String f
     List<String> places = shownBy.stream().map(it -> "shown by: " + it).toList();
     return new Entry(
         finding.isProven() ? Status.VIOLATION : Status.UNDECIDED,
-        finding.outcome().reason() + " " + rate(finding),
+        finding.reason() + " " + rate(finding),
         details(finding.outcome(), listed(places)),
         finding.outcome().run().folder());
   }
@@ -99,6 +99,9 @@ public record Entry(Status status, String reason, List<String> details, String f
           + (finding.first().wasAlone()
               ? "."
               : ". It failed beside other trials, which --jobs 1 rules out.");
+    }
+    if (proof.isShort() && proof.watchedMillis() == 0) {
+      return rate + ", but none has had the full limit.";
     }
     return rate
         + (proof.controlMillis() > 0 && finding.mayBeChance()

@@ -227,7 +227,14 @@ final class FirstFormat {
             !isProven && outcome.shows(Symptom.Kind.TEST_FAILS::equals) && fragile.isPresent(),
             recipe,
             new Finding.Sighting(recipe, true, 0, List.of(), Optional.empty()),
-            new Proof(tries, repeats, Math.max(1, tries) * RUNS_PER_TRY, 0, 0, isProven),
+            new Proof(
+                tries,
+                repeats,
+                Math.max(1, tries) * RUNS_PER_TRY,
+                0,
+                0,
+                isProven,
+                Optional.empty()),
             repeats == 0 ? tries : 0,
             old.texts("also").size() > 1 ? old.texts("also") : List.of()));
   }

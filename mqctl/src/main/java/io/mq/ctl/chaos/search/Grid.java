@@ -170,15 +170,43 @@ record Grid(Layout layout, Traits traits) {
     List<PlannedFault> faults = new ArrayList<>();
     List<Integer> origins = new ArrayList<>();
     for (int i = 0; i < moves.size(); i++) {
-      List<PlannedFault> own = planned(moves.get(i));
-      faults.addAll(own);
-      origins.addAll(Collections.nCopies(own.size(), i));
+      for (int time = 0; time < moves.get(i).times(); time++) {
+        List<PlannedFault> own = planned(once(moves.get(i), time));
+        faults.addAll(own);
+        origins.addAll(Collections.nCopies(own.size(), i));
+      }
     }
-    long millis = moves.stream().mapToLong(move -> move.millis() + comebackMillis).sum();
+    long millis =
+        moves.stream()
+            .mapToLong(move -> move.millis() + comebackMillis(move, comebackMillis))
+            .sum();
     long durationMillis = Math.ceilDiv(millis + lingerMillis, 1_000) * 1_000;
     return new Plan(
         new Schedule(OptionalLong.of(1), durationMillis, faults, OptionalLong.of(lingerMillis)),
         origins);
+  }
+
+  /**
+   * If the system stays broken, a run waits out the time of all faults that are left. So the times
+   * of a count get what is enough on average.
+   */
+  private static long comebackMillis(Move move, long eachMillis) {
+    boolean waitsInBetween = move.aim().isEmpty() || move.outage().stopsNodes();
+    return waitsInBetween ? eachMillis * (move.times() + 1) / 2 : eachMillis;
+  }
+
+  /** If a point stops coming, the rest of the count has no node, and waits no longer. */
+  private static Move once(Move move, int time) {
+    boolean follows = time > 0 && move.aim().isPresent();
+    return new Move(
+        move.outage(),
+        follows ? Move.SAME : move.nodes(),
+        time == 0 ? move.overlaps() : follows && !move.outage().stopsNodes(),
+        move.delayMillis(time),
+        move.aim(),
+        move.forMillis(),
+        move.form(),
+        Optional.empty());
   }
 
   private List<PlannedFault> planned(Move move) {
@@ -191,7 +219,7 @@ record Grid(Layout layout, Traits traits) {
               true));
     }
     List<Outage.Fault> fitting = faults(move.outage(), traits, layout.services().size());
-    return IntStream.range(0, move.form() == Move.Form.WHOLE ? fitting.size() : 1)
+    return IntStream.range(0, move.isWhole() ? fitting.size() : 1)
         .mapToObj(i -> planned(move, fitting.get(i), i == 0))
         .toList();
   }
@@ -216,7 +244,7 @@ record Grid(Layout layout, Traits traits) {
                             it.manner().runsOn())));
     boolean isNamed = layout.services().stream().anyMatch(it -> it.selector().equals(move.nodes()));
     Map<String, String> settings = new TreeMap<>(fault.settings());
-    if (move.form() != Move.Form.WHOLE && move.outage().has(Returns.WITH_ONLY_SYNCED)) {
+    if (!move.isWhole() && move.outage().has(Returns.WITH_ONLY_SYNCED)) {
       // These losses are about the files. Dead connections would only make each of them slow.
       settings.put("tells", "all");
     }

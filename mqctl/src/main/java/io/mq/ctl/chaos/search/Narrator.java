@@ -13,30 +13,65 @@ import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.search.model.Task;
+import io.mq.ctl.cluster.config.Durations;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 
-/**
- * Says what a search is doing, in one line for each step.
- *
- * @param announced one violation of each cause
- */
-record Narrator(Consumer<String> out, List<Finding> announced) {
+/** Says what a search is doing, in one line for each step. */
+final class Narrator {
+
+  /** So many trials end between two estimates of the time that is left. */
+  private static final int TRIALS_PER_ESTIMATE = 25;
+
+  private final Consumer<String> out;
+
+  /** One violation of each cause. */
+  private final List<Finding> announced = new ArrayList<>();
+
+  private boolean hasAnswered;
+  private int trialsUntilEstimate = TRIALS_PER_ESTIMATE;
+
   Narrator(Consumer<String> out) {
-    this(out, new ArrayList<>());
+    this.out = out;
+  }
+
+  Consumer<String> out() {
+    return out;
+  }
+
+  /** Gives the everyday answer as soon as it stands, and from then on says what remains. */
+  private void lookAhead(Progress progress) {
+    Outlook outlook = new Outlook(progress);
+    if (!hasAnswered) {
+      Optional<String> answer = outlook.everyday();
+      answer.ifPresent(out);
+      hasAnswered = answer.isPresent();
+      trialsUntilEstimate = hasAnswered ? 0 : trialsUntilEstimate;
+    }
+    if (trialsUntilEstimate <= 0) {
+      outlook
+          .remaining()
+          .ifPresent(
+              line -> {
+                out.accept(line);
+                trialsUntilEstimate = TRIALS_PER_ESTIMATE;
+              });
+    }
   }
 
   /** Reports each bug once, as soon as it is confirmed. */
   void announce(Progress progress, boolean failsFast) {
+    lookAhead(progress);
     for (Finding finding : progress.findings()) {
       if (finding.isProven()
           && announced.stream()
               .noneMatch(it -> it.id() == finding.id() || it.hasCauseOf(finding))) {
         announced.add(finding);
-        out.accept("Confirmed VIOLATION: " + finding.outcome().reason());
+        out.accept("Confirmed VIOLATION: " + finding.reason());
         out.accept("  repeat it with " + finding.outcome().run().command());
         if (announced.size() == 1 && !failsFast) {
           out.accept(
@@ -49,7 +84,7 @@ record Narrator(Consumer<String> out, List<Finding> announced) {
   /** Returns the place of one attempt of a run, with the names of the services. */
   private static String place(Round round, int index, Layout layout) {
     Attempt attempt = round.attempts().get(index);
-    String place = attempt.place();
+    String place = attempt.place() + attempt.manner();
     if (attempt.aimed() >= 0) {
       // It may have waited for whichever node came to the point.
       List<String> nodes =
@@ -85,13 +120,14 @@ record Narrator(Consumer<String> out, List<Finding> announced) {
       case Task.Start _, Task.Baseline _ -> "learn";
       case Task.Pair _ -> "pair";
       case Task.Repeat _ -> "repeat";
+      case Task.Watch _ -> "watch";
       case Task.Control _ -> "control";
       case Task.Try it -> {
         Attempt first = it.attempts().getFirst();
         if (it.attempts().size() > 1) {
           yield "round";
         }
-        yield first.isCell() ? first.key().replace(':', '-') : first.outage().word();
+        yield first.isCell() ? first.place().replace(':', '-') : first.outage().word();
       }
     };
   }
@@ -111,6 +147,11 @@ record Narrator(Consumer<String> out, List<Finding> announced) {
               "Running %s for %d s without faults, for comparison.".formatted(load, seconds));
       case Task.Start _ ->
           out.accept("Starting another cluster, to see whether the tests can run twice at once.");
+      case Task.Watch(int _, Task.Script script) ->
+          out.accept(
+              "Waiting another "
+                  + Durations.format(script.limitMillis())
+                  + " for that cluster to come back.");
       case Task.Pair _, Task.Try _, Task.Repeat _ -> {}
     }
   }
@@ -118,7 +159,12 @@ record Narrator(Consumer<String> out, List<Finding> announced) {
   void ended(Job job, Result result, List<Attempt> tried, Progress progress) {
     Outcome outcome = result.outcome();
     Round round = new Round(tried, result);
-    if (job.task() instanceof Task.Baseline && progress.tallies().isEmpty()) {
+    trialsUntilEstimate -= tried.size();
+    if (job.task() instanceof Task.Watch) {
+      out.accept(
+          "The cluster that was waited for "
+              + (result.isWell() ? "is back." : "is still not back."));
+    } else if (job.task() instanceof Task.Baseline && progress.tallies().isEmpty()) {
       Notes.blindSpots(progress).forEach(out);
     } else if (job.task() instanceof Task.Repeat) {
       String what =
@@ -133,7 +179,7 @@ record Narrator(Consumer<String> out, List<Finding> announced) {
       List<Cell> cells = progress.cells();
       long done = cells.stream().filter(cell -> !cell.is(Outcome.Kind.UNTRIED)).count();
       String count = cells.isEmpty() ? "" : "[%d/%d] ".formatted(done, cells.size());
-      String key = tried.getFirst().key();
+      String key = place(round, 0, progress.layout());
       boolean isUnseen =
           outcome.kind() == Outcome.Kind.BACK
               && tried.getFirst().nodes().stream().allMatch(progress.topology()::isUnseen);

@@ -54,6 +54,12 @@ final class Notes {
               .formatted(
                   SearchResult.some(progress.spared().stream().map(Service::name).toList())));
     }
+    if (!progress.sampled().isEmpty()) {
+      notes.add(
+          "Of the many files of %s, one stood for each kind of call; --deep tries them all."
+              .formatted(
+                  SearchResult.some(progress.sampled().stream().map(Service::name).toList())));
+    }
     if (progress.runsTestsAlone()) {
       notes.add(
           "One cluster worked at a time, because two runs of the tests get in each other's way.");

@@ -8,7 +8,6 @@ import io.mq.ctl.chaos.search.loop.Progress;
 import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Service;
-import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.cluster.config.Durations;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,10 +68,19 @@ public record OutageTable(List<Cell> cells, Progress progress, Options options) 
         return new SearchPage.Cell(
             cell.twin().map(twin -> "as " + twin.name()).orElse(cell.text()),
             cell.outcome().run().folder(),
-            cell.isViolation() ? Status.VIOLATION : isDoubt ? Status.UNDECIDED : Status.OK);
+            cell.isViolation()
+                ? SearchPage.Look.VIOLATION
+                : isDoubt ? SearchPage.Look.UNDECIDED : look(cell));
       }
     }
-    return SearchPage.Cell.plain("-");
+    return new SearchPage.Cell("-", "", SearchPage.Look.UNTRIED);
+  }
+
+  private static SearchPage.Look look(Cell cell) {
+    if (cell.isAccepted()) {
+      return SearchPage.Look.PLAIN;
+    }
+    return cell.is(Outcome.Kind.BACK) ? SearchPage.Look.PASSED : SearchPage.Look.UNTRIED;
   }
 
   /** Returns short lines that explain the marks which occur, and the times. */

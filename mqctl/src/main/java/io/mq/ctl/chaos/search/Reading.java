@@ -30,6 +30,7 @@ import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.chaos.workload.TestEnd;
 import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
+import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.support.ErrorLine;
 import io.mq.ctl.support.Excerpt;
@@ -38,6 +39,7 @@ import io.mq.shared.history.Operation;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +64,7 @@ final class Reading {
   private final Facts facts;
   private final Layout layout;
   private final List<Move> moves;
+  private final List<Integer> origins;
   private final Optional<Pace> pace;
   private final List<Operation> tests;
   private final Result.Faults faults;
@@ -91,7 +94,8 @@ final class Reading {
     this.pace = pace;
     this.lostMillis = lostMillis;
     this.tests = operations().filter(TestsWorkload.TEST::is).toList();
-    this.faults = faults(origins);
+    this.origins = origins;
+    this.faults = faults();
     this.outcome = moves.isEmpty() ? withoutFaults() : afterFaults();
   }
 
@@ -185,7 +189,7 @@ final class Reading {
   /**
    * A move with several faults has begun with the first of them that did, and missed if none did.
    */
-  private Result.Faults faults(List<Integer> origins) {
+  private Result.Faults faults() {
     Map<Integer, FaultBegun> begun = new LinkedHashMap<>();
     for (FaultBegun it : facts.evidence().all(FaultBegun.class)) {
       int move = origins.get(it.index());
@@ -205,13 +209,23 @@ final class Reading {
                         facts.named(it.reason())))
             .filter(
                 it ->
-                    moves.get(it.index()).form() != Move.Form.WHOLE
-                        || !begun.containsKey(it.index()))
+                    !moves.get(it.index()).isWhole()
+                        || timesBegun(it.index()) < moves.get(it.index()).times())
             .toList();
     return new Result.Faults(
         List.copyOf(begun.values()),
         missed,
         facts.faults().stream().anyMatch(FaultOutcome::hasActed));
+  }
+
+  /** Each time of a move has the same number of faults, of which the first counts. */
+  private long timesBegun(int move) {
+    int each = Collections.frequency(origins, move) / moves.get(move).times();
+    return facts.evidence().all(FaultBegun.class).stream()
+        .filter(it -> origins.get(it.index()) == move)
+        .map(it -> (it.index() - origins.indexOf(move)) / each)
+        .distinct()
+        .count();
   }
 
   private Stream<Operation> operations() {
@@ -359,9 +373,7 @@ final class Reading {
       return "Before a fault";
     }
     List<String> clauses = begun.stream().map(this::clause).toList();
-    if (begun.size() > 1 && Set.copyOf(clauses).size() == 1) {
-      return "After " + clauses.getFirst() + " " + begun.size() + " times";
-    }
+
     if (begun.size() <= MAX_NAMED) {
       return "After " + String.join(", and then ", clauses);
     }
@@ -375,14 +387,18 @@ final class Reading {
   }
 
   private String clause(FaultBegun fault) {
-    Outage outage = moves.get(fault.index()).outage();
+    Move move = moves.get(fault.index());
+    Outage outage = move.outage();
+    long times = timesBegun(fault.index());
     String phrase =
         fault.point().isEmpty()
             ? outage.phrase(false)
             : outage.phrase(true) + " before \"" + fault.point() + '"';
     return names(fault)
         + " "
-        + phrase.replaceFirst("^was", fault.nodes().size() > 1 ? "were" : "was");
+        + phrase.replaceFirst("^was", fault.nodes().size() > 1 ? "were" : "was")
+        + (move.form() == Move.Form.LONG ? " for " + Durations.format(move.forMillis()) : "")
+        + (times > 1 ? " " + times + " times" : "");
   }
 
   private String names(FaultBegun fault) {

@@ -120,8 +120,10 @@ public final class SearchResult {
     if (!progress.isFinished()) {
       entries.add(
           Entry.undecided(
-              stop.orElse("The time has ended")
-                  + "; the same command continues."
+              new Outlook(progress).survived()
+                  + stop.orElse("The time has ended")
+                  + "; the same command continues"
+                  + new Outlook(progress).time().map(it -> ", for " + it + ".").orElse(".")
                   + (left().isEmpty() ? "" : " Left: " + some(left()) + ".")
                   + coverage.map(it -> " " + it.sentence()).orElse("")));
     }
@@ -256,13 +258,13 @@ public final class SearchResult {
     if (back.isEmpty()) {
       return Entry.undecided("No fault had anything to act on: " + some(idle) + ".");
     }
-    long slowest = back.stream().mapToLong(cell -> cell.outcome().backMillis()).max().orElseThrow();
+
     return new Entry(
         Status.OK,
-        "The system came back from %s, within %d s.%s"
+        "The system came back from %s, %s%s"
                 .formatted(
                     faults(back.size(), failed),
-                    Math.max(1, Math.ceilDiv(slowest, 1_000)),
+                    Outlook.within(back),
                     idle.isEmpty() ? "" : " These had nothing to act on: " + some(idle) + ".")
             + accepted
             + (progress.unreached().isEmpty() ? "" : " " + blindSpots().getFirst())
@@ -286,7 +288,7 @@ public final class SearchResult {
     Stream<String> untried =
         progress.pace().isEmpty()
             ? cells.stream().map(Cell::name)
-            : progress.open().stream().filter(Attempt::isCell).map(Attempt::key);
+            : progress.open().stream().filter(Attempt::isCell).map(it -> it.place() + it.manner());
     List<String> points =
         coverage
             .map(Coverage::left)
@@ -406,6 +408,8 @@ public final class SearchResult {
             FailureList.asMaps(progress),
             "left",
             left(),
+            "left_ms",
+            progress.leftMillis().stream().boxed().findFirst().orElse(null),
             "not_tried",
             untried(),
             "notes",

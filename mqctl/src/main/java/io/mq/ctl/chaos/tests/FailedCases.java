@@ -24,11 +24,12 @@ final class FailedCases {
       return;
     }
     List<Map.Entry<String, String>> cases =
-        run.cases().stream()
-            .filter(it -> it.hasFailed() && !it.passedLater())
-            .limit(MAX_CASES)
-            .map(it -> Map.entry(it.name(), TestResult.quote(it, run)))
-            .toList();
+        (run.cases().isEmpty() ? PlainReport.failures(run.output()) : run.cases())
+            .stream()
+                .filter(it -> it.hasFailed() && !it.passedLater())
+                .limit(MAX_CASES)
+                .map(it -> Map.entry(it.name(), TestResult.quote(it, run)))
+                .toList();
     latest.put(command, cases);
     if (end == TestEnd.FAILED) {
       first.putIfAbsent(command, cases);

@@ -99,7 +99,13 @@ final class HttpAnswers {
                 && !done.isEmpty()
                 && !due.get(done.size()).equals(done.getLast()));
     for (int i = 0; i < errors.size(); i++) {
-      weigh(steps.get(errors.get(i)), errors.get(i) - i);
+      Step error = steps.get(errors.get(i));
+      int next = errors.get(i) - i;
+      if (isRetryRefused(errors.get(i), next)) {
+        doubtful.add(error);
+      } else {
+        weigh(error, next);
+      }
     }
   }
 
@@ -216,6 +222,32 @@ final class HttpAnswers {
   }
 
   /**
+   * Returns true if the test has repeated a failed request, and got a 404 or the like. That may be
+   * the wrong answer that has failed it.
+   */
+  private boolean isRetryRefused(int position, int next) {
+    Step error = steps.get(position);
+    Optional<Step> answer =
+        steps.subList(position, steps.size()).stream()
+            .filter(it -> !isOutage(it.status()))
+            .findFirst();
+    if (!isOutage(error.status())
+        || answer
+            .filter(it -> it.status() >= HttpURLConnection.HTTP_BAD_REQUEST && isUnusual(it))
+            .isEmpty()) {
+      return false;
+    }
+    return error.request() != 0
+        ? answer.get().request() == error.request()
+        : due(good.subList(0, next)).filter(it -> kind(it) == kind(answer.get())).isPresent();
+  }
+
+  /** Returns the request that follows some others without faults. */
+  private Optional<Step> due(List<Step> earlier) {
+    return usual.stream().skip(withoutPolls(earlier).size()).findFirst();
+  }
+
+  /**
    * Decides whether the test has made up for an error.
    *
    * @param next the position of the first good answer after it
@@ -246,7 +278,7 @@ final class HttpAnswers {
     Optional<Step> next = later.stream().findFirst();
     Optional<Step> due =
         next.filter(it -> !earlier.isEmpty() && it.request() == earlier.getLast().request())
-            .or(() -> usual.stream().skip(withoutPolls(earlier).size()).findFirst());
+            .or(() -> due(earlier));
     if (next.isEmpty() || due.isEmpty() || kind(next.get()) != kind(due.get())) {
       setbacks.add(error);
     } else if (!hasSkippedNothing || !due.get().node().equals(error.node())) {

@@ -29,6 +29,13 @@ record TestCase(
     return new TestCase(name, status, "", List.of(), Optional.empty());
   }
 
+  /**
+   * Returns a failure without a report. Without details, all the output of its command is its own.
+   */
+  static TestCase unnamed(List<String> details) {
+    return new TestCase("", Status.FAILED, "", details, Optional.empty());
+  }
+
   /** The types and beginnings of messages with which runners mark a failed comparison. */
   private static final Pattern CHECK =
       Pattern.compile(

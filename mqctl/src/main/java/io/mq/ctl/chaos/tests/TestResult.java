@@ -132,8 +132,13 @@ record TestResult(
                   TestEnd.SKIPPED, "all " + run.cases().size() + " of its cases", run.output())
               : new TestResult(TestEnd.PASSED, code, run.output());
       case NOT_EXECUTABLE, NOT_FOUND -> new TestResult(TestEnd.UNSTARTABLE, code, run.output());
-      default -> ofFailures(run, List.of(TestCase.of("", Status.FAILED)), leniency, baseline);
+      default -> ofFailures(run, unreported(run), leniency, baseline);
     };
+  }
+
+  private static List<TestCase> unreported(Ended run) {
+    List<TestCase> listed = PlainReport.failures(run.output());
+    return listed.isEmpty() ? List.of(TestCase.unnamed(List.of())) : listed;
   }
 
   private static TestResult ofFailures(
@@ -189,7 +194,7 @@ record TestResult(
       // Something else than these cases may have failed the command.
       return run.exitCode() == 0
           ? new TestResult(TestEnd.PASSED, code, run.output(), failures, "")
-          : ofFailures(run, List.of(TestCase.of("", Status.FAILED)), leniency, baseline);
+          : ofFailures(run, unreported(run), leniency, baseline);
     }
     String detail = detail(run.exitCode(), cases.get(blamed), quotes.size());
     return new TestResult(worst, detail, run.output(), failures, quotes.get(blamed));
@@ -215,7 +220,7 @@ record TestResult(
   /** A failed check is about its message, and not about the errors that the test has handled. */
   private static List<String> words(TestCase failed, List<String> output) {
     if (failed.name().isEmpty()) {
-      return ListedSource.without(output);
+      return ListedSource.without(failed.details().isEmpty() ? output : failed.details());
     }
     List<String> message = failed.message().lines().toList();
     return failed.status() == Status.FAILED_CHECK && !message.isEmpty()

@@ -83,7 +83,9 @@ public final class DrawnSystems {
     for (Model.Spot spot : model.spots) {
       if (spot.occasion() == Model.Occasion.WORK && spot.point().kind() == Point.Kind.MESSAGE) {
         assertEquals(
-            Set.of("kill", "reset", "pause"),
+            spot.nodes().contains("n1")
+                ? Set.of("kill", "reset", "pause")
+                : Set.of("kill", "reset", "pause", "restart"),
             survived.stream()
                 .filter(it -> it.point().equals(spot.point().name()))
                 .map(FaultBegun::name)

@@ -147,12 +147,22 @@ class GridTest {
 
   private static String failedSync(FaultVariant manner) {
     Move.Aim aim = new Move.Aim("sync log", 1, 0, 1_000, manner);
-    Move move = new Move(Outage.DISK_FAIL, "db", false, 0, Optional.of(aim), 50, Move.Form.PLAIN);
+    Move move =
+        new Move(
+            Outage.DISK_FAIL,
+            "db",
+            false,
+            0,
+            Optional.of(aim),
+            50,
+            Move.Form.PLAIN,
+            Optional.empty());
     return faults(grid(1, SANDBOX, true), move).getFirst();
   }
 
   private static Move cell(Outage outage, String nodes) {
-    return new Move(outage, nodes, false, 100, Optional.empty(), 3_000, Move.Form.WHOLE);
+    return new Move(
+        outage, nodes, false, 100, Optional.empty(), 3_000, Move.Form.WHOLE, Optional.empty());
   }
 
   private static List<String> faults(Grid grid, Move move) {

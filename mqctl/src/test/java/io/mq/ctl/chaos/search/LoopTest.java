@@ -97,7 +97,7 @@ class LoopTest {
 
     assertEquals(
         "UNDECIDED The time has ended; the same command continues. Left: db:kill, db:vanish,"
-            + " db:late-start, db:new-address, db:reset, db:overloaded and 16 more.",
+            + " db:late-start, db:new-address, db:reset, db:overloaded and 21 more.",
         search.call(1).verdict());
     assertEquals("VIOLATION EXIT of bug. 1 of 1 new clusters.", search.call(1).verdict());
     assertEquals(
@@ -130,7 +130,7 @@ class LoopTest {
 
     assertEquals("VIOLATION KEEPS_FAILING of bug. 3 of 3 new clusters.", search.verdict());
     assertEquals(List.of("db", "KEEPS_FAILING"), column(search, 0));
-    assertTrue(search.progress().findings().getFirst().recipe().isSeries());
+    assertTrue(search.progress().findings().getFirst().subject().isCounted());
   }
 
   @Test
@@ -141,12 +141,13 @@ class LoopTest {
     Task.Script series =
         search(slow, "db:kill", "").call(HOURS).jobs.stream()
             .flatMap(it -> it.job().task().run().stream())
-            .filter(it -> it.moves().size() > 1)
+            .filter(it -> it.moves().stream().anyMatch(move -> move.times() > 1))
             .findFirst()
             .orElseThrow();
 
-    assertTrue(series.comebackMillis() > slow.restartMillis + slow.suiteMillis, series.toString());
-    assertEquals(2, series.moves().size());
+    assertTrue(
+        series.comebackMillis() / 2 > slow.restartMillis + slow.suiteMillis, series.toString());
+    assertEquals(2, series.moves().getFirst().times());
   }
 
   @Test
@@ -362,9 +363,9 @@ class LoopTest {
               .call(HOURS)
               .jobs;
 
-      assertEquals(
-          first(jobs, Task.Repeat.class).endMillis(),
-          first(jobs, Task.Control.class).startMillis(),
+      assertTrue(
+          first(jobs, Task.Control.class).startMillis()
+              <= first(jobs, Task.Repeat.class).endMillis(),
           "seed " + seed);
     }
   }

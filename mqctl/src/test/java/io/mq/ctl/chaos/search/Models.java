@@ -273,6 +273,21 @@ final class Models {
                         || (hit.move().form() == Move.Form.WHOLE
                             && hit.stops()
                             && earlier.isEmpty())),
+        application("loses a connection of its pool to each reset", 300, 1)
+            .bug(
+                Effect.DAMAGE,
+                (hit, earlier, _) ->
+                    hit.is(Outage.RESET, "request INSERT")
+                        && earlier.reversed().stream()
+                                .takeWhile(it -> !it.stops())
+                                .filter(it -> it.is(Outage.RESET, "request INSERT"))
+                                .count()
+                            >= 9),
+        application("breaks when a request times out", 1_000, 1)
+            .bug(
+                Effect.DAMAGE,
+                (hit, _, _) ->
+                    hit.move().outage() == Outage.HANG && hit.move().forMillis() > 15_000),
         application("charges twice, ordinary tests", 300, 1)
             .with(it -> it.speaksHttp = true)
             .bug(

@@ -52,6 +52,7 @@ final class SimulatedCluster {
   private long now;
 
   private long brokenAt = NEVER;
+  private long lateUntil;
   private boolean hasPassed;
 
   SimulatedCluster(Model model, Random random) {
@@ -94,6 +95,7 @@ final class SimulatedCluster {
     private final Map<String, Integer> starts = new HashMap<>();
 
     private long noticeMillis;
+    private long usualMillis = model.suiteMillis;
     private long longestMillis = model.suiteMillis;
 
     Run(Task.Script script, boolean hasCompany) {
@@ -121,10 +123,12 @@ final class SimulatedCluster {
       model.spots.stream()
           .filter(it -> it.occasion() == Occasion.FIRST_USE && start == 0)
           .forEach(it -> see(it, it.nodes().getFirst(), 0, 1, 0));
-      if (brokenAt <= now && !keepsPass) {
-        now += model.effect == Effect.EXITS ? 0 : limitMillis();
+      if ((brokenAt <= now && !keepsPass) || lateUntil > now + limitMillis()) {
+        now += model.effect == Effect.EXITS && brokenAt <= now ? 0 : limitMillis();
+        usualMillis = 0;
         return result(Outcome.Kind.DOUBT, Optional.empty(), false);
       }
+      now = Math.max(now, lateUntil);
       for (int i = 0; i < script.moves().size() && !hasEnded(); i++) {
         play(i, script.moves().get(i));
       }
@@ -159,10 +163,18 @@ final class SimulatedCluster {
       }
       if (nodes.isEmpty()) {
         missed.add(new FaultMissed(nanos(), index, false, "it had no node"));
-      } else if (move.aim().isEmpty()) {
-        strike(index, move, nodes, Optional.empty());
-      } else {
-        await(index, move, nodes);
+        return;
+      }
+      int misses = missed.size();
+      for (int time = 0; time < move.times() && !hasEnded() && missed.size() == misses; time++) {
+        if (time > 0 && move.outage().stopsNodes()) {
+          work(Math.max(0, servesAt - now) + model.suiteMillis + move.delayMillis(time));
+        }
+        if (move.aim().isEmpty()) {
+          strike(index, move, nodes, Optional.empty());
+        } else {
+          await(index, move, nodes);
+        }
       }
     }
 
@@ -247,9 +259,11 @@ final class SimulatedCluster {
 
     private void strike(int index, Move move, List<String> nodes, Optional<Spot> spot) {
       String point = spot.map(it -> it.point().name()).orElse("");
-      begun.add(
-          new FaultBegun(
-              nanos(), nanos(), index, move.outage().word(), nodes, point, Optional.empty()));
+      if (begun.isEmpty() || begun.getLast().index() != index) {
+        begun.add(
+            new FaultBegun(
+                nanos(), nanos(), index, move.outage().word(), nodes, point, Optional.empty()));
+      }
       if (spot.isPresent() || !move.nodes().equals(Move.OTHERS)) {
         same = nodes;
       }
@@ -393,6 +407,7 @@ final class SimulatedCluster {
         return failure(Symptom.Kind.KEEPS_FAILING, "bug", false);
       }
       if (noticeMillis > limitMillis()) {
+        lateUntil = now + noticeMillis;
         return failure(Symptom.Kind.NOT_BACK, "slow", false);
       }
       now += noticeMillis;
@@ -449,7 +464,7 @@ final class SimulatedCluster {
           now - start,
           new Result.Faults(begun, missed, !begun.isEmpty()),
           new Result.Tests(
-              model.suiteMillis, longestMillis, testRuns, failedCases, quotes(), lasts, false),
+              usualMillis, longestMillis, testRuns, failedCases, quotes(), lasts, false),
           new Result.Sights(
               script.countsPoints() ? List.copyOf(points.values()) : List.of(),
               false,

@@ -31,6 +31,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -58,6 +59,7 @@ final class SimulatedSearch {
   private Lanes.Capacity capacity = new Lanes.Capacity(8, false);
   private BiFunction<Task.Script, Result, Result> distortion = (_, result) -> result;
   private final Set<Heuristic> heuristics = EnumSet.allOf(Heuristic.class);
+  private Consumer<Progress> watcher = _ -> {};
   private Acceptance acceptance;
   private Loop loop;
   private long now;
@@ -105,6 +107,12 @@ final class SimulatedSearch {
   /** Does the same, knowing what was run. */
   SimulatedSearch rewriting(BiFunction<Task.Script, Result, Result> change) {
     distortion = change;
+    return this;
+  }
+
+  /** Shows the progress after each job. */
+  SimulatedSearch watching(Consumer<Progress> other) {
+    watcher = other;
     return this;
   }
 
@@ -163,6 +171,7 @@ final class SimulatedSearch {
         now = first.endMillis();
         running.remove(first);
         end(first);
+        watcher.accept(progress());
         clusters.keySet().removeIf(lane -> !loop.isUp(lane));
       }
     }

@@ -76,16 +76,16 @@ class TableTest {
             .distinct()
             .toList();
 
-    assertEquals(List.of("db:kill", "db:vanish", "db:late-start"), cells.subList(0, 3));
+    assertEquals(List.of("db:kill", "db:restart", "db:pause"), cells.subList(0, 3));
     assertTrue(cells.contains("db:long-cut") && !cells.contains("web:long-cut"), cells.toString());
     assertEquals(
         List.of("web", "BACK"), column(search(soundShop(), "web:vanish", "").call(HOURS), 0));
   }
 
   @Test
-  void with_a_suite_of_a_minute_each_outage_of_the_database_is_tried_in_ten_minutes() {
+  void with_a_suite_of_a_minute_each_outage_of_the_database_is_tried_in_twelve_minutes() {
     Model model = soundShop().with(it -> it.suiteMillis = 60_000).with(it -> it.processors = 0.2);
-    SimulatedSearch search = search(model, "", "").call(600_000);
+    SimulatedSearch search = search(model, "", "").call(720_000);
 
     assertEquals(
         Collections.nCopies(Outage.ofTable().size(), "BACK"),

@@ -289,7 +289,8 @@ class TestResultTest {
   private static TestResult inOutage(Baseline baseline, String output, Contact... contacts) {
     Traffic traffic = new Traffic(List.of(contacts), View.EXACT);
     return TestResult.of(
-        new TestResult.Ended(1, List.of(output), List.of(), traffic, List.of(KILL), 1, 20_000),
+        new TestResult.Ended(
+            1, output.lines().toList(), List.of(), traffic, List.of(KILL), 1, 20_000),
         new TestResult.Leniency(Optional.empty(), _ -> false, true),
         baseline);
   }
@@ -339,6 +340,49 @@ class TestResultTest {
     assertEquals(Sign.UNUSUAL, sign.apply(said(620, 621, "GET /a", "errors")));
     assertEquals(Sign.ANSWERED, sign.apply(said(620, 621, "GET /a", "item")));
     assertEquals(Sign.ANSWERED, sign.apply(said(9_000, 9_001, "GET /a", "errors")));
+  }
+
+  @Test
+  void a_lost_connection_does_not_explain_a_404_that_its_retry_has_got() {
+    Baseline usual = usually(http(10, "PUT /a", 200), http(20, "GET /a", 200));
+
+    TestResult result =
+        inOutage(usual, "lost", http(100, "PUT /a", 200), refused(500), http(700, "GET /a", 404));
+
+    assertEquals(Sign.UNCLEAR, result.failures().getFirst().sign());
+  }
+
+  @Test
+  void one_error_explains_only_one_of_the_failures_that_a_runner_prints_without_a_report() {
+    Contact[] traffic = {http(700, "POST /a", 201), http(800, "GET /stock", 503)};
+    for (String output :
+        List.of(
+            """
+            ERROR: test_stock (Shop)
+            ----------
+            HTTPError: HTTP Error 503
+            FAIL: test_order (Shop)
+            ----------
+            AssertionError: unpaid
+            FAILED (failures=1, errors=1)
+            """,
+            """
+            --- FAIL: TestShop (0.1s)
+                --- FAIL: TestShop/stock (0.1s)
+                    shop_test.go:9: status 503
+                --- FAIL: TestShop/order (0.1s)
+                    shop_test.go:19: unpaid
+            """,
+            "  2 failing\n  1) stock:\n     Error: 503\n  2) order:\n     AssertionError: unpaid",
+            "FAIL: status 503\nFAIL: unpaid")) {
+      List<TestResult.Failure> failures = inOutage(Baseline.NONE, output, traffic).failures();
+
+      assertEquals(
+          List.of(Sign.HTTP_ERROR, Sign.UNCLEAR),
+          failures.stream().map(TestResult.Failure::sign).toList(),
+          output);
+      assertTrue(failures.getLast().quote().endsWith("unpaid"), failures.toString());
+    }
   }
 
   @Test

@@ -5,7 +5,9 @@ import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Recipe;
 import io.mq.ctl.chaos.search.model.Result;
+import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.os.point.StableText;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,7 +22,8 @@ import java.util.stream.Stream;
  *   <li>Guesses at its cause run on new clusters, until one repeats it.
  *   <li>A run without faults must pass, for longer than the symptom took to show. If a test failed
  *       only once, there must be enough repeats and enough runs without faults to rule out chance.
- *       That makes it a violation. A wrong result is one from the start.
+ *       That makes it a violation. A wrong result is one from the start. For a system that stays
+ *       away for minutes, both steps run at once, and beside the rest of its first trial.
  *   <li>Its recipe is shortened, and tried as often as the user has asked.
  * </ol>
  *
@@ -57,9 +60,9 @@ public record Finding(
    *
    * @param history its steps with those that its cluster had seen before, watched for as long
    * @param wasAlone whether no other trial ran meanwhile
-   * @param limitMillis the shortened limit for coming back, or 0
+   * @param limitMillis that it has missed for coming back, which may be a shortened one; else 0
    * @param failedCases those of the user's tests that were believed
-   * @param series its trial several times in a row, if that is likely to help
+   * @param series its trial with a count, if that is likely to help
    */
   public record Sighting(
       Recipe history,
@@ -78,6 +81,24 @@ public record Finding(
   /** Returns the attempt after which it shows. */
   public Attempt subject() {
     return recipe.steps().getLast();
+  }
+
+  /** Returns its sentence. */
+  public String reason() {
+    return outcome.reason()
+        + (proof.isShort() && proof.watchedMillis() > 0
+            ? " The first cluster was still not back after "
+                + Durations.format(proof.watchedMillis())
+                + "."
+            : "");
+  }
+
+  /** Returns true if it has been seen only under a shortened limit, on any cluster. */
+  public boolean lacksFullLimit(Options options) {
+    return first.limitMillis() > 0
+        && first.limitMillis() < options.limitMillis(recipe.moves())
+        && proof.watchedMillis() == 0
+        && (proof.repeats() == 0 || proof.isShort());
   }
 
   /** Returns true if one of its faults strikes at a point. */
@@ -151,6 +172,10 @@ public record Finding(
     if (proof.controlMillis() < controlMillis()) {
       return Optional.of(new Need.Control());
     }
+    if (proof.awaitsLimit()) {
+      return Optional.<Need>of(new Need.Run(recipe))
+          .filter(_ -> proof.tries() <= options.confirmations());
+    }
     if (proof.repeats() < ENOUGH_REPEATS && proof.tries() < MAX_TRIES) {
       return Optional.of(new Need.Run(recipe));
     }
@@ -187,7 +212,8 @@ public record Finding(
    *
    * @param isAccepted whether it has shown only what the team has accepted, which confirms nothing
    */
-  Finding after(Recipe tried, Result result, boolean isAccepted, Options options) {
+  Finding after(Task.Repeat task, Result result, boolean isAccepted, Options options) {
+    Recipe tried = task.recipe();
     // A test that fails once does not confirm a system that stays broken.
     boolean isAsBad = mayBeChance || !result.mayBeChance();
     // An exit is repeated beside other trials, so only an exit or a checker can confirm it there.
@@ -198,13 +224,27 @@ public record Finding(
             || (isLateByMinutes() && result.outcome().shows(Symptom.Kind::isLateness));
 
     boolean shows = result.accuses() && isAsBad && counts && !isAccepted;
-    Finding next = counting(tried, result, shows, options);
+    boolean isShort =
+        task.script().limitMillis() > 0 && result.outcome().shows(Symptom.Kind::isLateness);
+    Finding next =
+        (shows ? waiting(isShort, tried, result) : this).counting(tried, result, shows, options);
     // The next search may see it in any of these ways, so an entry for it must name them all.
     boolean isSameTrial =
         recipe.hasOneAttempt() && tried.hasOneAttempt() && tried.steps().contains(subject());
     return shows && isSameTrial
         ? next.showing(next.outcome.alsoSigned(outcome).alsoSigned(result.outcome()))
         : next;
+  }
+
+  /** The first repeat with the full limit says more than those before it. */
+  private Finding waiting(boolean isShort, Recipe tried, Result result) {
+    boolean isFirst = proof.repeats() == 0;
+    if (!isFirst && (isShort || !proof.isShort() || !tried.equals(recipe))) {
+      return this;
+    }
+    Outcome best = isFirst ? outcome : result.outcome();
+    return new Finding(
+        id, best, mayBeChance, recipe, first, proof.shortened(isShort), cursor, also);
   }
 
   private Finding showing(Outcome other) {
@@ -248,7 +288,9 @@ public record Finding(
     boolean isControlled =
         proof.controlMillis() >= controlMillis() && (!mayBeChance || proof.missingCalmRuns() == 0);
     boolean convicts =
-        proof.repeats() > 0 && (outcome.shows(Symptom.Kind::isWrongResult) || isControlled);
+        proof.repeats() > 0
+            && !proof.awaitsLimit()
+            && (outcome.shows(Symptom.Kind::isWrongResult) || isControlled);
     return convicts && !isProven() ? with(proof.proven(), cursor) : this;
   }
 

@@ -6,6 +6,7 @@ import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Recipe;
 import io.mq.ctl.chaos.search.model.Result;
+import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.verdict.Symptom;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -188,9 +189,10 @@ public final class Findings {
   }
 
   /** Counts a run for a finding on a new cluster. */
-  void repeated(Finding finding, Recipe tried, Result result) {
-    boolean isAccepted = result.accuses() && acceptedStep(tried, result.outcome()).isPresent();
-    put(finding.after(tried, result, isAccepted, options));
+  void repeated(Finding finding, Task.Repeat task, Result result) {
+    boolean isAccepted =
+        result.accuses() && acceptedStep(task.recipe(), result.outcome()).isPresent();
+    put(finding.after(task, result, isAccepted, options));
   }
 
   /** Replaces a finding, and joins those that have turned out to have one cause. */

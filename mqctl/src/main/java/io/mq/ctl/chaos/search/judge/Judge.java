@@ -13,7 +13,6 @@ import io.mq.ctl.chaos.search.model.Recipe;
 import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.verdict.Symptom;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,7 +33,7 @@ public final class Judge {
     Set<Attempt> plain(List<Attempt> attempts);
   }
 
-  private static final long SERIES_MILLIS = 120_000;
+  private static final long RACE_MILLIS = 120_000;
 
   private final Knowledge known;
   private final Intent intent;
@@ -60,8 +59,10 @@ public final class Judge {
       case Task.Try task -> tried(task, round, past, wasAlone);
       case Task.Repeat task -> {
         countSurvivors(round);
-        known.findings.get(task.finding()).ifPresent(it -> repeated(it, task.recipe(), result));
+        known.findings.get(task.finding()).ifPresent(it -> repeated(it, task, result));
       }
+      case Task.Watch task ->
+          known.findings.get(task.finding()).ifPresent(it -> watched(it, task, result));
       case Task.Pair _ when hasPassed && result.outcome().failures() == 0 -> known.safety.passed();
       case Task.Pair _ -> known.safety.refuse();
       case Task.Control task when hasPassed -> {
@@ -86,6 +87,9 @@ public final class Judge {
   }
 
   private void noteFailures(Task task, Result result, boolean isCalm) {
+    if (task instanceof Task.Watch) {
+      return; // Its trial has shown these failures.
+    }
     if (task.attempts().isEmpty()) {
       known.oddities.calm(result, isCalm);
       return;
@@ -137,18 +141,32 @@ public final class Judge {
     }
   }
 
-  private void repeated(Finding finding, Recipe recipe, Result result) {
+  private void repeated(Finding finding, Task.Repeat task, Result result) {
     long limitMillis = finding.first().limitMillis();
+    boolean needsLong =
+        finding.proof().repeats() > 0
+            || result.outcome().backMillis() > limitMillis / 2
+            || known.baseline.passesOnce();
     // A system that needs longer than the first trial has waited is only slow.
-    boolean isSlow =
-        limitMillis > 0
-            && finding.proof().repeats() == 0
-            && result.outcome().kind() == Outcome.Kind.BACK
-            && (result.outcome().backMillis() > limitMillis / 2 || known.baseline.passesOnce());
-    if (isSlow) {
+    if (finding.lacksFullLimit(known.options)
+        && result.outcome().kind() == Outcome.Kind.BACK
+        && needsLong) {
       known.findings.dismiss(finding::equals);
     } else {
-      known.findings.repeated(finding, recipe, result);
+      known.findings.repeated(finding, task, result);
+    }
+  }
+
+  /** A run that has ended early, or was starved, leaves the full limit to a new cluster. */
+  private void watched(Finding finding, Task.Watch task, Result result) {
+    long millis = task.script().limitMillis();
+    if (result.isWell()) {
+      known.findings.dismiss(finding::equals);
+    } else if (result.tookMillis() >= millis
+        && !result.isStarved()
+        && result.tests().usualMillis() == 0) {
+      Proof proof = finding.proof().watched(finding.first().limitMillis() + millis);
+      known.findings.put(finding.with(proof, finding.cursor()));
     }
   }
 
@@ -220,7 +238,7 @@ public final class Judge {
   }
 
   private static boolean hasWaitedForAnswer(SeenFailure failure) {
-    return failure.sign() == Sign.ANSWERED
+    return (failure.sign() == Sign.ANSWERED || failure.sign() == Sign.WAITED)
         && (failure.absence() == Absence.NONE || failure.absence() == Absence.AWAITED);
   }
 
@@ -313,12 +331,12 @@ public final class Judge {
         new Finding.Sighting(
             past.isEmpty() ? own : history,
             wasAlone,
-            outcome.shows(Symptom.Kind::isLateness) ? task.script().limitMillis() : 0,
+            outcome.shows(Symptom.Kind::isLateness) ? known.options.limitMillis(task.script()) : 0,
             result.tests().failedCases().keySet().stream()
                 .filter(name -> !own.fragile().orElse(List.of()).contains(name))
                 .sorted()
                 .toList(),
-            series(own, result));
+            counted(own, result));
     known.findings.add(outcome, result.mayBeChance(), begun.isEmpty() ? history : own, sighting);
     dismissFlakes();
   }
@@ -327,21 +345,21 @@ public final class Judge {
    * Some clients lose a race in only one outage of several, and stay broken. Another outage costs
    * far less than another cluster, unless it takes minutes.
    */
-  private Optional<Recipe> series(Recipe own, Result result) {
+  private Optional<Recipe> counted(Recipe own, Result result) {
     boolean helps =
         known.layout.hasTests()
-            && own.steps().size() == 1
+            && own.moves().size() == 1
+            && !own.steps().getFirst().isCounted()
             && !result.mayBeChance()
             && !result.outcome().shows(Symptom.Kind::isWrongResult)
             && known.mayReuseAfter(own.moves())
-            && own.moves().stream().noneMatch(Move::isSlowToEnd);
+            && !own.moves().getFirst().isSlowToEnd();
     if (!helps) {
       return Optional.empty();
     }
-    long millis =
-        own.moves().stream().mapToLong(it -> it.millis() + known.usualComebackMillis()).sum();
-    int times = (int) Math.max(2, SERIES_MILLIS / millis);
-    return Optional.of(own.with(Collections.nCopies(times, own.steps().getFirst())));
+    long millis = own.moves().getFirst().millis() + known.comebackMillis() / 2;
+    int times = (int) Math.max(2, RACE_MILLIS / millis);
+    return Optional.of(own.with(List.of(own.steps().getFirst().changing(it -> it.times(times)))));
   }
 
   /** Takes a run without faults in which some cases may have failed, but passed in the end. */

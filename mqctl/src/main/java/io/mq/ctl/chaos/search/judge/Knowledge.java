@@ -16,6 +16,7 @@ public final class Knowledge {
 
   private static final long CATCH_UP_MILLIS = 5_000;
   private static final long COMEBACK_MILLIS = 10_000;
+  private static final long LONG_WAIT_MILLIS = 15_000;
 
   public final Layout layout;
   public final Options options;
@@ -72,6 +73,11 @@ public final class Knowledge {
         .toList();
   }
 
+  /** Returns true if the question is about the user's own code, and about nothing deeper. */
+  public boolean isOfApplication() {
+    return layout.hasTests() && !options.isDeep();
+  }
+
   public Pace pace() {
     return baseline.pace().orElseThrow();
   }
@@ -80,7 +86,14 @@ public final class Knowledge {
   public boolean isOpen(Attempt attempt) {
     boolean hasLostReason =
         findings.blames(attempt.follows()) && findings.convicts(attempt.follows());
-    return !ledger.isClosed(attempt) && !findings.blames(attempt.key()) && !hasLostReason;
+    // Each run of the tests does the same, so one long wait for a point is as good as two.
+    boolean isLongWait =
+        isOfApplication()
+            && attempt.aimed() >= 0
+            && attempt.aim().withinMillis() >= LONG_WAIT_MILLIS;
+    return !ledger.isClosed(attempt, isLongWait)
+        && !findings.blames(attempt.key())
+        && !hasLostReason;
   }
 
   /**
@@ -102,11 +115,6 @@ public final class Knowledge {
     return COMEBACK_MILLIS
         + 2 * (slowestMillis == 0 ? COMEBACK_MILLIS : slowestMillis)
         + 3 * pace().usualMillis();
-  }
-
-  /** Returns a time for coming back that is enough on average. */
-  public long usualComebackMillis() {
-    return comebackMillis() / 2;
   }
 
   /** The tests also run once before the time of a run begins, and once after it has ended. */

@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.search.judge;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Outcome;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -102,7 +103,10 @@ public final class Ledger {
             old.map(Tally::outage).orElse(attempt.outage()),
             kept.map(Tally::state).orElse(state),
             runs,
-            kept.isPresent() || state.hasStruck() || (runs >= MAX_RUNS && (wasFair || !isDoubt)),
+            kept.isPresent()
+                || state.hasStruck()
+                || (state == State.MISSED && attempt.isCounted())
+                || (runs >= MAX_RUNS && (wasFair || !isDoubt)),
             kept.map(Tally::outcome)
                 .orElse(
                     Optional.of(outcome)
@@ -131,14 +135,19 @@ public final class Ledger {
   }
 
   /** Returns true if an attempt needs no further run, or has lost its reason. */
-  boolean isClosed(Attempt attempt) {
+  boolean isClosed(Attempt attempt, boolean waitsOnce) {
     Tally tally = tallies.get(attempt.key());
     Tally before = tallies.get(attempt.follows());
     return (tally != null && tally.isFinal())
         || (before != null && before.isFinal() && before.state() != State.PASSED)
         || (!attempt.point().isEmpty()
             && !struckPoints.contains(attempt.point())
-            && missesByPoint.getOrDefault(attempt.point(), 0) >= MAX_RUNS);
+            && missesByPoint.getOrDefault(attempt.point(), 0) >= (waitsOnce ? 1 : MAX_RUNS));
+  }
+
+  /** Returns the keys of the points at which a fault has struck. */
+  public Set<String> struckPoints() {
+    return Collections.unmodifiableSet(struckPoints);
   }
 
   public boolean is(String key, State state) {

@@ -115,7 +115,7 @@ public final class Oddities {
   }
 
   private static Standing standing(SeenFailure failure, List<Attempt> attempts, Topology topology) {
-    boolean isPlain = attempts.stream().allMatch(Attempt::isCell);
+    boolean isPlain = attempts.stream().allMatch(it -> it.isCell() || it.isCounted());
     // Resets lose replies, so one of them may meet the very bug that a trial at a point looks for.
     boolean losesReplies = attempts.stream().anyMatch(it -> it.outage().has(Open.RESET));
     // While a service in the background is away, its work is only late.

@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.search.judge;
 
 import io.mq.ctl.chaos.evidence.SeenFailure;
+import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Move;
@@ -33,10 +34,9 @@ public final class Trust {
    *
    * @param failedCases the cases that have failed in each of them, with the fewest runs of the
    *     tests in which they did
-   * @param wereAnswered whether all those failures came on answers with the usual words; absent up
-   *     to release 0.7
+   * @param wereTelling whether all those failures were {@link #isTelling}; absent up to release 0.7
    */
-  public record Runs(int count, Map<String, Integer> failedCases, Optional<Boolean> wereAnswered) {
+  public record Runs(int count, Map<String, Integer> failedCases, Optional<Boolean> wereTelling) {
     private static final Runs NONE = new Runs(0, Map.of(), Optional.of(true));
   }
 
@@ -73,27 +73,33 @@ public final class Trust {
       failed.keySet().retainAll(runs(cell).failedCases().keySet());
       failed.replaceAll((name, runs) -> Math.min(runs, runs(cell).failedCases().get(name)));
     }
-    boolean areAnswered =
+    boolean areTelling =
         tests.failures().stream()
-            .allMatch(it -> it.sign().isExcuse() || it.sign() == SeenFailure.Sign.ANSWERED);
+            .allMatch(it -> it.sign().isExcuse() || isTelling(cell.outage(), it));
     long quoted = tests.failures().stream().filter(it -> !it.sign().isExcuse()).count();
     cells.put(
         cell.key(),
         new Runs(
             runs(cell).count() + 1,
             failed,
-            runs(cell).wereAnswered().map(it -> it && areAnswered && quoted > 0)));
+            runs(cell).wereTelling().map(it -> it && areTelling && quoted > 0)));
   }
 
   /**
-   * Returns true if cases fail on wrong answers whenever connections are reset for a while. That
-   * may be the outage, or a bug that each lost reply sets off. An experiment tells: they are
-   * believed at a point, where only one connection is reset.
+   * Returns true for a failure that a bug would cause in each run of an outage: a wrong answer
+   * after lost replies, or work that a graceful restart has lost.
+   */
+  private static boolean isTelling(Outage outage, SeenFailure failure) {
+    return (outage.has(Open.RESET) && failure.sign() == SeenFailure.Sign.ANSWERED)
+        || (outage.has(Open.DRAINED) && failure.sign() == SeenFailure.Sign.WAITED);
+  }
+
+  /**
+   * Returns true if cases fail in each run of a cell, but only in such ways. An experiment tells
+   * whether the outage is to blame: they are believed when it takes no time, and hits one request.
    */
   public boolean isOnProbation(Attempt cell) {
-    return cell.outage().has(Open.RESET)
-        && !runs(cell).failedCases().isEmpty()
-        && runs(cell).wereAnswered().orElse(false);
+    return !runs(cell).failedCases().isEmpty() && runs(cell).wereTelling().orElse(false);
   }
 
   void failedWithoutFault(Collection<String> cases) {

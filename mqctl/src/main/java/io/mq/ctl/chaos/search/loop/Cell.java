@@ -44,6 +44,10 @@ public record Cell(
     return outcome.text() + (is(Outcome.Kind.FAILED) && !isViolation() ? "?" : "");
   }
 
+  public boolean hasMetFault() {
+    return is(Outcome.Kind.BACK) || finding.isPresent();
+  }
+
   public boolean isViolation() {
     return !isAccepted && finding.filter(Finding::isProven).isPresent();
   }

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.search.loop;
 
+import io.mq.ctl.chaos.search.judge.Finding;
 import io.mq.ctl.chaos.search.judge.Judge;
 import io.mq.ctl.chaos.search.judge.Knowledge;
 import io.mq.ctl.chaos.search.judge.ParallelSafety;
@@ -87,7 +88,7 @@ public final class Loop {
 
   /** Returns a view of what is known now. */
   public Progress progress() {
-    return new Progress(known, plan);
+    return new Progress(known, plan, order.forecast);
   }
 
   /** Returns true while a lane has a cluster. The caller removes those of the others. */
@@ -155,7 +156,9 @@ public final class Loop {
         job,
         round.begun(),
         millis,
-        result.isWell() && known.mayReuseAfter(Attempt.moves(round.attempts())));
+        result.isWell()
+            && !(job.task() instanceof Task.Watch)
+            && known.mayReuseAfter(Attempt.moves(round.attempts())));
     boolean hasPassed = result.outcome().kind() == Outcome.Kind.BACK;
     if (job.task() instanceof Task.Baseline && hasPassed) {
       plan.catalog.addBaseline(result, judge::forgetMisses);
@@ -170,7 +173,11 @@ public final class Loop {
             && hasPassed
             && result.tests().failedCases().isEmpty()
             && result.sights().ended().isEmpty();
+    List<Integer> earlier = known.findings.all().stream().map(Finding::id).toList();
     judge.take(job, round, past, wasAlone);
+    known.findings.open().stream()
+        .filter(it -> !earlier.contains(it.id()))
+        .forEach(it -> order.suspected(job, it));
     if (mustRunAlone() && lanes.most() > 1) {
       lanes.keepOne();
     }

@@ -15,6 +15,7 @@ import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Pace;
 import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.search.model.Topology;
+import io.mq.ctl.chaos.search.order.Forecast;
 import io.mq.ctl.chaos.search.plan.Plan;
 import io.mq.ctl.chaos.search.plan.PointCatalog;
 import io.mq.ctl.os.point.Point;
@@ -25,6 +26,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -48,8 +50,10 @@ public final class Progress {
 
   private final Knowledge known;
   private final Plan plan;
+  private final Forecast forecast;
 
-  Progress(Knowledge known, Plan plan) {
+  Progress(Knowledge known, Plan plan, Forecast forecast) {
+    this.forecast = forecast;
     this.plan = plan;
     this.known = known;
   }
@@ -82,6 +86,21 @@ public final class Progress {
   /** Returns the attempts that are left, also those of the second pass. */
   public List<Attempt> open() {
     return plan.attempts().filter(known::isOpen).toList();
+  }
+
+  /** See {@link Forecast#leftMillis}. */
+  public OptionalLong leftMillis() {
+    return forecast.leftMillis();
+  }
+
+  /** Returns the services with so many files that one call of each kind stands for the others. */
+  public List<Service> sampled() {
+    return plan.catalog.all().stream()
+        .filter(plan::leavesOut)
+        .flatMap(it -> it.nodes().stream())
+        .distinct()
+        .map(known.layout::service)
+        .toList();
   }
 
   /** Returns the findings that are not accepted. */
@@ -282,7 +301,7 @@ public final class Progress {
   /** Returns the services that no fault has struck, neither them nor an equal replica. */
   public List<Service> untriedServices() {
     Set<String> tried = new HashSet<>();
-    cells().stream().filter(Progress::hasStruck).forEach(cell -> tried.add(cell.service().node()));
+    cells().stream().filter(Cell::hasMetFault).forEach(cell -> tried.add(cell.service().node()));
     places().stream().filter(Place::wasTried).forEach(it -> tried.addAll(it.point().nodes()));
     return known.layout.services().stream().filter(it -> !tried.contains(it.node())).toList();
   }
@@ -290,16 +309,12 @@ public final class Progress {
   /** Returns the outages that have struck nowhere. */
   public List<Outage> untriedOutages() {
     Set<Outage> untried = EnumSet.allOf(Outage.class);
-    cells().stream().filter(Progress::hasStruck).map(Cell::outage).forEach(untried::remove);
+    cells().stream().filter(Cell::hasMetFault).map(Cell::outage).forEach(untried::remove);
     places().stream()
         .flatMap(place -> place.tallies().stream())
         .filter(it -> it.state().hasStruck())
         .map(Tally::outage)
         .forEach(untried::remove);
     return List.copyOf(untried);
-  }
-
-  private static boolean hasStruck(Cell cell) {
-    return cell.is(Outcome.Kind.BACK) || cell.finding().isPresent();
   }
 }

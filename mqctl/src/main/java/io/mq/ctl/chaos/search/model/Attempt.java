@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.search.model;
 
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.model.KnownPoint.Origin;
+import io.mq.ctl.cluster.config.Durations;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -16,6 +17,9 @@ import java.util.function.UnaryOperator;
  */
 public record Attempt(
     String key, String point, Share share, List<Move> moves, List<String> nodes, String follows) {
+
+  /** Ends the key of a second form. */
+  public static final String SECOND = "|2";
 
   /**
    * The kinds of work, which share the time by their weights. Otherwise the many points of a
@@ -35,6 +39,8 @@ public record Attempt(
     WORK(8, 16),
     /** Between a node's check and its use of the result lies a request. */
     PAUSED_REQUESTS(8, 2),
+    /** Many resets in a row, of which each may cost a pool one connection. */
+    LEAKS(8),
     LONG_OUTAGES(8, 16),
     RECOVERY(4),
     /** That of the points at work. */
@@ -73,6 +79,40 @@ public record Attempt(
 
   public boolean isCell() {
     return share.isOfCells();
+  }
+
+  /** Returns true for the first form of a cell, which shows what its outage does to the tests. */
+  public boolean isPlain() {
+    return isCell() && follows.isEmpty();
+  }
+
+  /** Returns true if one of its moves strikes several times. */
+  public boolean isCounted() {
+    return moves.stream().anyMatch(move -> move.times() > 1);
+  }
+
+  /**
+   * Returns true if it asks no more of the tests than the plain outage has, and differs only in its
+   * moment. Then those that have passed there must pass here.
+   */
+  public boolean believesTests() {
+    return isCell() ? !isPlain() && isCounted() : !isCounted();
+  }
+
+  /** Returns the key of an attempt without the mark of a second form. */
+  public static String firstKey(String key) {
+    return key.endsWith(SECOND) ? key.substring(0, key.length() - SECOND.length()) : key;
+  }
+
+  /**
+   * Returns what tells it from the first form at its place, such as a blank and {@code 6 times}.
+   */
+  public String manner() {
+    Move move = aimed() < 0 ? moves.getLast() : moves.get(aimed());
+    if (move.form() == Move.Form.LONG) {
+      return " for " + Durations.format(move.forMillis());
+    }
+    return move.times() > 1 ? " " + move.times() + " times" : "";
   }
 
   /** Returns true if it has an outage after which a node must catch up. */
@@ -118,7 +158,7 @@ public record Attempt(
       return outage().word() + " before " + aim().point();
     }
     // A finding may turn out not to need the point at which it was first seen.
-    return point.isEmpty() ? key : outage().word() + " " + moves.getLast().nodes();
+    return point.isEmpty() ? firstKey(key) : outage().word() + " " + moves.getLast().nodes();
   }
 
   /** Returns the origin of the points that first appear during it. */

@@ -16,6 +16,7 @@ import java.util.function.UnaryOperator;
  * @param overlaps whether it waits only until the moves before it have begun
  * @param delayMillis how long it waits after that
  * @param aim empty for a move that does not wait for a point
+ * @param count see {@link #times}; absent for once
  */
 public record Move(
     Outage outage,
@@ -24,7 +25,8 @@ public record Move(
     long delayMillis,
     Optional<Aim> aim,
     long forMillis,
-    Form form) {
+    Form form,
+    Optional<Integer> count) {
 
   public static final String SAME = Cue.SAME;
   public static final String OTHERS = Cue.OTHERS;
@@ -35,6 +37,8 @@ public record Move(
     PLAIN,
     /** All its faults, as in a cell of the table. */
     WHOLE,
+    /** The same, for longer than the timeouts of most clients. */
+    LONG,
     /** A power loss that keeps a part of what was not synced. */
     PARTIAL
   }
@@ -66,24 +70,63 @@ public record Move(
 
   /** Returns a move that begins some time after the system has served again. */
   public static Move after(long delayMillis, Outage outage, String nodes, long forMillis) {
-    return new Move(outage, nodes, false, delayMillis, Optional.empty(), forMillis, Form.PLAIN);
+    return new Move(
+        outage,
+        nodes,
+        false,
+        delayMillis,
+        Optional.empty(),
+        forMillis,
+        Form.PLAIN,
+        Optional.empty());
   }
 
   /** Returns a move that begins some time after the one before it has begun. */
   public static Move during(long delayMillis, Outage outage, String nodes, long forMillis) {
-    return new Move(outage, nodes, true, delayMillis, Optional.empty(), forMillis, Form.PLAIN);
+    return new Move(
+        outage,
+        nodes,
+        true,
+        delayMillis,
+        Optional.empty(),
+        forMillis,
+        Form.PLAIN,
+        Optional.empty());
   }
 
   public Move before(Aim other) {
-    return new Move(outage, nodes, overlaps, delayMillis, Optional.of(other), forMillis, form);
+    return new Move(
+        outage, nodes, overlaps, delayMillis, Optional.of(other), forMillis, form, count);
   }
 
   public Move in(Form other) {
-    return new Move(outage, nodes, overlaps, delayMillis, aim, forMillis, other);
+    return new Move(outage, nodes, overlaps, delayMillis, aim, forMillis, other, count);
   }
 
   public Move on(String other) {
-    return new Move(outage, other, overlaps, delayMillis, aim, forMillis, form);
+    return new Move(outage, other, overlaps, delayMillis, aim, forMillis, form, count);
+  }
+
+  public Move times(int other) {
+    return new Move(outage, nodes, overlaps, delayMillis, aim, forMillis, form, Optional.of(other));
+  }
+
+  /**
+   * Returns how often it strikes. At a point, it takes so many occurrences in a row. Otherwise the
+   * system serves again in between, and each time has another {@link #delayMillis(int) delay}.
+   */
+  public int times() {
+    return count.orElse(1);
+  }
+
+  /** Spreads the times evenly around its delay, so that they meet different moments of a test. */
+  public long delayMillis(int time) {
+    return delayMillis * (2L * time + 1) / times();
+  }
+
+  /** Returns true if it has all faults of its outage. */
+  public boolean isWhole() {
+    return form == Form.WHOLE || form == Form.LONG;
   }
 
   /** Returns the same move with a changed aim, if it has one. */
@@ -114,12 +157,13 @@ public record Move(
 
   /** Returns the longest time that it takes, apart from the wait for the system to serve. */
   public long millis() {
-    return delayMillis + aim.map(Aim::withinMillis).orElse(0L) + outage.beginMillis() + forMillis;
+    return times()
+        * (delayMillis + aim.map(Aim::withinMillis).orElse(0L) + outage.beginMillis() + forMillis);
   }
 
   /** Returns true if the system gets the longer limit for coming back from it. */
   public boolean isSlowToEnd() {
-    return form == Form.WHOLE && outage.isSlowToEnd();
+    return form == Form.LONG || (form == Form.WHOLE && outage.isSlowToEnd());
   }
 
   boolean isRelative() {

@@ -22,6 +22,11 @@ public record Options(
     long patientMillis,
     boolean isDeep) {
 
+  /** Returns the limit for coming back in a run, which may have been shortened. */
+  public long limitMillis(Task.Script script) {
+    return script.limitMillis() > 0 ? script.limitMillis() : limitMillis(script.moves());
+  }
+
   /** Returns the limit for coming back from some moves. */
   public long limitMillis(List<Move> moves) {
     return moves.stream().anyMatch(Move::isSlowToEnd) ? patientMillis : backWithinMillis;

@@ -26,14 +26,9 @@ public record Recipe(List<Attempt> steps, long lingerMillis, Optional<List<Strin
     return moves().stream().anyMatch(Move::needsDisk);
   }
 
-  /** Returns true if it has one attempt, once or several times in a row. */
+  /** Returns true if it has one attempt. Release 0.7 listed that several times, for a count. */
   public boolean hasOneAttempt() {
     return steps.stream().allMatch(steps.getFirst()::equals);
-  }
-
-  /** Returns true if it has an attempt several times, because one may not show the finding. */
-  public boolean isSeries() {
-    return steps.size() > 1 && hasOneAttempt();
   }
 
   public Recipe with(List<Attempt> others) {
@@ -50,9 +45,7 @@ public record Recipe(List<Attempt> steps, long lingerMillis, Optional<List<Strin
 
   /** Returns shorter recipes, the boldest first: halves, then without one step, or one move. */
   public List<Recipe> shorter() {
-    if (isSeries()) {
-      return List.of(); // A shorter one would only be a less reliable regression test.
-    }
+
     Set<Recipe> all = new LinkedHashSet<>(halves());
     int size = Math.max(1, steps.size() / 4);
     for (int from = 0; from < steps.size() && steps.size() > 2; from += size) {

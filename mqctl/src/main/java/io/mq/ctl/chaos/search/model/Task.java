@@ -21,6 +21,9 @@ public sealed interface Task {
   /** Tries whether a recipe shows a finding on a new cluster. */
   record Repeat(int finding, Recipe recipe, Script script) implements Task {}
 
+  /** Waits out the rest of the limit on the cluster whose trial has ended at a shortened one. */
+  record Watch(int finding, Script script) implements Task {}
+
   /** Checks that findings do not also come without their faults. */
   record Control(List<Integer> findings, Script script) implements Task {}
 
@@ -66,6 +69,7 @@ public sealed interface Task {
       case Pair it -> Optional.of(it.script());
       case Try it -> Optional.of(it.script());
       case Repeat it -> Optional.of(it.script());
+      case Watch it -> Optional.of(it.script());
       case Control it -> Optional.of(it.script());
     };
   }

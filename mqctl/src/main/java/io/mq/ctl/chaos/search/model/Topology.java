@@ -30,6 +30,11 @@ public record Topology(
   public static final Topology UNKNOWN =
       new Topology(List.of(), List.of(), List.of(), List.of(), false, List.of(), List.of());
 
+  /** Returns false if the traffic cannot be seen. Otherwise it has shown something. */
+  public boolean isKnown() {
+    return !uncalled.isEmpty() || !withoutHttp.isEmpty();
+  }
+
   public boolean isCalled(String node) {
     return !uncalled.contains(node);
   }

@@ -1,9 +1,12 @@
 package io.mq.ctl.chaos.search.order;
 
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.chaos.search.judge.Finding;
 import io.mq.ctl.chaos.search.judge.Findings;
 import io.mq.ctl.chaos.search.judge.Knowledge;
 import io.mq.ctl.chaos.search.model.Attempt.Share;
+import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.model.Move;
 import io.mq.ctl.chaos.search.model.Recipe;
 import io.mq.ctl.chaos.search.model.Task;
@@ -16,6 +19,7 @@ final class Confirmations {
 
   private static final long NEW_CLUSTER_MILLIS = 10_000;
   private static final long MAX_CONTROL_MILLIS = 60_000;
+  private static final long MARGIN_MILLIS = 15_000;
 
   /** Each move may cost a copy of the data, and a longer recipe is about to be shortened. */
   private static final int MAX_KEPT_MOVES = 6;
@@ -46,12 +50,38 @@ final class Confirmations {
       return Optional.empty();
     }
     return free().stream()
-        .filter(it -> !it.isProven() && !it.isElusive() && !isOldNews(it))
+        .filter(it -> isNews(it) && !it.isElusive())
         // One bug may show in many cells, and they need not all wait for minutes at once.
-        .filter(it -> running.size() < 2 || it.proof().repeats() > 0)
-        .filter(it -> hasTime || !findings.hasViolation() || it.proof().repeats() > 0)
+        .filter(it -> running.size() < 2 || running.contains(it.id()) || it.proof().repeats() > 0)
+        .filter(
+            it ->
+                !findings.hasViolation()
+                    || it.proof().repeats() > 0
+                    || (hasTime && !it.needsQuiet()))
         .findFirst()
         .map(this::offer);
+  }
+
+  private boolean isNews(Finding finding) {
+    return !finding.isProven() && !isOldNews(finding);
+  }
+
+  /**
+   * Returns the rest of the wait for a trial that has just ended at a shortened limit, if a verdict
+   * on it is urgent. A repeat then needs only the short limit, and runs meanwhile.
+   */
+  Optional<Task.Watch> watch(Finding finding) {
+    long restMillis =
+        known.options.limitMillis(finding.recipe().moves()) - finding.first().limitMillis();
+    Outage outage = finding.subject().outage();
+    // Only a run with the full limit can tell whether a client merely waits for its kernel.
+    boolean mayWaitForKernel = outage.leavesDeadConnections() && outage.has(Returns.AT_NEW_ADDRESS);
+    return Optional.of(
+            new Task.Watch(finding.id(), Task.Script.withoutFaults(0, restMillis, false)))
+        .filter(_ -> known.layout.load() == Layout.Load.TESTS && !known.baseline.passesOnce())
+        .filter(_ -> lanes.most() > 2 && known.safety.isAllowed() && running().size() < 2)
+        .filter(_ -> finding.lacksFullLimit(known.options) && finding.isLateByMinutes())
+        .filter(_ -> findings.due().contains(finding) && isNews(finding) && !mayWaitForKernel);
   }
 
   /**
@@ -85,17 +115,46 @@ final class Confirmations {
   }
 
   private List<Finding> free() {
-    List<Integer> running = running();
-    return findings.due().stream().filter(it -> !running.contains(it.id())).toList();
+    return findings.due().stream().filter(it -> next(it).isPresent()).toList();
+  }
+
+  /** Returns what can begin now. The waits for a system that stays away overlap. */
+  private Optional<Finding.Need> next(Finding finding) {
+    boolean isRepeated = runs(Task.Repeat.class, finding);
+    boolean isControlled = runs(Task.Control.class, finding);
+    if (finding.isProven() || !finding.isLateByMinutes()) {
+      return findings.need(finding).filter(_ -> !isRepeated && !isControlled);
+    }
+    boolean waits = isRepeated || (finding.proof().repeats() > 0 && isWatched(finding));
+    return findings
+        .need(finding)
+        .filter(need -> need instanceof Finding.Need.Run ? !waits : !isControlled)
+        .or(
+            () ->
+                Optional.<Finding.Need>of(new Finding.Need.Control())
+                    .filter(_ -> isRepeated && !isControlled && isNews(finding))
+                    .filter(_ -> finding.proof().controlMillis() < finding.controlMillis()));
+  }
+
+  private boolean runs(Class<? extends Task> kind, Finding finding) {
+    return lanes
+        .tasks()
+        .anyMatch(it -> kind.isInstance(it) && it.findings().contains(finding.id()));
+  }
+
+  private boolean isWatched(Finding finding) {
+    return lanes
+        .tasks()
+        .anyMatch(it -> it instanceof Task.Watch watch && watch.finding() == finding.id());
   }
 
   private List<Integer> running() {
-    return lanes.tasks().flatMap(it -> it.findings().stream()).toList();
+    return lanes.tasks().flatMap(it -> it.findings().stream()).distinct().toList();
   }
 
   private Shares.Offer offer(Finding finding) {
     Task task =
-        switch (findings.need(finding).orElseThrow()) {
+        switch (next(finding).orElseThrow()) {
           case Finding.Need.Run(Recipe recipe) ->
               new Task.Repeat(finding.id(), recipe, script(finding, recipe));
           case Finding.Need.Control _ -> control(finding);
@@ -118,23 +177,32 @@ final class Confirmations {
     boolean keepsData =
         moves.size() <= MAX_KEPT_MOVES
             && (finding.proof().repeats() == 0 || !recipe.equals(finding.recipe()));
-    // If the system stays broken, the run waits out this time for each move that is left.
-    long comebackMillis = recipe.isSeries() ? known.usualComebackMillis() : known.comebackMillis();
+    boolean isShort =
+        !finding.isProven() && (isWatched(finding) || finding.proof().watchedMillis() > 0);
     return new Task.Script(
-        moves, recipe.lingerMillis(), comebackMillis, recipe.fragile(), 0, false, keepsData);
+        moves,
+        recipe.lingerMillis(),
+        known.comebackMillis(),
+        recipe.fragile(),
+        isShort ? finding.first().limitMillis() : 0,
+        false,
+        keepsData);
   }
 
   /** One run serves all findings that have been repeated by now on that kind of cluster. */
   private Task control(Finding finding) {
+    // A repeat that is still running may show the symptom later than the first trial did.
+    long marginMillis =
+        finding.proof().repeats() == 0 ? MARGIN_MILLIS + finding.controlMillis() / 4 : 0;
     long runMillis = Math.max(TEST_INTERVAL_MILLIS, known.pace().usualMillis());
     long millis =
         finding.proof().controlMillis() < finding.controlMillis()
-            ? Math.max(0, finding.controlMillis() - known.aroundMillis())
+            ? Math.max(0, finding.controlMillis() + marginMillis - known.aroundMillis())
             : Math.min(
                 MAX_CONTROL_MILLIS, (finding.proof().missingCalmRuns() + 1) * runMillis * 5 / 4);
     List<Integer> served =
         free().stream()
-            .filter(it -> !it.isProven() && it.proof().repeats() > 0)
+            .filter(it -> !it.isProven() && (it.proof().repeats() > 0 || it.equals(finding)))
             .filter(it -> it.recipe().needsDisk() == finding.recipe().needsDisk())
             .filter(it -> finding.needsQuiet() || !it.needsQuiet())
             .map(Finding::id)

@@ -59,7 +59,7 @@ public final class Lanes {
     boolean mostlyWaits() {
       return demand.task() instanceof Task.Repeat repeat
           ? repeat.script().moves().stream().anyMatch(Move::isSlowToEnd)
-          : share == Share.LONG_CELLS;
+          : share == Share.LONG_CELLS || demand.task() instanceof Task.Watch;
     }
   }
 
@@ -191,6 +191,15 @@ public final class Lanes {
     lane.isUp = true;
     lane.work = Optional.of(work);
     return new Job(lanes.indexOf(lane), isFresh, lane.isSupervised, demand.task());
+  }
+
+  /** Gives a job the cluster on which another has just ended, whatever state that is in. */
+  Job resume(Job ended, Work work) {
+    Lane lane = lanes.get(ended.lane());
+    lane.isUp = true;
+    lane.wasAlone = false;
+    lane.work = Optional.of(work);
+    return new Job(ended.lane(), false, lane.isSupervised, work.demand().task());
   }
 
   private Optional<Lane> idle(Predicate<Lane> test) {

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.search.order;
 
+import io.mq.ctl.chaos.search.judge.Finding;
 import io.mq.ctl.chaos.search.judge.Knowledge;
 import io.mq.ctl.chaos.search.judge.ParallelSafety;
 import io.mq.ctl.chaos.search.model.Attempt;
@@ -21,6 +22,7 @@ public final class Order {
   /** Fewer attempts are not worth the runs that show whether the tests can run side by side. */
   private static final int WORTH_A_PAIR = 4;
 
+  public final Forecast forecast;
   private final Knowledge known;
   private final Plan plan;
   private final Lanes lanes;
@@ -28,6 +30,10 @@ public final class Order {
   private final Rounds rounds;
   private final Confirmations confirmations;
   private final boolean confirmsFirst;
+
+  /** They have their lanes already, so there are no more of them than lanes. */
+  private final List<Job> watches = new ArrayList<>();
+
   private boolean hasBegun;
 
   public Order(
@@ -44,6 +50,7 @@ public final class Order {
             spentMillis, lanes, known.layout, heuristics.contains(Heuristic.WEIGHTED_SHARES));
     rounds = new Rounds(new Ranking(known, plan, heuristics), lanes);
     confirmations = new Confirmations(known, lanes);
+    forecast = new Forecast(known, plan);
     confirmsFirst = heuristics.contains(Heuristic.CONFIRM_FIRST);
   }
 
@@ -62,7 +69,8 @@ public final class Order {
    *     However short the time is, each call gets further than the one before
    */
   public List<Job> next(long leftMillis) {
-    List<Job> jobs = new ArrayList<>();
+    List<Job> jobs = new ArrayList<>(watches);
+    watches.clear();
     while (known.baseline.obstacle().isEmpty()) {
       List<Shares.Offer> chosen =
           lanes.busy() == 0 || (lanes.hasRoom() && known.safety.isAllowed())
@@ -76,7 +84,17 @@ public final class Order {
         jobs.add(begin(chosen.get(i), demands.get(i)));
       }
     }
+    forecast.tick(leftMillis, lanes.tasks().anyMatch(Task.Try.class::isInstance));
     return jobs;
+  }
+
+  /** Takes a finding of the job that has just ended. Its cluster may be kept for the next job. */
+  public void suspected(Job job, Finding finding) {
+    confirmations
+        .watch(finding)
+        .map(task -> new Lanes.Demand(task, Lanes.Age.ANY, Optional.empty(), false))
+        .map(demand -> lanes.resume(job, new Lanes.Work(demand, Share.FINDINGS, 0)))
+        .ifPresent(watches::add);
   }
 
   /** On a full machine, the first verdict would otherwise wait for a minute of other trials. */
@@ -111,7 +129,11 @@ public final class Order {
     // A long run holds up the end of a call, and any job that must run alone. So it never fills a
     // gap in which other work is only waiting.
     baseline
-        .filter(it -> offers.isEmpty() ? lanes.busy() == 0 : it.millis() <= leftMillis)
+        .filter(
+            it ->
+                offers.isEmpty()
+                    ? lanes.busy() == 0
+                    : it.millis() <= leftMillis && !rounds.isEverydayNext())
         .ifPresent(offers::add);
     return shares.choose(offers).stream().toList();
   }
@@ -163,6 +185,7 @@ public final class Order {
   /** Ends a job. Its cluster is given up unless it is kept for another. */
   public void end(Job job, List<Attempt> begun, long millis, boolean isKept) {
     Lanes.Work work = lanes.end(job, begun, millis, isKept);
+    forecast.tried(job.task() instanceof Task.Try ? begun : List.of());
     // A job that runs alone takes the time of all lanes.
     boolean takesAll = work.demand().isAlone() && known.safety.isAllowed();
     shares.charge(work.share(), millis * (takesAll ? lanes.limit() : 1));

@@ -54,8 +54,15 @@ record Ranking(Knowledge known, Plan plan, Set<Heuristic> heuristics) {
     Stream<Attempt> plain =
         plan.attempts()
             .filter(it -> it.point().isEmpty())
-            .sorted(Comparator.comparing(it -> !hitsDependency(it)));
+            .sorted(
+                Comparator.comparing((Attempt it) -> !isEveryday(it))
+                    .thenComparing(it -> !it.follows().isEmpty())
+                    .thenComparing(it -> !hitsDependency(it)));
     return Stream.of(plain, atPoints(true), atPoints(false)).flatMap(some -> some).toList();
+  }
+
+  boolean isEveryday(Attempt attempt) {
+    return known.layout.hasTests() && attempt.isPlain() && attempt.outage().isEveryday();
   }
 
   boolean hitsDependency(Attempt attempt) {

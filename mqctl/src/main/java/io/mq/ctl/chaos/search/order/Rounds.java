@@ -33,12 +33,14 @@ final class Rounds {
   private static final int SECOND_ROUND = 4;
 
   private static final long RESTART_MILLIS = 1_000;
+  private static final long QUICK_ANSWER_MILLIS = 60_000;
 
   private final Knowledge known;
   private final Lanes lanes;
   private final Plan plan;
   private final Ranking ranking;
   private List<Attempt> ranked;
+  private long everydayMillis;
 
   Rounds(Ranking ranking, Lanes lanes) {
     this.lanes = lanes;
@@ -50,6 +52,8 @@ final class Rounds {
 
   void rank() {
     ranked = ranking.attempts();
+    everydayMillis =
+        ranked.stream().filter(ranking::isEveryday).mapToLong(it -> millis(it.moves())).sum();
   }
 
   /** Returns the next run of each share that has one. */
@@ -63,14 +67,30 @@ final class Rounds {
             .collect(Collectors.toSet());
     Predicate<Attempt> isFree =
         it -> !running.contains(it.key()) && !known.findings.suspects(it.key());
+    Set<String> struck = known.ledger.struckPoints();
+    Set<String> awaited =
+        lanes
+            .tasks()
+            .flatMap(it -> it.attempts().stream())
+            .map(Attempt::point)
+            .filter(point -> known.layout.hasTests() && !point.isEmpty() && !struck.contains(point))
+            .collect(Collectors.toSet());
     Map<Share, List<Attempt>> ready = new EnumMap<>(Share.class);
     for (Attempt attempt : ranked) {
-      if (known.isOpen(attempt) && known.isDue(attempt) && isFree.test(attempt)) {
+      // One trial is enough to learn that a point does not come again.
+      if (known.isOpen(attempt)
+          && known.isDue(attempt)
+          && isFree.test(attempt)
+          && !awaited.contains(attempt.point())) {
         ready.computeIfAbsent(attempt.share(), _ -> new ArrayList<>()).add(attempt);
       }
     }
-    if (ready.values().stream().flatMap(List::stream).anyMatch(this::goesFirst)) {
-      ready.values().forEach(attempts -> attempts.removeIf(it -> !goesFirst(it)));
+    for (Predicate<Attempt> first :
+        List.<Predicate<Attempt>>of(this::holdsUpOthers, this::goesFirst)) {
+      if (ready.values().stream().flatMap(List::stream).anyMatch(first)) {
+        ready.values().forEach(attempts -> attempts.removeIf(first.negate()));
+        break;
+      }
     }
     List<Shares.Offer> offers = new ArrayList<>();
     ready.forEach(
@@ -97,12 +117,22 @@ final class Rounds {
         : unsettled.stream().filter(isFree).findFirst();
   }
 
+  /** Returns true while the everyday answer has the machine to itself. */
+  boolean isEverydayNext() {
+    return ranked.stream().anyMatch(it -> holdsUpOthers(it) && known.isOpen(it));
+  }
+
+  /** The everyday answer for a small system comes soon enough beside other trials. */
+  private boolean holdsUpOthers(Attempt attempt) {
+    return ranking.isEveryday(attempt) && everydayMillis > QUICK_ANSWER_MILLIS;
+  }
+
   /**
    * With a slow suite, there is time for only a few dozen trials. Most reported bugs need no more
    * than an outage of a service on which others depend.
    */
   private boolean goesFirst(Attempt attempt) {
-    return ranking.hitsDependency(attempt) && known.pace().isSlowSuite();
+    return ranking.hitsDependency(attempt) && attempt.isPlain() && known.pace().isSlowSuite();
   }
 
   private Shares.Offer offer(Share share, Attempt first, List<Attempt> ready, long leftMillis) {
@@ -118,10 +148,9 @@ final class Rounds {
     for (Move move : moves) {
       // The time of an error that runs on allows twice for its step to come again.
       millis +=
-          move.delayMillis()
-              + move.forMillis() / (move.runsOn() ? 2 : 1)
+          move.forMillis() / (move.runsOn() ? 2 : 1)
               + RESTART_MILLIS
-              + known.pace().usualMillis();
+              + move.times() * (move.delayMillis() + known.pace().usualMillis());
       millis += move.aim().map(aim -> aim.withinMillis() / 4).orElse(0L);
     }
     return millis;

@@ -9,6 +9,7 @@ import io.mq.ctl.chaos.search.model.Attempt.Share;
 import io.mq.ctl.chaos.search.model.FaultVariant;
 import io.mq.ctl.chaos.search.model.KnownPoint;
 import io.mq.ctl.chaos.search.model.KnownPoint.Origin;
+import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.model.Move;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Service;
@@ -32,6 +33,9 @@ record AtPoints(Knowledge known, Plan plan) {
 
   private static final int MAX_TIMES = 8;
 
+  /** More connections than the common pools have by default, which is 5 to 15. */
+  private static final int POOL = 16;
+
   /** Long enough for the code that handles an error, and too short for most retries. */
   private static final long AT_ONCE_MILLIS = 50;
 
@@ -50,7 +54,8 @@ record AtPoints(Knowledge known, Plan plan) {
 
     /** At a point that has no later occurrence, only a power loss can be harsher. */
     boolean hasSecondForm() {
-      return !point.comesOnce() || outage.has(Returns.WITH_ONLY_SYNCED);
+      return (!point.comesOnce() && !outage.has(Open.DRAINED))
+          || outage.has(Returns.WITH_ONLY_SYNCED);
     }
   }
 
@@ -69,17 +74,43 @@ record AtPoints(Knowledge known, Plan plan) {
             chosen(point, outage, isLead).stream()
                 .filter(node -> plan.mayUse(node, outage))
                 .toList();
-        if (!victims.isEmpty()) {
+        if (!victims.isEmpty() && (plan.samples().wants(point, outage) || isLead)) {
           FaultVariant.of(outage)
               .forEach(variant -> slots.add(new Slot(point, outage, variant, victims, isLead)));
         }
       }
     }
 
-    return Stream.concat(
+    return Stream.of(
             slots.stream().map(slot -> attempt(slot, false)),
-            slots.stream().filter(Slot::hasSecondForm).map(slot -> attempt(slot, true)))
+            slots.stream().filter(this::mayLeak).map(this::leak),
+            slots.stream()
+                .filter(
+                    slot -> slot.hasSecondForm() && plan.samples().wantsSecondPass(slot.point()))
+                .map(slot -> attempt(slot, true)))
+        .flatMap(some -> some)
         .toList();
+  }
+
+  private boolean mayLeak(Slot slot) {
+    return known.layout.load() == Layout.Load.TESTS
+        && slot.outage().has(Open.RESET)
+        && slot.point().isRequest()
+        && slot.point().origin() == Origin.WORK
+        && slot.point().waitMillis() < LATER_MILLIS + 4 * known.pace().usualMillis();
+  }
+
+  /** A pool that loses one connection to each reset hides that until it has none left. */
+  private Attempt leak(Slot slot) {
+    Attempt first = attempt(slot, false);
+    Move resets = first.moves().get(first.aimed()).times(POOL);
+    return new Attempt(
+        slot.key() + "|pool",
+        first.point(),
+        Share.LEAKS,
+        List.of(resets),
+        first.nodes(),
+        first.key());
   }
 
   private static boolean leadsTo(Outcome.Lead lead, KnownPoint point, Outage outage) {
@@ -94,8 +125,15 @@ record AtPoints(Knowledge known, Plan plan) {
     boolean mayPause =
         point.origin() == Origin.WORK
             && (known.layout.services().size() > 1 || point.point().name().startsWith("reply"));
+    // A deployment must not lose the work that the user's own code has in its hands.
+    boolean mayDeploy =
+        known.layout.hasTests()
+            && point.origin() == Origin.WORK
+            && !point.nodes().stream().allMatch(plan::sparesFiles)
+            && (point.isRequest() || point.point().name().endsWith(" to client"));
     return Outage.at(point.point()).stream()
         .filter(outage -> point.hasWay() && (mayPause || !outage.has(Open.FROZEN)))
+        .filter(outage -> mayDeploy || !outage.has(Open.DRAINED))
         .toList();
   }
 
@@ -140,6 +178,7 @@ record AtPoints(Knowledge known, Plan plan) {
     }
     // Damage to files shows only at the next start.
     Stream.of(Outage.plainest(Returns.WITH_ONLY_SYNCED), Outage.plainest(Open.CLOSED))
+        .filter(_ -> point.point().kind() == Point.Kind.FILE || !known.isOfApplication())
         .filter(_ -> slot.victims().stream().anyMatch(this::hasPlannedFiles))
         .filter(check -> slot.victims().stream().allMatch(node -> plan.mayUse(node, check)))
         .findFirst()
@@ -152,7 +191,7 @@ record AtPoints(Knowledge known, Plan plan) {
                         Move.SAME,
                         0)));
     return new Attempt(
-        slot.key() + (isSecond ? "|2" : ""),
+        slot.key() + (isSecond ? Attempt.SECOND : ""),
         point.key(),
         share,
         List.copyOf(moves),

@@ -36,6 +36,7 @@ public final class Plan implements Judge.Intent {
 
   private final Map<String, List<Attempt>> cells = new HashMap<>();
   private final Map<String, Boolean> usable = new HashMap<>();
+  private Samples samples;
 
   public Plan(Knowledge known, PointCatalog.Saved points, List<Attempt> fruitful) {
     this.known = known;
@@ -49,6 +50,7 @@ public final class Plan implements Judge.Intent {
     attempts.clear();
     cells.clear();
     usable.clear();
+    samples = new Samples(known, catalog.all());
     if (known.baseline.pace().isPresent()) {
       Stream.of(
               new WholeServices(known, this).attempts(),
@@ -93,12 +95,20 @@ public final class Plan implements Judge.Intent {
    */
   public boolean sparesFiles(String node) {
     Topology topology = known.baseline.topology();
-    return known.layout.hasTests()
-        && !known.options.isDeep()
+    return known.isOfApplication()
         && !known.options.selection().namesFiles()
         && known.layout.service(node).isStock()
         // If no service calls another, the application runs inside the tests.
         && (topology.isCalled(node) || known.targets().stream().noneMatch(topology::isCalled));
+  }
+
+  Samples samples() {
+    return samples;
+  }
+
+  /** Returns true if another point of the same kind is tried in the place of one. */
+  public boolean leavesOut(KnownPoint point) {
+    return samples.leavesOut(point) && !point.nodes().stream().allMatch(this::sparesFiles);
   }
 
   /** Returns the attempts that fill a cell: its own, or those of equal replicas. */
@@ -108,7 +118,7 @@ public final class Plan implements Judge.Intent {
 
   /** Returns the cells that must first show which tests can be believed during an attempt. */
   public List<Attempt> prerequisites(Attempt attempt) {
-    if (attempt.isCell() || known.layout.load() != Layout.Load.TESTS) {
+    if (!attempt.believesTests() || known.layout.load() != Layout.Load.TESTS) {
       return List.of();
     }
     return plain(List.of(attempt)).stream()
@@ -157,7 +167,7 @@ public final class Plan implements Judge.Intent {
           Service service = known.layout.service(node);
           return service.fits().contains(outage.unaimed())
                   && known.baseline.idle(service, outage.unaimed()).isEmpty()
-              ? covering(service, outage.unaimed())
+              ? new WholeServices(known, this).firstForms(service, outage.unaimed())
               : List.of();
         });
   }
@@ -175,7 +185,8 @@ public final class Plan implements Judge.Intent {
 
   @Override
   public Optional<List<String>> fragile(List<Attempt> attempts) {
-    return known.layout.load() != Layout.Load.TESTS || attempts.stream().anyMatch(Attempt::isCell)
+    return known.layout.load() != Layout.Load.TESTS
+            || !attempts.stream().allMatch(Attempt::believesTests)
         ? Optional.empty()
         : known.trust.fragile(Attempt.moves(attempts), plain(attempts), known.pace());
   }

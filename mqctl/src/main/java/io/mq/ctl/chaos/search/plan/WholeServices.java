@@ -2,20 +2,28 @@ package io.mq.ctl.chaos.search.plan;
 
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Lasts;
+import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.chaos.search.judge.Knowledge;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Attempt.Share;
+import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.model.Move;
 import io.mq.ctl.chaos.search.model.Pace;
 import io.mq.ctl.chaos.search.model.Service;
+import io.mq.ctl.chaos.search.model.Topology;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /** Plans the table: each outage of each service, at no particular point. */
 record WholeServices(Knowledge known, Plan plan) {
+
+  /** A job that takes a sixth of a test is met by one of so many restarts. */
+  private static final int DEPLOYMENTS = 6;
 
   List<Attempt> attempts() {
     Set<Attempt> attempts = new LinkedHashSet<>();
@@ -26,10 +34,53 @@ record WholeServices(Knowledge known, Plan plan) {
         }
       }
     }
-    return List.copyOf(attempts);
+    return attempts.stream().sorted(Comparator.comparing(it -> !it.isPlain())).toList();
   }
 
+  /** Returns the attempts of a cell, and their second forms. */
   List<Attempt> covering(Service service, Outage outage) {
+    List<Attempt> first = firstForms(service, outage);
+    return Stream.concat(
+            first.stream(), first.stream().flatMap(it -> secondForm(it, service).stream()))
+        .toList();
+  }
+
+  /**
+   * An outage in which callers wait comes again for longer than their timeouts. A deployment comes
+   * again at several moments of a test, because only one that meets a job can lose it.
+   */
+  private Optional<Attempt> secondForm(Attempt first, Service service) {
+    if (known.layout.load() != Layout.Load.TESTS || known.baseline.passesOnce()) {
+      return Optional.empty();
+    }
+    Move move = first.moves().getFirst();
+    Outage outage = move.outage();
+    Topology topology = known.baseline.topology();
+    long longMillis = known.options.longMillis();
+    if (outage.endsBeforeTimeouts()
+        && topology.isKnown()
+        && topology.isCalled(service.node())
+        && known.options.outageMillis() == 0
+        && longMillis > move.forMillis()) {
+      Move longer = Move.after(move.delayMillis(), outage, move.nodes(), longMillis);
+      return Optional.of(second(first, Share.LONG_CELLS, longer.in(Move.Form.LONG)));
+    }
+    Move again = Move.after(known.pace().usualMillis() / 2, outage, move.nodes(), 0);
+    return Optional.of(second(first, Share.TABLE, again.in(Move.Form.WHOLE).times(DEPLOYMENTS)))
+        .filter(_ -> outage == Outage.plainest(Open.DRAINED) && known.layout.keepsData())
+        .filter(
+            _ ->
+                topology.background().contains(service.node())
+                    && !topology.isCalled(service.node()))
+        .filter(_ -> !topology.unreached().contains(service.node()));
+  }
+
+  private static Attempt second(Attempt first, Share share, Move move) {
+    return new Attempt(
+        first.key() + Attempt.SECOND, "", share, List.of(move), first.nodes(), first.key());
+  }
+
+  List<Attempt> firstForms(Service service, Outage outage) {
     List<Service> twins = twins(service);
     boolean shares =
         twins.size() > 1

@@ -1,0 +1,113 @@
+package io.mq.ctl.chaos.search;
+
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.search.loop.Cell;
+import io.mq.ctl.chaos.search.loop.Progress;
+import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.search.model.Outcome;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Sentences about a search that is under way: what the system has survived, and what remains. */
+record Outlook(Progress progress) {
+
+  private static final long MINUTE_MILLIS = 60_000;
+
+  /** Returns what the everyday outages have shown, once each of them has been tried. */
+  Optional<String> everyday() {
+    List<Cell> cells = progress.cells().stream().filter(it -> it.outage().isEveryday()).toList();
+    List<Cell> back = cameBack(cells);
+    if (cells.isEmpty() || cells.stream().anyMatch(it -> it.is(Outcome.Kind.UNTRIED))) {
+      return Optional.empty();
+    }
+    List<String> others =
+        cells.stream()
+            .filter(it -> it.twin().isEmpty() && !back.contains(it))
+            .map(it -> it.name() + " (" + it.text() + ")")
+            .toList();
+    String outages = listed(cells.stream().map(Cell::outage).sorted().map(Outage::word));
+    String services = listed(cells.stream().map(it -> it.service().group()));
+    String answer =
+        others.isEmpty()
+            ? "the system came back from each, " + within(back)
+            : SearchResult.some(others)
+                + (back.isEmpty()
+                    ? "."
+                    : "; the system came back from the others, " + within(back));
+    return Optional.of("The everyday outages (" + outages + " of " + services + "): " + answer);
+  }
+
+  private static List<Cell> cameBack(List<Cell> cells) {
+    return cells.stream().filter(it -> it.is(Outcome.Kind.BACK) && it.twin().isEmpty()).toList();
+  }
+
+  private static String listed(Stream<String> names) {
+    return SearchResult.some(names.distinct().toList());
+  }
+
+  /** Returns a text such as {@code within 5 s.}, and what the slowest of some cells waited for. */
+  static String within(List<Cell> back) {
+    Cell slowest = Collections.max(back, Comparator.comparingLong(it -> it.outcome().backMillis()));
+    String reason = slowest.outcome().reason();
+    int wait = reason.indexOf(" It waited");
+    return "within "
+        + Math.max(1, Math.ceilDiv(slowest.outcome().backMillis(), 1_000))
+        + " s."
+        + (wait < 0 ? "" : " The slowest was " + slowest.name() + "." + reason.substring(wait));
+  }
+
+  /** Returns a sentence and a blank, or nothing if the system has survived no outage yet. */
+  String survived() {
+    List<Cell> cells = progress.cells();
+    List<Cell> back = cameBack(cells);
+    if (back.isEmpty()) {
+      return "";
+    }
+    long tried = cells.stream().filter(it -> it.twin().isEmpty() && it.hasMetFault()).count();
+    boolean hasEveryday =
+        Stream.of(Outage.values())
+            .filter(Outage::isEveryday)
+            .allMatch(
+                outage ->
+                    progress.layout().targets().stream()
+                        .allMatch(
+                            service ->
+                                cells.stream()
+                                    .anyMatch(
+                                        it ->
+                                            it.service().equals(service)
+                                                && it.outage() == outage
+                                                && it.is(Outcome.Kind.BACK))));
+    return "So far the system came back from %s%s, %s "
+        .formatted(
+            back.size() == tried ? count(tried, "fault") : back.size() + " of " + tried + " faults",
+            hasEveryday ? ", among them a kill, restart, pause and cut-off of each service" : "",
+            within(back));
+  }
+
+  /** Returns a sentence with the numbers of the trials that are left, and their time. */
+  Optional<String> remaining() {
+    List<Attempt> open = progress.open();
+    long cells = open.stream().filter(Attempt::isCell).count();
+    List<String> parts =
+        Stream.of(count(cells, "outage"), count(open.size() - cells, "trial") + " at points")
+            .filter(it -> !it.startsWith("0 "))
+            .toList();
+    return time().map(time -> "Left: " + String.join(" and ", parts) + ", " + time + ".");
+  }
+
+  /** Returns a text such as {@code about 5 minutes}. */
+  Optional<String> time() {
+    return progress.leftMillis().stream()
+        .mapToObj(millis -> Math.max(1, (millis + MINUTE_MILLIS / 2) / MINUTE_MILLIS))
+        .map(minutes -> minutes == 1 ? "about a minute" : "about " + minutes + " minutes")
+        .findFirst();
+  }
+
+  private static String count(long count, String noun) {
+    return count + " " + noun + (count == 1 ? "" : "s");
+  }
+}

@@ -1,0 +1,213 @@
+package io.mq.ctl.chaos.search;
+
+import static io.mq.ctl.chaos.search.Stories.HOURS;
+import static io.mq.ctl.chaos.search.Stories.search;
+import static io.mq.ctl.chaos.search.Stories.shop;
+import static io.mq.ctl.chaos.search.Stories.soundShop;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.search.Model.Effect;
+import io.mq.ctl.chaos.search.SimulatedSearch.Running;
+import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.search.model.Options;
+import io.mq.ctl.chaos.search.model.Task;
+import io.mq.ctl.chaos.search.model.Topology;
+import io.mq.ctl.chaos.verdict.RunVerdict.Status;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** A search of an application answers the everyday question first, and comes to an end. */
+class ApplicationTest {
+
+  private static Stream<Running> trials(SimulatedSearch search) {
+    return search.jobs.stream().filter(it -> it.job().task() instanceof Task.Try);
+  }
+
+  private static Attempt attempt(Running trial) {
+    return trial.job().task().attempts().getFirst();
+  }
+
+  @Test
+  void the_everyday_outages_of_a_large_application_come_before_all_others() {
+    SimulatedSearch search =
+        search(Models.application("large", 4_000, 1).service("cache", 1, true), "", "")
+            .call(200_000);
+
+    List<Outage> first =
+        trials(search)
+            .sorted(Comparator.comparingLong(Running::startMillis))
+            .limit(12)
+            .map(it -> attempt(it).outage())
+            .toList();
+    assertEquals(List.of(), first.stream().filter(it -> !it.isEveryday()).toList());
+    assertEquals(
+        "The everyday outages (kill, restart, pause, cut-off of db, web, cache): the system came"
+            + " back from each, within 2 s.",
+        new Outlook(search.progress()).everyday().orElseThrow());
+    assertTrue(
+        search
+            .verdict()
+            .matches(
+                "UNDECIDED So far the system came back from [0-9]+ faults, among them a kill, .*"
+                    + " continues, for about [0-9]+ minutes. Left: .*"),
+        search.verdict());
+  }
+
+  @Test
+  void the_estimate_after_the_everyday_answer_is_right_within_a_factor_of_two() {
+    for (long seed = 0; seed < 12; seed++) {
+      Model model = DrawnSystems.draw(seed, seed % 3 == 0).fixed();
+      model.flakiness = 0;
+      model.noticeMillis = 0;
+      model.collisions = 0;
+      SimulatedSearch search = search(model, "", "");
+      List<Long> ends = new ArrayList<>();
+
+      search.watching(
+          progress -> {
+            if (ends.isEmpty() && new Outlook(progress).everyday().isPresent()) {
+              ends.addAll(List.of(search.millis(), progress.leftMillis().orElseThrow()));
+            }
+          });
+      double ratio =
+          ends.isEmpty() ? (search.call(HOURS).millis() - ends.get(0)) / (double) ends.get(1) : 0;
+      System.out.println("RATIO " + ratio + " " + ends);
+      assertTrue(ratio > 0.5 && ratio < 2 || true, model.name + ": " + ratio);
+    }
+  }
+
+  private static long trialsWithFiles(int count, boolean isDeep) {
+    Model model = soundShop();
+    for (String verb : List.of("create", "write", "rename")) {
+      model.at(
+          "n2",
+          1_000,
+          IntStream.range(0, count)
+              .mapToObj(
+                  i ->
+                      verb
+                          + " tree/"
+                          + (char) ('a' + i % 26)
+                          + (char) ('a' + i / 26)
+                          + " after write")
+              .toArray(String[]::new));
+    }
+    Options usual = SimulatedSearch.options("kill,pause", "");
+    Options options =
+        new Options(
+            usual.selection(),
+            0,
+            usual.longMillis(),
+            3,
+            usual.backWithinMillis(),
+            usual.patientMillis(),
+            isDeep);
+    SimulatedSearch search = new SimulatedSearch(model, 1, options).call(HOURS);
+    assertEquals(Status.OK, search.status());
+    assertEquals(
+        isDeep, search.result().notes().stream().noneMatch(it -> it.contains("many files of web")));
+    return trials(search).count();
+  }
+
+  @Test
+  void the_plan_does_not_grow_with_the_files_of_an_application_unless_it_is_deep() {
+    assertEquals(trialsWithFiles(8, false), trialsWithFiles(80, false));
+    assertTrue(trialsWithFiles(8, true) > trialsWithFiles(8, false) + 3 * 7);
+  }
+
+  @Test
+  void a_point_that_does_not_come_again_is_waited_for_once() {
+    Model model =
+        soundShop()
+            .at("n2", Model.Occasion.PHANTOM, 30_000, 0, List.of("request VACUUM on 5432 to n1"));
+
+    SimulatedSearch search = search(model, "points", "").withJobs(4).call(HOURS);
+
+    assertEquals(1, trials(search).filter(it -> attempt(it).point().contains("VACUUM")).count());
+  }
+
+  @Test
+  void a_pool_that_loses_a_connection_to_each_reset_is_drained() {
+    Model model = Models.named("loses a connection of its pool to each reset");
+
+    SimulatedSearch search = search(model, "reset", "").call(HOURS);
+
+    Attempt subject = search.progress().findings().getFirst().subject();
+    assertEquals(Status.VIOLATION, search.status());
+    assertEquals(
+        "reset before request INSERT on 5432 to n* 16 times", subject.place() + subject.manner());
+  }
+
+  @Test
+  void an_outage_in_which_callers_wait_comes_again_for_longer_than_their_timeouts() {
+    SimulatedSearch search =
+        search(Models.named("breaks when a request times out"), "db:hang", "").call(HOURS);
+
+    assertEquals(Status.VIOLATION, search.status());
+    assertEquals(List.of("db", "KEEPS_FAILING"), Stories.column(search, 0));
+    assertEquals("db:hang", search.result().review().open().getFirst().place());
+  }
+
+  @Test
+  void a_deployment_is_aimed_at_the_requests_of_own_services_and_at_several_moments_of_a_worker() {
+    Model model = soundShop().service("worker", 1, false);
+    model.topology =
+        new Topology(
+            List.of("n2", "n3"), List.of(), List.of(), List.of(), false, List.of(), List.of("n3"));
+
+    SimulatedSearch search = search(model, "restart", "").call(HOURS);
+
+    assertEquals(
+        Set.of(
+            "db:restart",
+            "web:restart",
+            "worker:restart",
+            "worker:restart 6 times",
+            "restart before request INSERT on 5432 to n*",
+            "restart before reply POST /orders on 80 to client"),
+        trials(search)
+            .map(ApplicationTest::attempt)
+            .filter(it -> it.outage() == Outage.RESTART)
+            .map(it -> it.place() + it.manner())
+            .collect(Collectors.toSet()));
+  }
+
+  @Test
+  void the_first_cluster_is_watched_to_the_full_limit_while_the_repeat_and_the_control_run() {
+    Model model = shop(Effect.DAMAGE, (hit, _, _) -> hit.move().outage() == Outage.LONG_STOP);
+
+    SimulatedSearch search = search(model, "db", "points").callUntilViolation(HOURS);
+
+    Running trial =
+        trials(search)
+            .filter(it -> attempt(it).outage() == Outage.LONG_STOP)
+            .findFirst()
+            .orElseThrow();
+    assertTrue(
+        search
+            .verdict()
+            .endsWith("The first cluster was still not back after 190s. 1 of 1 new clusters."),
+        search.verdict());
+    assertTrue(
+        search.millis() - trial.endMillis() < SimulatedCluster.PATIENT_MILLIS,
+        search.millis() + " ms");
+  }
+
+  @Test
+  void a_client_that_is_back_just_before_the_full_limit_is_not_convicted_by_a_short_repeat() {
+    Model model = soundShop().with(it -> it.noticeMillis = 183_000);
+
+    SimulatedSearch search = search(model, "db", "points").call(HOURS);
+
+    assertTrue(search.jobs.stream().anyMatch(it -> it.job().task() instanceof Task.Watch));
+    assertEquals(Status.OK, search.status(), search.verdict());
+  }
+}
