@@ -253,6 +253,12 @@ public final class Cluster {
     return locked(progress, each -> each.stop(nodes, graceMillis));
   }
 
+  /** Stops nodes like {@link #stop}, and runs a step before their grace period begins. */
+  public List<NodeId> terminate(Collection<NodeId> nodes, long graceMillis, Runnable afterSignal) {
+    permit(Ability.PROCESSES, "stop nodes");
+    return locked(Progress.NONE, each -> each.terminate(nodes, graceMillis, afterSignal));
+  }
+
   /** Kills nodes (SIGKILL), waits until they are gone, and returns those that ran. */
   public List<NodeId> kill(Collection<NodeId> nodes) {
     permit(Ability.PROCESSES, "kill nodes");

@@ -40,6 +40,10 @@ public final class NodeProcesses {
 
   private static final long POLL_MILLIS = 25;
 
+  /** The script of a container gets so long to pass the stop signal on. */
+  private static final long RELAY_MILLIS = 5_000;
+
+  private static final long RELAY_POLL_MILLIS = 5;
   private static final long KILL_TIMEOUT_MILLIS = 5_000;
   private static final int MAX_PAUSE_ATTEMPTS = 10;
   private static final long FOLLOW_MILLIS = 3_000;
@@ -278,6 +282,27 @@ public final class NodeProcesses {
    * @return the nodes that ran
    */
   public List<NodeId> stop(Collection<NodeId> nodes, long graceMillis) {
+    return awaitStop(nodes, askToStop(nodes), graceMillis);
+  }
+
+  /** Stops nodes like {@link #stop}, and runs a step once their programs have the signal. */
+  List<NodeId> terminate(Collection<NodeId> nodes, long graceMillis, Runnable afterSignal) {
+    List<NodeRecord> running = askToStop(nodes);
+    ClusterState state = cluster.state();
+    for (NodeRecord node : running) {
+      var _ =
+          Threads.await(
+              RELAY_POLL_MILLIS,
+              RELAY_MILLIS,
+              () ->
+                  !Containers.lacksSignal(cluster.folder(), state, node.id())
+                      || !host.isAlive(node));
+    }
+    afterSignal.run();
+    return awaitStop(nodes, running, graceMillis);
+  }
+
+  private List<NodeRecord> askToStop(Collection<NodeId> nodes) {
     List<NodeRecord> running = doomed(nodes);
     for (NodeRecord node : running) {
       host.runner().signal(node, Signal.TERM);
@@ -285,6 +310,11 @@ public final class NodeProcesses {
         host.runner().signal(node, Signal.CONT); // Only then does it receive SIGTERM.
       }
     }
+    return running;
+  }
+
+  private List<NodeId> awaitStop(
+      Collection<NodeId> nodes, List<NodeRecord> running, long graceMillis) {
     long beganNanos = System.nanoTime();
     ToLongFunction<NodeRecord> grace =
         node ->

@@ -46,10 +46,18 @@ public final class AimedFault {
     return kind.equals(DiskFaults.FULL_DISK) ? Trap.Fit.GROWTH : Trap.Fit.ANY;
   }
 
-  /** A thread that went on writing could save the very data that the kill should lose. */
   private static Trap.Threads threads(PlannedFault plan) {
+    Cue.Aim aim = plan.cue().aim().orElseThrow();
+    if (plan.kind().equals(ProcessFaults.TERMINATE)) {
+      // The script that passes the signal on to a container must be able to use its own files.
+      return Trap.Threads.ANSWER;
+    }
+    if (aim.point().kind() == Point.Kind.MESSAGE) {
+      return Trap.Threads.STOP; // The sender of a packet runs on.
+    }
+    // A thread that went on writing could save the very data that the kill should lose.
     return STOPPING.contains(plan.kind())
-        ? plan.cue().aim().orElseThrow().threads().orElse(Trap.Threads.ANSWER)
+        ? aim.threads().orElse(Trap.Threads.ANSWER)
         : Trap.Threads.RUN;
   }
 
@@ -70,6 +78,7 @@ public final class AimedFault {
     }
     boolean fits =
         STOPPING.contains(kind)
+            || kind.equals(ProcessFaults.TERMINATE)
             || kind.equals(ProcessFaults.PAUSE)
             || kind.equals(DiskFaults.SLOW_FORCE)
             || kind.equals(DiskFaults.TORN_TAIL)
@@ -144,9 +153,11 @@ public final class AimedFault {
     }
     Injected injected;
     try {
-      if (STOPPING.contains(kind)
-          && threads(plan) != Trap.Threads.STOP
-          && Point.Kind.of(strike.point()).orElseThrow() != Point.Kind.MESSAGE) {
+      if (kind.equals(ProcessFaults.TERMINATE)) {
+        // The node needs its grace period to finish its work, so it goes on before it has ended.
+        return ProcessFaults.terminate(node, target, () -> release(Trap.Release.PASS));
+      }
+      if (STOPPING.contains(kind) && threads(plan) != Trap.Threads.STOP) {
         Threads.sleep(HOLD_MILLIS);
       }
       injected = (plan.nodes().contains("|") ? plan : plan.on(strike.node())).inject(target);

@@ -13,13 +13,13 @@ final class ProcessFaults {
   static final FaultKind KILL =
       stopping("kill", "Kill nodes with SIGKILL")
           .planner(RandomFault::onProcesses)
-          .injector((fault, target) -> stop(fault, target, false))
+          .injector(ProcessFaults::kill)
           .build();
 
   static final FaultKind TERMINATE =
       stopping("terminate", "Stop nodes with SIGTERM")
           .planner(RandomFault::onProcesses)
-          .injector((fault, target) -> stop(fault, target, true))
+          .injector((fault, target) -> terminate(target.select(fault.nodes()), target, () -> {}))
           .build();
 
   static final FaultKind RESTART =
@@ -47,9 +47,14 @@ final class ProcessFaults {
     return FaultKind.named(name, summary).needs(Need.PROCESSES).impacts(Impact.RESTARTS);
   }
 
-  private static Injected stop(PlannedFault fault, Target target, boolean gracefully) {
-    List<NodeId> stopped = target.stop(target.select(fault.nodes()), gracefully);
-    return new Injected(gracefully ? "terminated" : "killed", stopped, () -> target.start(stopped));
+  private static Injected kill(PlannedFault fault, Target target) {
+    List<NodeId> killed = target.stop(target.select(fault.nodes()), false);
+    return new Injected("killed", killed, () -> target.start(killed));
+  }
+
+  static Injected terminate(List<NodeId> nodes, Target target, Runnable afterSignal) {
+    List<NodeId> stopped = target.terminate(nodes, afterSignal);
+    return new Injected("terminated", stopped, () -> target.start(stopped));
   }
 
   private static Injected crashLoop(PlannedFault fault, Target target) {

@@ -176,7 +176,15 @@ public final class Target {
 
   /** Stops nodes. In a schedule, stops only a minority if they do not keep their data. */
   List<NodeId> stop(List<NodeId> nodes, boolean gracefully) {
-    List<NodeId> ended = system.stop(stoppable(nodes), gracefully);
+    return noteStopped(system.stop(stoppable(nodes), gracefully));
+  }
+
+  /** Stops nodes gracefully; see {@link SystemUnderTest#terminate}. */
+  List<NodeId> terminate(List<NodeId> nodes, Runnable afterSignal) {
+    return noteStopped(system.terminate(stoppable(nodes), afterSignal));
+  }
+
+  private List<NodeId> noteStopped(List<NodeId> ended) {
     stopped.addAll(ended);
     lookForEscape(ended);
     return ended;

@@ -134,6 +134,16 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
    */
   List<NodeId> stop(List<NodeId> nodes, boolean gracefully);
 
+  /**
+   * Stops nodes gracefully, and returns those that ran. A system with {@link #points} must run
+   * {@code afterSignal} once they have their signal, and before it waits for their end.
+   */
+  default List<NodeId> terminate(List<NodeId> nodes, Runnable afterSignal) {
+    List<NodeId> stopped = stop(nodes, true);
+    afterSignal.run();
+    return stopped;
+  }
+
   /** Pauses nodes and returns those that ran. They resume by themselves if this program ends. */
   List<NodeId> pause(List<NodeId> nodes);
 

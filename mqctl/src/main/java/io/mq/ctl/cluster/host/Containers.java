@@ -156,6 +156,12 @@ public final class Containers {
     return Files.exists(new Containers(folder, state).own(node).resolve("given-up"));
   }
 
+  /** Returns true if a node is a container to which its script has not passed a stop signal. */
+  public static boolean lacksSignal(ClusterFolder folder, ClusterState state, NodeId node) {
+    return of(state, node).isPresent()
+        && !Files.exists(new Containers(folder, state).own(node).resolve("signalled"));
+  }
+
   /** Replaces the name of a service or container with its nodes, such as {@code n1,n2}. */
   public static String selector(ClusterState state, String word) {
     List<NodeId> named = where(state, each -> each.names().contains(word), true);

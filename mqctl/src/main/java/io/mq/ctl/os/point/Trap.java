@@ -61,7 +61,7 @@ public final class Trap {
    * @param nodes the first of them that reaches the point is held
    * @param times it springs when the point comes for that time
    * @param unsyncedBytes an occurrence counts only if the node has at least so much unsynced
-   * @param threads empty if they run on, which is all that earlier releases ask for
+   * @param threads empty for the default, which is all that earlier releases ask for
    */
   public record Spec(
       List<String> nodes,
@@ -111,9 +111,9 @@ public final class Trap {
     return true;
   }
 
-  /** The sender of a packet runs on, so its calls and its later packets have to be stopped. */
+  /** The sender of a packet runs on, so by default its calls are held like its later packets. */
   public Threads threads() {
-    return kind() == Point.Kind.MESSAGE ? Threads.STOP : spec.threads().orElse(Threads.RUN);
+    return spec.threads().orElse(kind() == Point.Kind.MESSAGE ? Threads.STOP : Threads.RUN);
   }
 
   boolean holds(String node) {

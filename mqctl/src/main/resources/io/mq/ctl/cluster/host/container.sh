@@ -167,6 +167,7 @@ restarts() {
 stop() {
   stopping=yes
   "${crun[@]}" kill "$(< "$folder/id")" "$stop_signal" 2> /dev/null || exit 143
+  : > "$folder/signalled" # A container that is held at a point may go on now.
 }
 
 # Runs the container to its end, and sets status.
@@ -174,7 +175,7 @@ run_once() {
   local container watcher=''
   # Linux refuses to mount an overlay again while this says that it was not synced.
   rm -rf "$folder"/store/overlay/*/work/work/incompat
-  rm -f "$folder/stopped"
+  rm -f "$folder/stopped" "$folder/signalled"
   podman start --attach --sig-proxy=false node &
   container=$!
   if [[ $ends != must ]]; then

@@ -200,6 +200,11 @@ public abstract class ClusterSystem implements SystemUnderTest {
   }
 
   @Override
+  public final List<NodeId> terminate(List<NodeId> nodes, Runnable afterSignal) {
+    return cluster.terminate(nodes, STOP_MILLIS, afterSignal);
+  }
+
+  @Override
   public final List<NodeId> pause(List<NodeId> nodes) {
     nodes.forEach(node -> pauseGuard.watch(cluster.state().node(node)));
     return cluster.pause(nodes);
