@@ -1,14 +1,17 @@
 package io.mq.ctl.e2e;
 
 import static io.mq.ctl.e2e.CrashIT.assertSays;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.e2e.Tool.Ended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -212,6 +215,28 @@ class OutagesIT {
   @Test
   void a_service_that_looks_a_name_up_once_loses_its_dependency() throws Exception {
     assertStaysBroken("keeps-address", "new-address").isRecordedAs("stale-address");
+  }
+
+  @Test
+  void a_service_is_only_late_if_a_reset_of_its_dead_connection_brings_it_back() throws Exception {
+    String failover = "kind: failover, tells: clients";
+
+    LiveRun late =
+        LiveRun.violation(
+                survive("none", failover),
+                runs(),
+                Symptom.Kind.NOT_BACK,
+                Symptom.Kind.KEEPS_FAILING)
+            .hasSeen(Course.BackAfterReset.class, it -> it.nodes().equals(List.of("n2")));
+    assertTrue(late.verdict().cause().contains(" only waits for Linux "), late.toString());
+
+    // The first has an idle connection. The second resends, but does not get over the reset.
+    for (String bug : List.of("never-pings", "keeps-address")) {
+      LiveRun broken =
+          LiveRun.violation(
+              survive(bug, failover), runs(), Symptom.Kind.NOT_BACK, Symptom.Kind.KEEPS_FAILING);
+      assertEquals(List.of(), broken.verdict().facts().evidence().all(Course.BackAfterReset.class));
+    }
   }
 
   @Test

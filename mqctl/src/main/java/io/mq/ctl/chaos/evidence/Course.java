@@ -140,6 +140,12 @@ public final class Course {
   public record End(long time, int comparisons) implements Observation {}
 
   /**
+   * The system had not come back, and did so once the dead connections of some nodes were reset. It
+   * has the time of the end.
+   */
+  public record BackAfterReset(long time, List<String> nodes) implements Observation {}
+
+  /**
    * The outcome of the user's tests on a new cluster without faults. It has the time of the end.
    *
    * @param folder of that run

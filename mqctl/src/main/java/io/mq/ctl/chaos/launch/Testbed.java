@@ -39,13 +39,15 @@ public final class Testbed implements AutoCloseable {
    *
    * @param countsPoints whether the points that the nodes reach become evidence
    * @param usualErrors may be shared with equal clusters
+   * @param mayReset whether a system that has not come back gets a {@link DeadConnectionCheck}
    */
   public record Use(
       boolean countsPoints,
       boolean hasJustPassed,
       long startMillis,
       boolean keepsData,
-      UsualErrors usualErrors) {}
+      UsualErrors usualErrors,
+      boolean mayReset) {}
 
   private final SystemUnderTest system;
   private final Optional<Cluster> cluster;
@@ -77,7 +79,7 @@ public final class Testbed implements AutoCloseable {
    * @param log receives progress messages from several threads
    */
   public RunResult run(Trial trial, Consumer<String> log) throws IOException {
-    return run(trial, new Use(false, false, 0, false, usualErrors), log);
+    return run(trial, new Use(false, false, 0, false, usualErrors, true), log);
   }
 
   public RunResult run(Trial trial, Use use, Consumer<String> log) throws IOException {
@@ -113,7 +115,15 @@ public final class Testbed implements AutoCloseable {
           .ifPresent(command -> arguments.put("data_command", command));
       kept.problem().ifPresent(problem -> arguments.put("data_problem", problem));
     }
-    return conclude(result, arguments);
+    RunResult saved = conclude(result, arguments);
+    try {
+      if (use.mayReset() && new DeadConnectionCheck(trial, site, saved.verdict()).run(log)) {
+        return conclude(folder, arguments);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // The violation is still worth reporting.
+    }
+    return saved;
   }
 
   static List<String> usedVariables(Trial trial, List<String> textsOfNodes) {

@@ -75,7 +75,7 @@ public record PointList(RunResult run, List<Row> rows, boolean isComplete) {
     Schedule schedule =
         grid.plan(kills, comebackMillis, kills.isEmpty() ? millis : Pace.SETTLE_MILLIS).schedule();
     try (Testbed testbed = launcher.open(draft.with(grid.equipment(true)), log)) {
-      Testbed.Use use = new Testbed.Use(true, false, 0, false, new UsualErrors());
+      Testbed.Use use = new Testbed.Use(true, false, 0, false, new UsualErrors(), false);
       return read(testbed.run(draft.with(schedule), use, log), grid);
     }
   }

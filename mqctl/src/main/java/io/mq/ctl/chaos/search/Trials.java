@@ -172,7 +172,8 @@ final class Trials {
             skipsFirstPass,
             options.backWithinMillis(),
             keepsData,
-            usualErrors);
+            usualErrors,
+            script.limitMillis() == 0);
     try (StarvationMeter meter = StarvationMeter.start()) {
       result = testbed.run(trial, use, log.details());
       lostMillis = meter.lostMillis();

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.verdict;
 
+import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.evidence.NodeWitness.MissingNode;
 import io.mq.ctl.chaos.nemesis.Recovery;
@@ -40,6 +41,21 @@ final class ComebackRule {
         List.of(),
         List.of(),
         symptom);
+  }
+
+  /** Returns the advice for a system that came back once its dead connections had been reset. */
+  static Optional<String> deadConnections(Facts facts) {
+    return facts
+        .evidence()
+        .last(Course.BackAfterReset.class)
+        .map(Course.BackAfterReset::nodes)
+        .map(
+            nodes ->
+                facts.named(String.join(" and ", nodes))
+                    + (nodes.size() == 1 ? " only waits" : " only wait")
+                    + " for Linux to give up a dead connection, which takes about 15 minutes: the"
+                    + " tests passed once mqctl had reset it. A timeout on requests, a heartbeat"
+                    + " with a deadline or TCP_USER_TIMEOUT cures that.");
   }
 
   /** Returns the symptom of a system that has not come back: an exit, if that is the reason. */

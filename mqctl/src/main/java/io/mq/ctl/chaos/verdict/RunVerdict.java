@@ -136,10 +136,17 @@ public record RunVerdict(
   }
 
   /**
-   * Returns a blank and a sentence with the error that explains a failed test; or an empty text.
+   * Returns the sentences that explain a failed test, each after a blank: the error of a service,
+   * and a wait for a dead connection. May be empty.
    */
   public String cause() {
-    return needsErrors() ? errors().sentence().map(sentence -> " " + sentence).orElse("") : "";
+    if (!needsErrors()) {
+      return "";
+    }
+    return Stream.of(errors().sentence(), ComebackRule.deadConnections(facts))
+        .flatMap(Optional::stream)
+        .map(sentence -> " " + sentence)
+        .collect(Collectors.joining());
   }
 
   public ServiceErrors errors() {

@@ -49,6 +49,14 @@ public final class Machines {
     SupervisorClient.move(cluster.state(), node);
   }
 
+  /**
+   * Resets the connections on which a node keeps resending to an address that its peer has left.
+   * Returns true if it had any.
+   */
+  public boolean resetDeadConnections(NodeId node) {
+    return SupervisorClient.resetDeadConnections(cluster.state(), node);
+  }
+
   /** Lets the next start of a node create a new container, with the volumes of the old one. */
   public void recreate(NodeId node) {
     ClusterState state = cluster.state();

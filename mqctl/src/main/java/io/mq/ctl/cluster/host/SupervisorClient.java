@@ -141,6 +141,18 @@ public final class SupervisorClient {
   }
 
   /**
+   * Resets the dead connections of a node, and returns true if it had any. Returns false if the
+   * sidecar has ended, or is that of an earlier release.
+   */
+  public static boolean resetDeadConnections(ClusterState state, NodeId node) {
+    try {
+      return ask(state, node, "POST", "reset-dead").number("connections") > 0;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /**
    * Returns what the nodes of a sandbox have sent each other. Empty if the sidecar has ended, or is
    * that of an earlier release.
    */

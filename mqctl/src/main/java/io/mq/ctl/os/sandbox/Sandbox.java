@@ -191,6 +191,11 @@ public final class Sandbox implements Hosts {
   }
 
   @Override
+  public int resetDeadConnections(NodeId node) throws IOException {
+    return machines.get(node).inNetwork(() -> network.resetDeadConnections(node));
+  }
+
+  @Override
   public void noteProbe(Process command) {
     probes.add(command);
   }

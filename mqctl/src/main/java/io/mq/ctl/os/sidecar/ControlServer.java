@@ -147,6 +147,7 @@ final class ControlServer implements AutoCloseable {
         sidecar.hosts().move(node);
         yield Map.of();
       }
+      case "POST reset-dead" -> Map.of("connections", sidecar.hosts().resetDeadConnections(node));
       case "POST power-loss" -> {
         Supervisor disk = disks.of(node, Job.DISK);
         OptionalLong seed = number(exchange, "seed");

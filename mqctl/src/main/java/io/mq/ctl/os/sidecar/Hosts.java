@@ -68,6 +68,11 @@ public interface Hosts extends Closeable {
     throw new IOException("only a sandbox can give a node a new address");
   }
 
+  /** Resets what a node keeps resending to addresses that are gone, and counts the connections. */
+  default int resetDeadConnections(NodeId node) throws IOException {
+    return 0;
+  }
+
   /** Takes a command of mqctl's own, whose connections to the nodes are not those of a test. */
   default void noteProbe(Process command) {}
 

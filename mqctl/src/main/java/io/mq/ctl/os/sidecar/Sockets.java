@@ -25,6 +25,7 @@ public final class Sockets {
   private static final int LOCAL = 1;
   private static final int REMOTE = 2;
   private static final int STATE = 3;
+  private static final int QUEUES = 4;
   private static final int UID = 7;
   private static final int INODE = 9;
   private static final String LISTENING = "0A";
@@ -35,7 +36,12 @@ public final class Sockets {
 
   /** An open socket, and the id of the user who created it. */
   public record Entry(
-      int localPort, int remotePort, boolean isListening, String user, String inode) {
+      int localPort,
+      int remotePort,
+      boolean isListening,
+      boolean hasUnacknowledgedData,
+      String user,
+      String inode) {
 
     /** Returns its name among the open files of a process. */
     public String file() {
@@ -144,6 +150,11 @@ public final class Sockets {
     return entries("net/tcp", "net/tcp6");
   }
 
+  /** Returns the same for the network namespace of the calling thread. */
+  public static List<Entry> ofThisThread() {
+    return entries("thread-self/net/tcp", "thread-self/net/tcp6");
+  }
+
   /** Returns the UDP sockets. Those that are not connected have the remote port 0. */
   public static List<Entry> udp() {
     return entries("net/udp", "net/udp6");
@@ -160,6 +171,7 @@ public final class Sockets {
                     port(fields[LOCAL]),
                     port(fields[REMOTE]),
                     fields[STATE].equals(LISTENING),
+                    !fields[QUEUES].startsWith("00000000:"),
                     fields[UID],
                     fields[INODE]))
         .toList();

@@ -7,6 +7,7 @@ import io.mq.ctl.os.sidecar.ContactLog;
 import io.mq.ctl.os.sidecar.Conversation;
 import io.mq.ctl.os.sidecar.FaultTables;
 import io.mq.ctl.os.sidecar.Network;
+import io.mq.ctl.os.sidecar.Sockets;
 import io.mq.shared.fault.Effect.NetworkEffect;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.FaultSpec;
@@ -26,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * The network of a sandbox. It carries IPv4 packets between its hosts and nowhere else, with a
@@ -62,6 +64,7 @@ public final class PacketSwitch implements Network {
   /** The addresses that hosts have moved away from. */
   private final Set<Integer> vacated = ConcurrentHashMap.newKeySet();
 
+  private final DeadConnections dead = new DeadConnections();
   private final Conversations conversations = new Conversations();
   private int lastMovedTo;
   private final Map<NodeId, ContactTracker> trackers = new ConcurrentHashMap<>();
@@ -170,6 +173,22 @@ public final class PacketSwitch implements Network {
     addresses.put(lastMovedTo, addresses.remove(from));
   }
 
+  /**
+   * Resets the connections on which a host keeps resending to an address that its peer has left,
+   * and returns their number. The calling thread must be in the host's network namespace.
+   */
+  public int resetDeadConnections(NodeId id) {
+    // The kernel also resends for a socket that its program has closed, and no longer waits for.
+    Set<List<Integer>> waiting =
+        Sockets.ofThisThread().stream()
+            .filter(Sockets.Entry::hasUnacknowledgedData)
+            .map(socket -> List.of(socket.localPort(), socket.remotePort()))
+            .collect(Collectors.toSet());
+    List<Packet> resets = dead.resets(id, (from, to) -> waiting.contains(List.of(from, to)));
+    resets.forEach(reset -> deliver(id, reset));
+    return resets.size();
+  }
+
   /** Returns the address at which the other nodes reach a host now. */
   public synchronized String addressOf(NodeId id) {
     return Addresses.text(present(id));
@@ -204,6 +223,7 @@ public final class PacketSwitch implements Network {
         }
         List<Host> receivers = receivers(sender, destination);
         if (receivers.isEmpty() && vacated.contains(destination)) {
+          dead.note(sender.id(), headers(bytes));
           deliver(sender.id(), headers(bytes).hostUnreachable());
         }
         for (Host receiver : receivers) {

@@ -1,0 +1,51 @@
+package io.mq.ctl.chaos.tests;
+
+import io.mq.ctl.chaos.load.RunClock;
+import io.mq.ctl.chaos.tests.Template.Command;
+import io.mq.ctl.chaos.workload.TestEnd;
+import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
+import io.mq.ctl.cluster.config.Durations;
+import io.mq.shared.history.HistoryRecorder;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+
+/** Runs the user's command after a run is over, and leaves nothing in its history or evidence. */
+public record Retest(TestPlan plan, Map<String, String> options, TestHost host, long seed) {
+
+  /** No further attempt begins after this time. */
+  private static final long PATIENCE_MILLIS = 10_000;
+
+  private static final long RETRY_MILLIS = 500;
+
+  /** An attempt may take so many times as long as usual, beyond the patience. */
+  private static final int SLOWDOWN = 3;
+
+  /**
+   * Returns true if a single command passes soon, and a condition then holds.
+   *
+   * @param usualMillis how long a pass takes, if that is known
+   */
+  public boolean passesSoon(OptionalLong usualMillis, BooleanSupplier condition)
+      throws InterruptedException {
+    Map<String, String> hurried = new HashMap<>(options);
+    usualMillis.ifPresent(
+        millis ->
+            hurried.put(TestPlan.TIMEOUT, Durations.format(PATIENCE_MILLIS + SLOWDOWN * millis)));
+    RunClock clock = RunClock.startNow();
+    TestRecorder recorder = new TestRecorder(new HistoryRecorder(_ -> {}), clock);
+    Command command = Template.of(plan.command()).last().orElseThrow();
+    try (TestRunner runner = new TestRunner(plan, hurried, host, recorder, seed)) {
+      runner.start();
+      // The first attempt of a slow suite may meet the reconnect, and use up all the patience.
+      for (int attempt = 1; attempt <= 2 || clock.millis() < PATIENCE_MILLIS; attempt++) {
+        if (runner.run("c1", command, Phase.AFTER) == TestEnd.PASSED && condition.getAsBoolean()) {
+          return !recorder.hasFailedAssertion();
+        }
+        Thread.sleep(RETRY_MILLIS);
+      }
+      return false;
+    }
+  }
+}
