@@ -243,7 +243,7 @@ class OutagesIT {
   void a_reboot_a_hang_and_an_error_status_each_show_a_bug_that_a_kill_misses() throws Exception {
     length = "4s";
     assertStaysBroken("hates-silence", "reboot");
-    assertStaysBroken("waits", "hang");
+    assertStaysBroken("waits", "hang").hasSeen(Course.TestWait.class, it -> it.node().equals("n2"));
     assertStaysBroken("leaks", "overloaded");
   }
 

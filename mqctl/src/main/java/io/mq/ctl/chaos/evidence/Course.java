@@ -75,6 +75,9 @@ public final class Course {
   public record CaseQuote(long time, String command, boolean isLatest, String name, String quote)
       implements Observation {}
 
+  /** A test has waited for a node from one time until another, whether or not an answer came. */
+  public record TestWait(long time, long endTime, String node) implements Observation {}
+
   /**
    * How far the tests have reached.
    *

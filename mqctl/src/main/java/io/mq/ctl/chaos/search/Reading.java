@@ -26,6 +26,7 @@ import io.mq.ctl.chaos.verdict.Facts;
 import io.mq.ctl.chaos.verdict.Rules;
 import io.mq.ctl.chaos.verdict.RunVerdict;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
+import io.mq.ctl.chaos.verdict.SlowComeback;
 import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.chaos.workload.TestEnd;
 import io.mq.ctl.chaos.workload.TestsWorkload;
@@ -336,6 +337,7 @@ final class Reading {
   private Outcome back() throws IOException {
     long millis = backMillis();
     String time = Math.max(1, Math.ceilDiv(millis, 1_000)) + " s";
+    String wait = SlowComeback.explain(facts, facts.clearedNanos(), millis);
     String restarts =
         facts.evidence().all(Exit.class).stream()
             .filter(Exit::isRestarted)
@@ -349,7 +351,7 @@ final class Reading {
     return outcome(
         Outcome.Kind.BACK,
         "back in " + time + (failures() == 0 ? "" : " (" + failures() + ")"),
-        story() + ", the system was back in " + time + "." + restarts,
+        story() + ", the system was back in " + time + "." + restarts + wait,
         millis);
   }
 

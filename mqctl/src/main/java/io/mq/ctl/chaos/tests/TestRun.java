@@ -301,7 +301,7 @@ public final class TestRun implements AutoCloseable {
 
   /** Adds what the runs have shown besides their results to the evidence. */
   public void report(EvidenceLog log) {
-    runner.report(clock.nanos(), log);
+    runner.report(clock, log);
   }
 
   /** Returns true if more faults would show nothing: a test has failed, or none will start. */

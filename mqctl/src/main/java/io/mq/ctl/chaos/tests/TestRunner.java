@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.EvidenceLog;
 import io.mq.ctl.chaos.evidence.SeenFailure.Absence;
 import io.mq.ctl.chaos.evidence.SeenFailure.Sign;
+import io.mq.ctl.chaos.load.RunClock;
 import io.mq.ctl.chaos.tests.Template.Command;
 import io.mq.ctl.chaos.tests.TestRecorder.Begun;
 import io.mq.ctl.chaos.workload.TestEnd;
@@ -44,6 +45,7 @@ final class TestRunner implements AutoCloseable {
   private final Overlaps onHost = new Overlaps();
   private final Set<TestProcess> running = ConcurrentHashMap.newKeySet();
   private final Reports reports;
+  private final LongWaits waits = new LongWaits();
 
   private final Map<String, String> withoutCaches = ResultCache.variables(System.getenv());
   private final long earlierFailures = IN_DIRECTORY.failures();
@@ -80,7 +82,9 @@ final class TestRunner implements AutoCloseable {
   }
 
   /** Adds what the runs have shown besides their results to the evidence. */
-  void report(long nanos, EvidenceLog log) {
+  void report(RunClock clock, EvidenceLog log) {
+    long nanos = clock.nanos();
+    waits.report(clock, log);
     if (reports.areInDirectory()) {
       log.add(new Course.SharedReports(nanos));
     }
@@ -196,6 +200,7 @@ final class TestRunner implements AutoCloseable {
       }
       List<String> output = process.output().lines();
       Traffic traffic = host.traffic(client, fromMillis);
+      waits.add(traffic);
       if (traffic.mayHaveReachedNode()) {
         mayHaveReachedNode = true;
       }

@@ -79,7 +79,7 @@ public record RunVerdict(
       rule.judge(facts).ifPresent(answers::add);
     }
     if (answers.isEmpty()) {
-      return ok(facts).named();
+      return ok(facts).named().withWait();
     }
     if (answers.stream().anyMatch(answer -> answer.weight() == Answer.Weight.VIOLATION)) {
       facts
@@ -128,6 +128,19 @@ public record RunVerdict(
         breaches,
         symptom,
         facts);
+  }
+
+  /** This may also quote a service. */
+  private RunVerdict withWait() {
+    long healedNanos =
+        facts.evidence().last(Recovery.Healed.class).map(Recovery.Healed::time).orElse(0L);
+    String wait = SlowComeback.explain(facts, healedNanos, facts.recoveryMillis().orElse(0L));
+    if (wait.isEmpty()) {
+      return this;
+    }
+    Summary longer = new Summary(summary.title(), summary.detail() + "." + wait);
+    return new RunVerdict(
+        status, reason + "." + wait, longer, evidence, hints, breaches, symptom, facts);
   }
 
   /** An exit has its own last words, and a checker its own evidence. */

@@ -135,6 +135,14 @@ public final class ServiceErrors {
                             .orElse("")));
   }
 
+  /** Returns a clause with an error that began before one time, and still came after another. */
+  Optional<String> stillLogged(long afterNanos, long beforeNanos) {
+    Predicate<NewError> isLate = it -> it.lastTime() >= afterNanos && it.time() <= beforeNanos;
+    return first(isLate.and(it -> !isDependency(it.node())))
+        .or(() -> first(isLate))
+        .map(it -> facts.named(it.node()) + " still logged " + quoted(it));
+  }
+
   private static String quoted(NewError error) {
     return '"' + Excerpt.of(error.line()).replace('"', '\'') + '"' + times(error);
   }
