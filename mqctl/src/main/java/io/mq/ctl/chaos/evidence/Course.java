@@ -75,6 +75,9 @@ public final class Course {
   public record CaseQuote(long time, String command, boolean isLatest, String name, String quote)
       implements Observation {}
 
+  /** A test has waited for a node from one time until another, whether or not an answer came. */
+  public record TestWait(long time, long endTime, String node) implements Observation {}
+
   /**
    * How far the tests have reached.
    *
@@ -138,6 +141,12 @@ public final class Course {
    * @param comparisons how often the committed entries of two nodes were compared
    */
   public record End(long time, int comparisons) implements Observation {}
+
+  /**
+   * The system had not come back, and did so once the dead connections of some nodes were reset. It
+   * has the time of the end.
+   */
+  public record BackAfterReset(long time, List<String> nodes) implements Observation {}
 
   /**
    * The outcome of the user's tests on a new cluster without faults. It has the time of the end.

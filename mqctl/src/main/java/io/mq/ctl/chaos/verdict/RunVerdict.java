@@ -79,7 +79,7 @@ public record RunVerdict(
       rule.judge(facts).ifPresent(answers::add);
     }
     if (answers.isEmpty()) {
-      return ok(facts).named();
+      return ok(facts).named().withWait();
     }
     if (answers.stream().anyMatch(answer -> answer.weight() == Answer.Weight.VIOLATION)) {
       facts
@@ -130,16 +130,36 @@ public record RunVerdict(
         facts);
   }
 
+  /** This may also quote a service. */
+  private RunVerdict withWait() {
+    long healedNanos =
+        facts.evidence().last(Recovery.Healed.class).map(Recovery.Healed::time).orElse(0L);
+    String wait = SlowComeback.explain(facts, healedNanos, facts.recoveryMillis().orElse(0L));
+    if (wait.isEmpty()) {
+      return this;
+    }
+    Summary longer = new Summary(summary.title(), summary.detail() + "." + wait);
+    return new RunVerdict(
+        status, reason + "." + wait, longer, evidence, hints, breaches, symptom, facts);
+  }
+
   /** An exit has its own last words, and a checker its own evidence. */
   private boolean needsErrors() {
     return facts.isOfTests() && symptom.filter(it -> it.kind() != Symptom.Kind.EXIT).isPresent();
   }
 
   /**
-   * Returns a blank and a sentence with the error that explains a failed test; or an empty text.
+   * Returns the sentences that explain a failed test, each after a blank: the error of a service,
+   * and a wait for a dead connection. May be empty.
    */
   public String cause() {
-    return needsErrors() ? errors().sentence().map(sentence -> " " + sentence).orElse("") : "";
+    if (!needsErrors()) {
+      return "";
+    }
+    return Stream.of(errors().sentence(), ComebackRule.deadConnections(facts))
+        .flatMap(Optional::stream)
+        .map(sentence -> " " + sentence)
+        .collect(Collectors.joining());
   }
 
   public ServiceErrors errors() {
