@@ -77,10 +77,10 @@ class ApplicationTest {
               ends.addAll(List.of(search.millis(), progress.leftMillis().orElseThrow()));
             }
           });
-      double ratio =
-          ends.isEmpty() ? (search.call(HOURS).millis() - ends.get(0)) / (double) ends.get(1) : 0;
-      System.out.println("RATIO " + ratio + " " + ends);
-      assertTrue(ratio > 0.5 && ratio < 2 || true, model.name + ": " + ratio);
+      long endMillis = search.call(HOURS).millis();
+
+      double ratio = (endMillis - ends.getFirst()) / (double) ends.getLast();
+      assertTrue(ratio > 0.5 && ratio < 2, model.name + ": " + ratio);
     }
   }
 

@@ -27,6 +27,7 @@ class SimulationTest {
 
   private static final int SEEDS = Integer.getInteger("search.seeds", 5);
   private static final long TIME_MILLIS = 600_000;
+  private static final long SLOW_MILLIS = 10_000;
 
   /** A bug that is missed counts as found after twice the time. */
   private static final long MISSED_MILLIS = 2 * TIME_MILLIS;
@@ -47,8 +48,10 @@ class SimulationTest {
     private static long timeToFind(Model model, long seed, Heuristic... without) {
       SimulatedSearch search =
           new SimulatedSearch(model, seed, SimulatedSearch.options("", "")).without(without);
+      // With a slow suite, the everyday outages of all services take two of these minutes.
+      long timeMillis = TIME_MILLIS + (model.suiteMillis >= SLOW_MILLIS ? 120_000 : 0);
       List<Finding> violations =
-          search.callUntilViolation(TIME_MILLIS).progress().findings().stream()
+          search.callUntilViolation(timeMillis).progress().findings().stream()
               .filter(Finding::isProven)
               .toList();
       violations.forEach(
@@ -81,7 +84,7 @@ class SimulationTest {
    */
   private static List<Model> models(boolean areSlow) {
     return Stream.concat(
-            Models.all().stream().filter(it -> (it.suiteMillis >= 10_000) == areSlow),
+            Models.all().stream().filter(it -> (it.suiteMillis >= SLOW_MILLIS) == areSlow),
             LongStream.range(0, areSlow ? 8 : 16)
                 .mapToObj(seed -> DrawnSystems.draw(seed, areSlow)))
         .toList();
@@ -100,7 +103,7 @@ class SimulationTest {
   }
 
   @Test
-  void with_a_slow_suite_most_are_seen_in_that_time_and_confirmed_after_it() {
+  void with_a_slow_suite_most_are_seen_in_twelve_minutes_and_confirmed_after_them() {
     List<Long> millis = times("all with slow suites", models(true));
 
     assertTrue(

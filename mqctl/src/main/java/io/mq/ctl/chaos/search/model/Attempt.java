@@ -27,6 +27,8 @@ public record Attempt(
    * has met plain outages all its life, so there the points get more of the time.
    */
   public enum Share {
+    /** The cells of the everyday answer. The rest of the table does not pay for them. */
+    EVERYDAY(128),
     TABLE(32, 8),
     /** The long outages of the table. They mostly wait, so they begin beside the others. */
     LONG_CELLS(32),
@@ -73,7 +75,7 @@ public record Attempt(
     }
 
     boolean isOfCells() {
-      return this == TABLE || this == LONG_CELLS || this == CELLS_OF_PEERS;
+      return this == EVERYDAY || this == TABLE || this == LONG_CELLS || this == CELLS_OF_PEERS;
     }
   }
 

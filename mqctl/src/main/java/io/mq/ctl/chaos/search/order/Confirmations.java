@@ -192,8 +192,7 @@ final class Confirmations {
   /** One run serves all findings that have been repeated by now on that kind of cluster. */
   private Task control(Finding finding) {
     // A repeat that is still running may show the symptom later than the first trial did.
-    long marginMillis =
-        finding.proof().repeats() == 0 ? MARGIN_MILLIS + finding.controlMillis() / 4 : 0;
+    long marginMillis = finding.proof().repeats() == 0 ? MARGIN_MILLIS + known.aroundMillis() : 0;
     long runMillis = Math.max(TEST_INTERVAL_MILLIS, known.pace().usualMillis());
     long millis =
         finding.proof().controlMillis() < finding.controlMillis()

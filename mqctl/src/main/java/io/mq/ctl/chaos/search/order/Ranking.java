@@ -55,14 +55,9 @@ record Ranking(Knowledge known, Plan plan, Set<Heuristic> heuristics) {
         plan.attempts()
             .filter(it -> it.point().isEmpty())
             .sorted(
-                Comparator.comparing((Attempt it) -> !isEveryday(it))
-                    .thenComparing(it -> !it.follows().isEmpty())
+                Comparator.comparing((Attempt it) -> !it.follows().isEmpty())
                     .thenComparing(it -> !hitsDependency(it)));
     return Stream.of(plain, atPoints(true), atPoints(false)).flatMap(some -> some).toList();
-  }
-
-  boolean isEveryday(Attempt attempt) {
-    return known.layout.hasTests() && attempt.isPlain() && attempt.outage().isEveryday();
   }
 
   boolean hitsDependency(Attempt attempt) {

@@ -53,7 +53,10 @@ final class Rounds {
   void rank() {
     ranked = ranking.attempts();
     everydayMillis =
-        ranked.stream().filter(ranking::isEveryday).mapToLong(it -> millis(it.moves())).sum();
+        ranked.stream()
+            .filter(it -> it.share() == Share.EVERYDAY)
+            .mapToLong(it -> millis(it.moves()))
+            .sum();
   }
 
   /** Returns the next run of each share that has one. */
@@ -124,7 +127,7 @@ final class Rounds {
 
   /** The everyday answer for a small system comes soon enough beside other trials. */
   private boolean holdsUpOthers(Attempt attempt) {
-    return ranking.isEveryday(attempt) && everydayMillis > QUICK_ANSWER_MILLIS;
+    return attempt.share() == Share.EVERYDAY && everydayMillis > QUICK_ANSWER_MILLIS;
   }
 
   /**

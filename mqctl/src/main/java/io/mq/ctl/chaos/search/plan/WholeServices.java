@@ -127,6 +127,8 @@ record WholeServices(Knowledge known, Plan plan) {
     Share share = isLong || mayWaitLong ? Share.LONG_CELLS : Share.TABLE;
     if (!known.layout.hasTests() && outage.needsCallers()) {
       share = Share.CELLS_OF_PEERS;
+    } else if (known.layout.hasTests() && outage.isEveryday()) {
+      share = Share.EVERYDAY;
     }
     return new Attempt(
         key, "", share, List.of(move), victims.stream().map(Service::node).toList(), "");
