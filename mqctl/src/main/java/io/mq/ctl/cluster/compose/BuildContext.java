@@ -4,22 +4,25 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Keeps what runs leave in a project out of its images. Otherwise {@code COPY . .} would give a new
- * image after each run, and no search would continue.
+ * Makes podman build from the files that Docker would use, without what runs leave in a project.
+ * With that, {@code COPY . .} would give a new image after each run, and no search would continue.
  */
 final class BuildContext {
 
   private static final int MAX_DEPTH = 3;
   private static final int MAX_FOLDERS = 2_000;
+  private static final int MAX_ENTERED = 20_000;
 
   /** The folder of a run, a search or a crash test has such a name, and one of these files. */
   private static final Pattern RUN = Pattern.compile("[0-9]{8}-[0-9]{6}-.+");
@@ -34,7 +37,7 @@ final class BuildContext {
 
   /** Returns the user's rules for what a build ignores, followed by those for mqctl's files. */
   static String ignoreRules(Path context, Path dockerfile) throws IOException {
-    List<String> rules = new ArrayList<>();
+    List<String> lines = new ArrayList<>();
     Optional<Path> own =
         Stream.of(
                 Path.of(dockerfile + ".dockerignore"),
@@ -47,23 +50,66 @@ final class BuildContext {
           .replaceFirst("^\\x{FEFF}", "")
           .lines()
           .filter(line -> !line.startsWith("#") && !line.isBlank())
-          .map(BuildContext::asDockerReadsIt)
-          .forEach(rules::add);
+          .forEach(lines::add);
     }
-    rules.addAll(CACHES);
+    lines.addAll(CACHES);
     runs(context.toFile()).stream()
         .map(file -> context.relativize(file.toPath()).toString())
         .filter(path -> !path.contains("\n"))
-        .forEach(path -> rules.add(path.replaceAll("^[!#]|[\\\\*?\\[]", "\\\\$0")));
-    return String.join("\n", rules) + "\n";
+        .forEach(path -> lines.add(path.replaceAll("^[!#]|[\\\\*?\\[]", "\\\\$0")));
+    List<IgnoreRule> rules = new ArrayList<>();
+    for (String line : lines) {
+      rules.add(IgnoreRule.parse(line));
+    }
+    // Podman enters an ignored folder only if an exception begins with its literal path. Before the
+    // first rule, such an exception has no other effect.
+    List<String> folders = new ArrayList<>();
+    if (rules.stream().anyMatch(IgnoreRule::reachesUnnamedFolders)) {
+      var _ = addFoldersToEnter(context.toFile(), "", rules, folders);
+    }
+    return Stream.concat(
+            folders.stream().sorted().map(folder -> "!" + folder + "*"),
+            rules.stream().map(IgnoreRule::line))
+        .collect(Collectors.joining("\n", "", "\n"));
   }
 
-  /** Podman 4.3 takes the blanks around a rule and a slash at its start for parts of the name. */
-  private static String asDockerReadsIt(String line) {
-    String rule = line.strip();
-    String negation = rule.startsWith("!") ? "!" : "";
-    String pattern = rule.substring(negation.length()).strip().replaceFirst("^(\\.?/)+(?=.)", "");
-    return negation + pattern.replaceFirst("^[!#]", "\\\\$0");
+  /**
+   * Finds the deepest ignored folders from which an exception takes something back in.
+   *
+   * @param prefix the path of the folder in the context, with a slash at its end
+   * @return true if the build gets anything in this folder
+   */
+  private static boolean addFoldersToEnter(
+      File folder, String prefix, List<IgnoreRule> rules, List<String> found) throws IOException {
+    boolean isWanted = false;
+    for (File entry : entries(folder)) {
+      String path = prefix + entry.getName();
+      int last = rules.size() - 1;
+      while (last >= 0 && !rules.get(last).matches(path)) {
+        last--;
+      }
+      boolean isIgnored = last >= 0 && !rules.get(last).isException();
+      isWanted |= !isIgnored;
+      int before = found.size();
+      if (Files.isDirectory(entry.toPath(), LinkOption.NOFOLLOW_LINKS)
+          && (!isIgnored || rules.stream().skip(last).anyMatch(IgnoreRule::isException))
+          && addFoldersToEnter(entry, path + "/", rules, found)) {
+        isWanted = true;
+        if (isIgnored && found.size() == before) {
+          found.add(path + "/");
+        }
+      }
+      if (found.size() > MAX_ENTERED) {
+        throw new IOException(
+            "the exceptions in its .dockerignore take files from more than %d ignored folders, such as %s; end the file with rules for those that the image does not need"
+                .formatted(MAX_ENTERED, path));
+      }
+    }
+    return isWanted;
+  }
+
+  private static List<File> entries(File folder) {
+    return Optional.ofNullable(folder.listFiles()).map(List::of).orElse(List.of());
   }
 
   /** Returns each folder that has nothing but runs, and the runs that lie among other files. */
@@ -73,8 +119,7 @@ final class BuildContext {
     for (int depth = 0; depth <= MAX_DEPTH; depth++) {
       List<File> next = new ArrayList<>();
       for (File folder : level) {
-        List<File> entries =
-            Optional.ofNullable(folder.listFiles()).map(List::of).orElse(List.of());
+        List<File> entries = entries(folder);
         boolean hasRuns = entries.stream().anyMatch(BuildContext::isRun);
         Predicate<File> isOurs = entry -> hasRuns && (isRun(entry) || isLinkToLatest(entry));
         if (hasRuns && depth > 0 && entries.stream().allMatch(isOurs)) {

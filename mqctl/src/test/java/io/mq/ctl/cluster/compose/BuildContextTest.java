@@ -38,10 +38,31 @@ class BuildContextTest {
 
   @Test
   void rules_mean_what_they_mean_to_docker() throws IOException {
-    write(".dockerignore", "\uFEFF/.env*\r\n# logs\r\n  ./log/* \r\n! /log/.keep\r\n");
+    write(".dockerignore", "\uFEFF/.env*\r\n# logs\r\n  ./log/* \r\n! /log/.keep\r\n**.tmp");
 
     assertEquals(
-        List.of(".env*", "log/*", "!log/.keep"),
-        BuildContext.ignoreRules(project, project.resolve("Dockerfile")).lines().limit(3).toList());
+        List.of(".env*", "log/*", "!log/.keep", "**/*.tmp"),
+        BuildContext.ignoreRules(project, project.resolve("Dockerfile")).lines().limit(4).toList());
+  }
+
+  @Test
+  void podman_is_led_into_each_ignored_folder_from_which_an_exception_takes_a_file()
+      throws IOException {
+    write(".dockerignore", "*\n!**/*.py\n!*/v[0-9]/?.sql\nvenv");
+    for (String name :
+        List.of(
+            "main.py",
+            "shop/orders.py",
+            "shop/[id]/page.py",
+            "db/v1/a.sql",
+            "db/v2/ab.sql",
+            "docs/notes.txt",
+            "venv/lib/six.py")) {
+      write(name, "");
+    }
+
+    assertEquals(
+        List.of("!db/v1/*", "!shop/[id]/*", "*", "!**/*.py"),
+        BuildContext.ignoreRules(project, project.resolve("Dockerfile")).lines().limit(4).toList());
   }
 }
