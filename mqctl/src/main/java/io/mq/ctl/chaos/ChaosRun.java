@@ -4,7 +4,6 @@ import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.EvidenceLog;
 import io.mq.ctl.chaos.evidence.ExitWatch;
 import io.mq.ctl.chaos.evidence.LogWatch;
-import io.mq.ctl.chaos.evidence.NodeNames;
 import io.mq.ctl.chaos.evidence.NodeWitness;
 import io.mq.ctl.chaos.evidence.Witness;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
@@ -27,6 +26,7 @@ import io.mq.ctl.chaos.trial.Trial.Patience;
 import io.mq.ctl.chaos.verdict.DiskFindings;
 import io.mq.ctl.chaos.workload.Availability;
 import io.mq.ctl.cluster.fault.Disks;
+import io.mq.ctl.support.NodeNames;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryRecorder;
@@ -154,7 +154,7 @@ public final class ChaosRun {
             .filter(name -> !name.name().equals(name.node()))
             .toList();
     names.forEach(evidence::add);
-    return new NodeNames(names);
+    return Course.Name.all(names);
   }
 
   private static Course.Plan plan(

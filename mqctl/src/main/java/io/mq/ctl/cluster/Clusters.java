@@ -3,6 +3,7 @@ package io.mq.ctl.cluster;
 import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.config.Description;
 import io.mq.ctl.cluster.config.Fields;
+import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Needs;
@@ -19,6 +20,7 @@ import io.mq.ctl.cluster.state.NodeUser;
 import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.NodeNames;
 import io.mq.ctl.support.Progress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -121,7 +123,7 @@ public final class Clusters {
             .ifPresent(data -> SeededData.fill(data, folder, state, progress));
       }
       Cluster cluster = open(folder);
-      new NodeProcesses(cluster, progress).startWithLeader(cluster.state().nodes(), timeoutMillis);
+      start(cluster, timeoutMillis, progress);
       folder.dropBackup();
       OldData.deleteKeptFiles(cluster, progress);
       file.ifPresent(
@@ -129,6 +131,27 @@ public final class Clusters {
               DeclaredTopics.apply(
                   cluster, settings.description().get(Fields.TOPICS), timeoutMillis));
       return cluster;
+    }
+  }
+
+  private static void start(Cluster cluster, long timeoutMillis, Progress progress) {
+    NodeNames names = Containers.names(cluster.folder());
+    Progress named =
+        new Progress() {
+          @Override
+          public void note(String what) {
+            progress.note(names.inMessage(what));
+          }
+
+          @Override
+          public void deleted(String sentence) {
+            progress.deleted(sentence);
+          }
+        };
+    try {
+      new NodeProcesses(cluster, named).startWithLeader(cluster.state().nodes(), timeoutMillis);
+    } catch (ClusterException e) {
+      throw names.in(e);
     }
   }
 

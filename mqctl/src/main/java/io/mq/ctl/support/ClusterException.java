@@ -42,6 +42,12 @@ public final class ClusterException extends RuntimeException {
     return new ClusterException(Kind.UNKNOWN, message);
   }
 
+  ClusterException withMessage(String message) {
+    ClusterException reworded = new ClusterException(kind, message);
+    reworded.setStackTrace(getStackTrace());
+    return reworded;
+  }
+
   /** Returns the kind of failure. */
   public Kind kind() {
     return kind;

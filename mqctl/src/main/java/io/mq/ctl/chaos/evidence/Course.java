@@ -1,7 +1,9 @@
 package io.mq.ctl.chaos.evidence;
 
+import io.mq.ctl.support.NodeNames;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** What a run observes about itself, in the usual order. */
 public final class Course {
@@ -29,7 +31,13 @@ public final class Course {
       implements Observation {}
 
   /** The name of a node's service, by which users know it. */
-  public record Name(long time, String node, String name) implements Observation {}
+  public record Name(long time, String node, String name) implements Observation {
+
+    public static NodeNames all(List<Name> names) {
+      return new NodeNames(
+          names.stream().collect(Collectors.toMap(Name::node, Name::name, (_, later) -> later)));
+    }
+  }
 
   /** The user has ended the run early. */
   public record Interrupt(long time, String reason) implements Observation {}

@@ -21,6 +21,7 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.fault.NodePoints;
 import io.mq.ctl.cluster.host.Containers;
+import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -81,6 +82,14 @@ public final class Testbed implements AutoCloseable {
   }
 
   public RunResult run(Trial trial, Use use, Consumer<String> log) throws IOException {
+    try {
+      return recordAndJudge(trial, use, log);
+    } catch (ClusterException e) {
+      throw cluster.map(it -> Containers.names(it.folder()).in(e)).orElse(e);
+    }
+  }
+
+  private RunResult recordAndJudge(Trial trial, Use use, Consumer<String> log) throws IOException {
     List<Witness> witnesses = new ArrayList<>(Witness.ALL);
     if (use.countsPoints()) {
       system.points().ifPresent(NodePoints::count);

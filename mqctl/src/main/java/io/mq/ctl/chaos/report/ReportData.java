@@ -3,7 +3,6 @@ package io.mq.ctl.chaos.report;
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Evidence;
 import io.mq.ctl.chaos.evidence.ExitWatch;
-import io.mq.ctl.chaos.evidence.NodeNames;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.files.SentMessages;
 import io.mq.ctl.chaos.txn.Transactions;
@@ -12,6 +11,7 @@ import io.mq.ctl.chaos.workload.Workloads;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.support.ErrorLine;
 import io.mq.ctl.support.Excerpt;
+import io.mq.ctl.support.NodeNames;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.PacketCount;
 import io.mq.shared.history.History;
@@ -71,7 +71,7 @@ record ReportData(String journal, String run) {
     Optional<Evidence> evidence =
         Files.exists(folder.evidence()) ? Optional.of(Evidence.read(folder)) : Optional.empty();
     NodeNames names =
-        new NodeNames(evidence.map(it -> it.all(Course.Name.class)).orElse(List.of()));
+        Course.Name.all(evidence.map(it -> it.all(Course.Name.class)).orElse(List.of()));
     List<ExitWatch.Exit> exits = evidence.map(it -> it.all(ExitWatch.Exit.class)).orElse(List.of());
     String journal =
         RunJournal.write(

@@ -1,12 +1,12 @@
 package io.mq.ctl.chaos.report;
 
 import io.mq.ctl.chaos.evidence.ExitWatch;
-import io.mq.ctl.chaos.evidence.NodeNames;
 import io.mq.ctl.chaos.files.SentMessage;
 import io.mq.ctl.chaos.files.SentMessages;
 import io.mq.ctl.chaos.txn.Transactions;
 import io.mq.ctl.chaos.verdict.NodeReport;
 import io.mq.ctl.chaos.workload.TestsWorkload;
+import io.mq.ctl.support.NodeNames;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Kind;

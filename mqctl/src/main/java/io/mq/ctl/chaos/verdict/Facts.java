@@ -4,12 +4,12 @@ import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.Evidence;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
-import io.mq.ctl.chaos.evidence.NodeNames;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.verdict.Timeline.Leader;
 import io.mq.ctl.chaos.workload.TestEnd;
 import io.mq.ctl.chaos.workload.TestsWorkload;
+import io.mq.ctl.support.NodeNames;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.Operation;
@@ -69,7 +69,7 @@ public record Facts(
 
   /** Returns the names by which users know the nodes. */
   public NodeNames names() {
-    return new NodeNames(evidence.all(Course.Name.class));
+    return Course.Name.all(evidence.all(Course.Name.class));
   }
 
   /** Returns a text with the names of services in the place of n1 and n2. */

@@ -2,11 +2,11 @@ package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
-import io.mq.ctl.chaos.evidence.NodeNames;
 import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
+import io.mq.ctl.support.NodeNames;
 import io.mq.shared.check.Violation;
 import io.mq.shared.json.Json;
 import java.io.IOException;
@@ -345,7 +345,7 @@ public record RunVerdict(
             recovery -> {
               map.put("recovered", recovery.succeeded());
               map.put("recovery_ms", facts.recoveryMillis().orElse(recovery.millis()));
-              map.put("recovery_trouble", recovery.problem());
+              map.put("recovery_trouble", facts.named(recovery.problem()));
             });
     facts
         .drained()
@@ -361,7 +361,7 @@ public record RunVerdict(
                 each ->
                     Map.of(
                         "kind", each.kind().name(),
-                        "explanation", each.explanation(),
+                        "explanation", facts.named(each.explanation()),
                         "time", each.time()))
             .toList());
     Map<String, Object> checked = history().asMap();

@@ -15,6 +15,7 @@ import io.mq.ctl.cluster.state.Attachment;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.NodeNames;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Suggestions;
 import io.mq.shared.config.ConfigException;
@@ -38,11 +39,16 @@ public abstract class BaseCommand implements Callable<Integer> {
   /** How long nodes have to stop before they are killed. */
   protected static final long STOP_MILLIS = 8_000;
 
+  private static final NodeNames NO_NAMES = new NodeNames(Map.of());
+
   @Spec protected CommandSpec spec;
 
   private Printer printer;
   private Style style;
   private boolean hasConfirmedFaults;
+
+  /** Those of the cluster that the command has opened. All its errors and notes use them. */
+  private NodeNames nodeNames = NO_NAMES;
 
   /** Runs the command. {@link ErrorHandler} reports the exceptions. */
   protected abstract ExitCode run() throws Exception;
@@ -53,12 +59,15 @@ public abstract class BaseCommand implements Callable<Integer> {
     printer = null;
     style = null;
     hasConfirmedFaults = false;
+    nodeNames = NO_NAMES;
     boolean outerConsent = context().consents();
     context().setConsent(outerConsent || root().yes);
     try {
       ExitCode code = run();
       out().flush();
       return code.status();
+    } catch (ClusterException e) {
+      throw nodeNames.in(e);
     } finally {
       context().setConsent(outerConsent);
     }
@@ -206,7 +215,7 @@ public abstract class BaseCommand implements Callable<Integer> {
 
   private void say(String message) {
     out().flush(); // A terminal shows both streams.
-    err().println(forAudience(Style.escaped(message)));
+    err().println(forAudience(Style.escaped(nodeNames.inMessage(message))));
     err().flush();
   }
 
@@ -277,6 +286,7 @@ public abstract class BaseCommand implements Callable<Integer> {
     clusterName().ifPresent(this::rejectMistypedCluster);
     Cluster cluster = context().clusters().open(context().clusters().home().choose(clusterName()));
     cluster.confirmSignalsWith(this::confirmFaults);
+    nodeNames = Containers.names(cluster.folder());
     return cluster;
   }
 

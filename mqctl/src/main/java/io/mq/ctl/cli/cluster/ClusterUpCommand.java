@@ -138,7 +138,7 @@ final class ClusterUpCommand extends BaseCommand {
             .orElse(timeoutMillis("60s"));
     Cluster started = context().clusters().up(cluster, settings, from, millis, progress());
     ClusterHealth health = started.health();
-    printer().rows(StatusCommand.table(started, health));
+    printer().rows(StatusCommand.table(started, health, isTable()));
     AccessFindings.of(started.state(), health).forEach(finding -> warn(finding.sentence()));
     started
         .state()

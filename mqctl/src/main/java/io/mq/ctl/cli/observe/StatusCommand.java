@@ -11,6 +11,7 @@ import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.TlsWarnings;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.config.OtherProgram;
+import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.host.SidecarProcess;
 import io.mq.ctl.cluster.state.ClusterAccess;
@@ -20,6 +21,7 @@ import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -40,7 +42,7 @@ public final class StatusCommand extends BaseCommand {
   protected ExitCode run() {
     Cluster cluster = cluster();
     ClusterHealth health = cluster.health();
-    printer().rows(table(cluster, health));
+    printer().rows(table(cluster, health, isTable()));
     ClusterState saved = cluster.state();
     saved.program().ifPresent(this::noteSidecar);
     health.pendingUpgrade().ifPresent(this::note);
@@ -52,7 +54,7 @@ public final class StatusCommand extends BaseCommand {
     }
     AccessFindings.of(saved, health).forEach(finding -> warn(finding.sentence()));
     if (health.leader().isEmpty()) {
-      note("There is no leader.");
+      note(hasRoles(saved) ? "There is no leader." : "No node is ready.");
       return ExitCode.UNREACHABLE;
     }
     return health.leader().get().hasDiverged() ? ExitCode.UNREACHABLE : ExitCode.OK;
@@ -68,8 +70,12 @@ public final class StatusCommand extends BaseCommand {
             .concat("."));
   }
 
-  /** Returns the table of all nodes, with the host names and published ports of a sandbox. */
-  public static Table table(Cluster cluster, ClusterHealth health) {
+  /**
+   * Returns the table of all nodes, with the host names and published ports of a sandbox.
+   *
+   * @param isForPeople whether it may leave out what the nodes do not have; scripts get each column
+   */
+  public static Table table(Cluster cluster, ClusterHealth health, boolean isForPeople) {
     ClusterState state = cluster.state();
     List<NodeId> ids = health.nodes().stream().map(NodeHealth::id).toList();
     Table table = table(health);
@@ -81,7 +87,40 @@ public final class StatusCommand extends BaseCommand {
       table =
           table.with("published", ids.stream().map(id -> published(cluster, state, id)).toList());
     }
-    return table;
+    return isForPeople && !state.runsMqnode() ? forPeople(table, state, ids) : table;
+  }
+
+  /** Puts the names first, and shows only what is known about another program. */
+  private static Table forPeople(Table table, ClusterState state, List<NodeId> ids) {
+    List<String> names = ids.stream().map(id -> Containers.nameOf(state, id)).toList();
+    List<String> columns = new ArrayList<>(List.of("node", "state"));
+    if (!names.equals(ids.stream().map(NodeId::toString).toList())) {
+      columns.addFirst("service");
+    }
+    if (hasRoles(state)) {
+      columns.add("role");
+    }
+    if (!isProbed(state)) {
+      columns.addAll(List.of("term", "commit", "applied", "last"));
+    }
+    columns.addAll(List.of("faults", "pid", isProbed(state) ? "address" : "url"));
+    if (!state.description().get(Fields.PUBLISH).isEmpty()) {
+      columns.add("published");
+    }
+    List<String> addresses =
+        ids.stream().map(state::node).map(node -> node.host() + ":" + node.port()).toList();
+    return table.with("service", names).with("address", addresses).only(columns);
+  }
+
+  /** Returns true if mqctl only probes the nodes, and so knows neither a term nor a protocol. */
+  private static boolean isProbed(ClusterState state) {
+    return state.description().find(Fields.READY).isPresent()
+        || state.description().get(Fields.CONTAINERS).stream().anyMatch(it -> !it.usesReady());
+  }
+
+  /** Without roles, each node that is ready counts as a leader, which is no news for people. */
+  private static boolean hasRoles(ClusterState state) {
+    return !isProbed(state) || !state.description().get(Fields.LEADER).isEmpty();
   }
 
   private static String published(Cluster cluster, ClusterState state, NodeId node) {

@@ -39,6 +39,14 @@ public final class Table {
     return wider;
   }
 
+  /** Returns a copy with only these columns, in this order. */
+  public Table only(List<String> names) {
+    Table narrower = new Table(names.toArray(String[]::new));
+    objects().forEach(row -> narrower.add(names.stream().map(row::get).toArray()));
+    return narrower.optional(
+        optional.stream().map(columns::get).filter(names::contains).toArray(String[]::new));
+  }
+
   /** Names the columns that are left out, in this order, if a terminal is too narrow. */
   public Table optional(String... names) {
     optional = Stream.of(names).map(columns::indexOf).toList();

@@ -13,6 +13,7 @@ import io.mq.ctl.os.sandbox.SandboxConfig;
 import io.mq.ctl.os.sandbox.UserNamespace;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.ExternalCommand;
+import io.mq.ctl.support.NodeNames;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -99,6 +101,20 @@ public final class Containers {
     return replicas.size() > 1 ? service + "-" + (replicas.indexOf(node) + 1) : service;
   }
 
+  /** Returns the {@link #nameOf names} of a cluster's nodes; none if its state cannot be read. */
+  public static NodeNames names(ClusterFolder folder) {
+    Map<String, String> names = new HashMap<>();
+    try {
+      folder
+          .read()
+          .ifPresent(
+              state -> state.nodeIds().forEach(id -> names.put(id.toString(), nameOf(state, id))));
+    } catch (ClusterException e) {
+      // The message that needs the names is more important.
+    }
+    return new NodeNames(names);
+  }
+
   /** Returns the host name that a cluster file gives a node, unless it is also that of another. */
   private static String hostName(ClusterState state, NodeId node) {
     return state
@@ -156,9 +172,15 @@ public final class Containers {
     return Files.exists(new Containers(folder, state).own(node).resolve("given-up"));
   }
 
-  /** Replaces the name of a service or container with its nodes, such as {@code n1,n2}. */
+  /**
+   * Replaces the name of a service or container with its nodes, such as {@code n1,n2}. Knows each
+   * name that a message may show, so that the commands in it work.
+   */
   public static String selector(ClusterState state, String word) {
     List<NodeId> named = where(state, each -> each.names().contains(word), true);
+    if (named.isEmpty() && !word.equals("follower")) { // That word has always chosen by the role.
+      named = state.nodeIds().stream().filter(id -> nameOf(state, id).equals(word)).toList();
+    }
     return named.isEmpty() || NodeId.parse(word).filter(state.nodeIds()::contains).isPresent()
         ? word
         : named.stream().map(NodeId::toString).collect(Collectors.joining(","));

@@ -1,10 +1,11 @@
-package io.mq.ctl.chaos.evidence;
+package io.mq.ctl.support;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Puts the names of services in the place of n1 and n2, in texts for people. */
 public final class NodeNames {
@@ -13,15 +14,16 @@ public final class NodeNames {
   private static final Pattern NODE =
       Pattern.compile("\"[^\"]*\"|(?<![\\w/.=-])n[0-9]+(?![\\w/=-]|\\.\\w)");
 
-  private final Map<String, String> names = new HashMap<>();
+  private final Map<String, String> names;
 
-  public NodeNames(List<Course.Name> names) {
-    names.forEach(each -> this.names.put(each.node(), each.name()));
+  /** Takes the name of each node that has one, by its id. */
+  public NodeNames(Map<String, String> names) {
+    this.names = Map.copyOf(names);
   }
 
   /** Returns the name of each node that has one, by its id. */
   public Map<String, String> byNode() {
-    return Map.copyOf(names);
+    return names;
   }
 
   /** Returns a text with the names of services. */
@@ -36,5 +38,17 @@ public final class NodeNames {
     return texts.stream()
         .map(text -> text.stripLeading().startsWith("|") ? text : in(text))
         .toList();
+  }
+
+  /** Does the same with an error or a note, except for lines of output, which are indented. */
+  public String inMessage(String message) {
+    return Stream.of(message.split("\n", -1))
+        .map(line -> line.startsWith(" ") ? line : in(line))
+        .collect(Collectors.joining("\n"));
+  }
+
+  /** Returns the same failure with the names of services. */
+  public ClusterException in(ClusterException failure) {
+    return failure.withMessage(inMessage(failure.getMessage()));
   }
 }
