@@ -194,7 +194,8 @@ public final class NodeProcesses {
         if (isLate) {
           throw timedOut(nodes, ready, timeoutMillis);
         }
-        Threads.sleep(POLL_MILLIS);
+        long waitedMillis = timeoutMillis - TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
+        Threads.sleep(Threads.backoffMillis(POLL_MILLIS, waitedMillis));
       }
     }
   }

@@ -11,6 +11,9 @@ import java.util.function.Supplier;
 /** Sleeping, polling, and work that interrupts do not end. */
 public final class Threads {
 
+  private static final long BACKOFF_PARTS = 16;
+  private static final long MAX_BACKOFF_MILLIS = 200;
+
   private Threads() {}
 
   /**
@@ -43,6 +46,14 @@ public final class Threads {
       }
       sleep(periodMillis);
     }
+  }
+
+  /**
+   * Returns the pause before the next look at something that has not happened for some time. It
+   * grows, so that a long wait costs little and still ends at most 6% late.
+   */
+  public static long backoffMillis(long minMillis, long waitedMillis) {
+    return Math.clamp(waitedMillis / BACKOFF_PARTS, minMillis, MAX_BACKOFF_MILLIS);
   }
 
   /** Polls until a condition is true; returns false after the timeout. */

@@ -113,14 +113,15 @@ final class ClusterTests implements TestHost, AutoCloseable {
 
   @Override
   public boolean isConnected(long pid) {
+    if (taps.isEmpty()) {
+      return false;
+    }
     ClusterState state = cluster.state();
-    return taps.isPresent()
-        && Sockets.tree(pid)
-            .flatMap(Sockets::remotePorts)
-            .anyMatch(
-                port ->
-                    state.nodes().stream()
-                        .anyMatch(node -> ThisMachine.mayListen(state, node, port)));
+    return Sockets.tree(pid)
+        .flatMap(Sockets::remotePorts)
+        .anyMatch(
+            port ->
+                state.nodes().stream().anyMatch(node -> ThisMachine.mayListen(state, node, port)));
   }
 
   @Override

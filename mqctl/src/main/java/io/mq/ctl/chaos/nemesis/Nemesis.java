@@ -42,6 +42,7 @@ import java.util.function.Supplier;
 public final class Nemesis {
 
   private static final long POLL_MILLIS = 5;
+  private static final long IDLE_POLL_MILLIS = 50;
   private static final long RETRY_MILLIS = 1_000;
   private static final long STATUS_MILLIS = 50;
 
@@ -170,10 +171,18 @@ public final class Nemesis {
       target.catchUp().poll();
       strike(disturbedMillis, false);
       injectDue(scheduleClock, hasServed);
-      Thread.sleep(POLL_MILLIS);
+      Thread.sleep(isNothingImminent() ? IDLE_POLL_MILLIS : POLL_MILLIS);
     }
     // On a busy machine the time may have passed before the last faults.
     injectDue(scheduleClock, hasServed);
+  }
+
+  /** Returns true if no fault can begin or end soon, as for most of a single outage. */
+  private boolean isNothingImminent() {
+    long soonMillis = clock.millis() + IDLE_POLL_MILLIS;
+    return armed.isEmpty()
+        && agenda.waiting().isEmpty()
+        && active.stream().allMatch(it -> it.aimed().isEmpty() && it.endMillis() > soonMillis);
   }
 
   private boolean hasLingered() {

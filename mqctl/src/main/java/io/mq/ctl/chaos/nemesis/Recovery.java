@@ -6,6 +6,7 @@ import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Threads;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import java.util.Optional;
@@ -157,7 +158,7 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
             problem.get() + (isStarved ? excuse : ""),
             isStarved || absent.isPresent());
       }
-      Thread.sleep(POLL_MILLIS);
+      Thread.sleep(Threads.backoffMillis(POLL_MILLIS, millis));
     }
   }
 

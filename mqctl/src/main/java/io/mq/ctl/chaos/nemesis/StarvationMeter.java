@@ -1,5 +1,8 @@
 package io.mq.ctl.chaos.nemesis;
 
+import io.mq.ctl.support.Threads;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -14,9 +17,13 @@ public final class StarvationMeter implements AutoCloseable {
   /** A tick may be so late on a machine that is only loaded. */
   private static final long TOLERANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+  /** One thread ticks all of these, since a search has several for each cluster. */
+  private static final Set<StarvationMeter> RUNNING = new HashSet<>();
+
+  /** Guarded by {@link #RUNNING}. */
+  private static boolean isTicking;
+
   private final LongSupplier clock;
-  private final Thread thread =
-      Thread.ofVirtual().name("starvation").unstarted(this::tickRepeatedly);
   private long tickNanos;
   private long lostNanos;
 
@@ -29,18 +36,26 @@ public final class StarvationMeter implements AutoCloseable {
   /** Starts a meter on a virtual thread, which waits for the same processors as the clients. */
   public static StarvationMeter start() {
     StarvationMeter meter = new StarvationMeter(System::nanoTime);
-    meter.thread.start();
+    synchronized (RUNNING) {
+      RUNNING.add(meter);
+      if (!isTicking) {
+        Thread.ofVirtual().name("starvation").start(StarvationMeter::tickRepeatedly);
+        isTicking = true;
+      }
+    }
     return meter;
   }
 
-  private void tickRepeatedly() {
-    try {
-      while (true) {
-        Thread.sleep(TICK_MILLIS);
-        tick();
+  private static void tickRepeatedly() {
+    while (true) {
+      Threads.sleep(TICK_MILLIS);
+      synchronized (RUNNING) {
+        RUNNING.forEach(StarvationMeter::tick);
+        isTicking = !RUNNING.isEmpty();
+        if (!isTicking) {
+          return;
+        }
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 
@@ -61,6 +76,8 @@ public final class StarvationMeter implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.interrupt();
+    synchronized (RUNNING) {
+      RUNNING.remove(this);
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.mq.ctl.cluster.host;
 
 import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.state.ProcessIdentity;
+import io.mq.ctl.os.sidecar.Sockets;
 import io.mq.ctl.support.ExternalCommand;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * A process that mqctl has started and that ends with it, such as a node that speaks through pipes.
@@ -55,12 +57,20 @@ public final class ChildProcess {
     killWithOffspring(process, variable, _ -> false);
   }
 
+  /** Does the same much more cheaply, given the {@link Newcomers#forks} before its start. */
+  public static void killWithOffspring(Process process, String variable, long forksBefore) {
+    kill(process, () -> Newcomers.since(process.pid(), forksBefore), other -> has(other, variable));
+  }
+
   /** Does the same, and also kills the processes whose folders in {@code /proc} pass a test. */
   public static void killWithOffspring(Process process, String variable, Predicate<Path> isOwn) {
+    kill(process, Sockets::processes, other -> has(other, variable) || isOwn.test(other));
+  }
+
+  private static void kill(Process process, Supplier<List<Path>> among, Predicate<Path> isOwn) {
     ExternalCommand.killTree(process);
     for (int round = 0; round < MAX_KILL_ROUNDS; round++) {
-      List<ProcessHandle> left =
-          LocalProcess.where(other -> has(other, variable) || isOwn.test(other)).toList();
+      List<ProcessHandle> left = LocalProcess.where(among.get(), isOwn).toList();
       if (left.isEmpty()) {
         return;
       }

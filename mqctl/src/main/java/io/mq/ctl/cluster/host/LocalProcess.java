@@ -104,8 +104,8 @@ record LocalProcess(ProcessIdentity identity) {
    * Returns the processes whose folders in {@code /proc} pass a test. {@link
    * ProcessHandle#allProcesses} would read the status of all others, too.
    */
-  static Stream<ProcessHandle> where(Predicate<Path> test) {
-    return Sockets.processes().stream()
+  static Stream<ProcessHandle> where(List<Path> among, Predicate<Path> test) {
+    return among.stream()
         .filter(test)
         .flatMap(
             folder ->
@@ -131,12 +131,23 @@ record LocalProcess(ProcessIdentity identity) {
   }
 
   /**
+   * Does the same without reading all processes of the machine. Linux's lists of children are exact
+   * only while nothing runs, and whatever runs need not be resumed.
+   */
+  private List<ProcessHandle> pausedTree() {
+    if (!isAlive() || !Files.exists(PROC.resolve(pid() + "/task/" + pid() + "/children"))) {
+      return tree();
+    }
+    return where(Sockets.tree(pid()).toList(), _ -> true).toList();
+  }
+
+  /**
    * Sends a signal to the process and its descendants.
    *
    * @return false if the process had ended
    */
   boolean signal(Signal signal) {
-    List<ProcessHandle> tree = tree();
+    List<ProcessHandle> tree = signal == Signal.CONT ? pausedTree() : tree();
     if (tree.isEmpty()) {
       return false;
     }

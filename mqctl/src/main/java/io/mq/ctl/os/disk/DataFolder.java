@@ -67,9 +67,11 @@ final class DataFolder {
   Optional<Path> relative(Caller caller, Path name) throws IOException {
     Set<Object> wanted = roots();
     for (Path at = name; at != null; at = at.getParent()) {
-      Path inCaller = caller.inRoot(at);
-      Path found = Files.exists(inCaller) ? inCaller : at;
-      if (Files.exists(found) && wanted.contains(key(found))) {
+      Path here = at;
+      if (keyIfAny(caller.inRoot(at))
+          .or(() -> keyIfAny(here))
+          .filter(wanted::contains)
+          .isPresent()) {
         return Optional.of(at.relativize(name));
       }
     }
@@ -115,6 +117,14 @@ final class DataFolder {
 
   private static Object key(Path file) throws IOException {
     return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+  }
+
+  private static Optional<Object> keyIfAny(Path file) {
+    try {
+      return Optional.of(key(file));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
   }
 
   /** Returns the relative names of all files and directories, by their keys. */

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 final class WatchedNode implements AutoCloseable {
 
   private static final long POLL_MILLIS = 200;
+  private static final long STEADY_POLL_MILLIS = 2_000;
   private static final int CONNECT_TIMEOUT_MILLIS = 300;
   private static final long TIMEOUT_MILLIS = 700;
 
@@ -146,6 +147,14 @@ final class WatchedNode implements AutoCloseable {
     return last.status();
   }
 
+  /**
+   * Returns false if polls of a ready node can show no new role, and no request depends on them.
+   * Each costs the node a connection, and a server such as PostgreSQL a process.
+   */
+  private boolean hasNews() {
+    return probesByCommand() || node.probes().filter(it -> it.leader().isEmpty()).isEmpty();
+  }
+
   private boolean probesByCommand() {
     return node.probes().filter(NodeProbes::hasCommand).isPresent();
   }
@@ -179,7 +188,7 @@ final class WatchedNode implements AutoCloseable {
           addEvent("role", term > 0 ? role + " in term " + term : role, status);
         }
         last = status;
-        Thread.sleep(POLL_MILLIS);
+        Thread.sleep(status.isPresent() && !hasNews() ? STEADY_POLL_MILLIS : POLL_MILLIS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -84,10 +84,12 @@ public enum Syscall {
 
   /** Returns the call that has a number; empty if it is of another ABI. */
   static Optional<Syscall> of(Architecture architecture, int abi, int number) {
-    return ALL.stream()
-        .filter(
-            call -> abi == architecture.abi() && number >= 0 && call.number(architecture) == number)
-        .findFirst();
+    for (Syscall call : ALL) {
+      if (call.number(architecture) == number && number >= 0 && abi == architecture.abi()) {
+        return Optional.of(call);
+      }
+    }
+    return Optional.empty();
   }
 
   private int number(Architecture architecture) {
