@@ -39,6 +39,7 @@ final class Fingerprint {
   record Change(Path path, Instant time) {}
 
   private final Optional<Change> lastChange;
+  private final InputList list;
   private final Map<String, String> variables;
   private final Function<String, Inputs> withAssignments;
 
@@ -54,7 +55,9 @@ final class Fingerprint {
   Fingerprint(
       Map<String, String> variables,
       Function<String, Inputs> withAssignments,
-      Optional<Change> lastChange) {
+      Optional<Change> lastChange,
+      InputList list) {
+    this.list = list;
     this.lastChange = lastChange;
     this.variables = variables;
     this.withAssignments = withAssignments;
@@ -72,10 +75,22 @@ final class Fingerprint {
     return lastChange.filter(it -> it.time().toEpochMilli() > workedMillis).map(Change::path);
   }
 
-  /** Returns a sentence that says why a search of the same command is not continued. */
-  String describeChange(Path search) {
-    return "Files have changed since %s%s, so the search starts again."
-        .formatted(search, changeSince(search).map(it -> ", such as " + it).orElse(""));
+  InputList list() {
+    return list;
+  }
+
+  /** Returns a clause that says how an earlier search differs; see {@link InputList}. */
+  String describeChange(Path search, boolean hasSameCommand) {
+    Optional<InputList> old = InputList.read(search);
+    return old.flatMap(it -> list.describeChange(it, hasSameCommand))
+        .orElseGet(
+            () ->
+                hasSameCommand
+                    ? changeSince(search)
+                        .map(it -> "files have changed, such as " + it)
+                        .orElse("a file or the cluster has changed")
+                    : (old.isPresent() ? "a variable" : "an option, a variable")
+                        + " or the contents of a file have changed");
   }
 
   /** Returns the inputs as they are saved. */
@@ -91,9 +106,9 @@ final class Fingerprint {
         });
   }
 
-  /** Returns a digest of the command that is the same for all values of its variables. */
-  String withoutValues() {
-    return withAssignments.apply(RunSpec.demands(variables.keySet())).command();
+  /** Returns a digest of the command and its options, whatever the variables and files are. */
+  String settings() {
+    return Inputs.digest(list.settings());
   }
 
   /**

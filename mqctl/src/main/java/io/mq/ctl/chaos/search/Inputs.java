@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.search;
 import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.launch.ChaosLauncher;
+import io.mq.ctl.chaos.search.InputList.Setting;
 import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.tests.TestPlan;
 import io.mq.ctl.chaos.trial.Subject;
@@ -25,6 +26,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,6 +68,8 @@ public record Inputs(String command, String files, Optional<String> contents) {
   private static final Instant STARTED =
       Instant.ofEpochMilli(ManagementFactory.getRuntimeMXBean().getStartTime());
 
+  private static final String HERE = Path.of("").toAbsolutePath().toString();
+
   private static final Set<String> GENERATED =
       Set.of("node_modules", "__pycache__", "target", "build", "venv");
 
@@ -85,36 +89,60 @@ public record Inputs(String command, String files, Optional<String> contents) {
     }
     Sources sources = new Sources(runsFolder.toAbsolutePath().normalize(), acceptedFile);
     List<Path> roots = new ArrayList<>();
+    List<Setting> settings =
+        new ArrayList<>(
+            List.of(
+                setting("the command", command.getFirst()),
+                setting("--only", options.selection().only()),
+                setting("--skip", options.selection().skip()),
+                setting("--for", options.outageMillis()),
+                setting("--long", options.longMillis()),
+                setting("--confirm", options.confirmations())));
     trial.driver().tests().map(TestPlan::directory).ifPresent(roots::add);
     if (trial.system() instanceof Subject.FromFile from) {
-      String cluster = from.file().description().fields().toString();
-      // Without the fields that release 0.6 lacked, its searches are still continued.
-      sources.times.add(
-          cluster.replaceAll(", (stopMillis|changesHostName|isOptional|context)=[^,}]*", ""));
-      for (Container each : from.file().description().get(Fields.CONTAINERS)) {
-        // Each checkout builds an image with another id.
-        if (each.image().context().filter(it -> it.startsWith("/")).isPresent()) {
-          roots.add(Path.of(each.image().context().get()));
-          cluster = cluster.replace(each.image().id(), "");
-        }
-      }
-      sources.sums.add(portable(cluster));
-      from.source().files().stream()
-          .map(Path::toAbsolutePath)
-          .forEach(file -> roots.add(Files.isDirectory(file) ? file : file.getParent()));
-      from.file().description().get(Fields.CONTAINERS).stream()
-          .flatMap(container -> container.mounts().stream())
-          .filter(mount -> mount.kind() == Container.Mount.Kind.COPY)
-          .forEach(mount -> roots.add(Path.of(mount.source())));
+      addCluster(from, sources, roots, settings);
     }
-
     for (Path root : roots.stream().map(Path::normalize).distinct().toList()) {
       sources.read(root);
     }
     Map<String, String> variables = new TreeMap<>();
     ChaosLauncher.usedVariables(trial).forEach(name -> variables.put(name, System.getenv(name)));
     return new Fingerprint(
-        variables, assignments -> of(assignments, command, sources), sources.lastChange);
+        variables,
+        assignments -> of(assignments, command, sources),
+        sources.lastChange,
+        new InputList(
+            HERE, settings, List.copyOf(variables.keySet()), List.copyOf(sources.listed.values())));
+  }
+
+  private static void addCluster(
+      Subject.FromFile from, Sources sources, List<Path> roots, List<Setting> settings) {
+    String cluster = from.file().description().fields().toString();
+    // Without the fields that release 0.6 lacked, its searches are still continued.
+    sources.times.add(
+        cluster.replaceAll(", (stopMillis|changesHostName|isOptional|context)=[^,}]*", ""));
+    List<Container> containers = from.file().description().get(Fields.CONTAINERS);
+    for (Container each : containers) {
+      // Each checkout builds an image with another id.
+      if (each.image().context().filter(it -> it.startsWith("/")).isPresent()) {
+        roots.add(Path.of(each.image().context().get()));
+        cluster = cluster.replace(each.image().id(), "");
+      } else {
+        settings.add(setting("the image of " + each.service(), each.image().id()));
+      }
+    }
+    sources.sums.add(portable(cluster));
+    from.source().files().stream()
+        .map(Path::toAbsolutePath)
+        .forEach(file -> roots.add(Files.isDirectory(file) ? file : file.getParent()));
+    containers.stream()
+        .flatMap(container -> container.mounts().stream())
+        .filter(mount -> mount.kind() == Container.Mount.Kind.COPY)
+        .forEach(mount -> roots.add(Path.of(mount.source())));
+  }
+
+  private static Setting setting(String name, Object value) {
+    return new Setting(name, digest(portable(value.toString())));
   }
 
   private static Inputs of(String assignments, List<Object> words, Sources sources) {
@@ -139,10 +167,10 @@ public record Inputs(String command, String files, Optional<String> contents) {
   }
 
   private static String portable(String text) {
-    return text.replace(Path.of("").toAbsolutePath().toString(), ".");
+    return text.replace(HERE, ".");
   }
 
-  private static String digest(Object value) {
+  static String digest(Object value) {
     return UUID.nameUUIDFromBytes(value.toString().getBytes(StandardCharsets.UTF_8)).toString();
   }
 
@@ -151,6 +179,7 @@ public record Inputs(String command, String files, Optional<String> contents) {
 
     final SortedSet<String> times = new TreeSet<>();
     final SortedSet<String> sums = new TreeSet<>();
+    final Map<Path, InputList.Source> listed = new LinkedHashMap<>();
     boolean isComplete = true;
     Optional<Fingerprint.Change> lastChange = Optional.empty();
 
@@ -255,7 +284,12 @@ public record Inputs(String command, String files, Optional<String> contents) {
       if (Files.isRegularFile(file)
           && (isSource || !OUTPUT.matcher(file.getFileName().toString()).matches())) {
         long size = file.toFile().length();
-        sum(file, size);
+        String name = portable(file.toString()).replaceFirst("^[.]/", "");
+        long millis = attributes.lastModifiedTime().toMillis();
+        // Mounts and build contexts mostly lie in the current folder, and are read only once.
+        if (listed.put(file, new InputList.Source(name, size, millis)) == null) {
+          sum(file, size);
+        }
         if (size > 0) { // A shell empties the file to which it sends the output of this call.
           noteChange(file, changed);
         }

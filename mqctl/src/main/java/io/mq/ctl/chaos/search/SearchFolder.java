@@ -19,11 +19,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,6 +37,7 @@ import java.util.stream.Stream;
  * report.html     the same as a page
  * points.tsv      each point, and what was tried there
  * progress.json   what a later call needs to continue
+ * inputs.json     what a later call needs to say why it does not
  * TIME-db-kill-seed1/   the run of each trial
  * </pre>
  */
@@ -52,14 +55,14 @@ final class SearchFolder implements Closeable {
    * The contents of {@link #STATE}.
    *
    * @param salt of the inputs; absent up to release 0.7
-   * @param withoutValues see {@link Fingerprint#withoutValues}; absent up to release 0.7
+   * @param settings see {@link Fingerprint#settings}; absent up to release 0.7
    * @param end present once nothing is left, but never up to release 0.7
    */
   public record State(
       int format,
       Inputs inputs,
       Optional<String> salt,
-      Optional<String> withoutValues,
+      Optional<String> settings,
       Optional<End> end,
       Saved search) {}
 
@@ -76,7 +79,7 @@ final class SearchFolder implements Closeable {
       Path path,
       Inputs inputs,
       Optional<String> salt,
-      Optional<String> withoutValues,
+      Optional<String> settings,
       Optional<End> end) {}
 
   private final FileChannel lock;
@@ -105,57 +108,71 @@ final class SearchFolder implements Closeable {
     Files.createDirectories(settings.runs());
     List<Head> searches = searches(settings.runs());
     String salt = salt(searches);
-    Optional<String> withoutValues = Optional.of(fingerprint.withoutValues());
-    Optional<Path> withOtherValues = Optional.empty();
-    for (Head its : settings.isFresh() ? List.<Head>of() : searches) {
+    List<Head> candidates = settings.isFresh() ? List.of() : searches;
+    Function<Path, Head> headOf =
+        path ->
+            new Head(
+                path,
+                fingerprint.salted(salt),
+                Optional.of(salt),
+                Optional.of(fingerprint.settings()),
+                Optional.empty());
+    Optional<String> refusal = Optional.empty();
+    List<Head> others = new ArrayList<>();
+    for (Head its : candidates) {
       Path earlier = its.path();
       Inputs inputs =
           its.salt().map(fingerprint::salted).orElseGet(() -> fingerprint.unsalted(earlier));
       if (!inputs.matches(its.inputs(), fingerprint.changeSince(earlier).isEmpty())) {
         if (!inputs.command().equals(its.inputs().command())) {
-          if (withOtherValues.isEmpty() && its.withoutValues().equals(withoutValues)) {
-            withOtherValues = Optional.of(earlier);
-          }
+          others.add(its);
           continue;
         }
-        log.accept(fingerprint.describeChange(earlier));
+        refusal = refusal.or(() -> refusal(its, fingerprint.describeChange(earlier, true)));
         break;
       }
       Optional<FileChannel> lock = lock(earlier);
       if (lock.isEmpty()) {
+        refusal = refusal.or(() -> refusal(its, "another process works on it"));
         continue;
       }
-      Optional<Saved> saved =
-          saved(its, layout).filter(it -> continues(its, it, layout, options, accepted));
-      if (saved.isEmpty()) {
+      Optional<Saved> saved = saved(its, layout);
+      if (saved.filter(it -> continues(its, it, layout, options, accepted)).isEmpty()) {
         lock.get().close();
+        if (saved.isEmpty()) {
+          refusal = refusal(its, "its " + STATE + " is damaged, or of a later release");
+        }
         break;
       }
       log.accept("Continuing the search in " + earlier + its.end().map(_ -> REOPENED).orElse("."));
       new RunFolder(earlier).linkAsLatest();
-      return new SearchFolder(
-          new Head(
-              earlier,
-              fingerprint.salted(salt),
-              Optional.of(salt),
-              withoutValues,
-              Optional.empty()),
-          lock.get(),
-          saved.get());
+      fingerprint.list().write(earlier);
+      return new SearchFolder(headOf.apply(earlier), lock.get(), saved.get());
     }
-    withOtherValues.ifPresent(
-        earlier ->
-            log.accept(
-                "A variable that the programs mention had another value in "
-                    + earlier
-                    + ", so that search is not continued."));
+    nearest(others, candidates, fingerprint)
+        .flatMap(its -> refusal(its, fingerprint.describeChange(its.path(), false)))
+        .ifPresent(log);
+    refusal.ifPresent(log);
     LocalDateTime now = LocalDateTime.now(ZoneId.systemDefault());
     Path path = RunFolder.create(settings.runs(), "search", 1, now).path();
-    return new SearchFolder(
-        new Head(
-            path, fingerprint.salted(salt), Optional.of(salt), withoutValues, Optional.empty()),
-        lock(path).orElseThrow(),
-        Saved.START);
+    fingerprint.list().write(path);
+    return new SearchFolder(headOf.apply(path), lock(path).orElseThrow(), Saved.START);
+  }
+
+  private static Optional<String> refusal(Head earlier, String why) {
+    return Optional.of("The search in %s is not continued: %s.".formatted(earlier.path(), why));
+  }
+
+  /**
+   * Returns the unfinished search of another command that the user may have meant to continue: the
+   * latest with the same options, or else the very latest.
+   */
+  private static Optional<Head> nearest(List<Head> others, List<Head> all, Fingerprint inputs) {
+    return others.stream()
+        .filter(it -> it.settings().equals(Optional.of(inputs.settings())))
+        .findFirst()
+        .or(() -> all.stream().limit(1).filter(others::contains).findFirst())
+        .filter(it -> it.end().isEmpty());
   }
 
   /** With one salt for the folder, the slow hash is computed once. */
@@ -213,7 +230,7 @@ final class SearchFolder implements Closeable {
               folder,
               json.object("inputs").as(Inputs.class),
               Optional.ofNullable(json.text("salt", null)),
-              Optional.ofNullable(json.text("withoutValues", null)),
+              Optional.ofNullable(json.text("settings", null)),
               json.has("end") ? Optional.of(json.object("end").as(End.class)) : Optional.empty()));
     } catch (IOException e) {
       return Optional.empty(); // It is damaged or from a later release, and stays as it is.
@@ -252,7 +269,7 @@ final class SearchFolder implements Closeable {
   }
 
   void save(Saved search, Optional<End> end) throws IOException {
-    State state = new State(FORMAT, head.inputs(), head.salt(), head.withoutValues(), end, search);
+    State state = new State(FORMAT, head.inputs(), head.salt(), head.settings(), end, search);
     try (AtomicFile file = AtomicFile.replacing(path().resolve(STATE))) {
       Files.writeString(file.draft(), Json.write(Json.fields(state)));
       file.commitWithoutSync();

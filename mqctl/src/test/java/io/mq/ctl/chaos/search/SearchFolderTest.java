@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.search.InputList.Source;
 import io.mq.ctl.chaos.search.judge.Ledger.Tally;
 import io.mq.ctl.chaos.search.loop.Saved;
 import io.mq.ctl.chaos.search.model.Attempt;
@@ -41,7 +42,10 @@ class SearchFolderTest {
   private String accepted = "none";
 
   private SearchFolder open(Model model, Options options, Inputs inputs) throws IOException {
-    return open(model, options, new Fingerprint(Map.of(), _ -> inputs, Optional.empty()));
+    return open(
+        model,
+        options,
+        new Fingerprint(Map.of(), _ -> inputs, Optional.empty(), list("3", List.of())));
   }
 
   private SearchFolder open(Model model, Options options, Fingerprint inputs) throws IOException {
@@ -49,6 +53,46 @@ class SearchFolderTest {
         new Search.Settings(
             options.selection(), 1, 0, 0, 0, 3, Optional.empty(), false, false, false, runs);
     return SearchFolder.open(settings, inputs, model.layout(), options, accepted, said::add);
+  }
+
+  private static InputList list(String confirm, List<String> variables, Source... files) {
+    return new InputList(
+        "/shop", List.of(new InputList.Setting("--confirm", confirm)), variables, List.of(files));
+  }
+
+  /** Returns what a call says that differs from an unfinished search, and leaves nothing behind. */
+  private String saidAbout(String command, InputList list) throws IOException {
+    said.clear();
+    Inputs inputs = new Inputs(command, "edited", Optional.of("edited"));
+    Fingerprint changed = new Fingerprint(Map.of(), _ -> inputs, Optional.empty(), list);
+    try (SearchFolder folder = open(Stories.soundShop(), options("", ""), changed)) {
+      assertEquals(Saved.START, folder.saved());
+    }
+    return String.join("\n", said).replaceFirst("The search in .* is not continued: ", "");
+  }
+
+  @Test
+  @Tag("e2e")
+  void a_search_that_is_not_continued_says_what_has_changed() throws IOException {
+    Source app = new Source("app.js", 10, 1);
+    Source env = new Source(".env", 20, 1);
+    Fingerprint first =
+        new Fingerprint(Map.of(), _ -> INPUTS, Optional.empty(), list("3", List.of(), app, env));
+    try (SearchFolder folder = open(Stories.soundShop(), options("", ""), first)) {
+      folder.save(new SimulatedSearch(Stories.soundShop(), 1, options("", "")).call(1).saved());
+    }
+
+    assertEquals("the variable url is new.", saidAbout("other", list("3", List.of("url"))));
+    assertEquals("--confirm has changed.", saidAbout("other", list("5", List.of(), app, env)));
+    assertEquals(
+        ".env has changed.",
+        saidAbout("command", list("3", List.of(), app, new Source(".env", 20, 2))));
+    assertEquals(
+        "db.js is new, .env is gone.",
+        saidAbout(
+            "command",
+            list("3", List.of(), new Source("app.js", 10, 9), new Source("db.js", 5, 9))),
+        "in a new checkout, a new time is no change");
   }
 
   private Saved saved(Model model, Options options, Inputs inputs) throws IOException {
@@ -98,7 +142,8 @@ class SearchFolderTest {
             new Fingerprint(
                 Map.of(),
                 _ -> new Inputs(INPUTS.command(), INPUTS.files(), Optional.of("other")),
-                Optional.of(new Fingerprint.Change(Path.of("settings.json"), time)));
+                Optional.of(new Fingerprint.Change(Path.of("settings.json"), time)),
+                list("3", List.of()));
 
     try (SearchFolder folder = open(model, options, writtenAt.apply(saved.minusSeconds(1)))) {
       assertEquals(begun, folder.saved(), "a test has written it");
@@ -135,7 +180,8 @@ class SearchFolderTest {
     return new Fingerprint(
         new TreeMap<>(Map.of("MODE", mode, "PIN", pin)),
         assignments -> new Inputs(assignments, "files", Optional.of(assignments)),
-        Optional.empty());
+        Optional.empty(),
+        list("3", List.of("MODE", "PIN")));
   }
 
   @Test
@@ -151,7 +197,9 @@ class SearchFolderTest {
 
     try (SearchFolder folder = open(model, options, with("canary-1", "other"))) {
       assertEquals(Saved.START, folder.saved());
-      assertTrue(said.getLast().contains("had another value"), said.toString());
+      assertTrue(
+          said.getLast().contains("one of the variables MODE, PIN has another value"),
+          said.toString());
     }
     try (SearchFolder folder = open(model, options, with("canary-1", "canary-2"))) {
       assertEquals(half, folder.saved());
