@@ -77,9 +77,16 @@ public final class Cluster {
    * @throws ClusterException if the cluster has been removed
    */
   public ClusterState state() {
-    return Host.load(folder)
-        .orElseThrow(
-            () -> ClusterException.failed("cluster " + folder.name() + " no longer exists."));
+    return Host.load(folder).orElseThrow(this::gone);
+  }
+
+  /** Does the same for frequent callers that need no pids: it does not look at the processes. */
+  public ClusterState layout() {
+    return folder.read().orElseThrow(this::gone);
+  }
+
+  private ClusterException gone() {
+    return ClusterException.failed("cluster " + folder.name() + " no longer exists.");
   }
 
   /** Returns where the nodes run. */

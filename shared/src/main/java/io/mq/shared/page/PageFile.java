@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,6 +27,9 @@ public final class PageFile {
   private static final Pattern SCRIPT =
       Pattern.compile("<script type=\"module\" src=\"(.+?)\"></script>");
 
+  /** A search writes a report for each trial. The jar has only a few pages. */
+  private static final Map<String, String> ASSEMBLED = new ConcurrentHashMap<>();
+
   private final Map<String, String> modules = new LinkedHashMap<>();
 
   private PageFile() {}
@@ -37,16 +41,22 @@ public final class PageFile {
    * @param embedded text for the page's empty {@code script} elements, by their ids
    */
   public static String of(String name, Map<String, String> embedded) {
-    PageFile page = new PageFile();
-    String html = text(name);
-    html = STYLES.matcher(html).replaceAll(match -> quoted("<style>" + styles(match) + "</style>"));
-    html = SCRIPT.matcher(html).replaceAll(match -> quoted(page.script(match.group(1))));
+    String html = ASSEMBLED.computeIfAbsent(name, PageFile::assemble);
     for (Map.Entry<String, String> each : embedded.entrySet()) {
       String start = " id=\"" + each.getKey() + "\">";
       String safe = each.getValue().replace("</script", "<\\/script").replace("<!--", "<\\!--");
       html = html.replace(start + "</script>", start + safe + "</script>");
     }
     return html;
+  }
+
+  private static String assemble(String name) {
+    PageFile page = new PageFile();
+    String html =
+        STYLES
+            .matcher(text(name))
+            .replaceAll(link -> quoted("<style>" + styles(link) + "</style>"));
+    return SCRIPT.matcher(html).replaceAll(match -> quoted(page.script(match.group(1))));
   }
 
   private static String quoted(String text) {

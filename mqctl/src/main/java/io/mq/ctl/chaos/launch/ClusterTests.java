@@ -59,12 +59,12 @@ final class ClusterTests implements TestHost, AutoCloseable {
 
   @Override
   public Map<String, String> variables(String client) {
-    if (cluster.state().isSandboxed()) {
+    if (cluster.layout().isSandboxed()) {
       watchSwitch();
     }
     Map<NodeId, Integer> ports = taps.map(each -> each.ports(client)).orElse(Map.of());
     Map<String, String> variables = variables(node -> ports.getOrDefault(node.id(), node.port()));
-    if (cluster.state().isSandboxed() && Containers.ofTests(cluster.state()).isEmpty()) {
+    if (cluster.layout().isSandboxed() && Containers.ofTests(cluster.layout()).isEmpty()) {
       keepHomeOfBuildTools(variables);
     }
     return variables;
@@ -91,14 +91,14 @@ final class ClusterTests implements TestHost, AutoCloseable {
   }
 
   private Optional<ContactLog.Report> contacts(long sinceMillis) {
-    ClusterState state = cluster.state();
+    ClusterState state = cluster.layout();
     return SupervisorClient.contacts(
         state, Containers.ofTests(state).orElse(NodeId.CLIENT), sinceMillis);
   }
 
   @Override
   public Traffic traffic(String client, long sinceMillis) {
-    if (!cluster.state().isSandboxed()) {
+    if (!cluster.layout().isSandboxed()) {
       return taps.map(each -> each.traffic(client, sinceMillis)).orElse(Traffic.UNKNOWN);
     }
     return contacts(sinceMillis)
@@ -126,13 +126,13 @@ final class ClusterTests implements TestHost, AutoCloseable {
 
   @Override
   public boolean mixesClients() {
-    return cluster.state().isSandboxed();
+    return cluster.layout().isSandboxed();
   }
 
   private Map<String, String> variables(ToIntFunction<NodeRecord> port) {
     Function<NodeRecord, String> url =
         node -> node.clientUrl().replaceFirst(":[0-9]+$", ":" + port.applyAsInt(node));
-    ClusterState state = cluster.state();
+    ClusterState state = cluster.layout();
     List<NodeRecord> nodes = Containers.targets(state).stream().map(state::node).toList();
     Map<String, String> variables =
         new LinkedHashMap<>(FolderProcesses.mark(cluster.folder().path()));

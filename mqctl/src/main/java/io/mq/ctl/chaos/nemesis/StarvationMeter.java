@@ -12,10 +12,10 @@ import java.util.function.LongSupplier;
  */
 public final class StarvationMeter implements AutoCloseable {
 
-  private static final long TICK_MILLIS = 10;
+  private static final long TICK_MILLIS = 20;
 
   /** A tick may be so late on a machine that is only loaded. */
-  private static final long TOLERANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long TOLERANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS + 40);
 
   /** One thread ticks all of these, since a search has several for each cluster. */
   private static final Set<StarvationMeter> RUNNING = new HashSet<>();

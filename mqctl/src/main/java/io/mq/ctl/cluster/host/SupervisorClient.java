@@ -32,6 +32,7 @@ import java.util.OptionalLong;
 public final class SupervisorClient {
 
   private static final int CONNECT_TIMEOUT_MILLIS = 300;
+  private static final int MAX_KEPT_CONNECTIONS = 16;
   private static final int LOG_LINES = 8;
 
   /** Longer than the supervisor waits for killed processes. */
@@ -185,7 +186,7 @@ public final class SupervisorClient {
     String route = (isClient ? "client-contacts" : "contacts") + "?since=" + sinceMillis;
     try {
       return Optional.of(
-          ask(state, isClient ? state.nodeIds().getFirst() : host, "GET", route)
+          askOften(state, isClient ? state.nodeIds().getFirst() : host, route)
               .as(ContactLog.Report.class));
     } catch (IOException e) {
       return Optional.empty();
@@ -222,22 +223,41 @@ public final class SupervisorClient {
     return send(state, node, HttpRequest.of(method, "/admin/" + route));
   }
 
-  private static JsonObject send(ClusterState state, NodeId node, HttpRequest plain)
+  /** Asks on a connection that is kept, or on a new one if the sidecar has closed that. */
+  private static JsonObject askOften(ClusterState state, NodeId node, String route)
+      throws IOException {
+    try {
+      return send(KeptConnections.HTTP, state, node, HttpRequest.of("GET", "/admin/" + route));
+    } catch (IOException e) {
+      return ask(state, node, "GET", route);
+    }
+  }
+
+  private static final class KeptConnections {
+    static final Http HTTP = new Http(CONNECT_TIMEOUT_MILLIS, MAX_KEPT_CONNECTIONS);
+  }
+
+  private static JsonObject send(ClusterState state, NodeId node, HttpRequest request)
+      throws IOException {
+    try (Http http = new Http(CONNECT_TIMEOUT_MILLIS, 1)) {
+      return send(http, state, node, request);
+    }
+  }
+
+  private static JsonObject send(Http http, ClusterState state, NodeId node, HttpRequest plain)
       throws IOException {
     HttpRequest request = plain.with("Authorization", "Bearer " + state.adminToken());
-    try (Http http = new Http(CONNECT_TIMEOUT_MILLIS, 1)) {
-      HttpResponse answer = http.send(state.node(node).adminUrl(), request, TIMEOUT_MILLIS);
-      if (answer.status() == 401) {
-        throw new IOException("refused the admin token");
-      }
-      if (!answer.isSuccess()) {
-        throw new IOException(
-            "answered "
-                + answer.status()
-                + (answer.detail().isEmpty() ? "" : ": " + answer.detail()));
-      }
-      return answer.json();
+    HttpResponse answer = http.send(state.node(node).adminUrl(), request, TIMEOUT_MILLIS);
+    if (answer.status() == 401) {
+      throw new IOException("refused the admin token");
     }
+    if (!answer.isSuccess()) {
+      throw new IOException(
+          "answered "
+              + answer.status()
+              + (answer.detail().isEmpty() ? "" : ": " + answer.detail()));
+    }
+    return answer.json();
   }
 
   private static ClusterException failed(String action, NodeId node, IOException cause) {

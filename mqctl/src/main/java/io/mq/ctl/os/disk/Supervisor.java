@@ -28,6 +28,7 @@ import io.mq.shared.fault.FaultTable;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -304,13 +305,16 @@ public final class Supervisor implements AutoCloseable {
         faults.count(Effect.Type.FULL_DISK);
         return room == 0 ? new Answer.Fail(Linux.ENOSPC) : shorten(held, calls, room);
       }
+      List<Boolean> syncs = new ArrayList<>();
       for (FileCall call : calls) {
-        Optional<Answer> fault = fault(launch, held, call, turn != Turn.AFTER_DELAY);
+        syncs.add(syncsFolder(new Caller(held.thread()), call));
+        Optional<Answer> fault =
+            fault(launch, held, call, syncs.getLast(), turn != Turn.AFTER_DELAY);
         if (fault.isPresent()) {
           return fault.get();
         }
       }
-      return calls.isEmpty() ? RUN : follow(held.thread(), calls);
+      return calls.isEmpty() ? RUN : follow(held.thread(), calls, syncs.getFirst());
     } catch (IOException | RuntimeException e) {
       // A call with a bad pointer or path cannot be understood, but then it fails too.
       boolean isOfNames =
@@ -354,11 +358,11 @@ public final class Supervisor implements AutoCloseable {
   }
 
   private Answer shorten(Held held, List<FileCall> calls, long bytes) throws IOException {
-    var _ = follow(held.thread(), calls);
+    var _ = follow(held.thread(), calls, syncsFolder(new Caller(held.thread()), calls.getFirst()));
     return new Answer.Shorten(bytes);
   }
 
-  private Answer follow(int thread, List<FileCall> calls) throws IOException {
+  private Answer follow(int thread, List<FileCall> calls, boolean syncsFolder) throws IOException {
     Running call = running.begin(thread, calls);
     Caller caller = new Caller(thread);
     if (calls.getFirst() instanceof Write write) {
@@ -367,7 +371,7 @@ public final class Supervisor implements AutoCloseable {
     } else if (calls.getFirst() instanceof FileCall.MapShared map && map.isWritable()) {
       outside.noteWrite(caller, map.file(), cache);
     }
-    if (syncsFolder(caller, calls.getFirst())) {
+    if (syncsFolder) {
       call.then(
           result -> {
             if (result.orElse(-1) >= 0) {
@@ -393,7 +397,8 @@ public final class Supervisor implements AutoCloseable {
   }
 
   /** Returns the answer of a fault that keeps the call from running now. */
-  private Optional<Answer> fault(Tracer launch, Held held, FileCall call, boolean mayDelay)
+  private Optional<Answer> fault(
+      Tracer launch, Held held, FileCall call, boolean syncsFolder, boolean mayDelay)
       throws IOException {
     Caller caller = new Caller(held.thread());
     if (call instanceof AsynchronousIo(String name)) {
@@ -403,7 +408,7 @@ public final class Supervisor implements AutoCloseable {
     if (call instanceof Trace) {
       seen.note("it calls ptrace, which cannot work under the supervisor");
     }
-    if (!syncsFolder(caller, call)) {
+    if (!syncsFolder) {
       return Optional.empty();
     }
     long delayMillis = mayDelay ? faults.syncDelayMillis() : 0;

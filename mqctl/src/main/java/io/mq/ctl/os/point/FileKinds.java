@@ -45,6 +45,9 @@ public final class FileKinds {
   /** The kinds that have been given out, as paths. One that is here is never taken for another. */
   private final Set<String> kinds = new HashSet<>();
 
+  /** The same folders come with each file, and a server's files again with each of its starts. */
+  private final Map<String, String> stableNames = new HashMap<>();
+
   private final Set<String> removed = new HashSet<>();
   private final Map<Family, List<String>> gone = new HashMap<>();
   private final Map<Family, List<Frame>> frames = new HashMap<>();
@@ -90,8 +93,12 @@ public final class FileKinds {
         .findFirst();
   }
 
-  private static String join(String directory, String name) {
-    return (directory.isEmpty() ? "" : directory + "/") + StableText.of(name);
+  private String join(String directory, String name) {
+    if (stableNames.size() >= MAX_REMEMBERED) {
+      stableNames.clear();
+    }
+    return (directory.isEmpty() ? "" : directory + "/")
+        + stableNames.computeIfAbsent(name, StableText::of);
   }
 
   /** Takes a name that is removed, or renamed to another. */

@@ -3,7 +3,9 @@ package io.mq.ctl.os.trace;
 import io.mq.ctl.os.linux.Linux;
 import io.mq.ctl.os.linux.RawPaths;
 import java.io.ByteArrayOutputStream;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -29,6 +31,7 @@ public final class Caller {
   private static final int MAX_PATH_BYTES = 4096;
   private static final int MIN_PAGE_BYTES = 4096;
   private static final int MAX_LINKS = 40;
+  private static final int FDINFO_BYTES = 64;
 
   /** SIGCHLD, SIGURG and SIGWINCH, as a mask of {@code /proc/PID/status}. */
   private static final long IGNORED_BY_DEFAULT = 1 << 16 | 1 << 22 | 1 << 27;
@@ -97,7 +100,13 @@ public final class Caller {
   }
 
   public OpenFile openFile(long descriptor) throws IOException {
-    List<String> lines = lines("fdinfo/" + (int) descriptor);
+    // Most held calls need this, so it takes a single read. Both fields come first.
+    byte[] start = new byte[FDINFO_BYTES];
+    List<String> lines;
+    try (InputStream in = new FileInputStream(proc + "/fdinfo/" + (int) descriptor)) {
+      int length = Math.max(0, in.read(start));
+      lines = List.of(new String(start, 0, length, StandardCharsets.ISO_8859_1).split("\n", 3));
+    }
     return new OpenFile(
         Long.parseLong(field(lines, "pos:")), Integer.parseInt(field(lines, "flags:"), 8));
   }
@@ -206,11 +215,9 @@ public final class Caller {
 
   /** Returns a path that leads to an absolute path of the caller, if that has no symbolic links. */
   public Path inRoot(Path absolute) {
-    Path path = proc.resolve("root");
-    for (Path part : absolute) {
-      path = path.resolve(part);
-    }
-    return path;
+    Path root = proc.resolve("root");
+    int parts = absolute.getNameCount();
+    return parts == 0 ? root : root.resolve(absolute.subpath(0, parts));
   }
 
   /**

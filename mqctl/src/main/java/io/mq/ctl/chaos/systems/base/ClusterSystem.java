@@ -232,7 +232,9 @@ public abstract class ClusterSystem implements SystemUnderTest {
   /** Leaves out nodes that were removed or wiped, since many programs exit when they notice. */
   @Override
   public final List<NodeExit> exits() {
-    ClusterState state = cluster.state();
+    // Only for an mqnode does it matter whether the process is alive.
+    ClusterState layout = cluster.layout();
+    ClusterState state = layout.kind().isMqnode() ? cluster.state() : layout;
     List<NodeExit> exits = new ArrayList<>();
     for (NodeId node : state.nodeIds()) {
       for (ExitFile.End end : new ExitFile(cluster.folder(), node).read(state)) {
