@@ -105,7 +105,10 @@ class SandboxIT {
     assertEquals("OK", exec("a", "n1", "redis-cli -h cache -p 80 set key a").done());
     assertEquals("", exec("b", "client", "redis-cli -h n2 -p 80 get key").done());
     assertEquals("1", exec("a", "n1", "grep -lx redis-server /proc/*/comm | wc -l").done());
-    assertEquals("+PONG", ping(mqctl.run("--cluster a status").done()));
+    String status = mqctl.run("--cluster a status").done();
+    assertEquals("+PONG", ping(status));
+    assertTrue(status.matches("(?s)SERVICE +NODE +STATE +FAULTS .*\\ncache +n2 +up .*"), status);
+    assertFalse(status.contains("leader") || status.contains("http:"), status);
 
     List<String> places =
         List.of("/tmp", "/run", "/dev/shm", "/var/tmp", "/var/log", "/var/cache", "/opt", "/.");
@@ -293,14 +296,15 @@ class SandboxIT {
   }
 
   @Test
-  void a_command_that_fails_takes_its_helpers_along() throws IOException {
+  void a_command_that_fails_is_called_by_its_name_and_takes_its_helpers_along() throws IOException {
     String text =
-        "nodes: 1\nsandbox: true\nready: 80\n" + "command: [sh, -c, 'setsid -f sleep 600; exit 1']";
+        "nodes: 1\nsandbox: true\nready: 80\nper_node: {n1: {names: [db]}}\n"
+            + "command: [sh, -c, 'setsid -f sleep 600; echo n1 gives up; exit 1']";
 
     Ended up = mqctl.run("cluster up -f " + file(text));
 
     assertEquals(1, up.status(), up.toString());
-    assertTrue(up.err().contains("n1 exited"), up.toString());
+    assertTrue(up.err().contains("db exited") && up.err().contains("n1 gives up"), up.toString());
     assertFalse(
         processes("default").stream()
             .anyMatch(process -> process.info().command().orElse("").endsWith("/sleep")));
