@@ -14,6 +14,7 @@ import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.tests.TestHost;
+import io.mq.ctl.chaos.tests.TestPlan;
 import io.mq.ctl.chaos.trial.Site;
 import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.chaos.trial.Trial;
@@ -48,12 +49,15 @@ public final class Testbed implements AutoCloseable {
       boolean keepsData,
       UsualErrors usualErrors) {}
 
+  private record Variables(List<String> ofTests, List<String> names) {}
+
   private final SystemUnderTest system;
   private final Optional<Cluster> cluster;
   private final Optional<ClusterTests> tests;
   private final List<String> texts;
   private final Runnable remove;
   private final UsualErrors usualErrors = new UsualErrors();
+  private Optional<Variables> lastVariables = Optional.empty();
   private boolean wasUsed;
   private boolean isUnharmed = true;
 
@@ -112,7 +116,7 @@ public final class Testbed implements AutoCloseable {
     isUnharmed &= schedule.faults().isEmpty();
     wasUsed = true;
     RunFolder folder = ChaosRun.record(trial, schedule, site, witnesses, log);
-    RunSpec spec = RunSpec.of(trial, usedVariables(trial, texts));
+    RunSpec spec = RunSpec.of(trial, variablesOf(trial));
     Map<String, Object> arguments = spec.asMap(folder.schedule().toString());
     RunResult result = RunResult.judge(folder);
     if (use.keepsData()) {
@@ -123,6 +127,15 @@ public final class Testbed implements AutoCloseable {
       kept.problem().ifPresent(problem -> arguments.put("data_problem", problem));
     }
     return conclude(result, arguments);
+  }
+
+  /** The trials of a search run the same programs, which may be large. */
+  private List<String> variablesOf(Trial trial) {
+    List<String> ofTests = trial.driver().tests().map(TestPlan::texts).orElse(List.of());
+    if (lastVariables.filter(it -> it.ofTests().equals(ofTests)).isEmpty()) {
+      lastVariables = Optional.of(new Variables(ofTests, usedVariables(trial, texts)));
+    }
+    return lastVariables.orElseThrow().names();
   }
 
   static List<String> usedVariables(Trial trial, List<String> textsOfNodes) {

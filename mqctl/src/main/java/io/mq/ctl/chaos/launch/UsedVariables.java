@@ -6,10 +6,13 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
@@ -24,8 +27,8 @@ final class UsedVariables {
 
   private static final int MAX_FILES = 200;
   private static final long MAX_FILE_BYTES = 32 << 20;
+  private static final int HASH_MASK = 0xffff;
 
-  private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
   private static final Pattern PATH = Pattern.compile("/[^\\s\"';|&<>()]+");
 
   /** These describe the user's session, and would be wrong in another one. */
@@ -48,7 +51,7 @@ final class UsedVariables {
     Deque<Path> waiting = new ArrayDeque<>();
     Set<Path> known = new HashSet<>();
     for (String text : texts) {
-      addMentioned(names(text), environment, used);
+      used.addAll(mentioned(text, environment));
       Stream.concat(Stream.of(text), PATH.matcher(text).results().map(MatchResult::group))
           .flatMap(UsedVariables::file)
           .forEach(waiting::add);
@@ -56,24 +59,42 @@ final class UsedVariables {
     while (!waiting.isEmpty() && known.size() < MAX_FILES) {
       Path file = waiting.removeFirst();
       if (known.add(file)) {
-        Set<String> names = names(read(file));
-        addMentioned(names, environment, used);
-        waiting.addAll(modules(file, names));
+        Map<String, Path> modules = modules(file);
+        Set<String> wanted = new HashSet<>(environment);
+        wanted.addAll(modules.keySet());
+        Set<String> names = mentioned(read(file), wanted);
+        names.stream().filter(environment::contains).forEach(used::add);
+        modules.keySet().retainAll(names);
+        modules.values().stream().filter(Files::isRegularFile).forEach(waiting::add);
       }
     }
-    return List.copyOf(used);
+    return used.stream().filter(AMBIENT.asMatchPredicate().negate()).toList();
   }
 
-  private static void addMentioned(Set<String> names, Set<String> environment, Set<String> used) {
-    environment.stream()
-        .filter(name -> names.contains(name) && !AMBIENT.matcher(name).matches())
-        .forEach(used::add);
-  }
-
-  private static Set<String> names(String text) {
-    Set<String> names = new HashSet<>();
-    NAME.matcher(text).results().forEach(name -> names.add(name.group()));
-    return names;
+  /**
+   * Returns those of some names that are words of a text. A binary has millions of words, for which
+   * a regular expression and a string each would take seconds.
+   */
+  private static Set<String> mentioned(String text, Set<String> names) {
+    BitSet hashes = new BitSet(HASH_MASK + 1);
+    names.forEach(name -> hashes.set(name.hashCode() & HASH_MASK));
+    Set<String> found = new HashSet<>();
+    int start = 0;
+    int hash = 0;
+    for (int at = 0; at <= text.length(); at++) {
+      char next = at < text.length() ? text.charAt(at) : ' ';
+      boolean isLetter = (next >= 'a' && next <= 'z') || (next >= 'A' && next <= 'Z');
+      if (isLetter || next == '_' || (at > start && next >= '0' && next <= '9')) {
+        hash = 31 * hash + next; // As String.hashCode is specified.
+        continue;
+      }
+      if (at > start && hashes.get(hash & HASH_MASK) && names.contains(text.substring(start, at))) {
+        found.add(text.substring(start, at));
+      }
+      start = at + 1;
+      hash = 0;
+    }
+    return found;
   }
 
   private static Stream<Path> file(String word) {
@@ -96,25 +117,18 @@ final class UsedVariables {
     }
   }
 
-  /** Returns the files beside a program that have its extension, and whose names it mentions. */
-  private static List<Path> modules(Path program, Set<String> names) {
+  /** Returns the files beside a program that have its extension, by their names without it. */
+  private static Map<String, Path> modules(Path program) {
+    Map<String, Path> modules = new LinkedHashMap<>();
     String name = program.getFileName().toString();
-    if (!name.contains(".")) {
-      return List.of();
+    String[] beside = name.contains(".") ? program.getParent().toFile().list() : null;
+    for (String other : beside == null ? new String[0] : beside) {
+      String extension = name.substring(name.lastIndexOf('.'));
+      if (other.endsWith(extension)) {
+        modules.put(
+            other.substring(0, other.length() - extension.length()), program.resolveSibling(other));
+      }
     }
-    String extension = name.substring(name.lastIndexOf('.'));
-    try (Stream<Path> beside = Files.list(program.getParent())) {
-      return beside
-          .filter(
-              file -> {
-                String other = file.getFileName().toString();
-                return other.endsWith(extension)
-                    && names.contains(other.substring(0, other.length() - extension.length()));
-              })
-          .filter(Files::isRegularFile)
-          .toList();
-    } catch (IOException e) {
-      return List.of();
-    }
+    return modules;
   }
 }

@@ -46,6 +46,16 @@ class UsedVariablesTest {
   }
 
   @Test
+  void only_a_whole_word_mentions_a_variable() {
+    Set<String> environment = Set.of("Aa", "MODE", "V2", "LAST");
+
+    // BB has the hash code of Aa.
+    assertEquals(
+        List.of("LAST", "V2"),
+        UsedVariables.find(List.of("BB MODES _MODE 9V2\0LAST"), environment));
+  }
+
+  @Test
   void a_shell_names_a_missing_variable_and_passes_on_an_empty_one() throws Exception {
     String line = assignments(Set.of("MODE"), "$MODE") + " sh -c 'echo \"got <$MODE>\"'";
 
