@@ -14,6 +14,7 @@ import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.tests.TestHost;
+import io.mq.ctl.chaos.tests.TestPlan;
 import io.mq.ctl.chaos.trial.Site;
 import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.chaos.trial.Trial;
@@ -21,6 +22,7 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.fault.NodePoints;
 import io.mq.ctl.cluster.host.Containers;
+import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -49,12 +51,15 @@ public final class Testbed implements AutoCloseable {
       UsualErrors usualErrors,
       boolean mayReset) {}
 
+  private record Variables(List<String> ofTests, List<String> names) {}
+
   private final SystemUnderTest system;
   private final Optional<Cluster> cluster;
   private final Optional<ClusterTests> tests;
   private final List<String> texts;
   private final Runnable remove;
   private final UsualErrors usualErrors = new UsualErrors();
+  private Optional<Variables> lastVariables = Optional.empty();
   private boolean wasUsed;
   private boolean isUnharmed = true;
 
@@ -83,6 +88,14 @@ public final class Testbed implements AutoCloseable {
   }
 
   public RunResult run(Trial trial, Use use, Consumer<String> log) throws IOException {
+    try {
+      return recordAndJudge(trial, use, log);
+    } catch (ClusterException e) {
+      throw cluster.map(it -> Containers.names(it.folder()).in(e)).orElse(e);
+    }
+  }
+
+  private RunResult recordAndJudge(Trial trial, Use use, Consumer<String> log) throws IOException {
     List<Witness> witnesses = new ArrayList<>(Witness.ALL);
     if (use.countsPoints()) {
       system.points().ifPresent(NodePoints::count);
@@ -105,7 +118,7 @@ public final class Testbed implements AutoCloseable {
     isUnharmed &= schedule.faults().isEmpty();
     wasUsed = true;
     RunFolder folder = ChaosRun.record(trial, schedule, site, witnesses, log);
-    RunSpec spec = RunSpec.of(trial, usedVariables(trial, texts));
+    RunSpec spec = RunSpec.of(trial, variablesOf(trial));
     Map<String, Object> arguments = spec.asMap(folder.schedule().toString());
     RunResult result = RunResult.judge(folder);
     if (use.keepsData()) {
@@ -124,6 +137,15 @@ public final class Testbed implements AutoCloseable {
       Thread.currentThread().interrupt(); // The violation is still worth reporting.
     }
     return saved;
+  }
+
+  /** The trials of a search run the same programs, which may be large. */
+  private List<String> variablesOf(Trial trial) {
+    List<String> ofTests = trial.driver().tests().map(TestPlan::texts).orElse(List.of());
+    if (lastVariables.filter(it -> it.ofTests().equals(ofTests)).isEmpty()) {
+      lastVariables = Optional.of(new Variables(ofTests, usedVariables(trial, texts)));
+    }
+    return lastVariables.orElseThrow().names();
   }
 
   static List<String> usedVariables(Trial trial, List<String> textsOfNodes) {

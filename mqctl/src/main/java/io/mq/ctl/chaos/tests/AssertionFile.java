@@ -62,6 +62,9 @@ final class AssertionFile {
    * @param isLast whether the writer has ended, so that a line without its line feed is complete
    */
   void poll(boolean isLast) {
+    if (!isLast && !Files.exists(file)) {
+      return; // The usual case, and an exception a hundred times a second is dear.
+    }
     try {
       BasicFileAttributes now =
           Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);

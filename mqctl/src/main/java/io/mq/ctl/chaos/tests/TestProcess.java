@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.tests;
 
 import io.mq.ctl.cluster.host.ChildProcess;
+import io.mq.ctl.cluster.host.Newcomers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +35,7 @@ final class TestProcess {
 
   private final Process process;
   private final String id;
+  private final long forksBefore = Newcomers.forks();
   private final OutputTail output = new OutputTail();
   private final Thread reader;
 
@@ -90,7 +92,7 @@ final class TestProcess {
   }
 
   private void kill() {
-    ChildProcess.killWithOffspring(process, MARK + "=" + id);
+    ChildProcess.killWithOffspring(process, MARK + "=" + id, forksBefore);
     try {
       process.getOutputStream().close();
     } catch (IOException e) {

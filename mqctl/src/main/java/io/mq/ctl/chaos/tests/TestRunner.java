@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 final class TestRunner implements AutoCloseable {
 
   /** A program that opens the file of the SDKs waits for up to so long; see {@link SdkFiles}. */
-  private static final long POLL_MILLIS = 10;
+  private static final long POLL_MILLIS = 25;
 
   private static final long LISTING_MILLIS = 60_000;
 

@@ -179,7 +179,7 @@ public final class Order {
     hasBegun |= demand.task().run().isPresent();
     return lanes.begin(
         new Lanes.Work(demand, offer.share(), Math.max(offer.millis(), millis)),
-        known.baseline.prefersSupervisors());
+        plan.prefersSupervisors());
   }
 
   /** Ends a job. Its cluster is given up unless it is kept for another. */

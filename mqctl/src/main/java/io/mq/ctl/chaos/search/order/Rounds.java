@@ -284,8 +284,7 @@ final class Rounds {
     List<Move> moves = Attempt.moves(round);
     boolean needsDisk = moves.stream().anyMatch(Move::needsDisk);
     Optional<Boolean> isSupervised =
-        Optional.of(true)
-            .filter(_ -> needsDisk || (!first.isCell() && known.baseline.prefersSupervisors()));
+        Optional.of(true).filter(_ -> needsDisk || (!first.isCell() && plan.prefersSupervisors()));
     int runs = known.ledger.runs(first.key());
     Task.Script script =
         new Task.Script(

@@ -102,6 +102,18 @@ public final class Plan implements Judge.Intent {
         && (topology.isCalled(node) || known.targets().stream().noneMatch(topology::isCalled));
   }
 
+  /**
+   * Returns true if the clusters of trials get supervisors, which cost much processor time. If an
+   * application writes no files of its own, only its power losses need them.
+   */
+  public boolean prefersSupervisors() {
+    return known.baseline.prefersSupervisors()
+        && (!known.isOfApplication()
+            || catalog.all().stream()
+                .filter(it -> it.point().kind() == Point.Kind.FILE)
+                .anyMatch(it -> !it.nodes().stream().allMatch(this::sparesFiles)));
+  }
+
   Samples samples() {
     return samples;
   }
