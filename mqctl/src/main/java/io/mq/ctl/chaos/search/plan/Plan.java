@@ -11,6 +11,7 @@ import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.model.Move;
 import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.search.model.Topology;
+import io.mq.ctl.os.point.Point;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
