@@ -45,7 +45,9 @@ public record SeenFailure(
     UNCLEAR("it met an error, which may or may not be the reason"),
     CUT_OFF("it made more requests than mqctl can follow"),
     UNREAD("it got answers that mqctl cannot read"),
-    UNUSUAL("an answer had words that it never has without faults, which may report an error"),
+    UNUSUAL(
+        "an answer had a status or words that it never has without faults, and may report an"
+            + " error"),
     WAITED("it waited in vain for long after the fault"),
     ANSWERED("each request got a good answer");
 

@@ -48,6 +48,7 @@ public final class TestRun implements AutoCloseable {
   private static final long MAX_PAUSE_MILLIS = 5_000;
 
   private static final int PAUSE_PARTS = 8;
+  private static final long LONG_PAUSE_MILLIS = 1_500;
 
   private final TestPlan plan;
   private final Map<String, String> options;
@@ -238,10 +239,17 @@ public final class TestRun implements AutoCloseable {
             long passingMillis = clock.millis();
             while (!isOver()) {
               long beganNanos = clock.nanos();
-              long nextMillis = clock.millis() + MIN_INTERVAL_MILLIS;
+              long beganMillis = clock.millis();
               runInTurn("c" + number, commands.get(random.nextInt(commands.size())));
               passingMillis = hasPassedSince(beganNanos) ? clock.millis() : passingMillis;
-              sleepUntil(nextMillis + pauseMillis(passingMillis), this::isOver);
+              long pauseMillis = pauseMillis(passingMillis);
+              // In a long outage, that pause also follows a run which has taken longer itself.
+              boolean isLong = pauseMillis >= LONG_PAUSE_MILLIS;
+              sleepUntil(
+                  isLong
+                      ? clock.millis() + pauseMillis
+                      : beganMillis + MIN_INTERVAL_MILLIS + pauseMillis,
+                  this::isOver);
             }
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

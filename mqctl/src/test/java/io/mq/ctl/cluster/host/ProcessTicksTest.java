@@ -36,7 +36,7 @@ class ProcessTicksTest {
       assertEquals(Optional.of(identity), real.recognize(log));
       assertEquals(
           List.of(process.toHandle()),
-          LocalProcess.where(folder -> folder.endsWith("" + process.pid())).toList());
+          LocalProcess.where(List.of(Path.of("/proc/" + process.pid())), _ -> true).toList());
     } finally {
       process.destroyForcibly().waitFor();
     }

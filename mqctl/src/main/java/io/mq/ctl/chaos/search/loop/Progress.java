@@ -96,7 +96,7 @@ public final class Progress {
   /** Returns the services with so many files that one call of each kind stands for the others. */
   public List<Service> sampled() {
     return plan.catalog.all().stream()
-        .filter(plan::leavesOut)
+        .filter(plan::isSampled)
         .flatMap(it -> it.nodes().stream())
         .distinct()
         .map(known.layout::service)

@@ -74,7 +74,9 @@ record AtPoints(Knowledge known, Plan plan) {
             chosen(point, outage, isLead).stream()
                 .filter(node -> plan.mayUse(node, outage))
                 .toList();
-        if (!victims.isEmpty() && (plan.samples().wants(point, outage) || isLead)) {
+        boolean isWanted =
+            isLead || plan.samples().wants(point, outage) || wantsManyResets(point, outage);
+        if (!victims.isEmpty() && isWanted) {
           FaultVariant.of(outage)
               .forEach(variant -> slots.add(new Slot(point, outage, variant, victims, isLead)));
         }
@@ -83,21 +85,26 @@ record AtPoints(Knowledge known, Plan plan) {
 
     return Stream.of(
             slots.stream().map(slot -> attempt(slot, false)),
-            slots.stream().filter(this::mayLeak).map(this::leak),
+            slots.stream()
+                .filter(slot -> wantsManyResets(slot.point(), slot.outage()))
+                .map(this::leak),
             slots.stream()
                 .filter(
-                    slot -> slot.hasSecondForm() && plan.samples().wantsSecondPass(slot.point()))
+                    slot ->
+                        slot.hasSecondForm()
+                            && plan.samples().wantsSecondPass(slot.point(), slot.outage()))
                 .map(slot -> attempt(slot, true)))
         .flatMap(some -> some)
         .toList();
   }
 
-  private boolean mayLeak(Slot slot) {
+  private boolean wantsManyResets(KnownPoint point, Outage outage) {
     return known.layout.load() == Layout.Load.TESTS
-        && slot.outage().has(Open.RESET)
-        && slot.point().isRequest()
-        && slot.point().origin() == Origin.WORK
-        && slot.point().waitMillis() < LATER_MILLIS + 4 * known.pace().usualMillis();
+        && outage.has(Open.RESET)
+        && point.isRequest()
+        && point.origin() == Origin.WORK
+        && point.waitMillis() < LATER_MILLIS + 4 * known.pace().usualMillis()
+        && plan.samples().wantsManyResets(point);
   }
 
   /** A pool that loses one connection to each reset hides that until it has none left. */

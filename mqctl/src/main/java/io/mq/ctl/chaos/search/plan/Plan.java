@@ -119,9 +119,9 @@ public final class Plan implements Judge.Intent {
     return samples;
   }
 
-  /** Returns true if another point of the same kind is tried in the place of one. */
-  public boolean leavesOut(KnownPoint point) {
-    return samples.leavesOut(point) && !point.nodes().stream().allMatch(this::sparesFiles);
+  /** Returns true for a file of a service of whose many files only some are tried. */
+  public boolean isSampled(KnownPoint point) {
+    return samples.isInTree(point) && !point.nodes().stream().allMatch(this::sparesFiles);
   }
 
   /** Returns the attempts that fill a cell: its own, or those of equal replicas. */
