@@ -4,6 +4,7 @@ SimulatedRun does the same in memory.
 """
 import itertools
 import os
+import re
 import sys
 import time
 
@@ -27,7 +28,16 @@ def unpack(text):
     return "\n".join(line for count, _, line in pairs for _ in range(int(count)))
 
 
+def convert(text):
+    row = re.compile(r'\{"id":(\d+),"name":"(\w+)"}')
+    if not re.fullmatch(r"\[,*]\n", row.sub("", text)):
+        raise OSError("not a list of rows")
+    return "".join(f"{number},{name}\n" for number, name in row.findall(text))
+
+
 FORMS = {
+    "convert": convert,
+    "count": lambda text: f"migrated {len(text.splitlines())} rows\n",
     "copy": lambda text: text,
     "edit": lambda text: text + "one more line\n",
     "mend": lambda text: text.replace("old", "new"),
@@ -65,6 +75,7 @@ STEPS = {
     "let": let,
     "write": lambda path, name: write(path, os.O_TRUNC, values[name]),
     "overwrite": lambda path, name: write(path, 0, values[name]),
+    "append": lambda path, name: write(path, os.O_APPEND, values[name]),
     "sync": lambda path: os.fsync(os.open(path, os.O_RDONLY)),
     "move": lambda old, new: os.rename(old, os.path.join(new, os.path.basename(old)) if os.path.isdir(new) else new),
     "rename": os.rename,

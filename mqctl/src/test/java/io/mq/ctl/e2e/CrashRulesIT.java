@@ -225,6 +225,36 @@ class CrashRulesIT {
   }
 
   @Test
+  void an_entry_for_what_a_check_says_of_one_file_hides_no_other_file() throws IOException {
+    Files.writeString(data.resolve("g"), "old");
+    String check = "--check=test -s $MQ_DATA/f && test -s $MQ_DATA/g";
+    String offer =
+        crash("echo new > f", check, "--only=kill")
+            .out()
+            .replaceFirst("(?s).*give a reason:\n(.*)Report.*", "$1");
+    Path file = Files.writeString(folder.resolve("a.yaml"), offer.replace("\"\"", "It is a cache"));
+
+    assertSays(
+        4,
+        "^VIOLATION after a kill.*It is a cache.*- crash: \"?g",
+        crash("echo new > f; echo new > g", check, "--only=kill", "--accept=" + file));
+  }
+
+  @Test
+  void a_small_append_meets_a_full_disk_unless_its_space_is_reserved() {
+    assertSays(
+        4,
+        "^VIOLATION after a full disk.*write to t fails with ENOSPC.*stayed full",
+        crash("echo one > t || exit; echo two >> t; mv t f", "--only=full-disk"));
+    assertSays(
+        0,
+        "^OK",
+        crash(
+            ": > t && fallocate -n -l 8 t || exit; echo one >> t; echo two >> t; mv t f",
+            "--only=full-disk"));
+  }
+
+  @Test
   void a_call_that_no_further_run_gets_to_has_not_passed() throws IOException {
     Path once = Files.createDirectory(folder.resolve("real")).resolve("once");
     String script = SAVE + " && if mkdir " + once + "; then echo new > g; fi";

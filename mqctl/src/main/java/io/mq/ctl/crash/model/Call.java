@@ -29,7 +29,7 @@ public sealed interface Call {
   /**
    * A write, or the stores to one page of a mapping since the previous call.
    *
-   * @param room how many of the bytes needed no new block, so that a full disk would take them
+   * @param room how many of the bytes were sure to need no new block, so a full disk takes them
    */
   record Write(int inode, String path, long offset, byte[] bytes, int room, boolean isStore)
       implements OnBytes {

@@ -360,7 +360,7 @@ final class CallFollower {
         result -> {
           folder.followSize(file, needsSpace);
           if (allocates && result.orElse(-1) == 0) {
-            file.blocks.add(held.argument(2), held.argument(2) + held.argument(3));
+            file.reserve(held.argument(2), held.argument(2) + held.argument(3));
           }
           if (resize.isSynchronous() && allocates && result.orElse(-1) == 0) {
             folder.add(new Call.Sync("O_DSYNC", file.number, folder.path(file), 0, 0, false));

@@ -47,6 +47,7 @@ final class FailingCalls {
     boolean isDue = matching >= failure.get().earlier();
     if (isDue && kind != Kind.SYNC) {
       full = new FullDisk(node.number, lasts());
+      folder.noteFull(node);
     }
     return isDue;
   }

@@ -44,9 +44,17 @@ final class LiveFolder implements AutoCloseable {
     private String lastPath = "(unnamed file)";
     private FileTime lastWrite;
 
+    /** Where the space ends that was reserved for the file, if that is beyond its size. */
+    private long reservedEnd;
+
     private Node(int number, PinnedFile pin) {
       this.number = number;
       this.pin = pin;
+    }
+
+    void reserve(long from, long to) {
+      blocks.add(from, to);
+      reservedEnd = Math.max(reservedEnd, to);
     }
   }
 
@@ -59,6 +67,7 @@ final class LiveFolder implements AutoCloseable {
   private Folder initial;
   private Folder now;
   private int nextNumber;
+  private int filledBy = Folder.NONE;
   private long written;
   private long printed;
   private long adoptedBytes;
@@ -284,6 +293,9 @@ final class LiveFolder implements AutoCloseable {
       }
       if (now.inode(number) instanceof Inode.File file) {
         node.blocks.addAll(surroundings.blocksAtStart(initial.paths(number), file.bytes().size()));
+        long pageEnd = Math.ceilDiv(file.bytes().size(), PAGE) * PAGE;
+        long beyond = node.blocks.room(pageEnd, Long.MAX_VALUE);
+        node.reservedEnd = beyond > 0 ? pageEnd + beyond : 0;
       }
     }
     return node;
@@ -302,9 +314,22 @@ final class LiveFolder implements AutoCloseable {
     return parent.equals(".") ? name : parent + "/" + name;
   }
 
-  /** Returns how many bytes of a write need no new block. */
+  /**
+   * Returns how many bytes of a write need no new block. That an append fits into the file's last
+   * block is luck, so it may be the call that finds the disk full. Other files then keep their
+   * luck.
+   */
   int room(Node file, long offset, long length) {
-    return (int) file.blocks.room(offset, Math.min(length, Integer.MAX_VALUE));
+    int room = (int) file.blocks.room(offset, Math.min(length, Integer.MAX_VALUE));
+    boolean mayBeUnlucky = room == length && (filledBy == Folder.NONE || filledBy == file.number);
+    return mayBeUnlucky
+        ? Math.clamp(Math.max(bytes(file).size(), file.reservedEnd) - offset, 0, room)
+        : room;
+  }
+
+  /** Takes the file or directory whose call has found the disk full. */
+  void noteFull(Node node) {
+    filledBy = node.number;
   }
 
   /** Logs a write that has returned. */
@@ -358,6 +383,7 @@ final class LiveFolder implements AutoCloseable {
       add(new Call.Resize(file.number, path(file), size, needsSpace));
       if (size < before) {
         file.blocks.remove(size, Long.MAX_VALUE);
+        file.reservedEnd = 0;
       }
     }
   }

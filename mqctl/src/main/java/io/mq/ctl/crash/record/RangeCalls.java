@@ -159,7 +159,7 @@ final class RangeCalls {
         after = next;
       }
     }
-    file.blocks.add(from, Math.max(to, Math.min(end, size)));
+    file.reserve(from, Math.max(to, Math.min(end, size)));
     if (!after.equals(before)) {
       folder.remapped(
           file, new Call.Remap(verb, file.number, folder.path(file), from, to - from, end, after));

@@ -1,19 +1,27 @@
 package io.mq.ctl.crash.run;
 
+import io.mq.ctl.crash.model.CrashState;
 import io.mq.ctl.crash.model.Trees;
 import io.mq.ctl.crash.run.CrashResult.Harm;
 import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.support.AcceptReview;
 import io.mq.ctl.support.AcceptedEntry;
+import io.mq.ctl.support.AcceptedFindings;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Excerpt;
 import io.mq.ctl.support.FindingKey;
+import io.mq.ctl.support.Suggestions;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -23,26 +31,63 @@ import java.util.stream.Stream;
 final class Acceptance {
 
   private static final String EXIT = "exit code";
+  private static final int MAX_WARNINGS = 10;
+  private static final Pattern ID =
+      Pattern.compile("(?=[a-f]*[0-9])[0-9a-f]{8,}+([-_T:]?[0-9a-f]{2,}+)*+");
 
   private final CrashPlan plan;
+  private final OldOrNew files;
+  private final Recorded clean;
   private final Map<String, SortedSet<String>> seen = new LinkedHashMap<>();
   private final Set<Event> accepted = EnumSet.noneOf(Event.class);
   private final Set<Event> open = EnumSet.noneOf(Event.class);
 
-  Acceptance(CrashPlan plan) {
+  Acceptance(CrashPlan plan, OldOrNew files, Recorded clean) {
     this.plan = plan;
+    this.files = files;
+    this.clean = clean;
+  }
+
+  /** Throws a usage error for an entry whose failure does not begin with an event. */
+  static void requireEvents(AcceptedFindings file) {
+    List<String> events = Stream.of(Event.values()).map(Event::toString).toList();
+    for (AcceptedEntry entry : file.entries()) {
+      for (String failure : entry.place().equals(EXIT) ? List.<String>of() : entry.failures()) {
+        String event = failure.split(":", 2)[0];
+        if (!event.contains("*") && !(events.contains(event) && failure.contains(":"))) {
+          List<String> near = failure.contains(":") ? Suggestions.of(event, events) : List.of();
+          throw ClusterException.usage(
+              "%s, line %d: ".formatted(file.file(), entry.line())
+                  + (near.isEmpty()
+                      ? "the finding \"%s\" must begin with one of %s, and a colon; copy it from the result."
+                          .formatted(Excerpt.of(failure), String.join(", ", events))
+                      : "there is no event \"" + event + '"' + Suggestions.ending(near)));
+        }
+      }
+    }
   }
 
   /** Returns the team's reason, if it has accepted a damage. */
-  Optional<String> reason(Event event, Damage damage) {
-    return plan.accepted().entries().isEmpty()
-        ? Optional.empty()
-        : plan.accepted().reason(key(event, damage));
+  Optional<String> reason(Recorded run, CrashState state, Damage damage) {
+    if (plan.accepted().entries().isEmpty()) {
+      return Optional.empty();
+    }
+    Set<String> reasons = new LinkedHashSet<>();
+    for (FindingKey key : keys(run, state, damage)) {
+      Optional<String> reason = plan.accepted().reason(key);
+      if (reason.isEmpty()) {
+        return reason;
+      }
+      reasons.add(reason.get());
+    }
+    return Optional.of(String.join(" ", reasons));
   }
 
   /** Takes a damage of a rejected state. */
-  void note(Event event, Damage damage) {
-    (note(key(event, damage)).isPresent() ? accepted : open).add(event);
+  void note(Recorded run, CrashState state, Damage damage) {
+    for (FindingKey key : keys(run, state, damage)) {
+      (note(key).isPresent() ? accepted : open).add(Event.of(state, run.failure()));
+    }
   }
 
   /** Takes the doubt about a command that fails, and returns the team's reason for accepting it. */
@@ -60,13 +105,37 @@ final class Acceptance {
     return accepted.contains(event) && !open.contains(event);
   }
 
-  private FindingKey key(Event event, Damage damage) {
-    String file = damage.file();
-    String what = file.isEmpty() ? stable(damage.sentence()) : damage.kind();
+  /** Each file that is hit shows in a key, because a process may say the same of all of them. */
+  private List<FindingKey> keys(Recorded run, CrashState state, Damage damage) {
+    String event = Event.of(state, run.failure()) + ": ";
     String harm = damage.harm() == Harm.DAMAGE ? "" : " (" + CrashText.label(damage.harm()) + ")";
-    return new FindingKey(
-        file.isEmpty() ? process() : file.isBlank() ? "./" + file : file,
-        List.of(event + ": " + what + harm));
+    if (!damage.file().isEmpty()) {
+      String what = event + damage.kind();
+      List<String> failures = new ArrayList<>();
+      damage
+          .broken()
+          .forEach(
+              (path, lack) -> failures.add(what + ", and " + name(path) + " is " + lack + harm));
+      return List.of(
+          new FindingKey(
+              name(damage.file()), failures.isEmpty() ? List.of(what + harm) : failures));
+    }
+    String said = stable(damage.sentence()) + harm;
+    List<String> hit = files.tornFiles(run, state.folder());
+    if (hit.isEmpty() && Contents.file(clean.first(), state.file()).isPresent()) {
+      hit = List.of(state.file());
+    }
+    List<String> failure = List.of(event + process() + " says " + said);
+    return hit.isEmpty()
+        ? List.of(new FindingKey(process(), List.of(event + said)))
+        : hit.stream().map(path -> new FindingKey(name(path), failure)).toList();
+  }
+
+  /** A new file may have a time or an id in its name, which the next test would not find again. */
+  private String name(String path) {
+    String name =
+        Trees.find(clean.first(), path).isPresent() ? path : ID.matcher(path).replaceAll("#");
+    return name.isBlank() ? "./" + name : name;
   }
 
   private String process() {
@@ -79,20 +148,53 @@ final class Acceptance {
   }
 
   /** Only a complete test can tell that an entry is stale. */
-  AcceptReview review(Recorded clean, boolean isComplete) {
+  AcceptReview review(boolean isComplete) {
     return plan.accepted()
         .review(
             seen.keySet().stream()
                 .map(it -> new FindingKey(it, List.copyOf(seen.get(it))))
                 .toList(),
-            entry -> isComplete && wasTried(entry, clean));
+            entry -> isComplete && wasTried(entry));
   }
 
-  private boolean wasTried(AcceptedEntry entry, Recorded clean) {
+  /**
+   * Returns warnings of entries that seem to mean a file of this test, but name it in another way.
+   * Other unknown files may belong to another test.
+   */
+  List<String> misplaced() {
+    List<String> unaccepted =
+        review(false).open().stream().map(FindingKey::place).limit(MAX_WARNINGS).toList();
+    List<String> warnings = new ArrayList<>();
+    for (AcceptedEntry entry : plan.accepted().entries()) {
+      String place = entry.place();
+      if (warnings.size() < MAX_WARNINGS && !seen.containsKey(place) && !hasFile(place)) {
+        Stream.concat(
+                files.history().paths().stream()
+                    .filter(it -> place.endsWith("/" + it) || it.endsWith("/" + place)),
+                Suggestions.of(place, unaccepted).stream())
+            .findFirst()
+            .ifPresent(
+                it ->
+                    warnings.add(
+                        "%s, line %d, names %s, which is not in the tested folders; write %s if you mean that"
+                            .formatted(
+                                plan.accepted().file(), entry.line(), Excerpt.of(place), it)));
+      }
+    }
+    return warnings;
+  }
+
+  private boolean hasFile(String path) {
+    return files.history().paths().contains(path) || Trees.find(clean.first(), path).isPresent();
+  }
+
+  private boolean wasTried(AcceptedEntry entry) {
+    boolean isOfFiles = plan.criterion().kind() == CrashPlan.Kind.OLD_OR_NEW;
+    String speaker = isOfFiles ? ": --" : ": " + process() + " ";
     boolean hasPlace =
-        plan.criterion().kind() == CrashPlan.Kind.OLD_OR_NEW
-            ? Trees.find(clean.first(), entry.place()).isPresent()
-            : entry.place().equals(process());
+        hasFile(entry.place())
+            ? entry.failures().stream().allMatch(it -> it.contains(speaker) != isOfFiles)
+            : !isOfFiles && entry.place().equals(process());
     return entry.place().equals(EXIT)
         || (hasPlace
             && Stream.of(Event.values())

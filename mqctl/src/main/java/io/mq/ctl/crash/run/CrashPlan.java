@@ -37,6 +37,10 @@ public record CrashPlan(
     Optional<Path> earlierRuns,
     Map<String, String> environment) {
 
+  public CrashPlan {
+    Acceptance.requireEvents(accepted);
+  }
+
   /** How states are judged. */
   public enum Kind {
     OLD_OR_NEW,

@@ -131,7 +131,7 @@ final class Grouping {
   }
 
   private Optional<String> reasonToAccept(Recorded run, CrashState state, Damage damage) {
-    return acceptance.reason(Event.of(state, run.failure()), damage).filter(_ -> !isNote(state));
+    return acceptance.reason(run, state, damage).filter(_ -> !isNote(state));
   }
 
   private boolean isNote(CrashState state) {
@@ -177,7 +177,7 @@ final class Grouping {
             (state, reason) -> {
               for (Damage damage : diagnosis.of(rejected.run(), state, reason)) {
                 if (!isNote(state)) {
-                  acceptance.note(Event.of(state, rejected.run().failure()), damage);
+                  acceptance.note(rejected.run(), state, damage);
                 }
                 all.computeIfAbsent(
                         subjectOf(rejected.run(), state, damage),
@@ -266,7 +266,7 @@ final class Grouping {
     int loss =
         diagnosis.isOfFiles()
             ? (files.history().isOverwrittenUnread(file) ? 0 : 1)
-            : wiped.isPresent() ? 2 : files.hasTornFile(state.folder()) ? 1 : 0;
+            : wiped.isPresent() ? 2 : files.tornFiles(clean, state.folder()).isEmpty() ? 0 : 1;
     return new Candidate(
         found, scope + cause, scope + harm + finding.pattern() + kind + place, damage.kind(), loss);
   }

@@ -18,6 +18,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 /** Takes the record of a command, searches its states, and explains what the rule rejects. */
 final class Judge {
@@ -78,7 +79,7 @@ final class Judge {
             recording.reads(),
             plan.ignored(),
             new Links(plan.places().roots().base().toString()));
-    acceptance = new Acceptance(plan);
+    acceptance = new Acceptance(plan, files, clean);
     coverage = Coverage.none(clean.log());
   }
 
@@ -357,10 +358,10 @@ final class Judge {
         coverage,
         findings,
         List.copyOf(doubts),
-        List.copyOf(warnings),
+        Stream.concat(warnings.stream(), acceptance.misplaced().stream()).toList(),
         first.ofCommand(),
         buffering,
-        acceptance.review(clean, coverage.isComplete()),
+        acceptance.review(coverage.isComplete()),
         checkpoint,
         wasInterrupted,
         Duration.ofNanos(System.nanoTime() - began));

@@ -135,18 +135,24 @@ final class OldOrNew implements Rule {
         .findFirst();
   }
 
-  /**
-   * Returns true if a file that the command leaves, be it a new one, is in a state only in part.
-   */
-  boolean hasTornFile(Folder state) {
-    return versions.keySet().stream()
-        .anyMatch(
-            path -> {
-              Optional<Inode> found = file(state, path);
-              return file(clean.last(), path).isPresent()
-                  && !isSame(found, file(clean.first(), path))
-                  && found.filter(file -> isNew(clean, path, file)).isEmpty();
-            });
+  /** Returns the files that the command leaves, new ones too, and that a state has only in part. */
+  List<String> tornFiles(Recorded run, Folder state) {
+    return differingPaths(clean.first(), state).stream()
+        .filter(path -> versions.containsKey(path) && file(clean.last(), path).isPresent())
+        .filter(path -> !isSame(file(state, path), file(clean.first(), path)))
+        .filter(
+            path ->
+                file(state, path)
+                    .filter(it -> isNew(clean, path, it) || isOwnVersion(run, path, it))
+                    .isEmpty())
+        .toList();
+  }
+
+  /** Another run may write other bytes, as with a time in them. */
+  private boolean isOwnVersion(Recorded run, String path, Inode found) {
+    long usual = size(file(clean.last(), path).orElseThrow());
+    return isSame(Optional.of(found), file(run.last(), path))
+        && size(found) >= usual * (metFullDisk(run, found) ? 1 : 1 - VARIATION);
   }
 
   /** Returns the last version of each file, and those that were complete when they got its name. */
@@ -271,6 +277,14 @@ final class OldOrNew implements Rule {
             && !replacements.isReused(path);
     Target target = Collections.max(broken, Comparator.comparing(Target::tie));
     Optional<Inode> found = file(state, target.path());
+    Map<String, String> lacks = new TreeMap<>();
+    for (Target each : broken) {
+      lacks.put(
+          each.path(),
+          file(state, each.path())
+              .map(it -> size(it) == 0 ? "empty" : "incomplete")
+              .orElse("missing"));
+    }
     String sentence =
         "%s is %s, and %s, which %s it, is %s"
             .formatted(
@@ -280,10 +294,10 @@ final class OldOrNew implements Rule {
                     .orElse("gone"),
                 target.path(),
                 isLost ? "replaces" : "may replace",
-                found.map(it -> size(it) == 0 ? "empty" : "incomplete").orElse("missing"));
+                lacks.get(target.path()));
     Inode old = file(run.first(), path).orElseThrow();
     Harm harm = found.filter(it -> startsWith(it, old)).isPresent() ? Harm.CUT_APPEND : Harm.DAMAGE;
-    return Optional.of(new Damage(isLost ? harm : Harm.MAY_RECOVER, path, sentence));
+    return Optional.of(new Damage(isLost ? harm : Harm.MAY_RECOVER, path, sentence, lacks));
   }
 
   private Damage ofFile(String path, Inode old, Folder state, Contents contents) {

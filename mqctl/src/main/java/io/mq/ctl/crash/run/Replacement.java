@@ -9,10 +9,15 @@ import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.model.Inode;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,6 +34,12 @@ record Replacement(List<Target> targets, List<Inode> drafts) {
 
   /** A checksum, a time or a count changes its length by no more than this. */
   private static final int SLACK = 16;
+
+  /** Each group of words costs a run. */
+  private static final int MAX_GROUPS = 12;
+
+  /** A shorter word is in most texts by chance. */
+  private static final int MIN_WORD = 3;
 
   private static final int NOISE_BYTES = 16_411;
   private static final long MAX_DOUBLED_BYTES = 32 << 20;
@@ -82,7 +93,88 @@ record Replacement(List<Target> targets, List<Inode> drafts) {
     }
     run = runWith(old.write(old.size(), old.toArray()), source, clean, experiments);
     List<Target> resized = run.map(doubled -> resized(doubled, clean)).orElse(List.of());
-    return resized.isEmpty() ? this : keeping(resized, run.orElseThrow(), clean);
+    if (!resized.isEmpty()) {
+      return keeping(resized, run.orElseThrow(), clean);
+    }
+    boolean isPlain = targets.stream().map(Target::tie).toList().equals(List.of(Tie.DERIVED));
+    Optional<SourceText> text =
+        isPlain ? Optional.empty() : file(clean.first(), source).flatMap(SourceText::of);
+    if (text.isEmpty()) {
+      return this;
+    }
+    return text.get().isBinary()
+        ? tiedByWords(text.get())
+        : narrowedByWords(text.get(), source, clean, experiments);
+  }
+
+  /** Without an experiment, no target can be ruled out, but one may visibly have the data. */
+  private Replacement tiedByWords(SourceText text) {
+    Set<String> words = text.words();
+    return new Replacement(
+        targets.stream().map(it -> consistsOf(it, words) ? it.as(Tie.DERIVED) : it).toList(),
+        drafts);
+  }
+
+  /**
+   * Makes changes that keep the syntax, for a command with a strict parser. They cannot reach each
+   * word, so a target is ruled out only if it visibly has none of the others.
+   */
+  private Replacement narrowedByWords(
+      SourceText text, String source, Recorded clean, Experiments experiments)
+      throws IOException, InterruptedException {
+    Map<String, Target> kept = new HashMap<>();
+    Set<String> unchanged = new HashSet<>();
+    int tried = 0;
+    for (List<MatchResult> group : text.groups()) {
+      boolean isTaken =
+          tried++ < MAX_GROUPS && follow(text.lengthened(group), source, clean, experiments, kept);
+      if (!isTaken) {
+        group.stream()
+            .map(MatchResult::group)
+            .filter(it -> it.length() >= MIN_WORD)
+            .forEach(unchanged::add);
+      }
+    }
+    Optional<Bytes> longer = text.withMoreRecords();
+    if (longer.isPresent()) {
+      var _ = follow(longer.get(), source, clean, experiments, kept);
+    }
+    if (kept.isEmpty()) {
+      return tiedByWords(text);
+    }
+    return new Replacement(
+        targets.stream()
+            .filter(it -> kept.containsKey(it.path()) || mayHold(it, unchanged))
+            .map(it -> kept.getOrDefault(it.path(), it))
+            .toList(),
+        drafts);
+  }
+
+  /** Adds the targets that follow a change. Returns false if the command rejects it. */
+  private boolean follow(
+      Bytes bytes, String source, Recorded clean, Experiments experiments, Map<String, Target> kept)
+      throws IOException, InterruptedException {
+    Optional<Recorded> run = runWith(bytes, source, clean, experiments);
+    List<Target> resized = run.map(it -> resized(it, clean)).orElse(List.of());
+    if (!resized.isEmpty()) {
+      for (Target target : keeping(resized, run.orElseThrow(), clean).targets()) {
+        kept.merge(target.path(), target, (one, other) -> one.tie() == Tie.LATER ? other : one);
+      }
+    }
+    return run.isPresent();
+  }
+
+  private static boolean mayHold(Target target, Set<String> words) {
+    return SourceText.of(target.contents())
+        .map(it -> it.isBinary() || !Collections.disjoint(it.words(), words))
+        .orElse(true);
+  }
+
+  /** One shared word, such as the pid of a stale lock in a log, says nothing. */
+  private static boolean consistsOf(Target target, Set<String> words) {
+    Set<String> own = SourceText.of(target.contents()).map(SourceText::words).orElse(Set.of());
+    long shared = own.stream().filter(words::contains).count();
+    return shared > 1 && 2 * shared > own.size();
   }
 
   /** A large file that changes is never ruled out: it may take the data into its free pages. */

@@ -119,8 +119,16 @@ final class Replacements {
     int change = history.changesOf(path).getFirst();
     return hasData(last, path)
         && !history.isRename(change)
+        && !onlyGrows(path)
         && history.readOf(path).filter(read -> read <= change).isEmpty()
         && atEnd.holding(file(first, path).orElseThrow()).isEmpty();
+  }
+
+  private boolean onlyGrows(String path) {
+    long size = size(file(first, path).orElseThrow());
+    return size > 0
+        && history.changesOf(path).stream()
+            .allMatch(i -> history.call(i) instanceof Call.OnBytes it && it.offset() >= size);
   }
 
   /** Returns those of some files that get the old data of one which the command then changes. */

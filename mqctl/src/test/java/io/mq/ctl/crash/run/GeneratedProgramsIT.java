@@ -49,7 +49,7 @@ class GeneratedProgramsIT {
             "seed " + seed + ", " + drawn);
       }
     }
-    assertEquals(11, habits.size(), habits::toString);
+    assertEquals(12, habits.size(), habits::toString);
   }
 
   private static String python() {

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Draws a program from what people write: it saves settings, packs, rotates, deploys or tidies up.
@@ -89,6 +91,7 @@ final class Habits {
             "unpack",
             "bundle",
             "split",
+            "migrate",
             "rotate",
             "rotate",
             "deploy",
@@ -113,6 +116,7 @@ final class Habits {
       case "pack", "unpack" -> pack(habit);
       case "bundle" -> bundle();
       case "split" -> split();
+      case "migrate" -> migrate();
       case "rotate" -> rotate();
       case "deploy" -> deploy();
       case "tidy" -> tidy();
@@ -127,7 +131,13 @@ final class Habits {
   }
 
   private void settings() {
-    plant("in place", "no sync", "ignores a write", "ignores a sync", "removes first");
+    plant(
+        "in place",
+        "no sync",
+        "ignores a write",
+        "ignores an append",
+        "ignores a sync",
+        "removes first");
     String file = given();
     if (oneIn(5)) {
       String link = name();
@@ -220,6 +230,32 @@ final class Habits {
     create("first", isFirstBad ? bug : "");
     create("second", isFirstBad ? "" : bug);
     script.add("unlink", source);
+  }
+
+  /** Converts a file with a strict parser, and notes the new version and perhaps a log. */
+  private void migrate() {
+    plant("no sync", "ignores a write", "ignores an append", "removes first");
+    String source = name();
+    script.files.put(source, rows(List.of(1, 2, 30, 400).get(dice.nextInt(4))));
+    script.add("read", "data", source).add("let", "out", "convert", "data");
+    if (has("removes first")) {
+      script.add("unlink", source);
+    }
+    create("out", bug);
+    script.add("let", "version", "copy", "2");
+    create("version", "");
+    if (oneIn(2)) {
+      script.add("let", "note", "count", "out").add("write", name(), "note");
+    }
+    if (!has("removes first")) {
+      script.add("unlink", source);
+    }
+  }
+
+  static String rows(int count) {
+    return IntStream.rangeClosed(1, count)
+        .mapToObj(it -> "{\"id\":%d,\"name\":\"user%d\"}".formatted(it, it))
+        .collect(Collectors.joining(",", "[", "]\n"));
   }
 
   private void rotate() {
@@ -348,7 +384,15 @@ final class Habits {
   }
 
   private void write(String file, String value, String planted) {
-    script.add(!planted.equals("ignores a write"), "write", file, value);
+    if (planted.equals("ignores an append")) {
+      script.add("let", "end", "copy", "trailer");
+      script.add("write", file, value).add(false, "append", file, "end");
+    } else if (planted.isEmpty() && oneIn(8)) {
+      script.add("let", "start", "head", value).add("let", "rest", "tail", value);
+      script.add("write", file, "start").add("append", file, "rest");
+    } else {
+      script.add(!planted.equals("ignores a write"), "write", file, value);
+    }
     if (!planted.equals("no sync")) {
       script.add(!planted.equals("ignores a sync"), "sync", file);
     }

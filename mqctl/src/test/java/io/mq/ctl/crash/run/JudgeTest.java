@@ -1,8 +1,15 @@
 package io.mq.ctl.crash.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.crash.run.CrashResult.Harm;
+import io.mq.ctl.crash.run.CrashResult.Verdict;
+import io.mq.ctl.support.AcceptedEntry;
+import io.mq.ctl.support.AcceptedFindings;
+import io.mq.ctl.support.ClusterException;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +42,79 @@ class JudgeTest {
     assertSays(
         "VIOLATION .*f is gone, and 1, which replaces it.*", script(both.formatted("f.sum")));
     assertSays("OK .*", script(both.formatted("1")));
+  }
+
+  private static Script migration(String steps) {
+    Script script = script("read x f; let csv convert x; let note count csv; " + steps);
+    script.files.put("f", Habits.rows(2));
+    return script;
+  }
+
+  private static CrashResult accepting(Script script, List<AcceptedEntry> entries)
+      throws Exception {
+    return SimulatedWorker.test(
+        script, 1, new AcceptedFindings(Path.of("a.yaml"), "crash", entries));
+  }
+
+  private static List<AcceptedEntry> entry(String place, String failure) {
+    return List.of(new AcceptedEntry(7, "crash", place, List.of(failure), "known"));
+  }
+
+  @Test
+  void a_strict_parser_does_not_keep_the_log_from_being_told_from_the_data() throws Exception {
+    String both = "write a csv; write b note; sync %s; unlink f";
+
+    assertSays("OK .*", migration(both.formatted("a")));
+    assertSays("VIOLATION .*f is gone, and a, which replaces it.*", migration(both.formatted("b")));
+    assertSays("VIOLATION after a kill .*f is gone.*", migration("unlink f; write a csv; sync a"));
+  }
+
+  @Test
+  void a_file_with_words_that_no_experiment_could_change_is_not_ruled_out() throws Exception {
+    assertSays(
+        "UNDECIDED .*f is gone, and b, which may replace it.*",
+        migration("let key copy name; write a csv; sync a; write b key; unlink f"));
+  }
+
+  @Test
+  void an_entry_for_one_file_that_may_replace_a_source_hides_no_other() throws Exception {
+    String both = "read x f; let y pack x; let z edit x; write a y; write b z; sync %s; unlink f";
+    List<AcceptedEntry> offered =
+        SimulatedWorker.test(script(both.formatted("a")), 1).review().open().stream()
+            .map(it -> new AcceptedEntry(1, "crash", it.place(), it.failures(), "only b"))
+            .toList();
+
+    assertEquals(Verdict.OK, accepting(script(both.formatted("a")), offered).verdict());
+    assertEquals(Verdict.UNDECIDED, accepting(script(both.formatted("b")), offered).verdict());
+  }
+
+  @Test
+  void mistakes_in_entries_are_named() throws Exception {
+    Script script = script("let x copy new; write f x");
+
+    assertEquals(
+        "a.yaml, line 7: there is no event \"kil\"; did you mean kill?",
+        assertThrows(ClusterException.class, () -> accepting(script, entry("f", "kil: is empty")))
+            .getMessage());
+    assertEquals(
+        List.of(
+            "a.yaml, line 7, names d/f, which is not in the tested folders; write f if you mean"
+                + " that"),
+        accepting(script, entry("d/f", "kill: is empty")).warnings());
+    assertEquals(
+        List.of(), accepting(script, entry("of-another-test", "kill: is empty")).warnings());
+  }
+
+  @Test
+  void a_file_that_only_grows_is_no_backup() throws Exception {
+    Script script = script("read x f; append g x; sync g; unlink f");
+
+    assertEquals(
+        List.of(Harm.CUT_APPEND),
+        SimulatedWorker.test(script, 1).findings().stream()
+            .map(CrashResult.Found::harm)
+            .distinct()
+            .toList());
   }
 
   @Test

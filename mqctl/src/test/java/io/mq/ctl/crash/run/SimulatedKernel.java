@@ -37,6 +37,7 @@ final class SimulatedKernel {
   private Folder initial;
   private Folder now;
   private int inodes;
+  private int filledBy = Folder.NONE;
   private boolean hasFailed;
   private boolean isKilled;
 
@@ -117,7 +118,7 @@ final class SimulatedKernel {
     return inode == Folder.ROOT ? "." : now.paths(inode).getFirst();
   }
 
-  private long size(int file) {
+  long size(int file) {
     return now.bytes(file).size();
   }
 
@@ -177,13 +178,16 @@ final class SimulatedKernel {
     log(sync);
   }
 
-  void write(int file, byte[] bytes) throws IOException {
-    int room = Math.clamp(Math.ceilDiv(size(file), PAGE) * PAGE, 0, bytes.length);
-    Call write = new Call.Write(file, pathOf(file), 0, bytes, room, false);
+  void write(int file, long offset, byte[] bytes) throws IOException {
+    int room = Math.clamp(Math.ceilDiv(size(file), PAGE) * PAGE - offset, 0, bytes.length);
+    if (room == bytes.length && (filledBy == Folder.NONE || filledBy == file)) {
+      room = Math.clamp(size(file) - offset, 0, bytes.length);
+    }
+    Call write = new Call.Write(file, pathOf(file), offset, bytes, room, false);
     if (fails(write)) {
-      int fitting = hasFailed ? room : Failure.shortLength(0, bytes.length, room);
+      int fitting = hasFailed ? room : Failure.shortLength(offset, bytes.length, room);
       if (fitting > 0) {
-        log(new Call.Write(file, pathOf(file), 0, Arrays.copyOf(bytes, fitting), room, false));
+        log(new Call.Write(file, pathOf(file), offset, Arrays.copyOf(bytes, fitting), room, false));
       }
       fail(write, file);
     }
@@ -206,6 +210,7 @@ final class SimulatedKernel {
   private void fail(Call call, int inode) throws IOException {
     Errno errno = failure.orElseThrow().errno();
     log(new Call.Failed(errno, inode, pathOf(inode), Failure.attemptOf(call)));
+    filledBy = errno == Errno.ENOSPC && !hasFailed ? inode : filledBy;
     hasFailed = true;
     throw new IOException(call.text());
   }

@@ -17,6 +17,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,6 +26,7 @@ final class SimulatedRun {
 
   private static final AtomicLong CLOCK = new AtomicLong();
   private static final int GOES_ON = -1;
+  private static final Pattern ROW = Pattern.compile("\\{\"id\":(\\d+),\"name\":\"(\\w+)\"}");
 
   private final SimulatedKernel kernel;
   private final Semaphore port;
@@ -65,7 +67,7 @@ final class SimulatedRun {
     switch (verb) {
       case "read" -> values.put(a, kernel.text(kernel.openForReading(b)));
       case "let" -> values.put(a, form(b, joined(words.get(2))));
-      case "write", "overwrite" -> write(verb, a, values.get(b));
+      case "write", "overwrite", "append" -> write(verb, a, values.get(b));
       case "sync" -> kernel.sync(kernel.openForReading(a));
       case "move" ->
           kernel.rename(
@@ -106,7 +108,7 @@ final class SimulatedRun {
       kernel.truncate(file);
     }
     if (!text.isEmpty()) {
-      kernel.write(file, text.getBytes(ISO_8859_1));
+      kernel.write(file, verb.equals("append") ? kernel.size(file) : 0, text.getBytes(ISO_8859_1));
     }
   }
 
@@ -123,6 +125,8 @@ final class SimulatedRun {
       case "mend" -> text.replace("old", "new");
       case "pack" -> pack(text);
       case "unpack" -> unpack(text);
+      case "convert" -> convert(text);
+      case "count" -> "migrated " + text.lines().count() + " rows\n";
       case "sum" -> "%016d\n".formatted(text.chars().sum());
       case "head" -> text.substring(0, text.length() / 2);
       case "tail" -> text.substring(text.length() / 2);
@@ -130,6 +134,17 @@ final class SimulatedRun {
       case "stamp" -> "%s%020d\n".formatted(text, CLOCK.incrementAndGet());
       default -> throw new IllegalArgumentException(form);
     };
+  }
+
+  /** Turns JSON into CSV, and rejects anything else. */
+  private static String convert(String text) throws IOException {
+    if (!ROW.matcher(text).replaceAll("").matches("\\[,*]\n")) {
+      throw new IOException("not a list of rows");
+    }
+    return ROW.matcher(text)
+        .results()
+        .map(it -> it.group(1) + "," + it.group(2) + "\n")
+        .collect(Collectors.joining());
   }
 
   /** Counts equal lines, and writes that backward, so that no part of the text can be found. */
