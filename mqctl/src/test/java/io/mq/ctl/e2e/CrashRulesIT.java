@@ -236,7 +236,7 @@ class CrashRulesIT {
 
     assertSays(
         4,
-        "^VIOLATION after a kill.*It is a cache.*- crash: \"?g",
+        "^VIOLATION after a kill.*Accepted: after a kill.*- crash: g",
         crash("echo new > f; echo new > g", check, "--only=kill", "--accept=" + file));
   }
 

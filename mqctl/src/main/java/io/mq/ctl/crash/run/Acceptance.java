@@ -125,7 +125,7 @@ final class Acceptance {
     if (hit.isEmpty() && Contents.file(clean.first(), state.file()).isPresent()) {
       hit = List.of(state.file());
     }
-    List<String> failure = List.of(event + process() + " says " + said);
+    List<String> failure = List.of(event + process() + ": " + said);
     return hit.isEmpty()
         ? List.of(new FindingKey(process(), List.of(event + said)))
         : hit.stream().map(path -> new FindingKey(name(path), failure)).toList();
@@ -190,7 +190,7 @@ final class Acceptance {
 
   private boolean wasTried(AcceptedEntry entry) {
     boolean isOfFiles = plan.criterion().kind() == CrashPlan.Kind.OLD_OR_NEW;
-    String speaker = isOfFiles ? ": --" : ": " + process() + " ";
+    String speaker = isOfFiles ? ": --" : ": " + process() + ":";
     boolean hasPlace =
         hasFile(entry.place())
             ? entry.failures().stream().allMatch(it -> it.contains(speaker) != isOfFiles)

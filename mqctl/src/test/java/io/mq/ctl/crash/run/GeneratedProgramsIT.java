@@ -32,7 +32,7 @@ class GeneratedProgramsIT {
       Files.copy(source, interpreter);
     }
     Set<String> habits = new HashSet<>();
-    for (int seed = 1; seed <= 100; seed++) {
+    for (int seed = 1; seed <= 300; seed++) {
       Drawn drawn = Habits.draw(seed, 0);
       // Sound and buggy programs take turns.
       if (drawn.isSound() == (habits.size() % 2 == 0) && habits.add(drawn.habit())) {
