@@ -7,7 +7,6 @@ import io.mq.ctl.chaos.search.model.Recipe;
 import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.verdict.Symptom;
-import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.os.point.StableText;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -87,9 +86,7 @@ public record Finding(
   public String reason() {
     return outcome.reason()
         + (proof.isShort() && proof.watchedMillis() > 0
-            ? " The first cluster was still not back after "
-                + Durations.format(proof.watchedMillis())
-                + "."
+            ? " The first cluster was still not back after " + proof.watchedMillis() / 1_000 + "s."
             : "");
   }
 

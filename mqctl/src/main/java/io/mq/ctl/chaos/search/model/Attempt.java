@@ -2,7 +2,6 @@ package io.mq.ctl.chaos.search.model;
 
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.model.KnownPoint.Origin;
-import io.mq.ctl.cluster.config.Durations;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -28,7 +27,7 @@ public record Attempt(
    */
   public enum Share {
     /** The cells of the everyday answer. The rest of the table does not pay for them. */
-    EVERYDAY(128),
+    EVERYDAY(48),
     TABLE(32, 8),
     /** The long outages of the table. They mostly wait, so they begin beside the others. */
     LONG_CELLS(32),
@@ -112,7 +111,7 @@ public record Attempt(
   public String manner() {
     Move move = aimed() < 0 ? moves.getLast() : moves.get(aimed());
     if (move.form() == Move.Form.LONG) {
-      return " for " + Durations.format(move.forMillis());
+      return " for " + Math.ceilDiv(move.forMillis(), 1_000) + "s";
     }
     return move.times() > 1 ? " " + move.times() + " times" : "";
   }
