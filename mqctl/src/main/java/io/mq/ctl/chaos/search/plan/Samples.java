@@ -94,7 +94,7 @@ final class Samples {
   private static Comparator<KnownPoint> order() {
     return Comparator.comparing((KnownPoint it) -> it.origin() != Origin.WORK || it.count() < 2)
         .thenComparing(it -> TEMPORARY.matcher(it.point().name()).find())
-        .thenComparing(it -> isFile(it) ? it.waitMillis() : it.count())
+        .thenComparingLong(it -> isFile(it) ? it.waitMillis() : it.count())
         .thenComparing(KnownPoint::key);
   }
 
