@@ -35,7 +35,7 @@ final class PlainReport {
 
   private PlainReport() {}
 
-  /** Returns the failures, if there are several. They get no names, as a single one has none. */
+  /** Returns the failures, if there are several. */
   static List<TestCase> failures(List<String> output) {
     int start = output.size() - 1;
     while (start >= 0 && !LIST.matcher(output.get(start)).matches()) {
@@ -60,9 +60,13 @@ final class PlainReport {
     }
     // A parent fails with its subtests, and says nothing itself.
     failures.values().removeIf(List::isEmpty);
-    return failures.size() > 1
-        ? failures.values().stream().map(TestCase::unnamed).toList()
-        : List.of();
+    return failures.entrySet().stream()
+        .filter(_ -> failures.size() > 1)
+        .map(
+            it ->
+                TestCase.failed(
+                    it.getKey().replaceFirst("^[0-9]+\\) |^FAIL: .*", ""), it.getValue()))
+        .toList();
   }
 
   private static String name(Matcher heading) {

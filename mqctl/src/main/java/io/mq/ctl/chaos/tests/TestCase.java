@@ -32,8 +32,8 @@ record TestCase(
   /**
    * Returns a failure without a report. Without details, all the output of its command is its own.
    */
-  static TestCase unnamed(List<String> details) {
-    return new TestCase("", Status.FAILED, "", details, Optional.empty());
+  static TestCase failed(String name, List<String> details) {
+    return new TestCase(name, Status.FAILED, "", details, Optional.empty());
   }
 
   /** The types and beginnings of messages with which runners mark a failed comparison. */

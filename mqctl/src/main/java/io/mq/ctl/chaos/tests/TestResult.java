@@ -136,9 +136,13 @@ record TestResult(
     };
   }
 
+  /** A single failure has no name, so several get none either, and are trusted as one command. */
   private static List<TestCase> unreported(Ended run) {
-    List<TestCase> listed = PlainReport.failures(run.output());
-    return listed.isEmpty() ? List.of(TestCase.unnamed(List.of())) : listed;
+    List<TestCase> listed =
+        PlainReport.failures(run.output()).stream()
+            .map(it -> TestCase.failed("", it.details()))
+            .toList();
+    return listed.isEmpty() ? List.of(TestCase.failed("", List.of())) : listed;
   }
 
   private static TestResult ofFailures(
