@@ -150,8 +150,13 @@ class ServerCalibrationIT {
                 SERVER,
                 workload));
     Path schedule = folder.resolve("schedule.yaml");
+    // A hidden caller waits while all processes are searched, which takes seconds on a busy
+    // machine.
+    int seconds = style.equals("hidden") ? 7 : 2;
     Files.writeString(
-        schedule, "duration: 4s\nfaults: [{at: 1s, kind: isolate, nodes: n1, for: 2s}]");
+        schedule,
+        "duration: %ds\nfaults: [{at: 1s, kind: isolate, nodes: n1, for: %ds}]"
+            .formatted(seconds + 2, seconds));
     int seeds = Integer.parseInt(System.getenv().getOrDefault("CALIBRATION_SEEDS", "1"));
     for (int seed = 1; seed <= seeds; seed++) {
       try (Tool mqctl = new Tool()) {
