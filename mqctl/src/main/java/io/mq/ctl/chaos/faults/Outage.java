@@ -125,19 +125,22 @@ public enum Outage {
     return Stream.concat(first, ofTable().stream()).distinct().toList();
   }
 
-  /** Returns the outages that can strike at a point. */
+  /** Returns the outages that are tried at a point, whatever its service is. */
   public static List<Outage> at(Point point) {
-    return Stream.of(KILL, RESET, POWER_LOSS, DISK_FAIL, DISK_FULL, PAUSE, RESTART)
-        .filter(
-            each ->
-                switch (each) {
-                  case RESET, RESTART -> point.kind() == Point.Kind.MESSAGE;
-                  case POWER_LOSS -> point.unsyncedBytes() > 0;
-                  case DISK_FAIL -> point.syncs();
-                  case DISK_FULL -> point.grows();
-                  default -> true;
-                })
+    return Stream.of(KILL, RESET, POWER_LOSS, DISK_FAIL, DISK_FULL, PAUSE)
+        .filter(each -> each.fits(point))
         .toList();
+  }
+
+  /** Returns false if it would have nothing to act on at a point. */
+  public boolean fits(Point point) {
+    return switch (this) {
+      case RESET -> point.kind() == Point.Kind.MESSAGE;
+      case POWER_LOSS -> point.unsyncedBytes() > 0;
+      case DISK_FAIL -> point.syncs();
+      case DISK_FULL -> point.grows();
+      default -> true;
+    };
   }
 
   /** Returns the plainest outage with a part. */

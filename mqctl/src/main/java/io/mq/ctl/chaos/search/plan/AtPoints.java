@@ -137,10 +137,11 @@ record AtPoints(Knowledge known, Plan plan) {
         known.layout.hasTests()
             && point.origin() == Origin.WORK
             && !point.nodes().stream().allMatch(plan::sparesFiles)
+            && point.point().kind() == Point.Kind.MESSAGE
             && (point.isRequest() || point.point().name().endsWith(" to client"));
-    return Outage.at(point.point()).stream()
+    Stream<Outage> deployment = Stream.of(Outage.plainest(Open.DRAINED)).filter(_ -> mayDeploy);
+    return Stream.concat(Outage.at(point.point()).stream(), deployment)
         .filter(outage -> point.hasWay() && (mayPause || !outage.has(Open.FROZEN)))
-        .filter(outage -> mayDeploy || !outage.has(Open.DRAINED))
         .toList();
   }
 

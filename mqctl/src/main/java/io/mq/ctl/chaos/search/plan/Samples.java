@@ -150,7 +150,7 @@ final class Samples {
             List.of(group.getFirst().key(), group.size(), outage),
             _ ->
                 group.stream()
-                    .filter(it -> Outage.at(it.point()).contains(outage))
+                    .filter(it -> outage.fits(it.point()))
                     .min(
                         Comparator.comparing(
                             it -> known.ledger.runs(it.key() + "|" + outage.word()) == 0))
