@@ -36,20 +36,25 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 class LiveShopsIT {
 
+  private static final int OK = 0;
+  private static final int UNDECIDED = 5;
+
   @TempDir Path folder;
 
   @Test
   void a_shop_that_confirms_unpaid_orders() throws Exception {
     assertLiveAsSimulated(
         it -> it.bug() == Bug.CONFIRMS_UNPAID && it.suite().check() == Check.READS_THREE_TIMES,
-        new Looks(Shop.Paths.ONE_FOR_ALL, 120, 0, true, true, 1));
+        new Looks(Shop.Paths.ONE_FOR_ALL, 120, 0, true, true, 1),
+        UNDECIDED);
   }
 
   @Test
   void a_sound_shop_whose_report_is_late() throws Exception {
     assertLiveAsSimulated(
         it -> it.bug() == Bug.NONE && it.suite().hasReport() && it.suite().browses(),
-        new Looks(Shop.Paths.WITH_RANDOM_WORDS, 1, 300, false, false, 1));
+        new Looks(Shop.Paths.WITH_RANDOM_WORDS, 1, 300, false, false, 1),
+        OK);
   }
 
   @Test
@@ -59,11 +64,13 @@ class LiveShopsIT {
             it.bug() == Bug.CONFIRMS_UNPAID
                 && it.suite().check() == Check.POLLS
                 && it.suite().patienceMillis() == 2_000,
-        new Looks(Shop.Paths.WITH_NUMBERS, 0, 0, true, true, 1));
+        new Looks(Shop.Paths.WITH_NUMBERS, 0, 0, true, true, 1),
+        OK);
   }
 
   /** Takes the first shop that fits, and has what the programs implement. */
-  private void assertLiveAsSimulated(Predicate<Shop> fits, Looks looks) throws Exception {
+  private void assertLiveAsSimulated(Predicate<Shop> fits, Looks looks, int exitCode)
+      throws Exception {
     RequiredProgram.find("python3");
     SplittableRandom dice = new SplittableRandom(1);
     Shop shop =
@@ -78,14 +85,14 @@ class LiveShopsIT {
         new ShopTrial(shop, looks, Map.of(TestsWorkload.BACK_WITHIN, "60s"), new HashMap<>())
             .suffer(new ShopTrial.Fault(Shop.PAYMENTS, Outage.OVERLOADED, 0, 6_000));
 
-    LiveRun live = run(shop, looks);
+    LiveRun live = run(shop, looks, exitCode);
 
     List<SeenFailure> seen = live.verdict().facts().evidence().all(SeenFailure.class);
     assertEquals(kinds(simulated.judged.failures()), kinds(seen), live.ended().toString());
     assertTrue(live.ended().out().contains(seen.getFirst().quoted()), live.ended().toString());
   }
 
-  private LiveRun run(Shop shop, Looks looks) throws Exception {
+  private LiveRun run(Shop shop, Looks looks, int exitCode) throws Exception {
     try (InputStream in = Shop.class.getResourceAsStream("shop.py")) {
       Files.copy(in, folder.resolve("shop.py"));
     }
@@ -101,7 +108,8 @@ class LiveShopsIT {
         folder.resolve("s.yaml"),
         "{duration: 120s, linger: 0s, faults: [{kind: overloaded, nodes: n1, for: 8s}]}");
     try (Tool mqctl = new Tool()) {
-      return LiveRun.ok(
+      return LiveRun.of(
+          exitCode,
           mqctl.shell(
               folder,
               "mqctl chaos run -f cluster.yaml --schedule s.yaml --back-within 60s"
