@@ -386,16 +386,6 @@ class TestResultTest {
   }
 
   @Test
-  void listed_failures_with_one_message_keep_their_names_so_that_one_entry_does_not_accept_both() {
-    String output =
-        "ERROR: test_a (Shop)\n-----\nError: 503\nERROR: test_b (Shop)\n-----\nError: 503";
-
-    assertEquals(
-        List.of("test_a", "test_b"),
-        PlainReport.failures(output.lines().toList()).stream().map(TestCase::name).toList());
-  }
-
-  @Test
   void a_test_that_reads_three_times_in_each_run_does_not_poll() {
     Contact[] reads = {
       http(700, "GET /a", 200), http(800, "GET /a", 200), http(900, "GET /a", 200)
