@@ -67,20 +67,10 @@ record Outlook(Progress progress) {
       return "";
     }
     long tried = cells.stream().filter(it -> it.twin().isEmpty() && it.hasMetFault()).count();
+    long everydayOutages = Stream.of(Outage.values()).filter(Outage::isEveryday).count();
     boolean hasEveryday =
-        Stream.of(Outage.values())
-            .filter(Outage::isEveryday)
-            .allMatch(
-                outage ->
-                    progress.layout().targets().stream()
-                        .allMatch(
-                            service ->
-                                cells.stream()
-                                    .anyMatch(
-                                        it ->
-                                            it.service().equals(service)
-                                                && it.outage() == outage
-                                                && it.is(Outcome.Kind.BACK))));
+        cells.stream().filter(it -> it.outage().isEveryday() && it.is(Outcome.Kind.BACK)).count()
+            == everydayOutages * progress.layout().targetCount();
     return "So far the system came back from %s%s, %s "
         .formatted(
             back.size() == tried ? count(tried, "fault") : back.size() + " of " + tried + " faults",

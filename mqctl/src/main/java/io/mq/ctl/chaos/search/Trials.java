@@ -203,7 +203,7 @@ final class Trials {
 
   private Trial trial(Schedule schedule, String name, Task.Script script, Habits habits) {
     long fullMillis = options.limitMillis(script.moves());
-    long limitMillis = script.limitMillis() > 0 ? script.limitMillis() : fullMillis;
+    long limitMillis = options.limitMillis(script);
     List<Option> defaults = new ArrayList<>();
     if (grid.layout().load() == Layout.Load.TESTS) {
       Optional<Long> hangMillis =

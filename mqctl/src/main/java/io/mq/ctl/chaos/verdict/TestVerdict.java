@@ -88,10 +88,12 @@ public final class TestVerdict {
    */
   static Optional<Answer> unexplainedFailure(Facts facts) {
     Map<String, String> options = facts.history().history().header().options();
+    if (!options.containsKey(TestsWorkload.BACK_WITHIN)
+        || options.containsKey(TestsWorkload.FRAGILE)) {
+      return Optional.empty();
+    }
     boolean areAllCalled = hitOnlyCalledNodes(facts);
     return facts.evidence().all(SeenFailure.class).stream()
-        .filter(_ -> options.containsKey(TestsWorkload.BACK_WITHIN))
-        .filter(_ -> !options.containsKey(TestsWorkload.FRAGILE))
         .filter(it -> it.sign().isAnswered() || it.sign() == SeenFailure.Sign.WAITED)
         .filter(it -> areAllCalled || it.absence() == SeenFailure.Absence.NONE)
         .findFirst()

@@ -73,16 +73,14 @@ public final class Trust {
       failed.keySet().retainAll(runs(cell).failedCases().keySet());
       failed.replaceAll((name, runs) -> Math.min(runs, runs(cell).failedCases().get(name)));
     }
+    List<SeenFailure> unexcused =
+        tests.failures().stream().filter(it -> !it.sign().isExcuse()).toList();
     boolean areTelling =
-        tests.failures().stream()
-            .allMatch(it -> it.sign().isExcuse() || isTelling(cell.outage(), it));
-    long quoted = tests.failures().stream().filter(it -> !it.sign().isExcuse()).count();
+        !unexcused.isEmpty() && unexcused.stream().allMatch(it -> isTelling(cell.outage(), it));
     cells.put(
         cell.key(),
         new Runs(
-            runs(cell).count() + 1,
-            failed,
-            runs(cell).wereTelling().map(it -> it && areTelling && quoted > 0)));
+            runs(cell).count() + 1, failed, runs(cell).wereTelling().map(it -> it && areTelling)));
   }
 
   /**

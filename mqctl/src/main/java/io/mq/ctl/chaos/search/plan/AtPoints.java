@@ -136,7 +136,7 @@ record AtPoints(Knowledge known, Plan plan) {
     boolean mayDeploy =
         known.layout.hasTests()
             && point.origin() == Origin.WORK
-            && !point.nodes().stream().allMatch(plan::sparesFiles)
+            && !plan.isOfDependency(point)
             && point.point().kind() == Point.Kind.MESSAGE
             && (point.isRequest() || point.point().name().endsWith(" to client"));
     Stream<Outage> deployment = Stream.of(Outage.plainest(Open.DRAINED)).filter(_ -> mayDeploy);

@@ -112,7 +112,7 @@ public final class Plan implements Judge.Intent {
         && (!known.isOfApplication()
             || catalog.all().stream()
                 .filter(it -> it.point().kind() == Point.Kind.FILE)
-                .anyMatch(it -> !it.nodes().stream().allMatch(this::sparesFiles)));
+                .anyMatch(it -> !isOfDependency(it)));
   }
 
   Samples samples() {
@@ -121,7 +121,12 @@ public final class Plan implements Judge.Intent {
 
   /** Returns true for a file of a service of whose many files only some are tried. */
   public boolean isSampled(KnownPoint point) {
-    return samples.isInTree(point) && !point.nodes().stream().allMatch(this::sparesFiles);
+    return samples.isInTree(point) && !isOfDependency(point);
+  }
+
+  /** Returns true if only nodes whose files are spared have reached a point. */
+  boolean isOfDependency(KnownPoint point) {
+    return point.nodes().stream().allMatch(this::sparesFiles);
   }
 
   /** Returns the attempts that fill a cell: its own, or those of equal replicas. */

@@ -128,10 +128,7 @@ record Sequences(Knowledge known, Plan plan) {
 
   private Stream<KnownPoint> files() {
     return plan.catalog.all().stream()
-        .filter(
-            each ->
-                each.point().kind() == Point.Kind.FILE
-                    && !each.nodes().stream().allMatch(plan::sparesFiles));
+        .filter(each -> each.point().kind() == Point.Kind.FILE && !plan.isOfDependency(each));
   }
 
   /** Returns three or more nodes that write the same files, or none. */
