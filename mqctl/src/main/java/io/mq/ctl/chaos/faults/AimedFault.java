@@ -154,7 +154,7 @@ public final class AimedFault {
     Injected injected;
     try {
       if (kind.equals(ProcessFaults.TERMINATE)) {
-        // The node needs its grace period to finish its work, so it goes on before it has ended.
+        // Release the node as soon as it has the signal, so that it can finish its work.
         return ProcessFaults.terminate(node, target, () -> release(Trap.Release.PASS));
       }
       if (STOPPING.contains(kind) && threads(plan) != Trap.Threads.STOP) {

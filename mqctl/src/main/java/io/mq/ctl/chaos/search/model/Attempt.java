@@ -93,8 +93,8 @@ public record Attempt(
   }
 
   /**
-   * Returns true if it asks no more of the tests than the plain outage has, and differs only in its
-   * moment. Then those that have passed there must pass here.
+   * Returns true if it is no harsher than the plain outage, and only strikes at another moment.
+   * Tests that passed in the plain outage must then pass here too.
    */
   public boolean believesTests() {
     return isCell() ? !isPlain() && isCounted() : !isCounted();
@@ -105,9 +105,7 @@ public record Attempt(
     return key.endsWith(SECOND) ? key.substring(0, key.length() - SECOND.length()) : key;
   }
 
-  /**
-   * Returns what tells it from the first form at its place, such as a blank and {@code 6 times}.
-   */
+  /** Returns a suffix for its name, such as " 6 times" or " for 65s"; empty for a first form. */
   public String manner() {
     Move move = aimed() < 0 ? moves.getLast() : moves.get(aimed());
     if (move.form() == Move.Form.LONG) {

@@ -30,7 +30,7 @@ public record Topology(
   public static final Topology UNKNOWN =
       new Topology(List.of(), List.of(), List.of(), List.of(), false, List.of(), List.of());
 
-  /** Returns false if the traffic cannot be seen. Otherwise it has shown something. */
+  /** Returns true if the traffic has shown anything about who calls whom. */
   public boolean isKnown() {
     return !uncalled.isEmpty() || !withoutHttp.isEmpty();
   }

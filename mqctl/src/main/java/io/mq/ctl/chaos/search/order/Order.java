@@ -31,7 +31,7 @@ public final class Order {
   private final Confirmations confirmations;
   private final boolean confirmsFirst;
 
-  /** They have their lanes already, so there are no more of them than lanes. */
+  /** The watches that begin next. Each already holds a lane, which bounds this list. */
   private final List<Job> watches = new ArrayList<>();
 
   private boolean hasBegun;
