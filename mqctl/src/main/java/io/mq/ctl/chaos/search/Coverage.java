@@ -142,7 +142,7 @@ final class Coverage {
         .formatted(
             count(rows, Standing.TRIED),
             rows.size(),
-            trials == 1 ? "1 trial" : trials + " trials",
+            Outlook.count(trials, "trial"),
             unreached == 0 ? "" : "; " + unreached + " did not come again",
             skipped == 0 ? "" : "; " + skipped + " skipped");
   }
@@ -150,7 +150,7 @@ final class Coverage {
   /** Returns what is left, for a list. */
   List<String> left() {
     return Stream.of(
-            left == 0 ? "" : left + " trials at points",
+            left == 0 ? "" : Outlook.count(left, "trial") + " at points",
             progress.needsBaseline() ? "a longer run without faults" : "")
         .filter(text -> !text.isEmpty())
         .toList();

@@ -188,10 +188,11 @@ final class Narrator {
       out.accept("A round of " + tried.size() + " trials: " + suspected(outcome, progress));
     } else if (!tried.isEmpty()) {
       String count =
-          "[%d points, %d trials left] "
+          "[%s, %s left] "
               .formatted(
-                  progress.catalog().points().size(),
-                  progress.open().stream().filter(it -> !it.isCell()).count());
+                  Outlook.count(progress.catalog().points().size(), "point"),
+                  Outlook.count(
+                      progress.open().stream().filter(it -> !it.isCell()).count(), "trial"));
       // What a chain of faults did not get to has no tally, and is simply tried later.
       for (int i = 0; i < tried.size(); i++) {
         String line = count + place(round, i, progress.layout()) + ": ";

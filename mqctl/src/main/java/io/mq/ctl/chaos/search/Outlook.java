@@ -5,6 +5,7 @@ import io.mq.ctl.chaos.search.loop.Cell;
 import io.mq.ctl.chaos.search.loop.Progress;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Outcome;
+import io.mq.ctl.chaos.verdict.SlowComeback;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -51,12 +52,11 @@ record Outlook(Progress progress) {
   /** Returns a text such as {@code within 5 s.}, and what the slowest of some cells waited for. */
   static String within(List<Cell> back) {
     Cell slowest = Collections.max(back, Comparator.comparingLong(it -> it.outcome().backMillis()));
-    String reason = slowest.outcome().reason();
-    int wait = reason.indexOf(" It waited");
+    String wait = SlowComeback.in(slowest.outcome().reason());
     return "within "
         + Math.max(1, Math.ceilDiv(slowest.outcome().backMillis(), 1_000))
         + " s."
-        + (wait < 0 ? "" : " The slowest was " + slowest.name() + "." + reason.substring(wait));
+        + (wait.isEmpty() ? "" : " The slowest was " + slowest.name() + "." + wait);
   }
 
   /** Returns a sentence and a blank, or nothing if the system has survived no outage yet. */
@@ -97,7 +97,7 @@ record Outlook(Progress progress) {
         .findFirst();
   }
 
-  private static String count(long count, String noun) {
+  static String count(long count, String noun) {
     return count + " " + noun + (count == 1 ? "" : "s");
   }
 }

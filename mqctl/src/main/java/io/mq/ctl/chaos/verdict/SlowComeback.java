@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 public final class SlowComeback {
 
   private static final long SLOW_MILLIS = 10_000;
+  private static final String OPENING = " It waited ";
 
   private final Facts facts;
   private final long fromNanos;
@@ -44,8 +45,14 @@ public final class SlowComeback {
         ? ""
         : new SlowComeback(facts, fromNanos, fromNanos + TimeUnit.MILLISECONDS.toNanos(millis))
             .words()
-            .map(words -> " It waited " + words + ".")
+            .map(words -> OPENING + words + ".")
             .orElse("");
+  }
+
+  /** Returns the text of {@link #explain} with which a reason ends, or an empty text. */
+  public static String in(String reason) {
+    int start = reason.indexOf(OPENING);
+    return start < 0 ? "" : reason.substring(start);
   }
 
   private Optional<String> words() {

@@ -124,6 +124,11 @@ class ApplicationTest {
   }
 
   @Test
+  void more_files_than_a_search_can_list_leave_its_verdict_as_it_is() {
+    assertEquals(trialsWithFiles(8, false), trialsWithFiles(26 * 26, false));
+  }
+
+  @Test
   void a_point_that_does_not_come_again_is_waited_for_once() {
     Model model =
         soundShop()

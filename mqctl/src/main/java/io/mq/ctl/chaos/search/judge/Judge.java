@@ -87,8 +87,16 @@ public final class Judge {
   }
 
   private void noteFailures(Task task, Result result, boolean isCalm) {
-    if (task instanceof Task.Watch) {
-      return; // Its trial has shown these failures.
+    if (task instanceof Task.Watch watch) {
+      // It continues the trial of a finding, whose verdict says what these failures mean.
+      known
+          .findings
+          .get(watch.finding())
+          .ifPresent(
+              it ->
+                  known.oddities.tried(
+                      it.recipe().steps(), result, known.baseline.topology(), true));
+      return;
     }
     if (task.attempts().isEmpty()) {
       known.oddities.calm(result, isCalm);

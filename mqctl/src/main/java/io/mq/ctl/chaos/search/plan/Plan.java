@@ -41,7 +41,11 @@ public final class Plan implements Judge.Intent {
 
   public Plan(Knowledge known, PointCatalog.Saved points, List<Attempt> fruitful) {
     this.known = known;
-    catalog = new PointCatalog(points, known.layout);
+    catalog =
+        new PointCatalog(
+            points,
+            known.layout,
+            known.isOfApplication() && !known.options.selection().namesFiles());
     fruitful.forEach(it -> this.fruitful.put(it.key(), it));
     changed();
   }

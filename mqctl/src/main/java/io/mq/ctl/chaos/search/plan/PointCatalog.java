@@ -73,6 +73,9 @@ public final class PointCatalog {
 
   private final Layout layout;
 
+  /** Whether the plan takes only some files of a crowded kind; see {@link Samples}. */
+  private final boolean samplesFiles;
+
   private final Map<String, KnownPoint> points = new LinkedHashMap<>();
 
   /** Lines of logs are not tried, but a new kind shows that a run has reached new code. */
@@ -82,13 +85,15 @@ public final class PointCatalog {
   private boolean isCutOff;
   private boolean isChanged;
 
-  PointCatalog(Saved saved, Layout layout) {
+  PointCatalog(Saved saved, Layout layout, boolean samplesFiles) {
     this.layout = layout;
+    this.samplesFiles = samplesFiles;
 
     saved.points().forEach(point -> points.put(point.key(), point));
     logLines = new LinkedHashSet<>(saved.logLines());
     folded = new HashMap<>(saved.folded());
-    isCutOff = saved.isCutOff();
+    // An earlier call may have dropped files that this one wants to try.
+    isCutOff = saved.isCutOff() || (!samplesFiles && points.size() >= Points.MAX_OF_KIND);
   }
 
   public Saved saved() {
@@ -345,13 +350,20 @@ public final class PointCatalog {
       merge(key, point);
       return false;
     }
-    if (points.size() >= Points.MAX_OF_KIND) {
+    if (samplesFiles && points.size() >= Points.MAX_OF_KIND && isOneOfManyFiles(point)) {
+      return false; // It would add no trial, and the rest of the room is for those that do.
+    }
+    if (points.size() >= (samplesFiles ? 2 : 1) * Points.MAX_OF_KIND) {
       isCutOff = true;
       return false;
     }
     points.put(key, point);
     isChanged = true;
     return true;
+  }
+
+  private boolean isOneOfManyFiles(KnownPoint point) {
+    return point.point().kind() == Point.Kind.FILE && Samples.isCrowded(point, points.values());
   }
 
   /** What a start does needs no more than a restart, however it was first seen. */

@@ -69,6 +69,17 @@ final class Samples {
         .forEach(it -> index(crowds, it));
   }
 
+  /** Returns true if the kind of a point is crowded among some others. */
+  static boolean isCrowded(KnownPoint point, Collection<KnownPoint> others) {
+    List<Object> kind = kind(point);
+    return others.stream()
+        .filter(it -> it.hasWay() || !point.hasWay())
+        .filter(it -> kind(it).equals(kind))
+        .skip(FEW)
+        .findAny()
+        .isPresent();
+  }
+
   private static void index(Map<String, List<KnownPoint>> map, List<KnownPoint> group) {
     group.forEach(it -> map.put(it.key(), group));
   }
