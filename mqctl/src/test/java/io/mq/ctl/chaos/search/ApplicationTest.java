@@ -140,6 +140,22 @@ class ApplicationTest {
   }
 
   @Test
+  void one_wait_shows_that_several_points_do_not_come_again() {
+    List<String> rare =
+        Stream.of("A", "B", "C", "D", "E", "F")
+            .map(it -> "request RARE_" + it + " on 5432 to n1")
+            .toList();
+    Model model = soundShop().at("n2", Model.Occasion.PHANTOM, 30_000, 0, rare);
+
+    SimulatedSearch search = search(model, "points", "").withJobs(1).call(HOURS);
+    assertEquals(1, trials(search).filter(it -> attempt(it).point().contains("RARE_")).count());
+    // The points that do come are all still tried.
+    assertEquals(
+        search(soundShop(), "points", "").call(HOURS).verdict().split(" of the ", -1)[0],
+        search.verdict().split(" of the ", -1)[0]);
+  }
+
+  @Test
   void a_pool_that_loses_a_connection_to_each_reset_is_drained() {
     Model model = Models.named("loses a connection of its pool to each reset");
 

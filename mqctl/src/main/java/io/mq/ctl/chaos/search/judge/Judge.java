@@ -31,6 +31,9 @@ public final class Judge {
 
     /** Returns the cells that show what the outages of some attempts do at no particular point. */
     Set<Attempt> plain(List<Attempt> attempts);
+
+    /** Returns an attempt for each other point that has not come while a run waited in vain. */
+    List<Attempt> missedToo(Round round);
   }
 
   private static final long RACE_MILLIS = 120_000;
@@ -201,6 +204,9 @@ public final class Judge {
       suspect(task, round, past, wasAlone);
     } else {
       count(round, round.attempts().size() == 1 && (wasAlone || !result.isStarved()));
+      if (round.state(0) == State.MISSED) {
+        intent.missedToo(round).forEach(known.ledger::missedBeside);
+      }
     }
   }
 

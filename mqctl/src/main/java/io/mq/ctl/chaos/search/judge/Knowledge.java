@@ -86,14 +86,26 @@ public final class Knowledge {
   public boolean isOpen(Attempt attempt) {
     boolean hasLostReason =
         findings.blames(attempt.follows()) && findings.convicts(attempt.follows());
-    // Each run of the tests does the same, so one long wait for a point is as good as two.
-    boolean isLongWait =
-        isOfApplication()
-            && attempt.aimed() >= 0
-            && attempt.aim().withinMillis() >= LONG_WAIT_MILLIS;
-    return !ledger.isClosed(attempt, isLongWait)
+    return !ledger.isClosed(attempt)
+        && !isOutOfReach(attempt)
         && !findings.blames(attempt.key())
         && !hasLostReason;
+  }
+
+  /** Returns true if the point of an attempt has been waited for in vain often enough. */
+  private boolean isOutOfReach(Attempt attempt) {
+    if (attempt.point().isEmpty()) {
+      return false;
+    }
+    int misses = ledger.misses(attempt.point());
+    int strikes = ledger.strikes(attempt.point());
+    if (!isOfApplication()) {
+      return strikes == 0 && misses >= Ledger.MAX_RUNS;
+    }
+    // Each run of the tests does the same, so one long wait for a point is as good as two. What
+    // strikes far less often than it misses came by luck, such as the greeting of a new connection.
+    boolean isLongWait = attempt.aimed() >= 0 && attempt.aim().withinMillis() >= LONG_WAIT_MILLIS;
+    return misses >= (isLongWait && strikes == 0 ? 1 : Ledger.MAX_RUNS * (1 + strikes));
   }
 
   /**

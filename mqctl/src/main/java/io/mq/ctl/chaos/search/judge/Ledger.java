@@ -5,7 +5,6 @@ import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Outcome;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +16,7 @@ import java.util.function.Predicate;
 public final class Ledger {
 
   /** An attempt that misses its point or proves nothing gets one more run. */
-  private static final int MAX_RUNS = 2;
+  static final int MAX_RUNS = 2;
 
   /** The result of the latest run of an attempt. */
   public enum State {
@@ -70,11 +69,11 @@ public final class Ledger {
 
   private final Map<String, Tally> tallies = new LinkedHashMap<>();
   private final Map<String, Integer> missesByPoint = new HashMap<>();
-  private final Set<String> struckPoints = new HashSet<>();
+  private final Map<String, Integer> strikesByPoint = new HashMap<>();
 
   Ledger(List<Tally> saved) {
     for (Tally tally : saved) {
-      put(tally, tally.runs());
+      put(tally, Math.max(1, tally.runs()));
     }
   }
 
@@ -115,12 +114,28 @@ public final class Ledger {
         1);
   }
 
+  /** Counts a miss for an attempt whose point did not come while another attempt waited. */
+  void missedBeside(Attempt attempt) {
+    tallies.putIfAbsent(
+        attempt.key(),
+        new Tally(
+            attempt.key(),
+            attempt.point(),
+            attempt.outage(),
+            State.MISSED,
+            0,
+            false,
+            Optional.empty(),
+            0));
+    missesByPoint.merge(attempt.point(), 1, Integer::sum);
+  }
+
   private void put(Tally tally, int newRuns) {
     tallies.put(tally.attempt(), tally);
     if (tally.state() == State.MISSED) {
       missesByPoint.merge(tally.point(), newRuns, Integer::sum);
     } else if (tally.state().hasStruck()) {
-      struckPoints.add(tally.point());
+      strikesByPoint.merge(tally.point(), 1, Integer::sum);
     }
   }
 
@@ -135,19 +150,24 @@ public final class Ledger {
   }
 
   /** Returns true if an attempt needs no further run, or has lost its reason. */
-  boolean isClosed(Attempt attempt, boolean waitsOnce) {
+  boolean isClosed(Attempt attempt) {
     Tally tally = tallies.get(attempt.key());
     Tally before = tallies.get(attempt.follows());
     return (tally != null && tally.isFinal())
-        || (before != null && before.isFinal() && before.state() != State.PASSED)
-        || (!attempt.point().isEmpty()
-            && !struckPoints.contains(attempt.point())
-            && missesByPoint.getOrDefault(attempt.point(), 0) >= (waitsOnce ? 1 : MAX_RUNS));
+        || (before != null && before.isFinal() && before.state() != State.PASSED);
+  }
+
+  int misses(String point) {
+    return missesByPoint.getOrDefault(point, 0);
+  }
+
+  int strikes(String point) {
+    return strikesByPoint.getOrDefault(point, 0);
   }
 
   /** Returns the keys of the points at which a fault has struck. */
   public Set<String> struckPoints() {
-    return Collections.unmodifiableSet(struckPoints);
+    return Collections.unmodifiableSet(strikesByPoint.keySet());
   }
 
   public boolean is(String key, State state) {

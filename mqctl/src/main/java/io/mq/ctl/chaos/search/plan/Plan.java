@@ -9,6 +9,7 @@ import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.KnownPoint;
 import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.model.Move;
+import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.search.model.Topology;
 import io.mq.ctl.os.point.Point;
@@ -203,6 +204,36 @@ public final class Plan implements Judge.Intent {
       }
     }
     return all;
+  }
+
+  /**
+   * A wait in which no fault has struck is a run without faults. Each run of an application's tests
+   * does the same, so a point that was due in that time need not be waited for by itself.
+   */
+  @Override
+  public List<Attempt> missedToo(Round round) {
+    Attempt waiter = round.attempts().getFirst();
+    Result run = round.result();
+    if (!known.isOfApplication()
+        || waiter.aimed() != 0
+        || !run.faults().begun().isEmpty()
+        || run.isStarved()
+        || run.sights().isCutOff()
+        || !known.baseline.seeksPoints()) {
+      return List.of();
+    }
+    Set<String> done = catalog.keysAtWork(run);
+    done.add(waiter.point());
+    return attempts()
+        .filter(it -> it.aimed() == 0 && it.follows().isEmpty() && known.isOpen(it))
+        .filter(it -> it.aim().withinMillis() <= waiter.aim().withinMillis())
+        // Without supervisors, no call on a file is seen.
+        .filter(
+            it ->
+                prefersSupervisors()
+                    || catalog.get(it.point()).orElseThrow().point().kind() != Point.Kind.FILE)
+        .filter(it -> done.add(it.point()))
+        .toList();
   }
 
   @Override

@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The points that the runs of a search have reached, and the way to each. Bounded. */
 public final class PointCatalog {
@@ -163,6 +164,13 @@ public final class PointCatalog {
                     && runMillis > 2 * point.waitMillis()
                 ? point.from(Origin.FIRST_USE)
                 : point);
+  }
+
+  /** Returns the keys of the points that a run without faults has reached. */
+  Set<String> keysAtWork(Result run) {
+    return reached(run).stream()
+        .map(it -> atWork(it, 0).key())
+        .collect(Collectors.toCollection(HashSet::new));
   }
 
   /**
