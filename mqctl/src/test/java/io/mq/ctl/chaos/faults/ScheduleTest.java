@@ -229,7 +229,7 @@ class ScheduleTest {
 
   @Test
   void the_documented_fault_drops_one_type_of_messages_from_one_node_to_another() throws Exception {
-    String page = Files.readString(Path.of("../docs/testing/maelstrom.md"));
+    String page = Files.readString(Path.of("../docs/testing/courses.md"));
     Schedule schedule =
         parse(page.substring(page.lastIndexOf("```yaml") + 7, page.lastIndexOf("```")));
     new SupportedFaults(new Traits(3, FakeSystem.OFFERS, false, Selectable.ANY, 0))
