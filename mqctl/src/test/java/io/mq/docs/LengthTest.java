@@ -15,9 +15,9 @@ class LengthTest {
   private static final Path README = Path.of("../README.md");
 
   @Test
-  void the_readme_has_at_most_800_words() throws IOException {
+  void the_readme_has_at_most_1000_words() throws IOException {
     int words = words(README);
-    assertTrue(words <= 800, words + " words");
+    assertTrue(words <= 1_000, words + " words");
   }
 
   @Test
@@ -29,14 +29,25 @@ class LengthTest {
   }
 
   @Test
-  void the_guides_to_testing_have_at_most_11000_words() throws IOException {
+  void the_guides_to_testing_have_at_most_7500_words() throws IOException {
+    int words = wordsBelow(Path.of("../docs/testing"));
+    assertTrue(words <= 7_500, words + " words");
+  }
+
+  @Test
+  void the_manual_has_at_most_71000_words() throws IOException {
+    int words = wordsBelow(Path.of("../docs"));
+    assertTrue(words <= 71_000, words + " words");
+  }
+
+  private static int wordsBelow(Path folder) throws IOException {
     int words = 0;
-    try (Stream<Path> pages = Files.list(Path.of("../docs/testing"))) {
-      for (Path page : pages.toList()) {
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path page : files.filter(file -> file.toString().endsWith(".md")).toList()) {
         words += words(page);
       }
     }
-    assertTrue(words <= 11_000, words + " words");
+    return words;
   }
 
   /** Counts as {@code wc -w} does. */

@@ -230,8 +230,8 @@ class ScheduleTest {
   @Test
   void the_documented_fault_drops_one_type_of_messages_from_one_node_to_another() throws Exception {
     String page = Files.readString(Path.of("../docs/testing/courses.md"));
-    Schedule schedule =
-        parse(page.substring(page.lastIndexOf("```yaml") + 7, page.lastIndexOf("```")));
+    int start = page.indexOf("```yaml") + "```yaml".length();
+    Schedule schedule = parse(page.substring(start, page.indexOf("```", start)));
     new SupportedFaults(new Traits(3, FakeSystem.OFFERS, false, Selectable.ANY, 0))
         .require(schedule.faults());
     List<FaultPlan> active = new ArrayList<>();

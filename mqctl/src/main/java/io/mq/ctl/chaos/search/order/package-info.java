@@ -3,6 +3,10 @@
  * Rounds} packs them into runs, {@code Shares} divides the time, and {@code Lanes} says how many
  * clusters work at once.
  *
+ * <p>With the user's tests, the everyday outages (kill, restart, pause and cut-off) come first, so
+ * that there is an early answer. Failover comes late: many clients fail it, and confirming that
+ * would delay the application's own bugs. At points, leads come before all others.
+ *
  * <p>Import rule: {@code model}, what that imports, and {@code plan} and {@code judge} for reading.
  * No threads, clocks, files, processes or randomness.
  */

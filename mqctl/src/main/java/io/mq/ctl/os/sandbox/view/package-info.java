@@ -10,6 +10,10 @@
  *
  * <p>A view keeps a well-meaning program from doing damage. It does not confine a hostile one.
  *
+ * <p>A folder that a view replaces, such as the tested one of a crash test, is an opaque directory
+ * of the overlay and not a mount of its own. So a file can be renamed into it from a neighbouring
+ * folder, as on the real disk.
+ *
  * <p>Import rule: the JDK and {@code linux}.
  */
 package io.mq.ctl.os.sandbox.view;
