@@ -22,6 +22,7 @@ import io.mq.ctl.cli.fault.PartitionCommand;
 import io.mq.ctl.cli.help.CompleteCommand;
 import io.mq.ctl.cli.help.CompletionCommand;
 import io.mq.ctl.cli.help.HelpCommand;
+import io.mq.ctl.cli.help.HelpPage;
 import io.mq.ctl.cli.help.ManCommand;
 import io.mq.ctl.cli.help.ValuesCommand;
 import io.mq.ctl.cli.help.VersionCommand;
@@ -304,7 +305,7 @@ public final class CommandTree implements Commands {
     root.setCaseInsensitiveEnumValuesAllowed(true);
     root.setExpandAtFiles(false); // A word that begins with @ is that text.
     root.setUsageHelpAutoWidth(false);
-    root.setHelpFactory(HelpPage::new);
+    root.setHelpFactory(HelpPage::brief);
     Map<String, IHelpSectionRenderer> sections = new LinkedHashMap<>(root.getHelpSectionMap());
     sections.replaceAll((_, section) -> help -> Style.ownColors(section.render(help)));
     root.setHelpSectionMap(sections);

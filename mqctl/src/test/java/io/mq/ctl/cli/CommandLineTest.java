@@ -27,7 +27,7 @@ class CommandLineTest extends CommandLineFixture {
 
   @Test
   void help_lists_every_exit_code() {
-    assertEquals(0, mqctl("--help"));
+    assertEquals(0, mqctl("help", "--all"));
 
     for (ExitCode code : ExitCode.values()) {
       String line = "  " + code.status() + "  " + code.meaning();
@@ -37,7 +37,7 @@ class CommandLineTest extends CommandLineFixture {
 
   @Test
   void help_lists_the_commands_below_headings() {
-    mqctl("--help");
+    mqctl("help", "--all");
 
     String help = out.toString();
     assertTrue(help.contains("\n\nRun a cluster:\n  cluster "), help);
@@ -46,8 +46,7 @@ class CommandLineTest extends CommandLineFixture {
   }
 
   @Test
-  void help_introduces_mq_in_the_words_of_the_readme_and_leads_with_ten_commands()
-      throws Exception {
+  void help_introduces_mq_in_the_words_of_the_readme_and_leads_with_cluster_up() throws Exception {
     mqctl("--help");
 
     String[] help = out.toString().split("\n\n", -1);
@@ -55,8 +54,7 @@ class CommandLineTest extends CommandLineFixture {
     assertEquals(
         readme.replace("`", "").replace('\n', ' '),
         help[0].substring(help[0].indexOf('\n') + 1).replace('\n', ' '));
-    assertTrue(help[2].startsWith("Common commands:\n  cluster up "), help[2]);
-    assertEquals(10, help[2].lines().skip(1).count(), help[2]);
+    assertTrue(help[2].startsWith("Run a cluster:\n  cluster up "), help[2]);
   }
 
   @Test
@@ -430,6 +428,29 @@ class CommandLineTest extends CommandLineFixture {
       assertTrue(err.toString().contains("there is no cluster yet"), line + ": " + err);
     }
     assertEquals(2, mqctl("fault", "add", "vanish", "n1"));
-    assertTrue(err.toString().contains("did you mean chaos run --faults vanish?"), err.toString());
+    assertTrue(err.toString().contains("did you mean kill n1?"), err.toString());
+  }
+
+  @Test
+  void nodes_after_a_fault_of_links_get_the_options_that_name_them() {
+    assertRefused(
+        "fault add block n1 n2 --lease 5s",
+        "unexpected argument \"n1\": fault add block takes only options; did you mean fault add"
+            + " block --from n1 --to n2 --both --lease 5s?");
+  }
+
+  @Test
+  void a_fault_that_the_cluster_lacks_gets_the_nearest_one_wherever_it_is_named() throws Exception {
+    String reason =
+        "vanish does not work on this cluster (it needs sandbox: true in the cluster file)";
+    assertRefused("chaos run -n 3 --faults vanish", reason + "; did you mean kill?");
+    assertRefused(
+        "chaos run -n 3 --faults unblock",
+        "there is no fault \"unblock\"; a run ends each of its faults by itself.");
+
+    Path file =
+        Files.writeString(temporary.resolve("s.yaml"), "duration: 1s\nfaults: [{kind: vansh}]");
+    assertEquals(2, mqctl("chaos", "run", "-n", "3", "--schedule", file.toString()));
+    assertTrue(err.toString().endsWith(reason + "; did you mean kill?\n"), err.toString());
   }
 }

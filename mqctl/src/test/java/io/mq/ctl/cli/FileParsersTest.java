@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.Cases;
+import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.schedule.ScheduleFile;
 import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.config.ClusterFileReader;
@@ -170,7 +171,7 @@ class FileParsersTest {
 
   @Test
   void damaged_schedules() throws Exception {
-    damage("s.yaml", SCHEDULE, file -> ScheduleFile.read(file, _ -> {}));
+    damage("s.yaml", SCHEDULE, file -> ScheduleFile.read(file, () -> SupportedFaults.ALL, _ -> {}));
   }
 
   @Test

@@ -317,7 +317,7 @@ class ChaosIT {
           mqctl.run("chaos run -f " + Tool.naiveProgram() + " --faults disk-slow --runs " + folder);
 
       assertEquals(2, run.status(), run.toString());
-      assertTrue(run.err().contains("got \"disk-slow\""), run.toString());
+      assertTrue(run.err().contains("disk-slow does not work"), run.toString());
     }
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.e2e.Tool.Ended;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,6 +29,16 @@ class MessagesIT {
     Ended ended = mqctl.run(command);
     assertEquals(said + "\n", ended.err(), command);
     assertEquals(status, ended.status(), command);
+  }
+
+  @Test
+  void the_command_that_is_suggested_for_a_common_word_can_be_pasted() {
+    for (String typed :
+        List.of(
+            "block n1 n2", "lag n1", "vanish n3", "unblock", "revive n3", "freeze n2", "thaw n2")) {
+      String suggested = mqctl.run(typed).err().replaceAll("(?s).*did you mean |\\?.*", "");
+      assertEquals(0, mqctl.run(suggested).status(), typed + " -> " + suggested);
+    }
   }
 
   @Test

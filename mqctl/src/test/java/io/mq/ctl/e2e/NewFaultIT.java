@@ -40,7 +40,7 @@ class NewFaultIT {
     Runnable unregister = SatelliteFault.register();
     try {
       assertSays(0, "Send 100% of the messages through space", mqctl.run("fault add --help"));
-      assertSays(0, "satellite", mqctl.run("chaos run --help"));
+      assertSays(0, "satellite", mqctl.run("help faults"));
 
       assertSays(2, "hops must be 1 to 4; got 9", mqctl.run("fault add satellite --hops 9"));
       mqctl.run("fault add satellite --hops 2 --from n1").done();

@@ -1,6 +1,5 @@
 package io.mq.ctl.chaos.faults;
 
-import io.mq.ctl.support.Suggestions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -126,14 +125,5 @@ public final class FaultNames {
     return meaning.forMillis() > 0 || word.equals("block")
         ? Optional.empty()
         : Optional.ofNullable(COMMANDS.get(meaning.name()));
-  }
-
-  /** Returns the names that a user may have meant by an unknown one. */
-  public static List<String> similar(String word) {
-    List<String> all =
-        FaultCatalog.scheduled().stream()
-            .flatMap(kind -> Stream.concat(Stream.of(kind.name()), others(kind).stream()))
-            .toList();
-    return Suggestions.of(word, all);
   }
 }

@@ -77,10 +77,21 @@ final class MachineFaults {
   }
 
   private static String summary(Outage outage) {
-    return "A node is "
-        + detail(outage, outage.has(Returns.AT_NEW_ADDRESS))
-            .replace("vanished", "gone without a word")
-        + (outage.has(Lasts.FROM_THE_START) ? " while its callers start" : "");
+    String action;
+    if (outage.status().isPresent()) {
+      action = "Answer HTTP requests with " + outage.status().get();
+    } else if (outage.has(Returns.WITH_ONLY_VOLUMES)) {
+      action = "Replace a container, and keep only its volumes";
+    } else if (outage.has(Open.FROZEN)) {
+      action = "Freeze a node, then kill it and leave its connections open";
+    } else if (outage.has(Open.CLOSED)) {
+      action = "Kill a node" + (outage.has(Meets.SILENCE) ? " and ignore new connections" : "");
+    } else {
+      action = "Kill a node and leave its connections open";
+    }
+    return action
+        + (outage.has(Lasts.FROM_THE_START) ? "; restart its callers" : "")
+        + (outage.has(Returns.AT_NEW_ADDRESS) ? "; change its address" : "");
   }
 
   private static String detail(Outage outage, boolean moves) {

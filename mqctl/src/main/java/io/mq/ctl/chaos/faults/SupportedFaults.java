@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.faults;
 
 import io.mq.ctl.chaos.system.Members;
 import io.mq.ctl.chaos.system.Need;
+import io.mq.ctl.chaos.system.Offers;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Suggestions;
@@ -12,12 +13,17 @@ import java.util.Optional;
 /** The faults of the catalog whose needs a system meets. */
 public record SupportedFaults(Traits traits) {
 
+  /** Those of a system that meets every need. */
+  public static final SupportedFaults ALL =
+      new SupportedFaults(new Traits(3, Offers.of(Need.values()), true));
+
+  public boolean supports(FaultKind kind) {
+    return traits.offers().refusal(kind.needs()).isEmpty();
+  }
+
   /** Returns the names of the faults that the system supports. */
   public List<String> names() {
-    return FaultCatalog.scheduled().stream()
-        .filter(kind -> traits.offers().refusal(kind.needs()).isEmpty())
-        .map(FaultKind::name)
-        .toList();
+    return FaultCatalog.scheduled().stream().filter(this::supports).map(FaultKind::name).toList();
   }
 
   /**
@@ -26,22 +32,36 @@ public record SupportedFaults(Traits traits) {
    * @throws ClusterException if the system does not support it
    */
   public FaultKind named(String name) {
-    Optional<FaultKind> kind = FaultNames.find(name);
-    List<String> near = kind.isEmpty() ? FaultNames.similar(name) : List.of();
+    return FaultNames.find(name)
+        .filter(this::supports)
+        .orElseThrow(() -> ClusterException.usage(refusal(name)));
+  }
+
+  /** Returns why a word names no fault of the system, and the nearest ones that it supports. */
+  public String refusal(String typed) {
+    Optional<FaultKind> known = FaultNames.find(typed);
+    String problem =
+        known.isPresent() ? doesNotWork(typed, known.get()) : "there is no fault \"" + typed + '"';
+    List<String> words = FaultWords.corrected(typed);
+    List<FaultKind> meant =
+        words.stream()
+            .flatMap(word -> FaultWords.fault(word).flatMap(FaultNames::find).stream())
+            .toList();
+    if (known.isEmpty() && !meant.isEmpty() && meant.stream().noneMatch(this::supports)) {
+      problem += ", and " + doesNotWork(meant.getFirst().name(), meant.getFirst());
+    }
+    List<String> near = FaultWords.suggestions(typed, this::supports);
     if (!near.isEmpty()) {
-      throw ClusterException.usage("there is no fault \"" + name + "\"" + Suggestions.ending(near));
+      return problem + Suggestions.ending(near);
     }
-    Optional<String> refusal =
-        kind.isPresent() ? traits.offers().refusal(kind.get().needs()) : Optional.of("");
-    if (refusal.isPresent()) {
-      throw ClusterException.usage(
-          "the nodes support the faults %s; got \"%s\"%s."
-              .formatted(
-                  String.join(", ", names()),
-                  name,
-                  refusal.get().isEmpty() ? "" : " (" + refusal.get() + ")"));
-    }
-    return kind.orElseThrow();
+    return meant.isEmpty() && !words.isEmpty()
+        ? problem + "; a run ends each of its faults by itself."
+        : problem + "; see mqctl help faults.";
+  }
+
+  private String doesNotWork(String name, FaultKind kind) {
+    String reason = traits.offers().refusal(kind.needs()).orElse("");
+    return name + " does not work on this cluster" + (reason.isEmpty() ? "" : " (" + reason + ")");
   }
 
   /**

@@ -1,12 +1,12 @@
 package io.mq.ctl.chaos.schedule;
 
 import io.mq.ctl.chaos.faults.Cue;
-import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultNames;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.PlannedFault.Trigger;
 import io.mq.ctl.chaos.faults.Settings;
+import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.faults.UnknownFields;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.os.point.Point;
@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -65,22 +66,29 @@ public final class ScheduleFile {
   /**
    * Reads a file.
    *
+   * @param system is asked only for the advice about an unknown fault
    * @throws ConfigException if it cannot be read or is invalid
    */
-  public static Schedule read(Path file, Consumer<String> warnings) throws ConfigException {
-    return read(file, false, warnings);
+  public static Schedule read(
+      Path file, Supplier<SupportedFaults> system, Consumer<String> warnings)
+      throws ConfigException {
+    return read(file, false, system, warnings);
   }
 
   /** Reads the schedule of a saved run, without the fields that the run has ignored. */
   public static Schedule readSaved(Path file) throws ConfigException {
-    return read(file, true, _ -> {});
+    return read(file, true, () -> SupportedFaults.ALL, _ -> {});
   }
 
-  private static Schedule read(Path file, boolean isSaved, Consumer<String> warnings)
+  private static Schedule read(
+      Path file, boolean isSaved, Supplier<SupportedFaults> system, Consumer<String> warnings)
       throws ConfigException {
     try {
       return parse(
-          ConfigValue.read(file), isSaved, warning -> warnings.accept(file + ", " + warning));
+          ConfigValue.read(file),
+          isSaved,
+          system,
+          warning -> warnings.accept(file + ", " + warning));
     } catch (NoSuchFileException e) {
       throw new ConfigException("schedule " + file + " does not exist");
     } catch (IOException e) {
@@ -96,10 +104,11 @@ public final class ScheduleFile {
    * @throws ConfigException if it is invalid
    */
   public static Schedule parse(String text, Consumer<String> warnings) throws ConfigException {
-    return parse(text, false, warnings);
+    return parse(text, false, () -> SupportedFaults.ALL, warnings);
   }
 
-  private static Schedule parse(String text, boolean isSaved, Consumer<String> warnings)
+  private static Schedule parse(
+      String text, boolean isSaved, Supplier<SupportedFaults> system, Consumer<String> warnings)
       throws ConfigException {
     ConfigValue root = ConfigValue.parse(text, false, "the field duration is required");
     ConfigValue.checkRest(
@@ -123,7 +132,7 @@ public final class ScheduleFile {
     Optional<ConfigValue> list = root.field("faults");
     if (list.isPresent()) {
       for (ConfigValue each : list.get().elements()) {
-        faults.add(fault(each, isSaved, warnings));
+        faults.add(fault(each, isSaved, system, warnings));
         String remark = FaultNames.meaning(each.fields().get("kind").text()).remark();
         if (!remark.isEmpty() && remarks.add(remark)) {
           warnings.accept(each.place() + remark);
@@ -139,11 +148,15 @@ public final class ScheduleFile {
         optionalMillis(root, "linger"));
   }
 
-  private static PlannedFault fault(ConfigValue fault, boolean isSaved, Consumer<String> warnings)
+  private static PlannedFault fault(
+      ConfigValue fault,
+      boolean isSaved,
+      Supplier<SupportedFaults> system,
+      Consumer<String> warnings)
       throws ConfigException {
     ConfigValue name =
         fault.field("kind").orElseThrow(() -> fault.wrong("the field kind is required"));
-    FaultKind kind = kind(name);
+    FaultKind kind = kind(name, system);
     Optional<ConfigValue> nodes = fault.field("nodes");
     Optional<ConfigValue> when = fault.field("when");
     FaultNames.Meaning meaning = FaultNames.meaning(name.text());
@@ -305,18 +318,14 @@ public final class ScheduleFile {
     return found.isPresent() ? OptionalLong.of(millis(found.get())) : OptionalLong.empty();
   }
 
-  private static FaultKind kind(ConfigValue name) throws ConfigException {
+  private static FaultKind kind(ConfigValue name, Supplier<SupportedFaults> system)
+      throws ConfigException {
     String text = name.text();
-    return FaultNames.find(text).orElseThrow(() -> unknownFault(name.place(), text));
-  }
-
-  private static ConfigException unknownFault(String place, String text) {
-    String known =
-        FaultCatalog.scheduled().stream().map(FaultKind::name).collect(Collectors.joining(", "));
-    List<String> near = FaultNames.similar(text);
-    String expected =
-        near.isEmpty() ? "one of " + known : "a fault such as " + String.join(" or ", near);
-    return new ConfigException(place + "expected " + expected + "; got \"" + text + "\"");
+    Optional<FaultKind> kind = FaultNames.find(text);
+    if (kind.isEmpty()) {
+      throw new ConfigException(name.place() + system.get().refusal(text).replaceFirst("\\.$", ""));
+    }
+    return kind.get();
   }
 
   private static Settings settings(

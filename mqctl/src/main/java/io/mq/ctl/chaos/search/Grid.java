@@ -5,6 +5,7 @@ import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.FaultNames;
+import io.mq.ctl.chaos.faults.FaultWords;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.chaos.faults.PlannedFault;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -126,7 +128,7 @@ record Grid(Layout layout, Traits traits) {
    */
   Selection check(Selection typed) {
     Selection selection = typed.among(layout.targets(), Grid::outageWith);
-    Optional<String> mistake = selection.mistake(layout.targets());
+    Optional<String> mistake = selection.mistake(layout.targets(), this::nearest);
     if (mistake.isPresent()) {
       throw ClusterException.usage(mistake.get());
     }
@@ -137,11 +139,31 @@ record Grid(Layout layout, Traits traits) {
                     Outage.ofTable().stream()
                         .anyMatch(it -> each.fits().contains(it) && selection.includes(each, it)));
     if (!hasCell && !(selection.hasPoints() && layout.hasPoints())) {
+      List<String> near =
+          selection.only().stream()
+              .filter(word -> FaultNames.find(word).isPresent())
+              .flatMap(word -> nearest(word).stream())
+              .filter(word -> !selection.only().contains(word) && !selection.skip().contains(word))
+              .distinct()
+              .toList();
       throw ClusterException.usage(
           "no fault that fits a service is left; change --only or --skip"
-              + (traits.keepsData() ? "." : ", or write keeps_data: true in the cluster file."));
+              + (traits.keepsData() ? "." : ", or write keeps_data: true in the cluster file.")
+              + (near.isEmpty() ? "" : " Did you mean " + String.join(" or ", near) + "?"));
     }
     return selection;
+  }
+
+  /** Returns the outages that fit a service and are nearest to what was typed. */
+  private List<String> nearest(String typed) {
+    List<String> fitting =
+        layout.targets().stream().flatMap(each -> each.fits().stream()).map(Outage::word).toList();
+    UnaryOperator<String> outage = name -> fitting.contains(name) ? name : outageWith(name);
+    return FaultWords.suggestions(typed, kind -> fitting.contains(outage.apply(kind.name())))
+        .stream()
+        .map(outage)
+        .distinct()
+        .toList();
   }
 
   /**

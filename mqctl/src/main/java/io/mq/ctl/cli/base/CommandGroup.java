@@ -1,5 +1,6 @@
 package io.mq.ctl.cli.base;
 
+import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
@@ -8,9 +9,10 @@ public abstract class CommandGroup extends BaseCommand {
 
   @Override
   protected ExitCode run() {
+    List<String> names =
+        spec.subcommands().values().stream().map(CommandLine::getCommandName).distinct().toList();
     throw new ParameterException(
-        spec.commandLine(),
-        "missing command: expected one of " + String.join(", ", spec.subcommands().keySet()) + ".");
+        spec.commandLine(), "missing command: expected one of " + String.join(", ", names) + ".");
   }
 
   /** Returns a group with its subcommands. */

@@ -1,14 +1,16 @@
 package io.mq.ctl.cli.base;
 
-import io.mq.ctl.chaos.faults.FaultKind;
-import io.mq.ctl.chaos.faults.FaultNames;
+import io.mq.ctl.chaos.faults.FaultWords;
 import io.mq.ctl.cluster.script.Keywords;
 import io.mq.ctl.support.Suggestions;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -29,16 +31,16 @@ public final class UnknownCommand {
           Map.entry("view", "show"),
           Map.entry("top", "watch"),
           Map.entry("tail", "logs"),
-          Map.entry("rm", "delete,remove"),
+          Map.entry("rm", "delete,remove,clear"),
           Map.entry("del", "delete,remove"),
-          Map.entry("delete", "remove,down"),
+          Map.entry("delete", "remove,down,clear"),
           Map.entry("destroy", "down"),
-          Map.entry("remove", "delete"),
+          Map.entry("remove", "delete,clear"),
           Map.entry("new", "create,up"),
           Map.entry("create", "up,add"),
           Map.entry("add", "create"),
           Map.entry("start", "up"),
-          Map.entry("stop", "down"),
+          Map.entry("stop", "down,clear"),
           Map.entry("switch", "use"),
           Map.entry("send", "put"),
           Map.entry("publish", "put"),
@@ -54,12 +56,35 @@ public final class UnknownCommand {
           Map.entry("faults", "fault list"),
           Map.entry("users", "user list"),
           Map.entry("leader", "select leader,kill-leader"),
-          Map.entry("unpause", "resume"),
-          Map.entry("split", "partition"),
           Map.entry("shell", "repl"),
           Map.entry("?", "help"));
 
-  private UnknownCommand() {}
+  /** The commands below which a word may be meant as a fault. In topic drop, it is not. */
+  private static final List<String> ABOUT_FAULTS = List.of("", "fault ", "fault add ", "node ");
+
+  private final CommandSpec parent;
+  private final String group;
+  private final List<CommandSpec> commands;
+  private final Set<String> faultWords;
+  private final FaultCommands faults;
+
+  private UnknownCommand(
+      CommandSpec parent, List<String> arguments, Supplier<CurrentCluster> cluster) {
+    this.parent = parent;
+    group = parent.parent() == null ? "" : path(parent) + " ";
+    // FaultCommands chooses among the kinds of fault add.
+    commands = below(parent).stream().filter(it -> !path(it).startsWith("fault add ")).toList();
+    faultWords = ABOUT_FAULTS.contains(group) ? FaultWords.all() : Set.of();
+    faults = new FaultCommands(wholeTree(parent), cluster, arguments);
+  }
+
+  /** The tree of a command line has only the branch that the line names. */
+  private static CommandSpec wholeTree(CommandSpec command) {
+    Root root = (Root) command.root().userObject();
+    return command.root().subcommands().size() > 1
+        ? command.root()
+        : root.commands(root.context()).model();
+  }
 
   /**
    * Returns the message for an unknown subcommand.
@@ -67,25 +92,24 @@ public final class UnknownCommand {
    * @param words the unknown word, and those that follow it
    */
   public static String describe(CommandSpec parent, List<String> words) {
-    String group = parent.parent() == null ? "" : path(parent) + " ";
-    String unknown = "unknown command \"" + group + words.getFirst() + "\"";
-    if (group.isEmpty() && words.getFirst().equals("mqnode")) {
+    return describe(parent, words, () -> CurrentCluster.of(parent));
+  }
+
+  /** Of the commands for faults, it suggests only those that work on the cluster. */
+  static String describe(CommandSpec parent, List<String> words, Supplier<CurrentCluster> cluster) {
+    UnknownCommand search = new UnknownCommand(parent, words.subList(1, words.size()), cluster);
+    String unknown = "unknown command \"" + search.group + words.getFirst() + "\"";
+    if (search.group.isEmpty() && words.getFirst().equals("mqnode")) {
       return unknown + "; it is another program, so run it in the shell of your system.";
     }
-    Optional<FaultKind> fault = FaultNames.find(words.getFirst());
-    if (fault.isPresent() && (group.isEmpty() || group.equals("fault add "))) {
-      String word = words.getFirst();
-      boolean canBeAdded =
-          fault.get().effect().isPresent()
-              || fault.get().damage().isPresent()
-              || word.equals("block");
-      return unknown
-          + Suggestions.ending(
-              List.of(
-                  FaultNames.ownCommand(word)
-                      .orElse((canBeAdded ? "fault add " : "chaos run --faults ") + word)));
+    List<String> meant =
+        search.corrected(words.getFirst().toLowerCase(Locale.ROOT)).stream()
+            .flatMap(word -> search.meant(word).stream())
+            .distinct()
+            .toList();
+    if (!search.faults.replaced().isEmpty()) {
+      unknown += ", and " + search.faults.replaced().getFirst() + " does not work on this cluster";
     }
-    List<String> meant = meant(parent, words.getFirst().toLowerCase(Locale.ROOT));
     // In "list topics", the next word says which one.
     String next = words.size() > 1 ? words.get(1).replaceFirst("s$", "") + " " : "";
     List<String> named = meant.stream().filter(path -> path.startsWith(next)).toList();
@@ -94,33 +118,65 @@ public final class UnknownCommand {
             (named.isEmpty() ? meant : named).stream().limit(MAX_SUGGESTIONS).toList());
   }
 
-  /** Prefers the same name in another place to a synonym, and that to a similar spelling. */
-  private static List<String> meant(CommandSpec parent, String word) {
-    List<CommandSpec> all = below(parent);
-    List<String> found = new ArrayList<>(named(all, word));
-    if (found.isEmpty() && SYNONYMS.containsKey(word)) {
-      for (String synonym : SYNONYMS.get(word).split(",", -1)) {
-        boolean isLine = synonym.contains(" ") && parent.parent() == null;
-        found.addAll(isLine ? List.of(synonym) : named(all, synonym));
-      }
+  /** Returns the word itself if it means something, or else the nearest words that do. */
+  private List<String> corrected(String word) {
+    Set<String> known = new HashSet<>(faultWords);
+    commands.forEach(command -> known.add(command.name()));
+    SYNONYMS.keySet().stream().filter(it -> !synonyms(it).isEmpty()).forEach(known::add);
+    if (known.contains(word)) {
+      return List.of(word);
     }
-    if (found.isEmpty()) {
-      boolean hasKeywords = parent.userObject() instanceof Root root && root.context().isShared();
-      Stream<String> names =
-          Stream.concat(
-              all.stream().filter(each -> parent.equals(each.parent())).map(CommandSpec::name),
-              hasKeywords ? Keywords.ALL.stream().filter(k -> !k.equals(word)) : Stream.empty());
-      String group = parent.parent() == null ? "" : path(parent) + " ";
-      Suggestions.of(word, names.toList()).forEach(name -> found.add(group + name));
+    List<String> own = new ArrayList<>(keywords().stream().filter(it -> !it.equals(word)).toList());
+    commands.stream().filter(it -> parent.equals(it.parent())).forEach(it -> own.add(it.name()));
+    List<String> nearOwn = Suggestions.of(word, own);
+    List<String> near = Suggestions.of(word, known);
+    // The commands of this very group win a tie.
+    return near.isEmpty()
+            || (!nearOwn.isEmpty()
+                && Suggestions.of(word, List.of(nearOwn.getFirst(), near.getFirst()))
+                    .contains(nearOwn.getFirst()))
+        ? nearOwn
+        : near;
+  }
+
+  private Collection<String> keywords() {
+    return parent.userObject() instanceof Root root && root.context().isShared()
+        ? Keywords.ALL
+        : List.of();
+  }
+
+  /** Prefers a command of that name to a synonym, and that to a fault. */
+  private List<String> meant(String word) {
+    List<String> named = named(commands, word);
+    List<String> paths = named.isEmpty() ? synonyms(word) : named;
+    if (!paths.isEmpty()) {
+      return paths.stream().flatMap(path -> faults.orNearest(path).stream()).toList();
     }
-    if (found.isEmpty()) {
-      Suggestions.of(word, all.stream().map(CommandSpec::name).toList())
-          .forEach(name -> found.addAll(named(all, name)));
+    return faultWords.contains(word) ? faults.lines(word) : List.of(word);
+  }
+
+  private List<String> synonyms(String word) {
+    return Stream.of(SYNONYMS.getOrDefault(word, "").split(",", -1))
+        .flatMap(
+            synonym ->
+                synonym.contains(" ") && group.isEmpty()
+                    ? Stream.of(synonym)
+                    : named(commands, synonym).stream())
+        .toList();
+  }
+
+  /** Returns the line that was meant if a fault of links has got nodes as its arguments. */
+  static List<String> withLinks(CommandSpec command, List<String> nodes) {
+    if (!path(command).startsWith("fault add ") || command.findOption("--from") == null) {
+      return List.of();
     }
-    if (found.isEmpty() && !SYNONYMS.containsKey(word)) {
-      Suggestions.of(word, SYNONYMS.keySet()).forEach(other -> found.addAll(meant(parent, other)));
-    }
-    return found;
+    List<String> arguments = new ArrayList<>(nodes);
+    command.root().commandLine().getParseResult().originalArgs().stream()
+        .dropWhile(word -> !word.startsWith("-"))
+        .forEach(arguments::add);
+    return List.of(
+        new FaultCommands(command.root(), () -> CurrentCluster.of(command), arguments)
+            .line(path(command)));
   }
 
   /** Returns the paths of the commands with this name that are nearest to the top. */

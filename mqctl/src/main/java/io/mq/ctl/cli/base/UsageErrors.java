@@ -61,9 +61,12 @@ final class UsageErrors {
       return UnknownCommand.describe(command, words);
     }
     List<String> labels = command.positionalParameters().stream().map(ArgSpec::paramLabel).toList();
-    return "unexpected argument \"%s\": %s takes only %s."
+    return "unexpected argument \"%s\": %s takes only %s%s"
         .formatted(
-            word, name(command), labels.isEmpty() ? "options" : String.join(" and ", labels));
+            word,
+            name(command),
+            labels.isEmpty() ? "options" : String.join(" and ", labels),
+            Suggestions.ending(UnknownCommand.withLinks(command, words)));
   }
 
   private static String missing(CommandSpec command, MissingParameterException thrown) {

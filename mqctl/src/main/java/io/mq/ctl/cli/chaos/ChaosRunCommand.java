@@ -4,13 +4,17 @@ import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultNames;
+import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.launch.ChaosLauncher;
 import io.mq.ctl.chaos.launch.Choices;
 import io.mq.ctl.chaos.load.Connector;
 import io.mq.ctl.chaos.schedule.ScheduleFile;
+import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.systems.maelstrom.MaelstromSystem;
 import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.chaos.workload.Workload;
+import io.mq.ctl.cli.base.CurrentCluster;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.FileOptions;
 import io.mq.ctl.cli.base.TimeSpan;
@@ -52,8 +56,7 @@ final class ChaosRunCommand extends JudgingCommand {
       paramLabel = "KIND",
       split = ",",
       description =
-          "Kinds of faults, or none (default: kill,pause,partition,one-way):"
-              + " ${COMPLETION-CANDIDATES}",
+          "Kinds of faults, or none (default: kill,pause,partition,one-way); see mqctl help faults",
       completionCandidates = Kinds.class)
   List<String> faults;
 
@@ -120,7 +123,7 @@ final class ChaosRunCommand extends JudgingCommand {
 
   @Mixin JunitOption junit;
 
-  /** The values of --faults, for help and completion. */
+  /** The values of --faults, for completion. */
   static final class Kinds extends ArrayList<String> {
     Kinds() {
       super(FaultCatalog.scheduled().stream().map(FaultKind::name).toList());
@@ -186,8 +189,19 @@ final class ChaosRunCommand extends JudgingCommand {
     choices.longestMillis = Optional.ofNullable(longest).map(TimeSpan::millis);
     choices.durationMillis = Optional.ofNullable(duration).map(TimeSpan::millis);
     if (schedule != null) {
-      choices.schedule = Optional.of(ScheduleFile.read(schedule, this::warn));
+      choices.schedule =
+          Optional.of(
+              ScheduleFile.read(schedule, () -> new SupportedFaults(traits(choices)), this::warn));
     }
+  }
+
+  private Traits traits(Choices choices) {
+    return switch (choices.system) {
+      case Subject.Selected _, Subject.OfJunit _ -> CurrentCluster.of(spec).traits();
+      case Subject.Maelstrom _ -> MaelstromSystem.traits(3);
+      case Subject.Mqnodes _, Subject.FromFile _ ->
+          ChaosLauncher.traitsForAimedFaults(choices.trial(runs, name));
+    };
   }
 
   private void checkOptions(Workload chosen) {

@@ -227,6 +227,7 @@ public final class Completions {
   /** Returns the visible subcommands that start with {@code start}. */
   static List<Completion> commands(CommandSpec command, String start) {
     return command.subcommands().values().stream()
+        .distinct()
         .map(CommandLine::getCommandSpec)
         .filter(spec -> spec.name().startsWith(start) && !spec.usageMessage().hidden())
         .map(spec -> new Completion(spec.name(), firstLine(spec.usageMessage().description())))

@@ -1,12 +1,14 @@
 package io.mq.ctl.cli.help;
 
+import java.util.LinkedHashSet;
 import java.util.List;
 import picocli.CommandLine;
+import picocli.CommandLine.Help;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Writes the manual page in roff. It contains the text of {@code --help} of every command. */
+/** Writes the manual page in roff. It contains the whole help of every command. */
 final class ManPage {
 
   private static final String ENVIRONMENT_AND_FILES =
@@ -46,7 +48,7 @@ final class ManPage {
   }
 
   private void commands(CommandSpec parent) {
-    for (CommandLine subcommand : parent.subcommands().values()) {
+    for (CommandLine subcommand : new LinkedHashSet<>(parent.subcommands().values())) {
       CommandSpec command = subcommand.getCommandSpec();
       if (!command.usageMessage().hidden() && command.subcommands().isEmpty()) {
         List.copyOf(command.options()).stream()
@@ -60,7 +62,8 @@ final class ManPage {
 
   private void help(String heading, CommandSpec command) {
     page.append('.').append(heading).append("\n.nf\n");
-    for (String line : command.commandLine().getUsageMessage(Ansi.OFF).lines().toList()) {
+    for (String line :
+        HelpPage.whole(command.commandLine(), Help.defaultColorScheme(Ansi.OFF)).lines().toList()) {
       // Must not look like a roff request.
       page.append(line.startsWith(".") || line.startsWith("'") ? "\\&" : "");
       page.append(escape(line)).append('\n');

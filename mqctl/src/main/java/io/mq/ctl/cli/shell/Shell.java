@@ -37,7 +37,8 @@ public final class Shell {
         run FILE                 run a script of such commands
 
       In this shell:
-        help                     list all commands
+        help                     list the everyday commands; help --all lists all
+        help faults              list the faults that work on this cluster
         help COMMAND             describe one; help run has repeat, expect and let
         history [N]              list the lines typed so far, or the last N
         clear                    clear the screen

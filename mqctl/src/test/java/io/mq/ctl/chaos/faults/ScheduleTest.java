@@ -174,7 +174,7 @@ class ScheduleTest {
               ClusterException.class,
               () -> new SupportedFaults(program).require(schedule.faults()),
               kind);
-      assertTrue(refused.getMessage().contains("got \"" + kind + "\""), refused.getMessage());
+      assertTrue(refused.getMessage().startsWith(kind + " does not work"), refused.getMessage());
     }
     Schedule restricted =
         parse("duration: 9s\nfaults:\n  - kind: drop\n    rate: 0.5\n    messages: vote\n");
@@ -296,10 +296,12 @@ class ScheduleTest {
             true);
 
     assertTrue(new SupportedFaults(attached).names().contains("partition"));
-    assertTrue(refusal(attached, "kill").endsWith("got \"kill\" (no processes)."));
-    assertTrue(refusal(attached, "disk-slow").endsWith("got \"disk-slow\" (no disks)."));
-    assertTrue(refusal(attached, "power-loss").endsWith("(no processes; no disks)."));
-    assertTrue(refusal(FIVE, "truncate").endsWith("command, keeps_data: true and damage)."));
+    assertEquals(
+        "kill does not work on this cluster (no processes); did you mean isolate?",
+        refusal(attached, "kill"));
+    assertTrue(refusal(attached, "disk-slow").contains("(no disks)"));
+    assertTrue(refusal(attached, "power-loss").contains("(no processes; no disks)"));
+    assertTrue(refusal(FIVE, "truncate").contains("command, keeps_data: true and damage)"));
   }
 
   private static String refusal(Traits system, String kind) {
@@ -318,7 +320,7 @@ class ScheduleTest {
         assertThrows(
             ClusterException.class,
             () -> ScheduleGenerator.generate(1, List.of("kill", "flood"), FIVE, 1_000, 9_000));
-    assertTrue(unknown.getMessage().contains("got \"flood\""), unknown.getMessage());
+    assertTrue(unknown.getMessage().contains("no fault \"flood\""), unknown.getMessage());
   }
 
   private static String error(String text) {

@@ -54,7 +54,7 @@ class TypedScheduleTest {
           {kind: kill, times: 3}                 | times requires the field before
           {kind: kill, at: 5}                    | expected a duration such as
           {kind: kill, at: 0.5ms}                | whole milliseconds
-          {kind: cutoff}                         | a fault such as cut-off
+          {kind: cutoff}                         | did you mean isolate?
           {kind: kill}/---/faults: []            | line 5: the file has a second document
           """)
   void what_would_not_be_done_is_refused(String text, String advice) {

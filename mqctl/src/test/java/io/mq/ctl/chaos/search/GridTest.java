@@ -87,6 +87,18 @@ class GridTest {
   }
 
   @Test
+  void a_wrong_fault_gets_the_nearest_outage_that_fits() {
+    Grid plain = grid(3, PLAIN, true);
+
+    for (String wrong : List.of("split", "db:disconect", "vansh", "failover", "hang", "lag")) {
+      String message =
+          assertThrows(ClusterException.class, () -> cells(plain, wrong, "")).getMessage();
+      String suggested = message.replaceAll(".*[Dd]id you mean |\\?$", "");
+      assertTrue(cells(plain, suggested, "").contains("db:" + suggested), message);
+    }
+  }
+
+  @Test
   void names_of_points_choose_among_points_and_leave_out_the_table() {
     List<Service> services = grid(3, SANDBOX, true).layout().services();
     Point sync = Point.named("sync wal/#.log after write");

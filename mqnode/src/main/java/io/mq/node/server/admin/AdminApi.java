@@ -48,7 +48,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The admin API below {@code /admin} on the peer port. Every request needs the admin token. */
+/**
+ * The admin API below {@code /admin} on the peer port. Every request needs the admin token. A test
+ * compares it with {@code docs/reference/admin-api.yaml}.
+ */
 public final class AdminApi {
 
   private static final int MAX_BODY_BYTES = 1 << 20;

@@ -18,17 +18,21 @@ import io.mq.node.server.fault.ManualTimers;
 import io.mq.node.server.http.HttpServer;
 import io.mq.node.server.http.Limits;
 import io.mq.node.server.http.ListeningPort;
+import io.mq.node.server.http.Route;
 import io.mq.shared.backup.BackupReader;
 import io.mq.shared.backup.BackupSummary;
+import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.FaultTable;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
 import io.mq.shared.wire.AdminState;
 import io.mq.shared.wire.ErrorCode;
+import io.mq.shared.wire.NodeEvent;
 import io.mq.shared.wire.Version;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
+import java.lang.reflect.RecordComponent;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -64,6 +68,7 @@ final class AdminApiTest {
   private final EventLog events =
       new EventLog(N1, Clock.fixed(Instant.ofEpochSecond(9), ZoneOffset.UTC));
   private final FakeReplica replica = new FakeReplica();
+  private List<Route> routes;
   private HttpServer server;
   private HttpCaller http;
 
@@ -99,6 +104,64 @@ final class AdminApiTest {
     assertEquals(
         401, http.call("GET", "/admin/state", null, "Authorization", "Bearer ").statusCode());
     assertEquals(401, http.call("PUT", "/admin/faults", "{}", TOKEN).statusCode());
+  }
+
+  @Test
+  void the_manual_and_the_openapi_file_have_exactly_the_routes_of_the_node() throws Exception {
+    Set<String> real =
+        routes.stream().map(it -> it.method() + " " + it.path()).collect(Collectors.toSet());
+
+    assertEquals(real, new AdminDocs().routesOfOpenApi());
+    assertEquals(real, AdminDocs.routesOfPage());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          GET  | /admin/state             |
+          GET  | /admin/log?after=8&max=6 |
+          GET  | /admin/events            |
+          POST | /admin/pause             |
+          POST | /admin/snapshot          |
+          POST | /admin/election          | {"afterMillis":0}
+          POST | /admin/transfer          | {"target":"n2"}
+          POST | /admin/members           | {"promote":["n2"]}
+          POST | /admin/faults            | {"renew":["f1"],"leaseMillis":9}
+          PUT  | /admin/faults            | {"faults":[{"effect":"drop","rate":0.5,"seed":1,"peers":["n2"]}]}
+          """)
+  void the_openapi_file_has_the_status_and_the_fields_of_a_call(
+      String method, String target, String body) throws Exception {
+    HttpResponse<String> response = http.call(method, target, body, TOKEN);
+
+    assertEquals(List.of(), new AdminDocs().undescribed(method, target, body, response));
+  }
+
+  @Test
+  void the_openapi_file_has_every_effect_and_the_fields_of_each_record() throws Exception {
+    AdminDocs docs = new AdminDocs();
+    Set<String> effects = new TreeSet<>();
+    for (Effect.Type type : Effect.Type.values()) {
+      effects.add(type.toString());
+      effects.addAll(type.aliases());
+    }
+
+    assertEquals(effects, docs.effects());
+    for (Class<?> effect : Effect.class.getDeclaredClasses()) {
+      assertTrue(
+          !effect.isRecord() || docs.fields("Fault").containsAll(fields(effect)), effect.getName());
+    }
+    for (Class<?> type :
+        List.of(AdminState.class, AdminState.Tls.class, AdminState.Users.class, NodeEvent.class)) {
+      assertEquals(fields(type), docs.fields(type.getSimpleName()));
+    }
+  }
+
+  private static Set<String> fields(Class<?> record) {
+    return Stream.of(record.getRecordComponents())
+        .map(RecordComponent::getName)
+        .collect(Collectors.toSet());
   }
 
   @Test
@@ -568,8 +631,9 @@ final class AdminApiTest {
             leave,
             events,
             token.stream().toList());
+    routes = admin.routes();
     ListeningPort any = ListeningPort.bind("127.0.0.1", 0);
-    server = HttpServer.start("peer", any, Set.of(), admin.routes(), Limits.ofPeerPort(), log::add);
+    server = HttpServer.start("peer", any, Set.of(), routes, Limits.ofPeerPort(), log::add);
     http = new HttpCaller(server.port());
   }
 

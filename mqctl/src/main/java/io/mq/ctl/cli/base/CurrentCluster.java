@@ -1,0 +1,41 @@
+package io.mq.ctl.cli.base;
+
+import io.mq.ctl.chaos.system.SystemUnderTest;
+import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.systems.Systems;
+import io.mq.ctl.chaos.workload.QueueWorkload;
+import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.state.NodeKind;
+import io.mq.ctl.support.ClusterException;
+import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
+
+/**
+ * What help and suggestions need to know about the cluster that a command line applies to.
+ *
+ * @param needsTests true if it has no client, so that a chaos run needs the user's tests
+ */
+public record CurrentCluster(Traits traits, boolean needsTests) {
+
+  private static final int DEFAULT_NODES = 3;
+
+  /** Looks at the cluster. If there is none, returns the one that {@code cluster up} starts. */
+  public static CurrentCluster of(CommandSpec command) {
+    Root root = (Root) command.root().userObject();
+    Context context = root.context();
+    try {
+      Optional<String> name = Optional.ofNullable(root.cluster).or(context::cluster);
+      Cluster cluster = context.clusters().open(context.clusters().home().choose(name));
+      try (SystemUnderTest system = Systems.open(cluster, QueueWorkload.QUEUE)) {
+        return new CurrentCluster(
+            system.traits(),
+            cluster.state().kind() instanceof NodeKind.WithClient other
+                && other.system().client().isEmpty());
+      }
+    } catch (ClusterException e) {
+      // The next command reports what is wrong with the cluster.
+      return new CurrentCluster(
+          Systems.traits(DEFAULT_NODES, Optional.empty(), QueueWorkload.QUEUE), false);
+    }
+  }
+}

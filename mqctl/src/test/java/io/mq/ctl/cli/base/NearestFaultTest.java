@@ -1,0 +1,272 @@
+package io.mq.ctl.cli.base;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.chaos.faults.FaultCatalog;
+import io.mq.ctl.chaos.faults.FaultKind;
+import io.mq.ctl.chaos.faults.FaultNames;
+import io.mq.ctl.chaos.faults.SupportedFaults;
+import io.mq.ctl.chaos.system.Need;
+import io.mq.ctl.chaos.system.Offers;
+import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.systems.maelstrom.MaelstromSystem;
+import io.mq.ctl.chaos.systems.mqnode.Mqnode;
+import io.mq.ctl.cli.CommandTree;
+import io.mq.ctl.cli.output.Terminals;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Suggestions;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import picocli.CommandLine.Model.CommandSpec;
+
+/**
+ * The law of suggestions: for each name of a fault, each common word and their typos, on each kind
+ * of cluster, what is suggested works there and does not do the opposite.
+ */
+class NearestFaultTest {
+
+  private static final List<String> BREAKING =
+      Stream.concat(
+              FaultCatalog.scheduled().stream()
+                  .flatMap(
+                      it -> Stream.concat(Stream.of(it.name()), FaultNames.others(it).stream())),
+              words(
+                  "split netsplit split-brain disconnect unplug cut blackhole crash freeze suspend"
+                      + " latency lag throttle packet-loss corrupt skew step-down shutdown")
+                  .stream())
+          .toList();
+
+  private static final List<String> MENDING =
+      words(
+          "heal unblock unisolate unpartition uncut undelay unslow undrop reconnect connect recover"
+              + " repair restore fix undo resume unpause unfreeze thaw continue unkill revive");
+
+  private static final List<String> ALL =
+      Stream.concat(BREAKING.stream(), MENDING.stream()).toList();
+
+  private static final Traits MQNODE = Mqnode.traits(3);
+  private static final Offers PROXIES = Offers.of(Need.PROCESSES, Need.PAUSE, Need.NETWORK);
+  private static final Offers SANDBOX = PROXIES.with(Need.PACKETS, Need.SANDBOX);
+
+  private CommandTree tree;
+  private CommandSpec root;
+
+  static Stream<Named<Traits>> clusters() {
+    Offers attached =
+        MQNODE.offers().without("", Need.PROCESSES, Need.PAUSE, Need.WIPE, Need.MEMBERS);
+    return Stream.of(
+        Named.of("mqnode", MQNODE),
+        Named.of("attached", new Traits(3, attached, true)),
+        Named.of(
+            "attached, without --allow-faults", new Traits(3, Offers.of(Need.ELECTIONS), true)),
+        Named.of("proxies", new Traits(3, PROXIES, false)),
+        Named.of("no_network_faults", new Traits(3, PROXIES.without("", Need.NETWORK), false)),
+        Named.of("sandbox", new Traits(3, SANDBOX, false)),
+        Named.of(
+            "compose",
+            new Traits(3, SANDBOX.with(Need.DATA, Need.NAMES, Need.CONTAINERS, Need.DISKS), true)),
+        Named.of("Maelstrom", MaelstromSystem.traits(3)));
+  }
+
+  @BeforeEach
+  void build_the_commands(@TempDir Path state) {
+    PrintWriter unread = new PrintWriter(Writer.nullWriter());
+    Map<String, String> environment = Map.of("XDG_STATE_HOME", state.toString());
+    tree =
+        new CommandTree(
+            new Context(
+                environment, InputStream.nullInputStream(), unread, unread, Terminals.NONE));
+    root = tree.model();
+  }
+
+  @ParameterizedTest
+  @MethodSource("clusters")
+  void a_suggested_command_works_and_goes_the_same_way(Traits cluster) {
+    Random random = new Random(lacking(cluster).size());
+    Set<String> parsed = new TreeSet<>();
+    for (String word : ALL) {
+      for (String typed : withTypos(word, random)) {
+        String group = List.of("", "", "fault", "fault add").get(random.nextInt(4));
+        String nodes = List.of("", " n1", " n1 n2").get(random.nextInt(3));
+        if (command(group).subcommands().containsKey(typed)) {
+          continue;
+        }
+        List<String> lines = suggest(cluster, group, typed + nodes);
+        String story = "%s %s%s -> %s".formatted(group, typed, nodes, lines);
+        boolean hasEverydayFaults = PROXIES.lacking().keySet().containsAll(lacking(cluster));
+        assertFalse(lines.isEmpty() && hasEverydayFaults && isLong(word, typed), story);
+        for (String line : lines) {
+          // A command that is only spelled right keeps the arguments that the user has typed.
+          boolean isWhole = command(line) == null;
+          if (parsed.add(line)) {
+            List<String> pasted = words(line.replace("NODE", "n1"));
+            assertEquals(Optional.empty(), tree.mistake(pasted, isWhole), story);
+          }
+          faultOf(line).ifPresent(fault -> assertTrue(meets(cluster, fault), story));
+          // To stop a fault is to clear it.
+          if (isClearly(word, typed) && !(group.equals("fault") && word.equals("stop"))) {
+            assertFalse(MENDING.contains(word) ? breaks(line) : mends(line), story);
+          }
+        }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("clusters")
+  void a_suggested_fault_of_a_run_is_accepted_and_no_word_for_healing_gets_one(Traits cluster) {
+    SupportedFaults faults = new SupportedFaults(cluster);
+    Random random = new Random(lacking(cluster).size());
+    for (String word : ALL) {
+      for (String typed : withTypos(word, random)) {
+        if (FaultNames.find(typed).filter(kind -> meets(cluster, kind)).isPresent()) {
+          continue;
+        }
+        String said = assertThrows(ClusterException.class, () -> faults.named(typed)).getMessage();
+        List<String> names = suggested(said);
+        names.forEach(name -> assertTrue(meets(cluster, faults.named(name)), said));
+        assertTrue(names.size() <= 3, said);
+        if (isClearly(word, typed) && isLong(word, typed) && faults.names().contains("isolate")) {
+          assertEquals(MENDING.contains(word), names.isEmpty(), said);
+        }
+      }
+    }
+  }
+
+  @Test
+  void common_words_get_whole_lines() {
+    assertSuggests("fault add block --from n1 --to n2 --both", "block n1 n2");
+    assertSuggests("fault add block --from n1 --to n2", "block --from n1 --to n2");
+    assertSuggests("isolate n1 --lease 5s", "disconnect n1 --lease 5s");
+    assertSuggests("heal", "unblock n1 n2");
+    assertSuggests("resume n2", "unfreeze n2");
+    assertSuggests("kill-leader or transfer-leader", "failover");
+    assertSuggests("partition n1 '|' n2 n3", "split n1 | n2 n3");
+    assertSuggests("fault add delay --from n1 --both --delay 200ms", "lag n1");
+    assertSuggests("fault add disk-slow n2 --delay=1s", "slow-disk n2 --delay=1s");
+  }
+
+  @Test
+  void the_cluster_decides_what_is_nearest() {
+    Traits sandbox = new Traits(3, SANDBOX, false);
+
+    assertEquals(List.of("kill n1"), suggest(MQNODE, "", "vanish n1"));
+    assertEquals(List.of("chaos run --faults vanish"), suggest(sandbox, "", "vanish n1"));
+    assertEquals(List.of("pause n1"), suggest(Mqnode.traits(1), "", "block n1"));
+    assertEquals(
+        "unknown command \"vansh\"; did you mean chaos run --faults vanish -- COMMAND?",
+        UnknownCommand.describe(root, List.of("vansh"), () -> new CurrentCluster(sandbox, true)));
+    assertEquals(
+        "unknown command \"vansh\", and vanish does not work on this cluster; did you mean kill"
+            + " NODE?",
+        UnknownCommand.describe(root, List.of("vansh"), () -> new CurrentCluster(MQNODE, false)));
+  }
+
+  @Test
+  void a_word_below_another_subject_is_no_fault() {
+    assertEquals(List.of(), suggest(MQNODE, "topic", "drop orders"));
+    assertEquals(List.of("fault clear"), suggest(MQNODE, "fault", "stop"));
+  }
+
+  private void assertSuggests(String expected, String line) {
+    assertEquals(expected, String.join(" or ", suggest(MQNODE, "", line)));
+  }
+
+  private List<String> suggest(Traits cluster, String group, String line) {
+    return suggested(
+        UnknownCommand.describe(
+            command(group), words(line), () -> new CurrentCluster(cluster, false)));
+  }
+
+  private static List<String> suggested(String message) {
+    return message.contains("did you mean ")
+        ? List.of(message.replaceAll(".*did you mean |\\?$", "").split(" or ", -1))
+        : List.of();
+  }
+
+  /** Returns null if the words are more than the name of a command. */
+  private CommandSpec command(String path) {
+    CommandSpec command = root;
+    for (String word : path.isEmpty() ? List.<String>of() : words(path)) {
+      if (!command.subcommands().containsKey(word)) {
+        return null;
+      }
+      command = command.subcommands().get(word).getCommandSpec();
+    }
+    return command;
+  }
+
+  /** Returns a word, and the same with a letter left out, doubled, swapped and replaced. */
+  private static List<String> withTypos(String word, Random random) {
+    List<String> typed = new ArrayList<>(List.of(word));
+    for (String edit : List.of("$2", "$1$1$2", "$2$1", "x$2")) {
+      int at = random.nextInt(word.length() - 1);
+      typed.add(word.substring(0, at) + word.substring(at).replaceFirst("(.)(.)", edit));
+    }
+    return typed;
+  }
+
+  /** Returns false for a typo such as nblock, which is as near to a word of the other side. */
+  private static boolean isClearly(String word, String typed) {
+    Stream<String> others =
+        MENDING.contains(word)
+            ? BREAKING.stream()
+            : Stream.concat(MENDING.stream(), BREAKING.stream().map(it -> "un" + it));
+    return typed.equals(word)
+        || Stream.concat(others, Stream.of("start"))
+            .noneMatch(other -> other.startsWith(typed) || Suggestions.distance(typed, other) < 2);
+  }
+
+  /** Returns false for a typo of which too little is left to guess from. */
+  private static boolean isLong(String word, String typed) {
+    return typed.equals(word) || typed.length() > 3;
+  }
+
+  private static Set<Need> lacking(Traits cluster) {
+    return cluster.offers().lacking().keySet();
+  }
+
+  private static boolean meets(Traits cluster, FaultKind fault) {
+    return fault.needs().stream().noneMatch(lacking(cluster)::contains);
+  }
+
+  /** Returns the fault that a line injects, or that it ends by acting on processes. */
+  private static Optional<FaultKind> faultOf(String line) {
+    String name = words(line.replaceFirst("^(fault add|chaos run --faults) ", "")).getFirst();
+    return FaultNames.find(
+        name.replaceFirst("^start$", "kill")
+            .replace("resume", "pause")
+            .replaceFirst("^(kill|pause|isolate)-leader", "$1"));
+  }
+
+  private static boolean mends(String line) {
+    return line.matches("(heal|resume|start|fault clear)( .*)?");
+  }
+
+  private static boolean breaks(String line) {
+    return !mends(line) && faultOf(line).isPresent();
+  }
+
+  private static List<String> words(String line) {
+    return List.of(line.split(" ", -1));
+  }
+}
