@@ -39,6 +39,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -133,6 +134,16 @@ final class AdminApiTest {
           """)
   void the_openapi_file_has_the_status_and_the_fields_of_a_call(
       String method, String target, String body) throws Exception {
+    replica.role = target.endsWith("election") ? RoleName.FOLLOWER : RoleName.LEADER;
+    TreeSet<NodeId> none = new TreeSet<>();
+    replica.membersOutcome =
+        new AdminOutcome.Done<>(
+            new Configuration(
+                new TreeSet<>(Set.of(N1)),
+                none,
+                none,
+                new TreeMap<>(Map.of(N1, "http://c1 http://p1"))));
+
     HttpResponse<String> response = http.call(method, target, body, TOKEN);
 
     assertEquals(List.of(), new AdminDocs().undescribed(method, target, body, response));
