@@ -432,6 +432,15 @@ class CommandLineTest extends CommandLineFixture {
   }
 
   @Test
+  void a_suggestion_keeps_the_cluster_that_was_named() {
+    assertRefused(
+        "unblock --cluster b", "unknown command \"unblock\"; did you mean heal --cluster b?");
+    assertRefused(
+        "--cluster b fault add cut n1",
+        "unknown command \"fault add cut\"; did you mean isolate n1 --cluster b?");
+  }
+
+  @Test
   void nodes_after_a_fault_of_links_get_the_options_that_name_them() {
     assertRefused(
         "fault add block n1 n2 --lease 5s",

@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.faults;
 
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.system.Need;
 import io.mq.ctl.support.Suggestions;
 import java.util.Collections;
 import java.util.HashMap;
@@ -110,7 +111,7 @@ public final class FaultWords {
   }
 
   private static String endingOf(FaultKind kind) {
-    if (kind.equals(ProcessFaults.PAUSE) || kind.name().equals(Outage.HANG.word())) {
+    if (kind.needs().contains(Need.PAUSE)) {
       return "resume";
     }
     return kind.has(Impact.RESTARTS) && kind.effect().isEmpty() ? "start" : "heal";

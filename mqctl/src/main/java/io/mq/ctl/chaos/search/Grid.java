@@ -21,6 +21,7 @@ import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.os.point.PointPattern;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Suggestions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -128,7 +129,7 @@ record Grid(Layout layout, Traits traits) {
    */
   Selection check(Selection typed) {
     Selection selection = typed.among(layout.targets(), Grid::outageWith);
-    Optional<String> mistake = selection.mistake(layout.targets(), this::nearest);
+    Optional<String> mistake = selection.mistake(layout.targets(), this::advice);
     if (mistake.isPresent()) {
       throw ClusterException.usage(mistake.get());
     }
@@ -152,6 +153,19 @@ record Grid(Layout layout, Traits traits) {
               + (near.isEmpty() ? "" : " Did you mean " + String.join(" or ", near) + "?"));
     }
     return selection;
+  }
+
+  private String advice(String word, List<String> services) {
+    int start = word.indexOf(':') + 1;
+    String service = start == 0 ? word : word.substring(0, start - 1);
+    List<String> similar = Suggestions.of(service, services);
+    if (!similar.isEmpty() && !services.contains(service)) {
+      return Suggestions.ending(similar);
+    }
+    List<String> faults = nearest(word.substring(start));
+    return faults.isEmpty() || faults.contains(word.substring(start))
+        ? "; see mqctl chaos search --help."
+        : Suggestions.ending(faults);
   }
 
   /** Returns the outages that fit a service and are nearest to what was typed. */

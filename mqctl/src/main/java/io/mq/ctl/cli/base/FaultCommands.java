@@ -95,7 +95,8 @@ final class FaultCommands {
 
   private String line(String name, FaultKind kind) {
     // Two nodes are the ends of a link, while isolate would also cut them off from all others.
-    boolean isOfLink = nodes.size() == 2 || (nodes.isEmpty() && !arguments.isEmpty());
+    boolean isOfLink =
+        nodes.size() == 2 || arguments.stream().anyMatch(it -> it.matches("--(from|to|shape).*"));
     if (name.equals("block") && kind.name().equals("isolate") && isOfLink) {
       return line("fault add block");
     }

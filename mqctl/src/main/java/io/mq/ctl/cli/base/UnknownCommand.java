@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -115,7 +116,20 @@ public final class UnknownCommand {
     List<String> named = meant.stream().filter(path -> path.startsWith(next)).toList();
     return unknown
         + Suggestions.ending(
-            (named.isEmpty() ? meant : named).stream().limit(MAX_SUGGESTIONS).toList());
+            (named.isEmpty() ? meant : named)
+                .stream()
+                    .limit(MAX_SUGGESTIONS)
+                    .map(
+                        line ->
+                            line.replaceFirst(
+                                "(?= -- )|$", Matcher.quoteReplacement(clusterOption(parent))))
+                    .toList());
+  }
+
+  /** Pasted without this, a suggestion would hit another cluster. */
+  private static String clusterOption(CommandSpec command) {
+    String name = ((Root) command.root().userObject()).cluster;
+    return name == null ? "" : " --cluster " + name;
   }
 
   /** Returns the word itself if it means something, or else the nearest words that do. */
@@ -129,7 +143,8 @@ public final class UnknownCommand {
     List<String> own = new ArrayList<>(keywords().stream().filter(it -> !it.equals(word)).toList());
     commands.stream().filter(it -> parent.equals(it.parent())).forEach(it -> own.add(it.name()));
     List<String> nearOwn = Suggestions.of(word, own);
-    List<String> near = Suggestions.of(word, known);
+    // A synonym is spelled right even if this group has no use for it: remove is no typo of revive.
+    List<String> near = SYNONYMS.containsKey(word) ? List.of() : Suggestions.of(word, known);
     // The commands of this very group win a tie.
     return near.isEmpty()
             || (!nearOwn.isEmpty()
@@ -176,7 +191,8 @@ public final class UnknownCommand {
         .forEach(arguments::add);
     return List.of(
         new FaultCommands(command.root(), () -> CurrentCluster.of(command), arguments)
-            .line(path(command)));
+                .line(path(command))
+            + clusterOption(command));
   }
 
   /** Returns the paths of the commands with this name that are nearest to the top. */

@@ -184,6 +184,7 @@ class NearestFaultTest {
   @Test
   void a_word_below_another_subject_is_no_fault() {
     assertEquals(List.of(), suggest(MQNODE, "topic", "drop orders"));
+    assertEquals(List.of(), suggest(MQNODE, "node", "remove n1"));
     assertEquals(List.of("fault clear"), suggest(MQNODE, "fault", "stop"));
   }
 

@@ -10,7 +10,6 @@ import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.replica.AdminOutcome;
 import io.mq.node.replica.MemberChange;
 import io.mq.node.replica.ReplicaEvent;
-import io.mq.node.replica.link.AddressBook;
 import io.mq.node.replica.link.MemberAddress;
 import io.mq.node.server.api.FakeReplica;
 import io.mq.node.server.api.HttpCaller;
@@ -18,34 +17,27 @@ import io.mq.node.server.fault.ManualTimers;
 import io.mq.node.server.http.HttpServer;
 import io.mq.node.server.http.Limits;
 import io.mq.node.server.http.ListeningPort;
-import io.mq.node.server.http.Route;
 import io.mq.shared.backup.BackupReader;
 import io.mq.shared.backup.BackupSummary;
-import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.FaultTable;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
-import io.mq.shared.wire.AdminState;
 import io.mq.shared.wire.ErrorCode;
-import io.mq.shared.wire.NodeEvent;
 import io.mq.shared.wire.Version;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
-import java.lang.reflect.RecordComponent;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -69,7 +61,6 @@ final class AdminApiTest {
   private final EventLog events =
       new EventLog(N1, Clock.fixed(Instant.ofEpochSecond(9), ZoneOffset.UTC));
   private final FakeReplica replica = new FakeReplica();
-  private List<Route> routes;
   private HttpServer server;
   private HttpCaller http;
 
@@ -105,74 +96,6 @@ final class AdminApiTest {
     assertEquals(
         401, http.call("GET", "/admin/state", null, "Authorization", "Bearer ").statusCode());
     assertEquals(401, http.call("PUT", "/admin/faults", "{}", TOKEN).statusCode());
-  }
-
-  @Test
-  void the_manual_and_the_openapi_file_have_exactly_the_routes_of_the_node() throws Exception {
-    Set<String> real =
-        routes.stream().map(it -> it.method() + " " + it.path()).collect(Collectors.toSet());
-
-    assertEquals(real, new AdminDocs().routesOfOpenApi());
-    assertEquals(real, AdminDocs.routesOfPage());
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
-          GET  | /admin/state             |
-          GET  | /admin/log?after=8&max=6 |
-          GET  | /admin/events            |
-          POST | /admin/pause             |
-          POST | /admin/snapshot          |
-          POST | /admin/election          | {"afterMillis":0}
-          POST | /admin/transfer          | {"target":"n2"}
-          POST | /admin/members           | {"promote":["n2"]}
-          POST | /admin/faults            | {"renew":["f1"],"leaseMillis":9}
-          PUT  | /admin/faults            | {"faults":[{"effect":"drop","rate":0.5,"seed":1,"peers":["n2"]}]}
-          """)
-  void the_openapi_file_has_the_status_and_the_fields_of_a_call(
-      String method, String target, String body) throws Exception {
-    replica.role = target.endsWith("election") ? RoleName.FOLLOWER : RoleName.LEADER;
-    TreeSet<NodeId> none = new TreeSet<>();
-    replica.membersOutcome =
-        new AdminOutcome.Done<>(
-            new Configuration(
-                new TreeSet<>(Set.of(N1)),
-                none,
-                none,
-                new TreeMap<>(Map.of(N1, "http://c1 http://p1"))));
-
-    HttpResponse<String> response = http.call(method, target, body, TOKEN);
-
-    assertEquals(List.of(), new AdminDocs().undescribed(method, target, body, response));
-  }
-
-  @Test
-  void the_openapi_file_has_every_effect_and_the_fields_of_each_record() throws Exception {
-    AdminDocs docs = new AdminDocs();
-    Set<String> effects = new TreeSet<>();
-    for (Effect.Type type : Effect.Type.values()) {
-      effects.add(type.toString());
-      effects.addAll(type.aliases());
-    }
-
-    assertEquals(effects, docs.effects());
-    for (Class<?> effect : Effect.class.getDeclaredClasses()) {
-      assertTrue(
-          !effect.isRecord() || docs.fields("Fault").containsAll(fields(effect)), effect.getName());
-    }
-    for (Class<?> type :
-        List.of(AdminState.class, AdminState.Tls.class, AdminState.Users.class, NodeEvent.class)) {
-      assertEquals(fields(type), docs.fields(type.getSimpleName()));
-    }
-  }
-
-  private static Set<String> fields(Class<?> record) {
-    return Stream.of(record.getRecordComponents())
-        .map(RecordComponent::getName)
-        .collect(Collectors.toSet());
   }
 
   @Test
@@ -598,71 +521,9 @@ final class AdminApiTest {
   }
 
   private void serve(Optional<String> token) throws Exception {
-    TreeMap<NodeId, String> addresses = new TreeMap<>();
-    addresses.put(N1, "http://c1 http://p1");
-    addresses.put(N2, "http://c2 http://p2");
-    addresses.put(N3, "http://c3 http://p3");
-    AddressBook book = new AddressBook();
-    book.replace(addresses);
-    AdminApi.NodeInfo info =
-        new AdminApi.NodeInfo(
-            N1,
-            "blue",
-            77,
-            Instant.ofEpochSecond(5),
-            "/data",
-            1000,
-            Optional.empty(),
-            true,
-            Optional.empty(),
-            false);
-    AdminApi.Links links =
-        new AdminApi.Links() {
-          @Override
-          public boolean outgoing(NodeId peer) {
-            return peer.equals(N2);
-          }
-
-          @Override
-          public boolean incoming(NodeId peer) {
-            return peer.equals(N3);
-          }
-        };
-    Runnable powerOff = () -> log.add("power off");
-    Runnable leave = () -> log.add("left the port");
-    var admin =
-        new AdminApi(
-            info,
-            book,
-            replica,
-            links,
-            new Founded(),
-            faults,
-            powerOff,
-            leave,
-            events,
-            token.stream().toList());
-    routes = admin.routes();
+    AdminApi admin = AdminFixture.api(replica, faults, events, log, token);
     ListeningPort any = ListeningPort.bind("127.0.0.1", 0);
-    server = HttpServer.start("peer", any, Set.of(), routes, Limits.ofPeerPort(), log::add);
+    server = HttpServer.start("peer", any, Set.of(), admin.routes(), Limits.ofPeerPort(), log::add);
     http = new HttpCaller(server.port());
-  }
-
-  private static final class Founded implements FoundingPort {
-    @Override
-    public CompletableFuture<AdminOutcome<NodeId>> found() {
-      return CompletableFuture.completedFuture(
-          AdminOutcome.failed(ErrorCode.CHANGE_REFUSED, "already founded"));
-    }
-
-    @Override
-    public AdminState.Founding founding() {
-      return new AdminState.Founding("f0", "ordered", true);
-    }
-
-    @Override
-    public Optional<String> objection(NodeId peer) {
-      return Optional.empty();
-    }
   }
 }

@@ -3,10 +3,9 @@ package io.mq.ctl.chaos.search.model;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.os.point.Point;
 import io.mq.ctl.os.point.PointPattern;
-import io.mq.ctl.support.Suggestions;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -167,17 +166,18 @@ public record Selection(List<String> only, List<String> skip) {
   /**
    * Returns a sentence about the first value that names nothing, if there is one.
    *
-   * @param nearest returns the outages that fit these services and are nearest to a word
+   * @param ending ends the sentence, given that value and the names of the services
    */
-  public Optional<String> mistake(List<Service> all, Function<String, List<String>> nearest) {
-    return mistake("--only", only, all, nearest).or(() -> mistake("--skip", skip, all, nearest));
+  public Optional<String> mistake(
+      List<Service> all, BiFunction<String, List<String>, String> ending) {
+    return mistake("--only", only, all, ending).or(() -> mistake("--skip", skip, all, ending));
   }
 
   private static Optional<String> mistake(
       String option,
       List<String> words,
       List<Service> all,
-      Function<String, List<String>> nearest) {
+      BiFunction<String, List<String>, String> ending) {
     try {
       var _ = places(words);
     } catch (IllegalArgumentException e) {
@@ -195,20 +195,9 @@ public record Selection(List<String> only, List<String> skip) {
             word ->
                 "%s takes a service (%s), a fault, SERVICE:FAULT, points, or the name of a point; got \"%s\"%s"
                     .formatted(
-                        option, String.join(", ", names(all)), word, advice(word, all, nearest)));
-  }
-
-  private static String advice(
-      String word, List<Service> all, Function<String, List<String>> nearest) {
-    int start = word.indexOf(':') + 1;
-    String service = start == 0 ? word : word.substring(0, start - 1);
-    List<String> services = Suggestions.of(service, names(all));
-    if (!services.isEmpty() && !names(all).contains(service)) {
-      return Suggestions.ending(services);
-    }
-    List<String> faults = nearest.apply(word.substring(start));
-    return faults.isEmpty() || faults.contains(word.substring(start))
-        ? "; see mqctl chaos search --help."
-        : Suggestions.ending(faults);
+                        option,
+                        String.join(", ", names(all)),
+                        word,
+                        ending.apply(word, names(all))));
   }
 }
