@@ -10,7 +10,6 @@ import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.replica.AdminOutcome;
 import io.mq.node.replica.MemberChange;
 import io.mq.node.replica.ReplicaEvent;
-import io.mq.node.replica.link.AddressBook;
 import io.mq.node.replica.link.MemberAddress;
 import io.mq.node.server.api.FakeReplica;
 import io.mq.node.server.api.HttpCaller;
@@ -24,7 +23,6 @@ import io.mq.shared.fault.FaultTable;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
-import io.mq.shared.wire.AdminState;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Version;
 import java.io.BufferedReader;
@@ -40,7 +38,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -524,70 +521,9 @@ final class AdminApiTest {
   }
 
   private void serve(Optional<String> token) throws Exception {
-    TreeMap<NodeId, String> addresses = new TreeMap<>();
-    addresses.put(N1, "http://c1 http://p1");
-    addresses.put(N2, "http://c2 http://p2");
-    addresses.put(N3, "http://c3 http://p3");
-    AddressBook book = new AddressBook();
-    book.replace(addresses);
-    AdminApi.NodeInfo info =
-        new AdminApi.NodeInfo(
-            N1,
-            "blue",
-            77,
-            Instant.ofEpochSecond(5),
-            "/data",
-            1000,
-            Optional.empty(),
-            true,
-            Optional.empty(),
-            false);
-    AdminApi.Links links =
-        new AdminApi.Links() {
-          @Override
-          public boolean outgoing(NodeId peer) {
-            return peer.equals(N2);
-          }
-
-          @Override
-          public boolean incoming(NodeId peer) {
-            return peer.equals(N3);
-          }
-        };
-    Runnable powerOff = () -> log.add("power off");
-    Runnable leave = () -> log.add("left the port");
-    var admin =
-        new AdminApi(
-            info,
-            book,
-            replica,
-            links,
-            new Founded(),
-            faults,
-            powerOff,
-            leave,
-            events,
-            token.stream().toList());
+    AdminApi admin = AdminFixture.api(replica, faults, events, log, token);
     ListeningPort any = ListeningPort.bind("127.0.0.1", 0);
     server = HttpServer.start("peer", any, Set.of(), admin.routes(), Limits.ofPeerPort(), log::add);
     http = new HttpCaller(server.port());
-  }
-
-  private static final class Founded implements FoundingPort {
-    @Override
-    public CompletableFuture<AdminOutcome<NodeId>> found() {
-      return CompletableFuture.completedFuture(
-          AdminOutcome.failed(ErrorCode.CHANGE_REFUSED, "already founded"));
-    }
-
-    @Override
-    public AdminState.Founding founding() {
-      return new AdminState.Founding("f0", "ordered", true);
-    }
-
-    @Override
-    public Optional<String> objection(NodeId peer) {
-      return Optional.empty();
-    }
   }
 }

@@ -5,6 +5,7 @@ import io.mq.ctl.os.point.Point;
 import io.mq.ctl.os.point.PointPattern;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -162,12 +163,21 @@ public record Selection(List<String> only, List<String> skip) {
         : new Place("", new PointPattern(word));
   }
 
-  /** Returns a sentence about the first value that names nothing, if there is one. */
-  public Optional<String> mistake(List<Service> all) {
-    return mistake("--only", only, all).or(() -> mistake("--skip", skip, all));
+  /**
+   * Returns a sentence about the first value that names nothing, if there is one.
+   *
+   * @param ending ends the sentence, given that value and the names of the services
+   */
+  public Optional<String> mistake(
+      List<Service> all, BiFunction<String, List<String>, String> ending) {
+    return mistake("--only", only, all, ending).or(() -> mistake("--skip", skip, all, ending));
   }
 
-  private static Optional<String> mistake(String option, List<String> words, List<Service> all) {
+  private static Optional<String> mistake(
+      String option,
+      List<String> words,
+      List<Service> all,
+      BiFunction<String, List<String>, String> ending) {
     try {
       var _ = places(words);
     } catch (IllegalArgumentException e) {
@@ -183,8 +193,11 @@ public record Selection(List<String> only, List<String> skip) {
         .findFirst()
         .map(
             word ->
-                "%s takes a service (%s), a fault (%s), SERVICE:FAULT, points, or the name of a point; got \"%s\"."
+                "%s takes a service (%s), a fault, SERVICE:FAULT, points, or the name of a point; got \"%s\"%s"
                     .formatted(
-                        option, String.join(", ", names(all)), String.join(", ", FAULTS), word));
+                        option,
+                        String.join(", ", names(all)),
+                        word,
+                        ending.apply(word, names(all))));
   }
 }
