@@ -256,9 +256,22 @@ public final class CommandTree implements Commands {
   @Override
   public Optional<CommandRunner> forBackground() {
     return Optional.of(
-        (words, out, err) -> {
-          try (Context copy = context.copy()) {
-            return new CommandTree(copy).run(words, out, err);
+        new CommandRunner() {
+          @Override
+          public int run(List<String> words, PrintWriter out, PrintWriter err) {
+            try (Context copy = context.copy()) {
+              return new CommandTree(copy).run(words, out, err);
+            }
+          }
+
+          @Override
+          public Optional<String> mistake(List<String> words, boolean isWhole) {
+            return new CommandTree(context).mistake(words, isWhole);
+          }
+
+          @Override
+          public Optional<CommandRunner> forBackground() {
+            return Optional.of(this);
           }
         });
   }

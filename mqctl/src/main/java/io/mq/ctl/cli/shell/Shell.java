@@ -83,6 +83,12 @@ public final class Shell {
       }
       lastFailure = exitCode != 0 ? exitCode : lastFailure;
     }
+    if (interpreter.hasBackground()) {
+      err.println(
+          "mqctl: background commands are cancelled, and their results are ignored; to check them,"
+              + " end with wait background.");
+      err.flush();
+    }
     return lastFailure;
   }
 
@@ -121,7 +127,6 @@ public final class Shell {
                         + "Run the line in your system's shell, or quote \"%s\" if it is text."
                             .formatted(word));
               });
-      Pitfalls.of(text).forEach(interpreter::warn);
       String[] words = text.strip().split("\\s+", 2);
       String rest = words.length == 1 ? "" : words[1];
       switch (words[0]) {

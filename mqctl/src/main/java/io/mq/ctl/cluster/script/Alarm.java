@@ -1,37 +1,41 @@
 package io.mq.ctl.cluster.script;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-
 /** Interrupts the thread that created it after a time. */
 final class Alarm {
 
-  private final AtomicBoolean over = new AtomicBoolean();
+  private final Thread watched = Thread.currentThread();
   private final Thread timer;
+  private boolean isCancelled;
+  private boolean hasExpired;
 
   Alarm(long millis) {
-    Thread watched = Thread.currentThread();
     timer =
         Thread.ofVirtual()
             .start(
                 () -> {
                   try {
                     Thread.sleep(millis);
-                    if (over.compareAndSet(false, true)) {
-                      watched.interrupt();
-                    }
+                    expire();
                   } catch (InterruptedException e) {
                     Thread.currentThread().interrupt(); // Cancelled.
                   }
                 });
   }
 
+  private synchronized void expire() {
+    if (!isCancelled) {
+      hasExpired = true;
+      watched.interrupt();
+    }
+  }
+
   /** Stops the timer. Returns whether it had expired, and clears its interrupt if so. */
-  boolean cancel() {
-    boolean expired = !over.compareAndSet(false, true);
+  synchronized boolean cancel() {
+    isCancelled = true;
     timer.interrupt();
-    if (expired) {
+    if (hasExpired) {
       var _ = Thread.interrupted();
     }
-    return expired;
+    return hasExpired;
   }
 }

@@ -20,7 +20,9 @@ final class Background {
     final String text;
     final StringWriter output = new StringWriter();
     final Thread thread;
-    private volatile String failure = "";
+
+    /** Stays as it is if the thread dies of an unexpected exception. */
+    private volatile ScriptException failure = new ScriptException("an internal error");
 
     Task(String text, ToIntFunction<PrintWriter> command) {
       this.text = text;
@@ -30,11 +32,9 @@ final class Background {
     private void run(ToIntFunction<PrintWriter> command) {
       try (PrintWriter out = new PrintWriter(output)) {
         int exitCode = command.applyAsInt(out);
-        if (exitCode != 0) {
-          failure = "exit code " + exitCode;
-        }
+        failure = exitCode == 0 ? null : ScriptException.unmet("exit code " + exitCode);
       } catch (ScriptException e) {
-        failure = e.getMessage();
+        failure = e;
       }
     }
   }
@@ -66,17 +66,22 @@ final class Background {
         throw new ScriptException("interrupted");
       }
       if (task.thread.isAlive()) {
-        throw new ScriptException(
+        throw ScriptException.unmet(
             "expected background \"" + task.text + "\" to end within " + millis + " ms");
       }
       tasks.removeFirst();
       out.print(task.output);
       out.flush();
-      if (!task.failure.isEmpty()) {
-        throw new ScriptException(
-            "expected background \"" + task.text + "\" to succeed, got " + task.failure);
+      if (task.failure != null) {
+        String message =
+            "expected background \"" + task.text + "\" to succeed, got " + task.failure.getMessage();
+        throw task.failure.isUnmet() ? ScriptException.unmet(message) : new ScriptException(message);
       }
     }
+  }
+
+  boolean isEmpty() {
+    return tasks.isEmpty();
   }
 
   /** Interrupts all running commands. */

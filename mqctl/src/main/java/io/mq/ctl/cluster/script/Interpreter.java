@@ -7,6 +7,7 @@ import io.mq.shared.config.ConfigException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,7 +28,7 @@ import java.util.regex.Pattern;
  * repeat N COMMAND..            {i} counts from 1; repeat 101..200 counts from 101
  * expect "TEXT" COMMAND..       expects exactly this output
  * expect contains "TEXT" COMMAND..
- * expect fail COMMAND..         expects any exit code but 0
+ * expect fail COMMAND..         expects a valid command to end with any exit code but 0
  * expect exit N COMMAND..
  * within 5s COMMAND..           repeats the command, or an expect, until it succeeds
  * timeout 5s COMMAND..          fails if the command takes longer
@@ -36,7 +37,7 @@ import java.util.regex.Pattern;
  * COMMAND..                     any command of mqctl
  * </pre>
  *
- * <p>Not thread-safe.
+ * <p>A COMMAND may begin with another keyword. Not thread-safe.
  */
 public final class Interpreter implements AutoCloseable {
 
@@ -52,26 +53,45 @@ public final class Interpreter implements AutoCloseable {
   private static final Set<String> ONLY_PRINT =
       Set.of("echo", "say", "status", "peek", "select", "events", "logs", "explain", "version");
 
-  /**
-   * The commands whose errors tell only of their arguments and the cluster. Others may quote a
-   * file, a log or the output of a program.
-   */
-  private static final Set<String> WITH_PUBLIC_ERRORS =
-      Set.of("put", "get", "peek", "topic", "select", "status");
+  /** Their arguments may have placeholders or code in braces, which are not ours to fill in. */
+  private static final Set<String> WITH_OWN_BRACES = Set.of("exec", "consume", "chaos", "maelstrom");
 
+  private static final int MAX_WARNINGS_PER_LINE = 10;
+  private static final int MAX_CAPTURED_CHARS = 16_000_000;
   private static final long RETRY_MILLIS = 50;
   private static final long BACKGROUND_MILLIS = 60_000;
 
   /** Output that a script compares or stores. It is never colored, even on a terminal. */
   public static final class CapturedOutput extends PrintWriter {
+    private long chars;
+
     CapturedOutput(Writer out) {
       super(out);
+    }
+
+    /** A repeated echo would otherwise fill the heap within seconds. */
+    private void count(String line) {
+      chars += line.length() + 1;
+      if (chars > MAX_CAPTURED_CHARS) {
+        throw new ScriptException(
+            "let and expect take at most " + MAX_CAPTURED_CHARS + " characters of echo and say");
+      }
     }
   }
 
   private final CommandRunner runner;
-  private final PrintWriter out;
+  private PrintWriter out;
   private PrintWriter err;
+
+  /** Unlike {@link #err}, never captured, so that no keyword hides a warning. */
+  private PrintWriter warnings;
+
+  private final Set<String> warned = new HashSet<>();
+  private String place = "";
+
+  /** Whether an invalid command ends the script, because its exit code could pass for a result. */
+  private boolean rejectsMistakes;
+
   private int depth;
   private boolean isDryRun;
   private Consumer<String> onExpected = _ -> {};
@@ -93,6 +113,7 @@ public final class Interpreter implements AutoCloseable {
     this.runner = runner;
     this.out = out;
     this.err = err;
+    this.warnings = err;
     this.narration = narration;
   }
 
@@ -119,10 +140,12 @@ public final class Interpreter implements AutoCloseable {
     return runner.isUnread(out);
   }
 
-  /** Prints a warning. */
-  public void warn(String message) {
-    err.println("mqctl: " + message);
-    err.flush();
+  /** Prints a warning about the current line, once however often a keyword repeats it. */
+  private void warn(String message) {
+    if (warned.size() < MAX_WARNINGS_PER_LINE && warned.add(message)) {
+      warnings.println("mqctl: " + place + message);
+      warnings.flush();
+    }
   }
 
   /** Sets a variable whose value a transcript may show. */
@@ -136,10 +159,19 @@ public final class Interpreter implements AutoCloseable {
    * @throws ScriptException if an expectation is not met or the line is invalid
    */
   public int run(String line) {
+    return run("", line);
+  }
+
+  /** Like {@link #run(String)}; warnings begin with {@code linePlace}. */
+  int run(String linePlace, String line) {
+    place = linePlace;
+    warned.clear();
+    Pitfalls.of(line).forEach(this::warn);
     if (line.strip().startsWith(SAY)) {
       // Not split into words, so that an apostrophe does not start a quote.
-      return print(
-          narration.apply(variables.substitute(line.strip().substring(SAY.length()).strip())));
+      String text = line.strip().substring(SAY.length()).strip();
+      variables.unknown(text).forEach(this::warn);
+      return say(variables.substitute(text));
     }
     return run(Words.of(line));
   }
@@ -163,8 +195,8 @@ public final class Interpreter implements AutoCloseable {
       return command(words);
     }
     return switch (first.text()) {
-      case "echo" -> print(String.join(" ", variables.substitute(rest)));
-      case "say" -> print(narration.apply(String.join(" ", variables.substitute(rest))));
+      case "echo" -> print(String.join(" ", substitute(rest)));
+      case "say" -> say(String.join(" ", substitute(rest)));
       case "sleep" -> sleep(rest);
       case "let" -> let(rest);
       case "repeat" -> repeat(rest);
@@ -183,10 +215,31 @@ public final class Interpreter implements AutoCloseable {
     };
   }
 
+  private List<String> substitute(List<Word> words) {
+    variables.unknown(words).forEach(this::warn);
+    return variables.substitute(words);
+  }
+
   private int command(List<Word> words) {
-    return isDryRun
-        ? checkCommand(variables.substitute(words))
-        : runner.run(variables.substitute(words), out, err);
+    if (isDryRun) {
+      return checkCommand(variables.substitute(words));
+    }
+    List<Variables.Unknown> unknown = variables.unknown(words);
+    boolean hasOwnBraces = WITH_OWN_BRACES.contains(Keywords.commandName(words));
+    unknown.stream().filter(name -> name.isTypo() || !hasOwnBraces).forEach(this::warn);
+    List<String> line = variables.substitute(words);
+    int exitCode = runner.run(line, out, err);
+    if (exitCode == Result.INVALID && rejectsMistakes) {
+      var _ = checkCommand(line);
+      if (unknown.stream().anyMatch(Variables.Unknown::isTypo)) {
+        throw new ScriptException("the command is invalid, and has a mistyped variable");
+      }
+    }
+    return exitCode;
+  }
+
+  private void warn(Variables.Unknown name) {
+    warn(name.warning());
   }
 
   private int checkCommand(List<String> words) {
@@ -206,7 +259,14 @@ public final class Interpreter implements AutoCloseable {
     return isDryRun && text.contains(UNKNOWN) ? example : text;
   }
 
+  private int say(String text) {
+    return print(out instanceof CapturedOutput ? text : narration.apply(text));
+  }
+
   private int print(String text) {
+    if (out instanceof CapturedOutput captured) {
+      captured.count(text);
+    }
     out.println(text);
     out.flush();
     return 0;
@@ -252,17 +312,12 @@ public final class Interpreter implements AutoCloseable {
       throw new ScriptException("usage: let NAME COMMAND, such as: let old select leader");
     }
     List<Word> command = words.subList(1, words.size());
-    Result result = capture(command);
+    Result result = capture(command, true);
     if (result.exitCode() != 0) {
-      throw new ScriptException("let: the command failed: " + result.err());
+      throw ScriptException.unmet("let: the command failed: " + result.err());
     }
-    variables.put(words.getFirst().text(), new Value(result.out(), printsOnlyNodes(command)));
+    variables.put(words.getFirst().text(), new Value(result.out(), Variables.printsOnlyNodes(command)));
     return 0;
-  }
-
-  /** Any other output may be a secret, such as a token or a message, however short it is. */
-  private static boolean printsOnlyNodes(List<Word> command) {
-    return command.getFirst().text().equals("select");
   }
 
   private int repeat(List<Word> words) {
@@ -272,11 +327,9 @@ public final class Interpreter implements AutoCloseable {
     }
     long first = range.group(2) == null ? 1 : Long.parseLong(range.group(1));
     long last = Long.parseLong(range.group(range.group(2) == null ? 1 : 2));
-    if (range.group(2) != null && first > last) {
-      warn(
-          "repeat "
-              + variables.shown(words.getFirst())
-              + " runs nothing, because it only counts upwards.");
+    if (first > last) {
+      String why = range.group(2) == null ? "." : ", because it only counts upwards.";
+      warn("repeat " + variables.shown(words.getFirst()) + " runs nothing" + why);
     }
     boolean isPublic = range.group(2) == null || variables.arePublic(words.subList(0, 1));
     Optional<Value> outerCounter = variables.get(COUNTER);
@@ -315,90 +368,51 @@ public final class Interpreter implements AutoCloseable {
   }
 
   private int expect(List<Word> words) {
-    if (words.size() < 2) {
-      throw new ScriptException("usage: expect \"TEXT\" COMMAND");
+    Expectation expectation = new Expectation(words, variables);
+    if (isDryRun && expectation.allowsMistake()) {
+      return 0;
     }
-    Word first = words.getFirst();
-    String kind = first.quoted() ? "" : first.text();
-    if (isDryRun
-        && (kind.equals("fail")
-            || (kind.equals("exit") && !words.get(1).text().matches("[01345]")))) {
-      return 0; // A mistake may be just what it expects.
+    variables.unknown(words.subList(0, words.size() - expectation.command().size())).stream()
+        .filter(Variables.Unknown::isTypo)
+        .forEach(this::warn);
+    Result result = capture(expectation.command(), !expectation.allowsMistake());
+    if (!isDryRun) {
+      expectation.check(result);
+      expectation.doubt(result).ifPresent(this::warn);
+      onExpected.accept(expectation.answer(result));
     }
-    int start = kind.equals("exit") || kind.equals("contains") ? 2 : 1;
-    Word operand = words.get(start - 1);
-    String text = variables.substitute(List.of(operand)).getFirst();
-    List<Word> command = words.subList(start, words.size());
-    Result result = capture(command);
-    boolean succeeded = result.exitCode() == 0;
-    switch (kind) {
-      case "fail" -> check(!succeeded, "a failure", result);
-      case "exit" ->
-          check(Integer.toString(result.exitCode()).equals(text), "exit code " + text, result);
-      case "contains" ->
-          check(
-              succeeded && result.out().contains(text),
-              "output that contains \"" + text + "\"",
-              result);
-      default ->
-          check(succeeded && result.out().strip().equals(text.strip()), "\"" + text + "\"", result);
-    }
-    onExpected.accept(answer(kind, operand, command, result));
     return 0;
   }
 
-  private void check(boolean met, String expected, Result actual) {
-    if (!met && !isDryRun) {
-      throw new ScriptException("expected " + expected + ", got " + actual.describe());
-    }
-  }
-
-  /** Describes a result that met an expectation, mostly in the words of the script itself. */
-  private String answer(String kind, Word operand, List<Word> command, Result result) {
-    if (result.exitCode() != 0) {
-      boolean isPublic =
-          WITH_PUBLIC_ERRORS.contains(command.getFirst().text()) && variables.arePublic(command);
-      return "failed as expected: "
-          + (isPublic
-              ? result.err().replaceFirst("^mqctl: ", "")
-              : "exit code " + result.exitCode());
-    }
-    if (printsOnlyNodes(command)) {
-      return result.out();
-    }
-    return switch (kind) {
-      case "exit" -> "exit code 0";
-      case "contains" -> "contains " + variables.shown(operand);
-      default -> variables.shown(operand);
-    };
-  }
-
-  private record Result(int exitCode, String out, String err) {
-
-    String describe() {
-      if (exitCode == 0) {
-        return "\"" + out + "\"";
-      }
-      return "exit code " + exitCode + (err.isEmpty() ? "" : ": " + err);
-    }
-  }
-
-  private Result capture(List<Word> words) {
+  private Result capture(List<Word> words, boolean mustBeValid) {
     if (words.isEmpty()) {
       throw new ScriptException("missing command");
     }
     if (isDryRun) {
-      return new Result(command(words), UNKNOWN, "");
+      return new Result(run(words), UNKNOWN, "", false);
     }
+    PrintWriter outerOut = out;
+    boolean outerRejects = rejectsMistakes;
     StringWriter printed = new StringWriter();
     StringWriter messages = new StringWriter();
-    int exitCode;
-    try (PrintWriter toPrinted = new CapturedOutput(printed);
-        PrintWriter toMessages = new PrintWriter(messages)) {
-      exitCode = runner.run(variables.substitute(words), toPrinted, toMessages);
+    out = new CapturedOutput(printed);
+    rejectsMistakes = mustBeValid;
+    try {
+      int exitCode = run(words, messages);
+      if (exitCode != 0 && Thread.currentThread().isInterrupted()) {
+        throw new ScriptException("interrupted");
+      }
+      String text = printed.toString().replaceFirst("\n\\z", "");
+      return new Result(exitCode, text, messages.toString().strip(), false);
+    } catch (ScriptException e) {
+      if (!e.isUnmet()) {
+        throw e;
+      }
+      return new Result(1, "", e.getMessage(), true);
+    } finally {
+      out = outerOut;
+      rejectsMistakes = outerRejects;
     }
-    return new Result(
-        exitCode, printed.toString().replaceFirst("\n\\z", ""), messages.toString().strip());
   }
 
   private int within(List<Word> words) {
@@ -416,7 +430,7 @@ public final class Interpreter implements AutoCloseable {
           return exitCode;
         }
       } catch (ScriptException e) {
-        if (System.nanoTime() - end >= 0 || Thread.currentThread().isInterrupted()) {
+        if (!e.isUnmet() || System.nanoTime() - end >= 0 || Thread.currentThread().isInterrupted()) {
           throw e;
         }
       }
@@ -442,7 +456,7 @@ public final class Interpreter implements AutoCloseable {
       expired = timeout.cancel();
     }
     if (expired) {
-      throw new ScriptException(
+      throw ScriptException.unmet(
           "expected \"" + text(command) + "\" to end within " + words.getFirst().text());
     }
     if (failure != null) {
@@ -465,13 +479,19 @@ public final class Interpreter implements AutoCloseable {
     Variables known = new Variables();
     known.putAll(variables);
     int outerDepth = depth;
+    String outerPlace = place;
     background.start(
         text(words),
         output -> {
           try (Interpreter copy = new Interpreter(concurrent, output, output, narration)) {
             copy.variables.putAll(known);
             copy.depth = outerDepth;
-            return copy.run(words);
+            copy.place = outerPlace;
+            copy.warnings = warnings;
+            copy.rejectsMistakes = true;
+            int exitCode = copy.run(words);
+            copy.finish();
+            return exitCode;
           }
         });
     return 0;
@@ -496,6 +516,11 @@ public final class Interpreter implements AutoCloseable {
    */
   public void finish() {
     background.await(BACKGROUND_MILLIS, out);
+  }
+
+  /** Returns whether there are background commands whose result nothing has checked. */
+  public boolean hasBackground() {
+    return !background.isEmpty();
   }
 
   /** Cancels the remaining background commands. */

@@ -31,6 +31,12 @@ public final class Keywords {
     return index;
   }
 
+  /** Returns the name of the command behind all keywords; empty if there is none. */
+  static String commandName(List<Words.Word> words) {
+    int index = commandIndex(words.stream().map(Words.Word::text).toList());
+    return index < words.size() ? words.get(index).text() : "";
+  }
+
   private static int wordsToSkip(List<String> words) {
     return switch (words.getFirst()) {
       case "echo", "say", "sleep" -> NO_COMMAND;

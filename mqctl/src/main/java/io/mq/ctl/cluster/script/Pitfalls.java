@@ -18,7 +18,7 @@ public final class Pitfalls {
   private Pitfalls() {}
 
   /** Returns a sentence for each. None is an error, because releases have run such lines. */
-  public static List<String> of(String line) {
+  static List<String> of(String line) {
     List<String> warnings = new ArrayList<>();
     operator(line)
         .ifPresent(

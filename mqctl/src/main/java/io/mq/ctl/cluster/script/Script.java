@@ -99,10 +99,9 @@ public final class Script {
   }
 
   private void runLine(String place, String text) {
-    Pitfalls.of(text).forEach(warning -> interpreter.warn(place + warning));
     int exitCode;
     try {
-      exitCode = interpreter.run(text);
+      exitCode = interpreter.run(place, text);
     } catch (ScriptException e) {
       throw new ScriptException(place + e.getMessage());
     }
@@ -119,8 +118,6 @@ public final class Script {
    * printed.
    */
   private static boolean receives(String line) {
-    List<String> words = Words.of(line).stream().map(Words.Word::text).toList();
-    int command = Keywords.commandIndex(words);
-    return command < words.size() && List.of("get", "consume").contains(words.get(command));
+    return List.of("get", "consume").contains(Keywords.commandName(Words.of(line)));
   }
 }
