@@ -171,7 +171,7 @@ public final class BackupReader {
         || id >= nextMessageId
         || bytes > MAX_MESSAGE_BYTES
         || number(words[2]) > Integer.MAX_VALUE) {
-      throw damaged("message " + id + " has a wrong id or is too large");
+      throw damaged("message " + id + " has a wrong id or count, or more than " + MAX_MESSAGE_BYTES + " bytes");
     }
     SortedMap<String, String> options = Collections.emptySortedMap();
     if (words.length > 5) {
@@ -229,7 +229,7 @@ public final class BackupReader {
     int length = from;
     for (byte read = next(); read != '\n'; read = next()) {
       if (length == MAX_LINE_BYTES) {
-        throw damaged("line too long");
+        throw damaged("a line has more than " + MAX_LINE_BYTES + " bytes");
       }
       if (length == line.length) {
         line = Arrays.copyOf(line, 2 * length);

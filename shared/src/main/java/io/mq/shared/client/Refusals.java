@@ -16,6 +16,7 @@ final class Refusals {
       case TOPIC_UNKNOWN -> "the topic does not exist";
       case TOPIC_EXISTS -> "the topic already exists";
       case QUEUE_EMPTY -> "the topic is empty";
+      case TOO_LARGE -> "the request is too large for the node or a proxy, which names no limit";
       case BAD_REQUEST -> "the node refused the request with status " + response.status();
       default -> code.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     };

@@ -34,10 +34,11 @@ export class Band extends Timeline {
    * @param {import('./recording.js').Recording} recording
    * @param {number} t the moment that the page shows
    * @param {number} end the present
-   * @param {{startedAt: number, at: number, puts: !Array<number>, gets: !Array<number>}} now
+   * @param {{names: !Object<string, string>, startedAt: number, at: number, puts: !Array<number>, gets: !Array<number>}} now
    */
   show(recording, t, end, now) {
     this.now = now;
+    this.names = now.names;
     this.load(recording, new EvenClock(recording.events.length ? recording.events[0].t : end, end), end);
     this.draw(this.clock.page(t), new Set());
   }

@@ -83,6 +83,7 @@ class Live {
       this.names = names;
       this.state = null;
       ring.hasLogs = now.hasLogs;
+      ring.names = now.names;
       byId('key').hidden = !now.hasLogs;
       fill('key', `<p>Log entries:${logKey()}</p><p>${contentKey()}</p>`);
       ring.layout(now.nodes, recording.clients);
@@ -113,6 +114,10 @@ class Live {
     frame();
   }
 
+  nameOf(node) {
+    return this.now.names[node] || node;
+  }
+
   time(t) {
     return new Date(this.now.startedAt + t).toTimeString().slice(0, 8);
   }
@@ -138,7 +143,8 @@ class Live {
     const event = this.recording.headline(this.count);
     fill('when', `${this.time(t)}, ${Math.round((this.end - t) / 1000)} s ago`);
     fill('says', event ? escape(event.says) : 'Nothing is known of that time.');
-    fill('why', event ? escape(event.why) : '');
+    const gaps = t < this.now.openedAt ? 'This was before mqctl ui started, so kills, pauses and healed faults are not shown.' : '';
+    fill('why', escape([event && event.why, gaps].filter(Boolean).join(' ')));
     const causes = event ? this.recording.causes(event, MOST_EVENTS / 2) : [];
     fill('causes', causes.map((cause) => `<li><button data-t="${cause.t}">${escape(cause.says)}</button></li>`).join(''));
     fill('mend', '');
@@ -150,7 +156,7 @@ class Live {
     const names = this.now.nodes.filter((name) => nodes[name]);
     const down = names.filter((name) => isDown(nodes[name].role));
     const paused = names.filter((name) => impaired[name] && impaired[name].how === 'paused');
-    const are = (list) => `${and(list)} ${list.length > 1 ? 'are' : 'is'}`;
+    const are = (list) => `${and(list.map((name) => this.nameOf(name)))} ${list.length > 1 ? 'are' : 'is'}`;
     const items = [];
     if (down.length) items.push([`${are(down)} down`, 'Start', ['start', ...down]]);
     if (paused.length) items.push([`${are(paused)} paused`, 'Resume', ['resume', ...paused]]);
@@ -167,7 +173,8 @@ class Live {
   showFigures(t) {
     const {puts, gets, at} = this.now;
     const rate = (rates) => rates[rates.length - 1 - Math.max(0, Math.round((at - t) / 1000))] || 0;
-    fill('clock', `${rate(puts)}<i>puts/s</i>${rate(gets)}<i>gets/s</i>`);
+    const isMeasured = this.now.hasLogs && t >= this.now.openedAt;
+    fill('clock', isMeasured ? `${rate(puts)}<i>puts/s</i>${rate(gets)}<i>gets/s</i>` : '');
     fill('cluster', escape(this.now.cluster));
     showMoment(t, this.end, this.time(t));
   }
@@ -221,21 +228,23 @@ class Live {
       ] : []),
       linkItem(this.ring, name, x, y, (...all) => this.linkMenu(...all)),
     ];
-    openMenu({x, y, title: name, text: isDown(node.role) ? 'Its disk is intact.' : `${node.role === 'leader' ? 'Leads' : 'In'} term ${node.term}.`, items});
+    const text = node.term && !paused && !isDown(node.role) ? `${node.role === 'leader' ? 'Leads' : 'In'} term ${node.term}.` : '';
+    openMenu({x, y, title: this.nameOf(name), text, items});
   }
 
   linkMenu(a, b, x, y) {
     const {cut, slow} = this.state;
     const item = (label, key, ...words) => ({label, key, run: () => this.act(...words)});
     const block = (from, to, ...more) => ['fault', 'add', 'block', '--from', from, '--to', to, ...more];
+    const [one, other] = [a, b].map((name) => this.nameOf(name));
     const isFaulty = [...cut, ...slow].some((way) => way === `${a}>${b}` || way === `${b}>${a}`);
     openMenu({
-      x, y, title: `${a} and ${b}`,
+      x, y, title: `${one} and ${other}`,
       items: [
         ...(isFaulty ? [item('Mend all links', 'M', 'heal')] : []),
         item('Cut the link', 'C', ...block(a, b, '--both')),
-        item(`Cut only ${a} → ${b}`, '', ...block(a, b)),
-        item(`Cut only ${b} → ${a}`, '', ...block(b, a)),
+        item(`Cut only ${one} → ${other}`, '', ...block(a, b)),
+        item(`Cut only ${other} → ${one}`, '', ...block(b, a)),
         item('Delay by 50 ms', 'D', 'fault', 'add', 'delay', '--delay', '50ms', '--from', a, '--to', b, '--both'),
       ],
     });

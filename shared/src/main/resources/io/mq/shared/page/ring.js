@@ -38,6 +38,7 @@ export function label(node, impaired, t) {
 
 /** Returns the first messages in the queue of a node, as many as have room below its log. */
 function queueOf(node) {
+  if (node.applied < 0) return 'queue unknown';
   const all = `queue ${node.queue.join(' ') || 'empty'}`;
   return all.length > QUEUE_CHARACTERS ? `${all.slice(0, all.lastIndexOf(' ', QUEUE_CHARACTERS))} …` : all;
 }
@@ -195,7 +196,7 @@ export class Ring {
     if (!this.hasLogs) return '';
     const z = this.cell;
     let strip = '';
-    for (let i = 0; i < SLOTS; i++) {
+    for (let i = 0; i < SLOTS && node.applied >= 0; i++) {
       const index = this.first + i;
       const cell = node.log[index - node.start - 1];
       const {x, y} = this.slot(name, index);

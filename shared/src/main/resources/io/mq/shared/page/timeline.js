@@ -19,6 +19,7 @@ const fault = (says) => says.replace(/\.$/, '')
     .replace(/^The next message from (\S+) to (\S+) gets lost/, '$1 → $2 loses one')
     .replace(/^You ask (.*) to stand for election/, '$1 is asked')
     .replace(/^You ask the leader to /, '')
+    .replace(/^Since before.*/, '')
     .replace(/^The network splits.*/, 'split')
     .replace(/^All (links|faults).*/, 'mended');
 
@@ -27,11 +28,12 @@ function brief(event, recording) {
   const {says, who, kind, detail} = event;
   if (kind === 'violated') return {text: 'a promise breaks', rank: 0};
   if (kind === 'node' && detail.role === 'leader' && /leads term/.test(says)) return {text: `${who} leads`, rank: 1};
-  if (kind === 'node' && isDown(detail.role)) {
+  // Without a sentence, the node was found down, and nothing tells since when.
+  if (kind === 'node' && isDown(detail.role) && (says || detail.role !== 'stopped')) {
     return {text: `${who} ${{down: 'killed', off: 'off', stopped: 'down'}[detail.role]}`, rank: 0};
   }
   if (/is back\.$/.test(says)) return {text: `${who} is back`, rank: 1};
-  if (who === '!!' && says) return {text: fault(says), rank: 0};
+  if (who === '!!' && fault(says)) return {text: fault(says), rank: 0};
   if (kind === 'operation' && detail.outcome === 'open' && detail.cells[0][1] === 'put') {
     return {text: `put ${detail.cells[0][2]}`, rank: 2};
   }
@@ -43,6 +45,8 @@ export class Timeline {
   constructor(lanes, whole) {
     this.lanes = lanes;
     this.whole = whole;
+    /** @type {!Object<string, string>} The names of the services that nodes run. */
+    this.names = {};
   }
 
   /** Takes the colours of the current theme. */
@@ -73,7 +77,7 @@ export class Timeline {
     }
     this.width = this.lanes.clientWidth;
     this.height = this.lanes.clientHeight;
-    this.left = 30;
+    this.left = Math.max(30, ...Object.values(this.names).map((name) => Math.min(name.length, 12) * 9 + 6));
     this.top = 38;
     this.lane = (this.height - this.top - 26) / Math.max(1, recording.nodes.length);
     this.size = this.height > 190 ? 16 : 14;
@@ -158,7 +162,7 @@ export class Timeline {
     context.fillRect(0, this.top - 10, this.left - 2, this.height);
     context.fillStyle = colours.ink;
     context.font = `800 ${this.size}px ${this.font}`;
-    for (const name of this.recording.nodes) context.fillText(name, 0, this.y(name) + this.size * 0.3);
+    for (const name of this.recording.nodes) context.fillText(this.names[name] || name, 0, this.y(name) + this.size * 0.3, this.left - 4);
     context.fillRect(now - 1, this.top - 14, 2, this.height - this.top - 2);
     context.beginPath();
     context.moveTo(now - 7, this.top - 18);

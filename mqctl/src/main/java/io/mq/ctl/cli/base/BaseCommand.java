@@ -220,7 +220,7 @@ public abstract class BaseCommand implements Callable<Integer> {
   }
 
   /**
-   * Breaks the long lines of a script at spaces. Elsewhere they stay whole, so that a command in
+   * Breaks the long lines of a script at spaces. Elsewhere notes stay whole, so that a command in
    * them can be copied.
    */
   protected String forAudience(String message) {

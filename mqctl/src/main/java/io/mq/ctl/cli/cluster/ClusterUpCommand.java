@@ -1,5 +1,14 @@
 package io.mq.ctl.cli.cluster;
 
+import java.util.ArrayList;
+import java.util.function.Supplier;
+import io.mq.ctl.cli.base.ShutdownGuard;
+import io.mq.ctl.support.Threads;
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.cluster.host.Containers;
+import io.mq.ctl.cluster.host.SidecarProcess;
+import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.FileOptions;
@@ -136,7 +145,7 @@ final class ClusterUpCommand extends BaseCommand {
             .filter(_ -> timeout == null)
             .flatMap(given -> given.description().find(Fields.START_TIMEOUT))
             .orElse(timeoutMillis("60s"));
-    Cluster started = context().clusters().up(cluster, settings, from, millis, progress());
+    Cluster started = up(cluster, settings, millis);
     ClusterHealth health = started.health();
     printer().rows(StatusCommand.table(started, health, isTable()));
     AccessFindings.of(started.state(), health).forEach(finding -> warn(finding.sentence()));
@@ -148,6 +157,42 @@ final class ClusterUpCommand extends BaseCommand {
     started.state().credentials().ca().ifPresent(ca -> note("Clients must trust " + ca + "."));
     restored.ifPresent(this::noteRestored);
     return ExitCode.OK;
+  }
+
+  private Cluster up(String cluster, Optional<ClusterFile> settings, long millis) {
+    Supplier<Cluster> up =
+        () -> context().clusters().up(cluster, settings, Optional.ofNullable(backup), millis, progress());
+    if (temporary) {
+      return up.get(); // The script removes it.
+    }
+    try (ShutdownGuard _ = new ShutdownGuard()) {
+      try {
+        return up.get();
+      } finally {
+        if (Thread.currentThread().isInterrupted()) {
+          Threads.finish(() -> warn("interrupted; " + leftRunning(cluster)));
+        }
+      }
+    }
+  }
+
+  private String leftRunning(String cluster) {
+    ClusterFolder folder = context().clusters().home().folder(cluster);
+    Optional<ClusterState> state = Host.load(folder);
+    if (state.isEmpty()) {
+      return "no cluster was created.";
+    }
+    Map<NodeId, RunState> states = Host.of(state.get()).states(state.get().nodes());
+    List<String> running = new ArrayList<>();
+    state.get().nodeIds().stream()
+        .filter(node -> states.get(node) != RunState.DOWN)
+        .forEach(node -> running.add(Containers.nameOf(state.get(), node)));
+    if (state.get().program().filter(SidecarProcess::isRunning).isPresent()) {
+      running.add("the sidecar");
+    }
+    return ("still running in cluster %1$s: %2$s. To continue, run mqctl cluster up --name %1$s;"
+            + " to stop, run mqctl cluster down --cluster %1$s.")
+        .formatted(cluster, running.isEmpty() ? "nothing" : String.join(", ", running));
   }
 
   private void noteRestored(BackupSummary data) {

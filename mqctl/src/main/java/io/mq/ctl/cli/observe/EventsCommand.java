@@ -1,5 +1,6 @@
 package io.mq.ctl.cli.observe;
 
+import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
@@ -66,17 +67,23 @@ public final class EventsCommand extends BaseCommand {
       }
     }
     Cluster cluster = cluster();
-    var _ = cluster.currentState();
+    Vocabulary words = Vocabulary.of(cluster.currentState());
     try (EventFeed feed = new EventFeed(cluster::state)) {
       if (!follow) {
-        List<NodeEvent> events = feed.recall().stream().filter(this::matches).toList();
-        events.subList(Math.max(0, events.size() - lines), events.size()).forEach(this::print);
+        EventFeed.Past past = feed.recall();
+        List<NodeEvent> events = past.events().stream().filter(this::matches).toList();
+        events
+            .subList(Math.max(0, events.size() - lines), events.size())
+            .forEach(event -> print(event, words));
+        if (!past.missing().isEmpty()) {
+          note(are(past.missing(), "not answering, so some events are missing."));
+        }
         return ExitCode.OK;
       }
       feed.follow(
           event -> {
             if (matches(event)) {
-              print(event);
+              print(event, words);
               out().flush();
             }
           });
@@ -90,12 +97,13 @@ public final class EventsCommand extends BaseCommand {
     return types == null ? !event.type().equals("commit") : types.contains(event.type());
   }
 
-  private void print(NodeEvent event) {
+  private void print(NodeEvent event, Vocabulary words) {
     if (isTable()) {
       String time = TIME.format(Instant.parse(event.at()));
-      String start =
-          String.format(Locale.ROOT, "%s  %-3s  %-7s  ", time, event.node(), event.type());
-      out().println(start + style().wrapped(style().text(event.text()), start.length()));
+      String name = words.name(event.node());
+      String padded = name + " ".repeat(Math.max(0, words.nameWidth() - name.length()));
+      String start = String.format(Locale.ROOT, "%s  %s  %-7s  ", time, padded, event.type());
+      out().println(start + style().wrapped(style().text(words.text(event)), start.length()));
       return;
     }
     Map<String, Object> item = Json.fields(event);

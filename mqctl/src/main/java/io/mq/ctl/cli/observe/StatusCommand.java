@@ -1,5 +1,6 @@
 package io.mq.ctl.cli.observe;
 
+import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.output.Table;
@@ -54,7 +55,7 @@ public final class StatusCommand extends BaseCommand {
     }
     AccessFindings.of(saved, health).forEach(finding -> warn(finding.sentence()));
     if (health.leader().isEmpty()) {
-      note(hasRoles(saved) ? "There is no leader." : "No node is ready.");
+      note(Vocabulary.of(saved).hasRoles() ? "There is no leader." : "No node is ready.");
       return ExitCode.UNREACHABLE;
     }
     return health.leader().get().hasDiverged() ? ExitCode.UNREACHABLE : ExitCode.OK;
@@ -97,30 +98,19 @@ public final class StatusCommand extends BaseCommand {
     if (!names.equals(ids.stream().map(NodeId::toString).toList())) {
       columns.addFirst("service");
     }
-    if (hasRoles(state)) {
+    if (Vocabulary.of(state).hasRoles()) {
       columns.add("role");
     }
-    if (!isProbed(state)) {
+    if (!Vocabulary.isProbed(state)) {
       columns.addAll(List.of("term", "commit", "applied", "last"));
     }
-    columns.addAll(List.of("faults", "pid", isProbed(state) ? "address" : "url"));
+    columns.addAll(List.of("faults", "pid", Vocabulary.isProbed(state) ? "address" : "url"));
     if (!state.description().get(Fields.PUBLISH).isEmpty()) {
       columns.add("published");
     }
     List<String> addresses =
         ids.stream().map(state::node).map(node -> node.host() + ":" + node.port()).toList();
     return table.with("service", names).with("address", addresses).only(columns);
-  }
-
-  /** Returns true if mqctl only probes the nodes, and so knows neither a term nor a protocol. */
-  private static boolean isProbed(ClusterState state) {
-    return state.description().find(Fields.READY).isPresent()
-        || state.description().get(Fields.CONTAINERS).stream().anyMatch(it -> !it.usesReady());
-  }
-
-  /** Without roles, each node that is ready counts as a leader, which is no news for people. */
-  private static boolean hasRoles(ClusterState state) {
-    return !isProbed(state) || !state.description().get(Fields.LEADER).isEmpty();
   }
 
   private static String published(Cluster cluster, ClusterState state, NodeId node) {

@@ -17,6 +17,9 @@ final class Columns {
   private static final int HIDDEN = -1;
   private static final Pattern UNIT = Pattern.compile("(?<=\\d) (?=(ms|s|[KMG]iB)\\b)");
 
+  /** From the name of the program to the end of its clause. */
+  private static final Pattern COMMAND = Pattern.compile("\\bmqctl .*?(?=[,;.?] |$)");
+
   private Columns() {}
 
   /** Returns the width of each column, or a negative number for one that is left out. */
@@ -57,8 +60,12 @@ final class Columns {
 
   /** Breaks a text at spaces into lines of at most this width, unless a word is wider. */
   static List<String> wrap(String text, int width) {
+    return wrap(text, text.length() > width ? words(text) : text, width);
+  }
+
+  /** Breaks a text where {@code words}, which has the same length, has spaces. */
+  private static List<String> wrap(String text, String words, int width) {
     List<String> lines = new ArrayList<>();
-    String words = text.length() > width ? words(text) : text;
     int start = 0;
     while (text.length() - start > width) {
       int space = words.lastIndexOf(' ', start + width);
@@ -71,6 +78,13 @@ final class Columns {
     }
     lines.add(text.substring(start));
     return lines;
+  }
+
+  /** Like {@link #wrap}, but keeps a suggested command on one line, so that it can be copied. */
+  static List<String> wrapSentence(String text, int width) {
+    String words =
+        COMMAND.matcher(words(text)).replaceAll(found -> "_".repeat(found.group().length()));
+    return wrap(text, words, width);
   }
 
   /** Returns a text of the same length in which a number and its unit are one word. */

@@ -1,5 +1,7 @@
 package io.mq.ctl.cli.output;
 
+import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -15,15 +17,24 @@ import java.util.List;
  */
 public final class StandardStream extends PrintWriter {
 
+  /** How errors and warnings begin. */
+  private static final String COMPLAINT = "mqctl: ";
+
   private final OutputStream bytes;
+  private final boolean wrapsComplaints;
   private final boolean isTerminal;
 
   public StandardStream(FileDescriptor descriptor, boolean isTerminal) {
-    this(new BufferedOutputStream(new FileOutputStream(descriptor)), isTerminal);
+    this(new BufferedOutputStream(new FileOutputStream(descriptor)), isTerminal, isTerminal && descriptor == FileDescriptor.err);
   }
 
   StandardStream(OutputStream bytes, boolean isTerminal) {
+    this(bytes, isTerminal, false);
+  }
+
+  private StandardStream(OutputStream bytes, boolean isTerminal, boolean wrapsComplaints) {
     super(bytes, false, StandardCharsets.UTF_8);
+    this.wrapsComplaints = wrapsComplaints;
     this.bytes = bytes;
     this.isTerminal = isTerminal;
   }
@@ -32,10 +43,22 @@ public final class StandardStream extends PrintWriter {
   public void write(String text, int offset, int length) {
     if (isTerminal) {
       String shown = Style.shown(text.substring(offset, offset + length));
+      if (wrapsComplaints && shown.startsWith(COMPLAINT)) {
+        shown = wrapped(shown, Terminals.columns(2).getAsInt());
+      }
       super.write(shown, 0, shown.length());
     } else {
       super.write(text, offset, length);
     }
+  }
+
+  /** Breaks lines at spaces, as a terminal would not. Indented ones quote a log or a file. */
+  static String wrapped(String message, int columns) {
+    return Stream.of(message.split("\n", -1))
+        .flatMap(
+            line ->
+                line.startsWith(" ") ? Stream.of(line) : Columns.wrapSentence(line, columns).stream())
+        .collect(Collectors.joining("\n"));
   }
 
   @Override

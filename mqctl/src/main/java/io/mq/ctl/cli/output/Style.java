@@ -81,6 +81,12 @@ public record Style(boolean colored, boolean terminal, IntSupplier columns) {
     return String.join("\n" + " ".repeat(indent), Columns.wrap(text, columns.getAsInt() - indent));
   }
 
+  /** Like {@link #wrapped}, but does not break a command that the text suggests. */
+  public String sentence(String text, int indent) {
+    return String.join(
+        "\n" + " ".repeat(indent), Columns.wrapSentence(text, columns.getAsInt() - indent));
+  }
+
   String heading(String text) {
     return color("[1m", text);
   }

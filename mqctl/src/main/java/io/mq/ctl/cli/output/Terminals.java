@@ -41,21 +41,31 @@ public record Terminals(boolean in, boolean out, boolean err) {
    * takes a process, so the function asks only at its first call.
    */
   public static IntSupplier columns() {
+    return columns(1);
+  }
+
+  /** Like {@link #columns()}, for stdout (1) or stderr (2). */
+  static IntSupplier columns(int descriptor) {
     return new IntSupplier() {
       private int columns;
 
       @Override
       public int getAsInt() {
-        columns = columns == 0 ? askColumns() : columns;
+        columns = columns == 0 ? askColumns(descriptor) : columns;
         return columns;
       }
     };
   }
 
-  private static int askColumns() {
+  private static int askColumns(int descriptor) {
     try {
-      ProcessBuilder stty = new ProcessBuilder("/bin/sh", "-c", "exec stty size <&1 >&2");
-      String size = ExternalCommand.ask(stty.redirectOutput(Redirect.INHERIT)).errors().strip();
+      // The answer comes on the other one of the two.
+      String script = "exec stty size <&" + descriptor + (descriptor == 1 ? " >&2" : "");
+      ProcessBuilder stty = new ProcessBuilder("/bin/sh", "-c", script);
+      String size =
+          descriptor == 1
+              ? ExternalCommand.ask(stty.redirectOutput(Redirect.INHERIT)).errors().strip()
+              : ExternalCommand.ask(stty.redirectError(Redirect.INHERIT)).output().strip();
       return size.matches("[0-9]+ [1-9][0-9]{0,4}")
           ? Integer.parseInt(size.substring(size.indexOf(' ') + 1))
           : Integer.MAX_VALUE;

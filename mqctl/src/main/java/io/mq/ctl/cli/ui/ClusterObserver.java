@@ -1,5 +1,10 @@
 package io.mq.ctl.cli.ui;
 
+import io.mq.ctl.cluster.explain.Vocabulary;
+import io.mq.ctl.support.NodeNames;
+import java.util.Set;
+import java.util.HashSet;
+import java.util.NavigableMap;
 import io.mq.ctl.cli.ui.Sentences.Sentence;
 import io.mq.ctl.cli.watch.Probe.Observation;
 import io.mq.ctl.cluster.admin.AdminClient.LogExcerpt;
@@ -51,8 +56,9 @@ final class ClusterObserver implements AutoCloseable {
   private static final String PERSON = "you";
   private static final long FOR_EVER = Duration.ofDays(10_000).toNanos();
 
+  /** Has no role, and its negative indexes tell the page that its log and queue are unknown. */
   private static final NodeState UNKNOWN =
-      new NodeState("follower", 0, "", "", "", 0, 0, List.of(), 0, 0, 0, List.of());
+      new NodeState("", 0, "", "", "", 0, 0, List.of(), -1, -1, -1, List.of());
 
   private final Supplier<ClusterState> cluster;
   private final LiveJournal journal;
@@ -72,6 +78,11 @@ final class ClusterObserver implements AutoCloseable {
   private final Map<String, Long> lastIds = new TreeMap<>();
   private LinksChanged links = new LinksChanged(List.of(), List.of());
   private boolean linksAreTold = true;
+  private Vocabulary words;
+  private boolean hasPolled;
+
+  /** The nodes whose trouble the first poll has found, so that nothing tells when it began. */
+  private final Set<NodeId> troubledAtFirst = new HashSet<>();
 
   /**
    * Starts a journal with the recent events of the nodes.
@@ -82,13 +93,38 @@ final class ClusterObserver implements AutoCloseable {
     this.cluster = cluster;
     this.journal = journal;
     this.logs = new LogTails(cluster.get());
-    try (EventFeed past = new EventFeed(cluster)) {
-      past.recall().forEach(this::happened);
+    this.words = Vocabulary.of(cluster.get());
+    try (EventFeed feed = new EventFeed(cluster);
+        Faults faults = new Faults(cluster.get())) {
+      replay(feed.recall().events(), faults.list().succeeded());
+    }
+  }
+
+  /** Adds what happened before the start, in order, because a journal never goes back in time. */
+  private synchronized void replay(List<NodeEvent> past, Map<NodeId, List<FaultView>> faults) {
+    NavigableMap<Instant, Map<NodeId, List<FaultView>>> cuts = EarlierCuts.of(faults, past);
+    List<NodeId> ids = cluster.get().nodeIds();
+    for (NodeEvent event : past) {
+      Instant at = Instant.parse(event.at());
+      while (!cuts.isEmpty() && !cuts.firstKey().isAfter(at)) {
+        Map.Entry<Instant, Map<NodeId, List<FaultView>>> cut = cuts.pollFirstEntry();
+        links = links(ids, cut.getValue());
+        Sentence sentence = cut.getKey().isAfter(start) ? Sentences.links(ids, links, words.hasQueues()) : Sentence.NONE;
+        causes.trouble(add(0, cut.getKey(), FAULT, sentence, links), cut.getKey());
+      }
+      note(event);
     }
   }
 
   /** Notes an event of a node. */
   synchronized void happened(NodeEvent event) {
+    // A node that was paused or cut off sends its old events late, and they would pass for news.
+    if (Instant.parse(event.at()).isAfter(opened)) {
+      note(event);
+    }
+  }
+
+  private void note(NodeEvent event) {
     if (event.id() != 0 && event.id() <= lastIds.getOrDefault(event.node(), 0L)) {
       return;
     }
@@ -138,6 +174,7 @@ final class ClusterObserver implements AutoCloseable {
     Map<NodeId, LogExcerpt> tails = logs.read(found.health());
     synchronized (this) {
       Instant now = Instant.now();
+      words = found.words();
       List<NodeId> ids = found.health().nodes().stream().map(NodeHealth::id).toList();
       nodes.keySet().retainAll(ids);
       for (NodeHealth node : found.health().nodes()) {
@@ -145,6 +182,7 @@ final class ClusterObserver implements AutoCloseable {
         changeTrouble(node, found.faults().getOrDefault(node.id(), List.of()), now);
       }
       changeLinks(ids, found.faults(), now);
+      hasPolled = true;
       journal.summarize(Json.write(summary(found, ids, now)));
     }
   }
@@ -216,6 +254,11 @@ final class ClusterObserver implements AutoCloseable {
     boolean isStopped = nodes.get(node.id()).role().equals(Sentences.STOPPED);
     String trouble = isStopped ? "" : Sentences.trouble(node, faults);
     boolean isNew = !trouble.equals(lastTroubles.put(node.id(), trouble));
+    if (!hasPolled && !trouble.isEmpty()) {
+      troubledAtFirst.add(node.id());
+    } else if (isNew) {
+      troubledAtFirst.remove(node.id());
+    }
     if (isNew || trouble.equals(troubles.getOrDefault(node.id(), ""))) {
       return;
     }
@@ -223,6 +266,9 @@ final class ClusterObserver implements AutoCloseable {
     boolean isOver = trouble.isEmpty();
     Sentence sentence =
         isOver ? new Sentence(node.id() + " works again.", "") : Sentences.troubled(node, faults);
+    if (troubledAtFirst.remove(node.id())) {
+      sentence = sentence.undated();
+    }
     long id =
         add(
             causes.command(at, node.id().toString()),
@@ -233,29 +279,34 @@ final class ClusterObserver implements AutoCloseable {
     causes.trouble(id, at);
   }
 
-  private void changeLinks(
-      Collection<NodeId> ids, Map<NodeId, List<FaultView>> faults, Instant at) {
+  private static LinksChanged links(Collection<NodeId> ids, Map<NodeId, List<FaultView>> faults) {
     TreeMap<NodeId, List<FaultSpec>> specs = new TreeMap<>();
     faults.forEach((node, active) -> specs.put(node, Faults.specs(active)));
     FaultPlan plan = new FaultPlan(specs);
-    LinksChanged now = new LinksChanged(plan.directions(ids, true), plan.directions(ids, false));
+    return new LinksChanged(plan.directions(ids, true), plan.directions(ids, false));
+  }
+
+  private void changeLinks(
+      Collection<NodeId> ids, Map<NodeId, List<FaultView>> faults, Instant at) {
+    LinksChanged now = links(ids, faults);
     if (!now.equals(links)) {
       links = now;
-      linksAreTold = false;
-      causes.trouble(add(causes.command(at, ""), at, FAULT, Sentence.NONE, now), at);
+      linksAreTold = !hasPolled;
+      Sentence sentence = hasPolled ? Sentence.NONE : Sentences.links(ids, now, words.hasQueues()).undated();
+      causes.trouble(add(causes.command(at, ""), at, FAULT, sentence, now), at);
     } else if (!linksAreTold) {
       // Now all nodes have the fault.
       linksAreTold = true;
-      causes.trouble(add(causes.command(at, ""), at, FAULT, Sentences.links(ids, now), now), at);
+      causes.trouble(add(causes.command(at, ""), at, FAULT, Sentences.links(ids, now, words.hasQueues()), now), at);
     }
   }
 
   private Map<String, Object> summary(Observation found, List<NodeId> ids, Instant now) {
-    Diagnosis diagnosis = Diagnosis.of(found.health(), found.faults());
+    Diagnosis diagnosis = Diagnosis.of(found.health(), found.faults(), words);
     List<String> reasons = new ArrayList<>(diagnosis.reasons());
     found
         .faults()
-        .forEach((node, all) -> all.forEach(f -> reasons.remove(Diagnosis.reason(node, f))));
+        .forEach((node, all) -> all.forEach(f -> reasons.remove(words.names().in(Diagnosis.reason(node, f)))));
     long remaining =
         found.faults().values().stream()
             .flatMap(List::stream)
@@ -269,7 +320,11 @@ final class ClusterObserver implements AutoCloseable {
         "nodes",
         ids,
         "hasLogs",
-        state.kind().isMqnode(),
+        words.hasQueues(),
+        "names",
+        words.names().byNode(),
+        "openedAt",
+        PAST.toMillis(),
         "at",
         Duration.between(start, now).toMillis(),
         "startedAt",
@@ -325,8 +380,9 @@ final class ClusterObserver implements AutoCloseable {
   }
 
   private long add(long cause, Instant at, String who, Sentence sentence, Detail detail) {
+    NodeNames names = words.names();
     long nanos = Math.max(0, Duration.between(start, at).toNanos());
-    return journal.add(cause, nanos, who, sentence.says(), sentence.why(), detail);
+    return journal.add(cause, nanos, who, names.in(sentence.says()), names.in(sentence.why()), detail);
   }
 
   private static NodeState with(
@@ -350,8 +406,8 @@ final class ClusterObserver implements AutoCloseable {
     return with(last, Sentences.STOPPED, last.term(), "", "");
   }
 
-  private static String role(String name) {
-    return name.toLowerCase(Locale.ROOT).replace('_', '-');
+  private String role(String name) {
+    return words.hasRoles() ? name.toLowerCase(Locale.ROOT).replace('_', '-') : "";
   }
 
   /** Returns the vote while it matters: a node that looks for another leader has taken it back. */

@@ -24,6 +24,11 @@ final class Sentences {
    */
   record Sentence(String says, String why) {
     static final Sentence NONE = new Sentence("", "");
+
+    /** Returns the sentence for something that began at an unknown time before the page opened. */
+    Sentence undated() {
+      return says.isEmpty() ? this : new Sentence("Since before this view began: " + says, why);
+    }
   }
 
   private Sentences() {}
@@ -36,13 +41,13 @@ final class Sentences {
       return Sentence.NONE;
     }
     if (now.role().equals(STOPPED)) {
-      return new Sentence(node + " stops.", "Its disk keeps everything that was written.");
+      return new Sentence(node + " stops.", "");
     }
     if (last.role().equals(STOPPED)) {
-      return new Sentence(node + " is back.", "It gets what it has missed from the leader.");
+      return new Sentence(node + " is back.", now.term() > 0 ? "It gets what it has missed from the leader." : "");
     }
     return switch (now.role()) {
-      case "leader" ->
+      case "leader" -> now.term() == 0 ? new Sentence(node + " leads.", "") :
           new Sentence(
               node + " leads term " + now.term() + ".",
               "A majority has voted for it. No other node can win this term.");
@@ -128,7 +133,7 @@ final class Sentences {
   }
 
   /** Says what has become of the network. */
-  static Sentence links(Collection<NodeId> nodes, LinksChanged now) {
+  static Sentence links(Collection<NodeId> nodes, LinksChanged now, boolean hasQueues) {
     if (now.cut().isEmpty()) {
       return now.slow().isEmpty()
           ? new Sentence("All links work again.", "")
@@ -161,7 +166,7 @@ final class Sentences {
     return isSplit
         ? new Sentence(
             "The network splits: " + and(own) + " on one side, " + and(other) + " on the other.",
-            "Only a side with a majority can have a leader that commits.")
+            hasQueues ? "Only a side with a majority can have a leader that commits." : "")
         : new Sentence("Some links lost their connection.", ways(now.cut()));
   }
 

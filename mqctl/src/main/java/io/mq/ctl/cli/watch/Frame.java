@@ -1,5 +1,6 @@
 package io.mq.ctl.cli.watch;
 
+import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.admin.NodeStatus;
@@ -83,12 +84,14 @@ final class Frame {
   private static final int MIN_EVENTS = 3;
 
   private final Snapshot snapshot;
+  private final Vocabulary words;
   private final int width;
   private final long commit;
 
   private Frame(Snapshot snapshot, int width) {
     this.width = width;
     this.snapshot = snapshot;
+    this.words = snapshot.words();
     this.commit =
         snapshot.health().nodes().stream()
             .flatMap(node -> node.state().stream())
@@ -130,8 +133,10 @@ final class Frame {
     top.add(headline());
     top.add(AttributedString.EMPTY);
     top.addAll(nodes());
-    top.add(AttributedString.EMPTY);
-    top.add(traffic());
+    if (words.hasQueues()) {
+      top.add(AttributedString.EMPTY);
+      top.add(traffic());
+    }
     List<AttributedString> bottom = keys();
     List<AttributedString> links = links();
     // Two lines are needed for an empty line and the heading of the events.
@@ -165,10 +170,11 @@ final class Frame {
     Optional<NodeHealth> leader = snapshot.health().leader();
     AttributedStringBuilder line = new AttributedStringBuilder();
     line.append(snapshot.cluster(), BOLD).append("   ");
-    line.append(
-        leader.map(node -> node.id() + " leads term " + node.term()).orElse("there is no leader"),
-        leader.isPresent() ? GREEN : RED);
-    line.append("   " + up + " of " + nodes.size() + " nodes up   " + snapshot.clock());
+    if (words.hasRoles()) {
+      String leads = leader.map(Vocabulary::leads).orElse("there is no leader");
+      line.append(words.names().in(leads), leader.isPresent() ? GREEN : RED).append("   ");
+    }
+    line.append(up + " of " + nodes.size() + " nodes up   " + snapshot.clock());
     return line.toAttributedString();
   }
 
@@ -189,12 +195,32 @@ final class Frame {
     rows.add(heading);
     snapshot.health().nodes().forEach(node -> rows.add(row(node)));
     for (String name : OPTIONAL) {
-      if (align(rows).getFirst().columnLength() > width) {
-        int column = heading.stream().map(Cell::text).toList().indexOf(name);
+      int column = heading.stream().map(Cell::text).toList().indexOf(name);
+      boolean isUnknown = rows.stream().skip(1).allMatch(row -> row.get(column).text().equals(UNKNOWN));
+      if (isUnknown && !words.hasQueues()) {
         rows.forEach(row -> row.remove(column));
       }
     }
+    if (!words.hasRoles()) {
+      remove("ROLE", rows);
+    }
+    for (String name : OPTIONAL) {
+      if (align(rows).getFirst().columnLength() > width) {
+        remove(name, rows);
+      }
+    }
     return align(rows);
+  }
+
+  private static void remove(String heading, List<List<Cell>> rows) {
+    int column = rows.getFirst().stream().map(Cell::text).toList().indexOf(heading);
+    if (column >= 0) {
+      rows.forEach(row -> row.remove(column));
+    }
+  }
+
+  private Cell name(NodeId node) {
+    return Cell.left(words.name(node.toString())).in(BOLD);
   }
 
   private List<Cell> row(NodeHealth node) {
@@ -202,10 +228,10 @@ final class Frame {
     snapshot
         .selected()
         .ifPresent(selected -> row.add(Cell.left(selected.equals(node.id()) ? ">" : " ")));
-    row.add(Cell.left(node.id().toString()).in(BOLD));
+    row.add(name(node.id()));
     row.add(Cell.left(node.condition().word()).in(style(node.condition())));
     row.add(Cell.left(node.role()).in(style(node.role())));
-    row.add(figure(node.replication().map(NodeStatus.State::term)));
+    row.add(figure(node.replication().map(NodeStatus.State::term).filter(term -> term > 0 || words.hasQueues())));
     row.add(
         Cell.left(
             node.state().flatMap(state -> Optional.ofNullable(state.vote())).orElse(UNKNOWN)));
@@ -274,15 +300,17 @@ final class Frame {
     List<NodeId> ids = snapshot.health().nodes().stream().map(NodeHealth::id).toList();
     List<List<Cell>> rows = new ArrayList<>();
     List<Cell> heading = new ArrayList<>(List.of(Cell.left("FROM \\ TO").in(BOLD)));
-    ids.forEach(id -> heading.add(Cell.left(id.toString()).in(BOLD)));
+    ids.forEach(id -> heading.add(name(id)));
     rows.add(heading);
     for (NodeId from : ids) {
-      List<Cell> row = new ArrayList<>(List.of(Cell.left(from.toString()).in(BOLD)));
+      List<Cell> row = new ArrayList<>(List.of(name(from)));
       ids.forEach(to -> row.add(link(from, to)));
       rows.add(row);
     }
     List<AttributedString> lines = new ArrayList<>(align(rows));
-    AttributedString legend = new AttributedString("o works  x cut  . unknown", DIM);
+    // Of another program, mqctl knows only the faults that it has injected.
+    String open = words.hasQueues() ? "o works" : "o not cut";
+    AttributedString legend = new AttributedString(open + "  x cut  . unknown", DIM);
     AttributedString beside =
         AttributedString.join(new AttributedString("    "), lines.getFirst(), legend);
     if (beside.columnLength() <= width) {
@@ -310,10 +338,10 @@ final class Frame {
   private List<AttributedString> events(int room) {
     List<NodeEvent> events = snapshot.events();
     int end = Math.max(Math.min(room, events.size()), events.size() - snapshot.scrolledBack());
-    return events.subList(Math.max(0, end - room), end).stream().map(Frame::event).toList();
+    return events.subList(Math.max(0, end - room), end).stream().map(this::event).toList();
   }
 
-  private static AttributedString event(NodeEvent event) {
+  private AttributedString event(NodeEvent event) {
     AttributedStyle style =
         switch (event.type()) {
           case "fault", "process", "storage" -> YELLOW;
@@ -321,9 +349,9 @@ final class Frame {
         };
     return new AttributedStringBuilder()
         .append(TIME.format(Instant.parse(event.at())) + "  ", DIM)
-        .append(String.format(Locale.ROOT, "%-3s  ", event.node()), BOLD)
+        .append(String.format(Locale.ROOT, "%-" + words.nameWidth() + "s  ", words.name(event.node())), BOLD)
         .append(String.format(Locale.ROOT, "%-10s  ", event.type()), style)
-        .append(printable(event.text()))
+        .append(printable(words.text(event)))
         .toAttributedString();
   }
 
@@ -336,7 +364,7 @@ final class Frame {
       keys = keys.subList(1, keys.size());
     }
     return List.of(
-        new AttributedString(printable(snapshot.message()), BOLD),
+        new AttributedString(printable(words.names().in(snapshot.message())), BOLD),
         new AttributedString(String.join("  ", keys), DIM));
   }
 

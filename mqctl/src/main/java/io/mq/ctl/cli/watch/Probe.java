@@ -1,5 +1,6 @@
 package io.mq.ctl.cli.watch;
 
+import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
@@ -47,7 +48,7 @@ public final class Probe implements AutoCloseable {
    * @param asked when the probe asked them
    */
   public record Observation(
-      Instant asked, ClusterHealth health, Map<NodeId, List<FaultView>> faults, Traffic traffic) {}
+      Instant asked, Vocabulary words, ClusterHealth health, Map<NodeId, List<FaultView>> faults, Traffic traffic) {}
 
   private final String name;
   private final Cluster cluster;
@@ -120,7 +121,7 @@ public final class Probe implements AutoCloseable {
       faults = known.list().succeeded();
     }
     meter.measure(health, System.nanoTime());
-    Observation latest = new Observation(now, health, faults, meter.traffic());
+    Observation latest = new Observation(now, Vocabulary.of(cluster.state()), health, faults, meter.traffic());
     found = Optional.of(latest);
     observer.accept(latest);
   }
@@ -134,6 +135,7 @@ public final class Probe implements AutoCloseable {
         last ->
             new Snapshot(
                 name,
+                last.words(),
                 clock,
                 last.health(),
                 new Connections(last.health().nodes(), last.faults()),
@@ -199,7 +201,7 @@ public final class Probe implements AutoCloseable {
 
     /** Returns the events, sorted by time. */
     synchronized List<NodeEvent> list() {
-      return events.stream().sorted(Comparator.comparing(NodeEvent::at)).toList();
+      return events.stream().sorted(Comparator.comparing(event -> Instant.parse(event.at()))).toList();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.mq.ctl.cli.watch;
 
+import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.explain.Connections;
 import io.mq.shared.id.NodeId;
@@ -17,6 +18,7 @@ import java.util.Optional;
  */
 record Snapshot(
     String cluster,
+    Vocabulary words,
     String clock,
     ClusterHealth health,
     Connections connections,

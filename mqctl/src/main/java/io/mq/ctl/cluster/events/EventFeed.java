@@ -1,5 +1,7 @@
 package io.mq.ctl.cluster.events;
 
+import java.util.Optional;
+import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Route;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -85,31 +87,48 @@ public final class EventFeed implements AutoCloseable {
             .build();
   }
 
-  /** Returns the recent events of all nodes that answer, oldest first. */
-  public List<NodeEvent> recall() {
+  /**
+   * The recent events of a cluster.
+   *
+   * @param events oldest first
+   * @param missing the nodes that could not be asked for theirs
+   */
+  public record Past(List<NodeEvent> events, List<NodeId> missing) {}
+
+  /** Returns the recent events of all nodes that answer. */
+  public Past recall() {
     ClusterState state = cluster.get();
-    List<CompletableFuture<List<NodeEvent>>> answers =
-        state.nodes().stream()
-            .map(node -> CompletableFuture.supplyAsync(() -> recall(state, node), threads))
-            .toList();
-    return answers.stream()
-        .flatMap(answer -> answer.join().stream())
-        .sorted(Comparator.comparing(event -> Instant.parse(event.at())))
-        .toList();
+    Map<NodeId, RunState> states = Host.of(state).states(state.nodes());
+    Map<NodeId, CompletableFuture<Optional<List<NodeEvent>>>> answers = new TreeMap<>();
+    for (NodeRecord node : state.nodes()) {
+      // A paused node would accept the connection, and let the request time out.
+      boolean isSilent = node.servesAdminApi() && states.get(node.id()) == RunState.PAUSED;
+      answers.put(
+          node.id(),
+          CompletableFuture.supplyAsync(
+              () -> isSilent ? Optional.empty() : recall(state, node), threads));
+    }
+    return new Past(
+        answers.values().stream()
+            .flatMap(answer -> answer.join().orElse(List.of()).stream())
+            .sorted(Comparator.comparing(event -> Instant.parse(event.at())))
+            .toList(),
+        answers.keySet().stream().filter(node -> answers.get(node).join().isEmpty()).toList());
   }
 
-  private List<NodeEvent> recall(ClusterState state, NodeRecord node) {
+  private Optional<List<NodeEvent>> recall(ClusterState state, NodeRecord node) {
     Request request = request(state, node, "").build();
     try (Response response = new HttpCalls(http, state.credentials()).newCall(request).execute()) {
-      List<NodeEvent> events = new ArrayList<>();
-      if (response.isSuccessful()) {
-        for (JsonObject each : Json.parse(response.body().string()).objects("events")) {
-          events.add(each.as(NodeEvent.class));
-        }
+      if (!response.isSuccessful()) {
+        return Optional.empty();
       }
-      return events;
+      List<NodeEvent> events = new ArrayList<>();
+      for (JsonObject each : Json.parse(response.body().string()).objects("events")) {
+        events.add(each.as(NodeEvent.class));
+      }
+      return Optional.of(events);
     } catch (IOException e) {
-      return List.of();
+      return Optional.empty();
     }
   }
 

@@ -35,6 +35,17 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
     return new Reasoning(health, faults).conclude();
   }
 
+  /** Like {@link #of(ClusterHealth, Map)}, in the words that fit the cluster. */
+  public static Diagnosis of(
+      ClusterHealth health, Map<NodeId, List<FaultView>> faults, Vocabulary words) {
+    Diagnosis found =
+        words.hasElections(health)
+            ? of(health, faults)
+            : new Reasoning(health, faults).describe(words.hasRoles());
+    return new Diagnosis(
+        found.serves, words.names().in(found.verdict), words.names().in(found.reasons));
+  }
+
   private static String names(Collection<NodeId> nodes) {
     return nodes.stream().map(NodeId::toString).collect(Collectors.joining(" "));
   }
@@ -104,8 +115,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
       addConnections(groups);
       health.nodes().forEach(node -> node.state().ifPresent(this::addOldAddresses));
       Optional<NodeHealth> leader = health.leader();
-      boolean serves =
-          leader.isPresent() && !leader.get().hasDiverged() && supporters(leader.get()) >= majority;
+      boolean serves = serves();
       addOtherLeaders(leader.filter(_ -> serves));
       addLongestLog();
       if (serves) {
@@ -117,6 +127,29 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
               ? leader.get().id() + " leads term " + leader.get().term() + " and can commit."
               : withoutLeader(answering, groups);
       return new Diagnosis(serves, verdict, reasons);
+    }
+
+    private boolean serves() {
+      return health.leader().filter(it -> !it.hasDiverged() && supporters(it) >= majority).isPresent();
+    }
+
+    /** Says only what can be seen from outside, of a program that is not known to vote. */
+    Diagnosis describe(boolean hasRoles) {
+      health.nodes().forEach(this::addCondition);
+      addConnections(connections.groups());
+      long ready = health.nodes().stream().filter(NodeHealth::answers).count();
+      String verdict =
+          "%s of %s nodes %s ready.".formatted(ready, health.nodes().size(), ready == 1 ? "is" : "are");
+      if (hasRoles) {
+        reasons.addFirst(verdict);
+        List<NodeId> leaders =
+            health.nodes().stream().filter(NodeHealth::claimsToLead).map(NodeHealth::id).toList();
+        verdict =
+            leaders.isEmpty()
+                ? "No node reports that it leads."
+                : names(leaders) + (leaders.size() == 1 ? " leads." : " each report that they lead.");
+      }
+      return new Diagnosis(serves(), verdict, reasons);
     }
 
     private String withoutLeader(int answering, List<SortedSet<NodeId>> groups) {

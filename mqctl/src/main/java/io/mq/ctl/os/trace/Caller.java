@@ -242,7 +242,7 @@ public final class Caller {
         bytes.write(each);
       }
     }
-    throw new IOException("a path is too long");
+    throw new IOException("a path has more than " + MAX_PATH_BYTES + " bytes");
   }
 
   /**
@@ -264,7 +264,7 @@ public final class Caller {
           || !Files.isSymbolicLink(next)) {
         at = next;
       } else if (++links > MAX_LINKS) {
-        throw new IOException("a path has too many symbolic links");
+        throw new IOException("a path has more than " + MAX_LINKS + " symbolic links");
       } else {
         Path target = Files.readSymbolicLink(next);
         for (int i = target.getNameCount() - 1; i >= 0; i--) {

@@ -101,10 +101,10 @@ final class RrmqRoutes implements Route.Api {
 
   @Override
   public HttpResponse error(HttpRequest request, ApiException error) {
-    // The header Mq-Error cannot say which credentials, right or setting would help.
+    // The header Mq-Error cannot say which credentials, right or setting would help, or name a limit.
     int status = error.code().httpStatus();
     String body =
-        status == 401 || status == 403
+        status == 401 || status == 403 || status == 413 || status == 507
             ? Json.write(Json.object("success", false, "detail", error.getMessage()))
             : "{\"success\":false}";
     return ErrorResponses.of(request, error, "application/json", body);
