@@ -63,6 +63,7 @@ import io.mq.ctl.cli.script.WaitCommand;
 import io.mq.ctl.cli.script.WhenCommand;
 import io.mq.ctl.cli.user.UserCommand;
 import io.mq.ctl.cluster.script.CommandRunner;
+import io.mq.ctl.cluster.script.ScriptException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -103,6 +104,7 @@ public final class CommandTree implements Commands {
 
   private final Context context;
   private final Map<String, CommandLine> built = new HashMap<>();
+  private boolean ranInvalidScript;
 
   public CommandTree(Context context) {
     this.context = context;
@@ -204,6 +206,11 @@ public final class CommandTree implements Commands {
     }
   }
 
+  @Override
+  public boolean ranInvalidScript() {
+    return ranInvalidScript;
+  }
+
   private List<String> usualForm(List<String> words) {
     List<String> line = new ArrayList<>(words);
     if (line.isEmpty()) {
@@ -231,6 +238,7 @@ public final class CommandTree implements Commands {
   @Override
   public int run(List<String> words, PrintWriter out, PrintWriter err) {
     List<String> line = usualForm(words);
+    ranInvalidScript = false;
     if (!context.enterCommand()) {
       err.println(
           "mqctl: commands are nested more than "
@@ -310,7 +318,14 @@ public final class CommandTree implements Commands {
       root.getCommandSpec().usageMessage().footer(exitCodes());
     }
     ErrorHandler errors = new ErrorHandler();
-    root.setExecutionExceptionHandler(errors);
+    root.setExecutionExceptionHandler(
+        (thrown, command, parsed) -> {
+          ranInvalidScript =
+              thrown instanceof ScriptException e
+                  && !e.isUnmet()
+                  && !Thread.currentThread().isInterrupted();
+          return errors.handleExecutionException(thrown, command, parsed);
+        });
     root.setParameterExceptionHandler(errors);
     root.setExecutionStrategy(CommandTree::execute);
     root.registerConverter(TimeSpan.class, TimeSpan::parse);

@@ -77,11 +77,68 @@ class RunCommandTest extends CommandLineFixture {
             "put t 'a",
             "within 1h kil {old}",
             "expect exit 1 gte t",
+            "expect fail putt t c",
+            "expect fail timeout 1s put t c --dleay 1s",
             "repeat x status",
             "background topic create")) {
       assertEquals(1, mqctl("run", script("echo ran\nlet old version\n" + typo).toString()), typo);
       assertEquals("", out.toString(), typo);
       assertTrue(err.toString().contains("story.mq:3: "), err.toString());
+    }
+  }
+
+  @Test
+  void an_invalid_command_is_not_the_failure_that_a_line_expects() {
+    for (String keyword : List.of("", "within 1h ", "background ", "expect fail expect fail ")) {
+      for (String mistake :
+          List.of("putt t c", "put t c --dleay 1s", "put", "sleep soon", "kill {olld}")) {
+        // A script from stdin is not checked ahead.
+        String lines = "let old echo n1\n" + keyword + "expect fail " + mistake;
+        assertEquals(1, mqctl(input(lines), "run", "-"), lines);
+      }
+    }
+  }
+
+  @Test
+  void keywords_nest_behind_expect_and_let() throws Exception {
+    Path story =
+        script(
+            "let both within 1h repeat 2 echo m{i}",
+            "expect \"m1\\nm2\" timeout 1h echo {both}",
+            "expect fail expect other echo this",
+            "expect fail timeout 10ms sleep 1h",
+            "background expect no echo yes",
+            "expect fail wait background");
+
+    assertEquals(0, mqctl("-q", "run", story.toString()), err.toString());
+    assertEquals("", out.toString() + err);
+    for (String untrue :
+        List.of("expect fail timeout 1h version", "background background expect no echo yes")) {
+      assertEquals(1, mqctl("run", script(untrue).toString()), untrue);
+      assertTrue(err.toString().contains("got \""), err.toString());
+    }
+  }
+
+  @Test
+  void a_line_that_may_prove_nothing_passes_with_one_warning_that_no_keyword_hides()
+      throws Exception {
+    Files.writeString(temporary.resolve("typo.mq"), "staus");
+    Map<String, String> warnings =
+        Map.of(
+            "repeat 3 let copy echo {olld}", "so it stays as text; did you mean {old}?",
+            "background say {other}", "{other} is not a variable",
+            "within 1h expect fail get t", "refused as invalid",
+            "expect fail run {here}/typo.mq", "has an invalid line",
+            "expect contains '' version", "which any output contains",
+            "repeat 0 expect no version", "runs nothing");
+    for (Map.Entry<String, String> each : warnings.entrySet()) {
+      Path story = script("let old echo n1", each.getKey(), "echo \\{text} '{\"id\":1}' {old}");
+
+      assertEquals(0, mqctl("-q", "run", story.toString()), err.toString());
+
+      assertEquals(1, err.toString().lines().count(), err.toString());
+      assertTrue(err.toString().startsWith("mqctl: " + story + ":2: "), err.toString());
+      assertTrue(err.toString().contains(each.getValue()), err.toString());
     }
   }
 
@@ -92,7 +149,7 @@ class RunCommandTest extends CommandLineFixture {
         script(
             "repeat 2 expect contains {i} run {here}/word.mq",
             "expect \"1 2\" run {here}/word.mq",
-            "expect fail staus");
+            "expect exit 2 staus");
 
     assertEquals(0, mqctl("run", story.toString()), err.toString());
 
@@ -102,7 +159,7 @@ class RunCommandTest extends CommandLineFixture {
         ok: contains 1, contains 2
         > expect "1 2" run %1$s/word.mq
         ok: 1 2
-        > expect fail staus
+        > expect exit 2 staus
         ok: failed as expected: exit code 2
         PASSED: 4 of 4 expectations met.
         """
@@ -123,9 +180,10 @@ class RunCommandTest extends CommandLineFixture {
               "expect contains {s} run {here}/pin.mq",
               "expect contains nar run {here}/pin.mq",
               "expect exit 0 run {here}/pin.mq",
-              "expect fail {s}",
-              "expect fail {i}",
-              "expect fail get t --wait {s}",
+              "expect exit 2 {s}",
+              "expect exit 2 {i}",
+              "expect exit 2 get t --wait {s}",
+              "expect fail expect other run {here}/pin.mq",
               "expect exit 1 run {here}/fails.mq")
           .forEach(line -> lines.add(keyword + line));
     }

@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -64,6 +65,22 @@ class InsightIT {
     assertEquals(before.getFirst(), after.getFirst());
     assertNotEquals(before.get(1), after.get(1));
     assertEquals(before.getLast(), after.getLast());
+  }
+
+  @Test
+  void an_interrupted_up_says_what_it_has_left_running() throws Exception {
+    Tool mqctl = CLUSTER.take();
+    mqctl.run("kill n1").done();
+    mqctl.run("pause n2 n3").done();
+    Process up = mqctl.begin("cluster up --timeout 10m");
+    waitFor("n1").until(() -> mqctl.run("status").out().contains("n1    up"));
+
+    up.destroy();
+    up.waitFor();
+
+    String said = Files.readString(mqctl.state().resolve("begun-stderr"));
+    assertTrue(said.contains("still running in cluster default: n1, n2, n3."), said);
+    mqctl.run("resume all").done();
   }
 
   @Test

@@ -39,6 +39,10 @@ class UiIT {
   private static final String LEADS = "/ leads /.test(" + SAYS + ")";
   private static final String TOLD = "document.getElementById('told').textContent";
   private static final String TO_MEND = "document.getElementById('mend').textContent";
+  private static final String LABEL =
+      "document.querySelector('[data-node=%s]').getAttribute('aria-label')";
+  private static final String SAID =
+      "live.recording.notable.some(({says, t}) => %s.test(says) && %s)";
   private static final String NOTHING_TO_MEND = "!document.querySelector('#mend button')";
 
   private final OkHttpClient http =
@@ -182,6 +186,40 @@ class UiIT {
       assertEquals(true, page.evaluate("document.activeElement.matches('#mend button')"));
     } finally {
       mqctl.run("heal").done();
+    }
+  }
+
+  @Test
+  void a_page_that_is_opened_after_faults_shows_only_what_it_knows() throws Exception {
+    end_it();
+    try {
+      mqctl.run("transfer-leader n1").done();
+      mqctl.run("fault add block --from n2 --to n3").done();
+      mqctl.run("kill n5").done();
+      mqctl.run("pause n1").done();
+      mqctl.run("wait leader 2m").done();
+      assertTrue(mqctl.run("events").err().contains("n1, n5 are not answering"));
+      open_the_live_view();
+      try (Browser page = Browser.open(link.toString(), 1440, 900)) {
+        page.awaitTrue("/Resume/.test(%s)".formatted(TO_MEND));
+        assertEquals("n5, down, queue unknown", page.evaluate(LABEL.formatted("n5")));
+        page.awaitTrue(
+            SAID.formatted("/^No message passes from n2 to n3/", "t < live.now.openedAt"));
+        page.awaitTrue(SAID.formatted("/^Since before .* n1 hangs/", "true"));
+
+        long term = ((Number) page.evaluate("live.state.nodes.n2.term")).longValue();
+        mqctl.run("resume n1").done();
+        page.awaitTrue("/follows/.test(%s)".formatted(LABEL.formatted("n1")));
+
+        // On a busy machine, n1 may win a later term.
+        String leadsOldTerm = "parseInt(says.split(' ')[3]) < " + term;
+        assertEquals(false, page.evaluate(SAID.formatted("/^n1 leads term/", leadsOldTerm)));
+        assertEquals(Optional.empty(), page.error());
+      }
+    } finally {
+      mqctl.run("resume all").done();
+      mqctl.run("heal").done();
+      mqctl.run("start n5").done();
     }
   }
 

@@ -132,7 +132,9 @@ final class LogCompaction {
     if (appliedIndex.equals(newest)) {
       operator.accept(new AdminOutcome.Done<>(appliedIndex));
     } else if (operators.size() >= MAX_OPERATORS) {
-      operator.accept(AdminOutcome.failed(ErrorCode.BUSY, MAX_OPERATORS + " snapshot requests are waiting already; try again"));
+      operator.accept(
+          AdminOutcome.failed(
+              ErrorCode.BUSY, MAX_OPERATORS + " snapshot requests are waiting already; try again"));
     } else {
       operators.add(operator);
       want();

@@ -62,7 +62,10 @@ final class StopChecks {
       return;
     }
     if (pending.size() == MAX_PENDING) {
-      pending.pollFirstEntry().getValue().accept(new StopVerdict.Unknown("more than " + MAX_PENDING + " checks are waiting"));
+      pending
+          .pollFirstEntry()
+          .getValue()
+          .accept(new StopVerdict.Unknown("more than " + MAX_PENDING + " checks are waiting"));
     }
     lastId++;
     pending.put(lastId, operator);

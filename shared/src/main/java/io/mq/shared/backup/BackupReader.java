@@ -171,7 +171,12 @@ public final class BackupReader {
         || id >= nextMessageId
         || bytes > MAX_MESSAGE_BYTES
         || number(words[2]) > Integer.MAX_VALUE) {
-      throw damaged("message " + id + " has a wrong id or count, or more than " + MAX_MESSAGE_BYTES + " bytes");
+      throw damaged(
+          "message "
+              + id
+              + " has a wrong id or count, or more than "
+              + MAX_MESSAGE_BYTES
+              + " bytes");
     }
     SortedMap<String, String> options = Collections.emptySortedMap();
     if (words.length > 5) {

@@ -317,6 +317,7 @@ public final class Http implements AutoCloseable {
     return new HttpResponse(
         response.code(),
         Optional.ofNullable(response.header(Headers.ERROR)),
+        response.header(Headers.REASON, ""),
         Optional.ofNullable(response.header("Location")),
         response.body().string());
   }

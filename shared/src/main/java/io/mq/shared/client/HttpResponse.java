@@ -11,10 +11,11 @@ import java.util.regex.Pattern;
  * An HTTP response.
  *
  * @param errorCode the header {@code Mq-Error}, if there is one
+ * @param reason the header {@code Mq-Reason}, or an empty string
  * @param location the header {@code Location}, if there is one
  */
 public record HttpResponse(
-    int status, Optional<String> errorCode, Optional<String> location, String body)
+    int status, Optional<String> errorCode, String reason, Optional<String> location, String body)
     implements Reply {
 
   /** The field with which other programs answer, whatever the status. Strings cannot contain it. */
@@ -51,9 +52,9 @@ public record HttpResponse(
   @Override
   public String detail() {
     try {
-      return json().text("detail", "");
+      return json().text("detail", reason);
     } catch (IOException e) {
-      return "";
+      return reason;
     }
   }
 }

@@ -30,7 +30,7 @@ public final class Headers {
   /** The index of the last log entry that a stale response reflects. */
   public static final String APPLIED_INDEX = "Mq-Applied-Index";
 
-  /** Why a node refuses the connection of a peer. */
+  /** Why a node refuses the connection of a peer, or which limit a request has exceeded. */
   public static final String REASON = "Mq-Reason";
 
   private Headers() {}

@@ -144,7 +144,9 @@ final class TestRunner implements AutoCloseable {
       throw new IOException(String.join(" ", TestResult.last(listing.output().lines(), 3)));
     }
     if (listing.output().isCut()) {
-      throw ClusterException.usage("--tests: the names of the commands in %s take more than %d KiB.".formatted(folder, OutputTail.MAX_BYTES >> 10));
+      throw ClusterException.usage(
+          "--tests: the names of the commands in %s take more than %d KiB."
+              .formatted(folder, OutputTail.MAX_BYTES >> 10));
     }
     return Template.choose(folder, listing.output().raw(), seed);
   }

@@ -1,17 +1,9 @@
 package io.mq.ctl.cli.cluster;
 
-import java.util.ArrayList;
-import java.util.function.Supplier;
-import io.mq.ctl.cli.base.ShutdownGuard;
-import io.mq.ctl.support.Threads;
-import io.mq.ctl.cluster.host.Host;
-import io.mq.ctl.cluster.host.Host.RunState;
-import io.mq.ctl.cluster.host.Containers;
-import io.mq.ctl.cluster.host.SidecarProcess;
-import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.FileOptions;
+import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cli.observe.StatusCommand;
 import io.mq.ctl.cli.output.Table;
@@ -27,18 +19,26 @@ import io.mq.ctl.cluster.change.HelmInstall;
 import io.mq.ctl.cluster.change.PodRestore;
 import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.config.Fields;
+import io.mq.ctl.cluster.host.Containers;
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.cluster.host.SidecarProcess;
 import io.mq.ctl.cluster.kube.Pods;
 import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.HelmRelease;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Threads;
 import io.mq.shared.backup.BackupSummary;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.id.NodeId;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -161,7 +161,10 @@ final class ClusterUpCommand extends BaseCommand {
 
   private Cluster up(String cluster, Optional<ClusterFile> settings, long millis) {
     Supplier<Cluster> up =
-        () -> context().clusters().up(cluster, settings, Optional.ofNullable(backup), millis, progress());
+        () ->
+            context()
+                .clusters()
+                .up(cluster, settings, Optional.ofNullable(backup), millis, progress());
     if (temporary) {
       return up.get(); // The script removes it.
     }

@@ -1,10 +1,10 @@
 package io.mq.ctl.cli.observe;
 
-import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.events.EventFeed;
+import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.json.Json;
 import io.mq.shared.wire.NodeEvent;

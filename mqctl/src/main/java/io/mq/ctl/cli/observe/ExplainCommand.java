@@ -1,11 +1,11 @@
 package io.mq.ctl.cli.observe;
 
-import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.explain.Diagnosis;
+import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cluster.fault.Faults;
 import io.mq.shared.json.Json;
 import picocli.CommandLine.Command;

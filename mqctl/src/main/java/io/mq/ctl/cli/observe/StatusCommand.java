@@ -1,6 +1,5 @@
 package io.mq.ctl.cli.observe;
 
-import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.output.Table;
@@ -12,6 +11,7 @@ import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.TlsWarnings;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.config.OtherProgram;
+import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.host.SidecarProcess;

@@ -1,7 +1,5 @@
 package io.mq.ctl.cli.output;
 
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -10,6 +8,8 @@ import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Stdout or stderr in UTF-8, which also takes messages that are no text. On a terminal, it escapes
@@ -25,7 +25,10 @@ public final class StandardStream extends PrintWriter {
   private final boolean isTerminal;
 
   public StandardStream(FileDescriptor descriptor, boolean isTerminal) {
-    this(new BufferedOutputStream(new FileOutputStream(descriptor)), isTerminal, isTerminal && descriptor == FileDescriptor.err);
+    this(
+        new BufferedOutputStream(new FileOutputStream(descriptor)),
+        isTerminal,
+        isTerminal && descriptor == FileDescriptor.err);
   }
 
   StandardStream(OutputStream bytes, boolean isTerminal) {
@@ -57,7 +60,9 @@ public final class StandardStream extends PrintWriter {
     return Stream.of(message.split("\n", -1))
         .flatMap(
             line ->
-                line.startsWith(" ") ? Stream.of(line) : Columns.wrapSentence(line, columns).stream())
+                line.startsWith(" ")
+                    ? Stream.of(line)
+                    : Columns.wrapSentence(line, columns).stream())
         .collect(Collectors.joining("\n"));
   }
 

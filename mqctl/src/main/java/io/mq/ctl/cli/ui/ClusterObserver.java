@@ -1,10 +1,5 @@
 package io.mq.ctl.cli.ui;
 
-import io.mq.ctl.cluster.explain.Vocabulary;
-import io.mq.ctl.support.NodeNames;
-import java.util.Set;
-import java.util.HashSet;
-import java.util.NavigableMap;
 import io.mq.ctl.cli.ui.Sentences.Sentence;
 import io.mq.ctl.cli.watch.Probe.Observation;
 import io.mq.ctl.cluster.admin.AdminClient.LogExcerpt;
@@ -13,6 +8,7 @@ import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.events.EventFeed;
 import io.mq.ctl.cluster.explain.Diagnosis;
+import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.cluster.fault.Faults;
 import io.mq.ctl.cluster.host.Host;
@@ -20,6 +16,7 @@ import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.NodeNames;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.FaultView;
@@ -35,10 +32,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -109,7 +109,10 @@ final class ClusterObserver implements AutoCloseable {
       while (!cuts.isEmpty() && !cuts.firstKey().isAfter(at)) {
         Map.Entry<Instant, Map<NodeId, List<FaultView>>> cut = cuts.pollFirstEntry();
         links = links(ids, cut.getValue());
-        Sentence sentence = cut.getKey().isAfter(start) ? Sentences.links(ids, links, words.hasQueues()) : Sentence.NONE;
+        Sentence sentence =
+            cut.getKey().isAfter(start)
+                ? Sentences.links(ids, links, words.hasQueues())
+                : Sentence.NONE;
         causes.trouble(add(0, cut.getKey(), FAULT, sentence, links), cut.getKey());
       }
       note(event);
@@ -292,12 +295,15 @@ final class ClusterObserver implements AutoCloseable {
     if (!now.equals(links)) {
       links = now;
       linksAreTold = !hasPolled;
-      Sentence sentence = hasPolled ? Sentence.NONE : Sentences.links(ids, now, words.hasQueues()).undated();
+      Sentence sentence =
+          hasPolled ? Sentence.NONE : Sentences.links(ids, now, words.hasQueues()).undated();
       causes.trouble(add(causes.command(at, ""), at, FAULT, sentence, now), at);
     } else if (!linksAreTold) {
       // Now all nodes have the fault.
       linksAreTold = true;
-      causes.trouble(add(causes.command(at, ""), at, FAULT, Sentences.links(ids, now, words.hasQueues()), now), at);
+      causes.trouble(
+          add(causes.command(at, ""), at, FAULT, Sentences.links(ids, now, words.hasQueues()), now),
+          at);
     }
   }
 
@@ -306,7 +312,9 @@ final class ClusterObserver implements AutoCloseable {
     List<String> reasons = new ArrayList<>(diagnosis.reasons());
     found
         .faults()
-        .forEach((node, all) -> all.forEach(f -> reasons.remove(words.names().in(Diagnosis.reason(node, f)))));
+        .forEach(
+            (node, all) ->
+                all.forEach(f -> reasons.remove(words.names().in(Diagnosis.reason(node, f)))));
     long remaining =
         found.faults().values().stream()
             .flatMap(List::stream)
@@ -382,7 +390,8 @@ final class ClusterObserver implements AutoCloseable {
   private long add(long cause, Instant at, String who, Sentence sentence, Detail detail) {
     NodeNames names = words.names();
     long nanos = Math.max(0, Duration.between(start, at).toNanos());
-    return journal.add(cause, nanos, who, names.in(sentence.says()), names.in(sentence.why()), detail);
+    return journal.add(
+        cause, nanos, who, names.in(sentence.says()), names.in(sentence.why()), detail);
   }
 
   private static NodeState with(

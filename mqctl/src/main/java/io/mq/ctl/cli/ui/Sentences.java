@@ -44,13 +44,16 @@ final class Sentences {
       return new Sentence(node + " stops.", "");
     }
     if (last.role().equals(STOPPED)) {
-      return new Sentence(node + " is back.", now.term() > 0 ? "It gets what it has missed from the leader." : "");
+      return new Sentence(
+          node + " is back.", now.term() > 0 ? "It gets what it has missed from the leader." : "");
     }
     return switch (now.role()) {
-      case "leader" -> now.term() == 0 ? new Sentence(node + " leads.", "") :
-          new Sentence(
-              node + " leads term " + now.term() + ".",
-              "A majority has voted for it. No other node can win this term.");
+      case "leader" ->
+          now.term() == 0
+              ? new Sentence(node + " leads.", "")
+              : new Sentence(
+                  node + " leads term " + now.term() + ".",
+                  "A majority has voted for it. No other node can win this term.");
       case "candidate" ->
           new Sentence(
               node + " stands for election in term " + now.term() + ".",

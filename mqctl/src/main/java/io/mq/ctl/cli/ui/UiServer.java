@@ -172,7 +172,8 @@ public final class UiServer implements AutoCloseable {
   /** Sends the journal as server-sent events. A slow page gets fewer and larger ones. */
   private void follow(Context ctx) throws IOException, InterruptedException {
     if (!pages.tryAcquire()) {
-      ctx.status(HttpStatus.SERVICE_UNAVAILABLE).result("At most " + MAX_PAGES + " pages can be open; close some.");
+      ctx.status(HttpStatus.SERVICE_UNAVAILABLE)
+          .result("At most " + MAX_PAGES + " pages can be open; close some.");
       return;
     }
     try {

@@ -1,9 +1,9 @@
 package io.mq.ctl.cli.watch;
 
-import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.admin.NodeStatus;
+import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
@@ -196,7 +196,8 @@ final class Frame {
     snapshot.health().nodes().forEach(node -> rows.add(row(node)));
     for (String name : OPTIONAL) {
       int column = heading.stream().map(Cell::text).toList().indexOf(name);
-      boolean isUnknown = rows.stream().skip(1).allMatch(row -> row.get(column).text().equals(UNKNOWN));
+      boolean isUnknown =
+          rows.stream().skip(1).allMatch(row -> row.get(column).text().equals(UNKNOWN));
       if (isUnknown && !words.hasQueues()) {
         rows.forEach(row -> row.remove(column));
       }
@@ -231,7 +232,11 @@ final class Frame {
     row.add(name(node.id()));
     row.add(Cell.left(node.condition().word()).in(style(node.condition())));
     row.add(Cell.left(node.role()).in(style(node.role())));
-    row.add(figure(node.replication().map(NodeStatus.State::term).filter(term -> term > 0 || words.hasQueues())));
+    row.add(
+        figure(
+            node.replication()
+                .map(NodeStatus.State::term)
+                .filter(term -> term > 0 || words.hasQueues())));
     row.add(
         Cell.left(
             node.state().flatMap(state -> Optional.ofNullable(state.vote())).orElse(UNKNOWN)));
@@ -349,7 +354,9 @@ final class Frame {
         };
     return new AttributedStringBuilder()
         .append(TIME.format(Instant.parse(event.at())) + "  ", DIM)
-        .append(String.format(Locale.ROOT, "%-" + words.nameWidth() + "s  ", words.name(event.node())), BOLD)
+        .append(
+            String.format(Locale.ROOT, "%-" + words.nameWidth() + "s  ", words.name(event.node())),
+            BOLD)
         .append(String.format(Locale.ROOT, "%-10s  ", event.type()), style)
         .append(printable(words.text(event)))
         .toAttributedString();

@@ -1,12 +1,12 @@
 package io.mq.ctl.cli.watch;
 
-import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.events.EventFeed;
 import io.mq.ctl.cluster.explain.Connections;
+import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cluster.fault.Faults;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.fault.FaultView;
@@ -48,7 +48,11 @@ public final class Probe implements AutoCloseable {
    * @param asked when the probe asked them
    */
   public record Observation(
-      Instant asked, Vocabulary words, ClusterHealth health, Map<NodeId, List<FaultView>> faults, Traffic traffic) {}
+      Instant asked,
+      Vocabulary words,
+      ClusterHealth health,
+      Map<NodeId, List<FaultView>> faults,
+      Traffic traffic) {}
 
   private final String name;
   private final Cluster cluster;
@@ -121,7 +125,8 @@ public final class Probe implements AutoCloseable {
       faults = known.list().succeeded();
     }
     meter.measure(health, System.nanoTime());
-    Observation latest = new Observation(now, Vocabulary.of(cluster.state()), health, faults, meter.traffic());
+    Observation latest =
+        new Observation(now, Vocabulary.of(cluster.state()), health, faults, meter.traffic());
     found = Optional.of(latest);
     observer.accept(latest);
   }
@@ -201,7 +206,9 @@ public final class Probe implements AutoCloseable {
 
     /** Returns the events, sorted by time. */
     synchronized List<NodeEvent> list() {
-      return events.stream().sorted(Comparator.comparing(event -> Instant.parse(event.at()))).toList();
+      return events.stream()
+          .sorted(Comparator.comparing(event -> Instant.parse(event.at())))
+          .toList();
     }
   }
 

@@ -1,8 +1,8 @@
 package io.mq.ctl.cli.watch;
 
-import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.explain.Connections;
+import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.NodeEvent;
 import java.util.List;

@@ -180,7 +180,9 @@ final class RelativeWords {
     }
     warn(
         field,
-        "\"%s\" stays as it is, because %s is too large to copy (more than " + FileTree.LIMITS + "); write {folder}/%1$s to use it",
+        "\"%s\" stays as it is, because %s is too large to copy (more than "
+            + FileTree.LIMITS
+            + "); write {folder}/%1$s to use it",
         word,
         file);
     return word;

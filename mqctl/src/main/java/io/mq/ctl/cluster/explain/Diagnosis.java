@@ -130,7 +130,10 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
     }
 
     private boolean serves() {
-      return health.leader().filter(it -> !it.hasDiverged() && supporters(it) >= majority).isPresent();
+      return health
+          .leader()
+          .filter(it -> !it.hasDiverged() && supporters(it) >= majority)
+          .isPresent();
     }
 
     /** Says only what can be seen from outside, of a program that is not known to vote. */
@@ -139,7 +142,8 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
       addConnections(connections.groups());
       long ready = health.nodes().stream().filter(NodeHealth::answers).count();
       String verdict =
-          "%s of %s nodes %s ready.".formatted(ready, health.nodes().size(), ready == 1 ? "is" : "are");
+          "%s of %s nodes %s ready."
+              .formatted(ready, health.nodes().size(), ready == 1 ? "is" : "are");
       if (hasRoles) {
         reasons.addFirst(verdict);
         List<NodeId> leaders =
@@ -147,7 +151,8 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
         verdict =
             leaders.isEmpty()
                 ? "No node reports that it leads."
-                : names(leaders) + (leaders.size() == 1 ? " leads." : " each report that they lead.");
+                : names(leaders)
+                    + (leaders.size() == 1 ? " leads." : " each report that they lead.");
       }
       return new Diagnosis(serves(), verdict, reasons);
     }

@@ -20,8 +20,6 @@ import java.util.stream.Collectors;
  */
 public record Vocabulary(NodeNames names, boolean hasRoles, boolean hasQueues) {
 
-  public static final Vocabulary MQNODE = new Vocabulary(new NodeNames(Map.of()), true, true);
-
   public static Vocabulary of(ClusterState state) {
     Map<String, String> names =
         state.nodeIds().stream()

@@ -73,9 +73,7 @@ final class Background {
       out.print(task.output);
       out.flush();
       if (task.failure != null) {
-        String message =
-            "expected background \"" + task.text + "\" to succeed, got " + task.failure.getMessage();
-        throw task.failure.isUnmet() ? ScriptException.unmet(message) : new ScriptException(message);
+        throw task.failure.after("expected background \"" + task.text + "\" to succeed, got ");
       }
     }
   }

@@ -21,6 +21,11 @@ public interface CommandRunner {
     return Optional.empty();
   }
 
+  /** Returns whether the last command failed because it ran a script with an invalid line. */
+  default boolean ranInvalidScript() {
+    return false;
+  }
+
   /** Returns whether the reader of an output has ended, as {@code head} does. */
   default boolean isUnread(PrintWriter out) {
     return out.checkError();

@@ -54,7 +54,8 @@ public final class Interpreter implements AutoCloseable {
       Set.of("echo", "say", "status", "peek", "select", "events", "logs", "explain", "version");
 
   /** Their arguments may have placeholders or code in braces, which are not ours to fill in. */
-  private static final Set<String> WITH_OWN_BRACES = Set.of("exec", "consume", "chaos", "maelstrom");
+  private static final Set<String> WITH_OWN_BRACES =
+      Set.of("exec", "consume", "chaos", "maelstrom");
 
   private static final int MAX_WARNINGS_PER_LINE = 10;
   private static final int MAX_CAPTURED_CHARS = 16_000_000;
@@ -229,6 +230,9 @@ public final class Interpreter implements AutoCloseable {
     unknown.stream().filter(name -> name.isTypo() || !hasOwnBraces).forEach(this::warn);
     List<String> line = variables.substitute(words);
     int exitCode = runner.run(line, out, err);
+    if (rejectsMistakes && runner.ranInvalidScript()) {
+      warn("the script that this line runs failed only because it has an invalid line.");
+    }
     if (exitCode == Result.INVALID && rejectsMistakes) {
       var _ = checkCommand(line);
       if (unknown.stream().anyMatch(Variables.Unknown::isTypo)) {
@@ -316,7 +320,8 @@ public final class Interpreter implements AutoCloseable {
     if (result.exitCode() != 0) {
       throw ScriptException.unmet("let: the command failed: " + result.err());
     }
-    variables.put(words.getFirst().text(), new Value(result.out(), Variables.printsOnlyNodes(command)));
+    variables.put(
+        words.getFirst().text(), new Value(result.out(), Variables.printsOnlyNodes(command)));
     return 0;
   }
 
@@ -430,7 +435,9 @@ public final class Interpreter implements AutoCloseable {
           return exitCode;
         }
       } catch (ScriptException e) {
-        if (!e.isUnmet() || System.nanoTime() - end >= 0 || Thread.currentThread().isInterrupted()) {
+        if (!e.isUnmet()
+            || System.nanoTime() - end >= 0
+            || Thread.currentThread().isInterrupted()) {
           throw e;
         }
       }

@@ -86,7 +86,7 @@ public final class Script {
     try {
       interpreter.finish();
     } catch (ScriptException e) {
-      throw new ScriptException(end + e.getMessage());
+      throw e.after(end);
     }
     if (unread != null) {
       throw new ScriptException(
@@ -103,12 +103,12 @@ public final class Script {
     try {
       exitCode = interpreter.run(place, text);
     } catch (ScriptException e) {
-      throw new ScriptException(place + e.getMessage());
+      throw e.after(place);
     }
     if (exitCode == 1 && receives(text) && interpreter.isUnread()) {
       unread = unread == null ? place : unread;
     } else if (exitCode != 0) {
-      throw new ScriptException(
+      throw ScriptException.unmet(
           place + "expected \"" + text.strip() + "\" to succeed, got exit code " + exitCode);
     }
   }

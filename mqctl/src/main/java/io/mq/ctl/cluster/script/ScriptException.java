@@ -21,7 +21,12 @@ public final class ScriptException extends RuntimeException {
   }
 
   /** Only such a failure satisfies {@code expect fail}, and is retried by {@code within}. */
-  boolean isUnmet() {
+  public boolean isUnmet() {
     return isUnmet;
+  }
+
+  /** Returns the same kind of failure, with a text before its message. */
+  ScriptException after(String text) {
+    return new ScriptException(text + getMessage(), isUnmet);
   }
 }

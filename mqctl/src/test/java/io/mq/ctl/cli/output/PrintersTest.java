@@ -33,6 +33,21 @@ class PrintersTest {
   }
 
   @Test
+  void an_error_breaks_between_words_but_not_within_a_command_or_a_quoted_log() {
+    assertEquals(
+        """
+        mqctl: there is no topic
+        orders; create it with
+        mqctl topic create orders.
+          a line of a log that is wider than that\
+        """,
+        StandardStream.wrapped(
+            "mqctl: there is no topic orders; create it with mqctl topic create orders.\n"
+                + "  a line of a log that is wider than that",
+            30));
+  }
+
+  @Test
   void prints_rows() {
     Consumer<Printer> rows =
         printer -> printer.rows(new Table("name", "size").add("a\tb", 10L).add("yes", null));

@@ -8,8 +8,12 @@ import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.explain.Connections;
+import io.mq.ctl.cluster.explain.Diagnosis;
+import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProcessIdentity;
+import io.mq.ctl.os.sidecar.ProgramStatus;
+import io.mq.ctl.support.NodeNames;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect.Block;
 import io.mq.shared.fault.FaultSpec;
@@ -99,6 +103,7 @@ class FrameTest {
     }
     return new Snapshot(
         "demo",
+        new Vocabulary(new NodeNames(Map.of()), true, true),
         "12:34:56",
         new ClusterHealth(nodes),
         new Connections(nodes, Map.of(N2, List.of(block))),
@@ -114,6 +119,53 @@ class FrameTest {
         .map(AttributedString::toString)
         .map(String::stripTrailing)
         .collect(Collectors.joining("\n"));
+  }
+
+  @Test
+  void of_services_without_a_leader_it_shows_only_what_is_known() {
+    ProgramStatus ready = new ProgramStatus("LEADER", 0, Optional.empty(), 0);
+    NodeRecord web = view(N1, Condition.UP, Optional.empty()).node();
+    List<NodeHealth> nodes =
+        List.of(
+            new NodeHealth(web, Condition.UP, Optional.empty(), Optional.of(ready), ""),
+            view(N2, Condition.DOWN, Optional.empty()));
+    Vocabulary words =
+        new Vocabulary(new NodeNames(Map.of("n1", "web", "n2", "redis")), false, false);
+    NodeEvent event =
+        new NodeEvent(1, "2026-01-01T00:00:00Z", "n1", "role", "leader", "LEADER", 0L, null, null);
+    ClusterHealth health = new ClusterHealth(nodes);
+    Snapshot snapshot =
+        new Snapshot(
+            "shop",
+            words,
+            "12:34:56",
+            health,
+            new Connections(nodes, Map.of()),
+            new Traffic(List.of(), List.of()),
+            List.of(event),
+            0,
+            Optional.empty(),
+            "");
+
+    assertEquals(
+        """
+        shop   1 of 2 nodes up   12:34:56
+
+        NODE   STATE  FAULTS  PID
+        web    up          0  101
+        redis  down        -    -
+
+        FROM \\ TO  web  redis    o not cut  x cut  . unknown
+        web             .
+        redis      .
+
+        EVENTS
+        TIME  web    role        ready\
+        """,
+        text(snapshot, 80, 24).replaceAll("[0-9:]{8}\\.000", "TIME"));
+    Diagnosis explained = Diagnosis.of(health, Map.of(), words);
+    assertEquals("1 of 2 nodes is ready.", explained.verdict());
+    assertEquals(List.of("redis is down; mqctl start redis."), explained.reasons());
   }
 
   @Test

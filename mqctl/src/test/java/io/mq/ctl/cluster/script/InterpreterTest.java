@@ -219,6 +219,11 @@ class InterpreterTest {
   }
 
   @Test
+  void a_background_command_that_crashes_has_not_succeeded() {
+    assertTrue(complaint("background crash").endsWith("got an internal error"));
+  }
+
+  @Test
   void failed_script_cancels_background_commands() {
     assertEquals(
         "demo.mq:2: expected \"fail 1\" to succeed, got exit code 1",

@@ -101,13 +101,17 @@ final class RrmqRoutes implements Route.Api {
 
   @Override
   public HttpResponse error(HttpRequest request, ApiException error) {
-    // The header Mq-Error cannot say which credentials, right or setting would help, or name a limit.
+    // The header Mq-Error cannot say which credentials, right or setting would help.
     int status = error.code().httpStatus();
     String body =
-        status == 401 || status == 403 || status == 413 || status == 507
+        status == 401 || status == 403
             ? Json.write(Json.object("success", false, "detail", error.getMessage()))
             : "{\"success\":false}";
-    return ErrorResponses.of(request, error, "application/json", body);
+    HttpResponse response = ErrorResponses.of(request, error, "application/json", body);
+    // Clients may compare this body as a whole, so the limit is named in a header.
+    return status == 413 || status == 507
+        ? response.header(Headers.REASON, error.getMessage().replaceAll("[^ -~]", "?"))
+        : response;
   }
 
   private static String topicInBody(HttpRequest request) throws ApiException, JsonException {

@@ -198,6 +198,9 @@ final class RrmqApiTest {
         call("PUT", "/topic", "{\"topic\":\"" + "x".repeat(ApiFixture.MAX_BODY_BYTES) + "\"}");
     assertEquals("413 " + REFUSED, response.statusCode() + " " + response.body());
     assertEquals("TOO_LARGE", errorOf(response));
+    assertEquals(
+        List.of("the request body exceeds " + ApiFixture.MAX_BODY_BYTES + " bytes"),
+        response.headers().allValues("Mq-Reason"));
   }
 
   @Test
