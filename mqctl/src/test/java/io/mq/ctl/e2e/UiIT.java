@@ -205,7 +205,7 @@ class UiIT {
         assertEquals("n5, down, queue unknown", page.evaluate(LABEL.formatted("n5")));
         page.awaitTrue(
             SAID.formatted("/^No message passes from n2 to n3/", "t < live.now.openedAt"));
-        page.awaitTrue(SAID.formatted("/^Since before .* n1 hangs/", "true"));
+        page.awaitTrue(SAID.formatted("/^n1 hangs .start time unknown/", "true"));
 
         long term = ((Number) page.evaluate("live.state.nodes.n2.term")).longValue();
         mqctl.run("resume n1").done();

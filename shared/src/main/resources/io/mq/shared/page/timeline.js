@@ -19,21 +19,21 @@ const fault = (says) => says.replace(/\.$/, '')
     .replace(/^The next message from (\S+) to (\S+) gets lost/, '$1 → $2 loses one')
     .replace(/^You ask (.*) to stand for election/, '$1 is asked')
     .replace(/^You ask the leader to /, '')
-    .replace(/^Since before.*/, '')
     .replace(/^The network splits.*/, 'split')
     .replace(/^All (links|faults).*/, 'mended');
 
 /** Returns a few words for the top of the timeline, or nothing. */
-function brief(event, recording) {
-  const {says, who, kind, detail} = event;
+function brief(event, names) {
+  const {says, kind, detail} = event;
+  const who = names[event.who] || event.who;
+  if (says.endsWith('(start time unknown).')) return null;
   if (kind === 'violated') return {text: 'a promise breaks', rank: 0};
   if (kind === 'node' && detail.role === 'leader' && /leads term/.test(says)) return {text: `${who} leads`, rank: 1};
-  // Without a sentence, the node was found down, and nothing tells since when.
-  if (kind === 'node' && isDown(detail.role) && (says || detail.role !== 'stopped')) {
+  if (kind === 'node' && isDown(detail.role)) {
     return {text: `${who} ${{down: 'killed', off: 'off', stopped: 'down'}[detail.role]}`, rank: 0};
   }
   if (/is back\.$/.test(says)) return {text: `${who} is back`, rank: 1};
-  if (who === '!!' && fault(says)) return {text: fault(says), rank: 0};
+  if (who === '!!' && says) return {text: fault(says), rank: 0};
   if (kind === 'operation' && detail.outcome === 'open' && detail.cells[0][1] === 'put') {
     return {text: `put ${detail.cells[0][2]}`, rank: 2};
   }
@@ -110,7 +110,7 @@ export class Timeline {
     context.font = `italic 400 ${this.size}px ${this.font}`;
     const all = [];
     for (const event of this.recording.notable) {
-      const words = event.t <= this.end && brief(event, this.recording);
+      const words = event.t <= this.end && brief(event, this.names);
       if (words) all.push({...words, event, p: this.clock.page(event.t), from: 0, fault: words.rank === 0 && FAULT.test(event.says)});
     }
     const taken = [];

@@ -241,6 +241,9 @@ final class ClusterObserver implements AutoCloseable {
     }
     Sentence sentence =
         last == null || at.isBefore(start) ? Sentence.NONE : Sentences.changed(node, last, now);
+    if (!hasPolled && now.role().equals(Sentences.STOPPED)) {
+      sentence = new Sentence(node + " is down.", "").undated();
+    }
     boolean isProcess =
         now.role().equals(Sentences.STOPPED)
             || (last != null && last.role().equals(Sentences.STOPPED));

@@ -27,7 +27,9 @@ final class Sentences {
 
     /** Returns the sentence for something that began at an unknown time before the page opened. */
     Sentence undated() {
-      return says.isEmpty() ? this : new Sentence("Since before this view began: " + says, why);
+      return says.isEmpty()
+          ? this
+          : new Sentence(says.replaceFirst("\\.$", " (start time unknown)."), why);
     }
   }
 
