@@ -70,8 +70,8 @@ class InsightIT {
   @Test
   void an_interrupted_up_says_what_it_has_left_running() throws Exception {
     Tool mqctl = CLUSTER.take();
+    mqctl.run("isolate all").done();
     mqctl.run("kill n1").done();
-    mqctl.run("pause n2 n3").done();
     Process up = mqctl.begin("cluster up --timeout 10m");
     waitFor("n1").until(() -> mqctl.run("status").out().contains("n1    up"));
 
@@ -80,7 +80,7 @@ class InsightIT {
 
     String said = Files.readString(mqctl.state().resolve("begun-stderr"));
     assertTrue(said.contains("still running in cluster default: n1, n2, n3."), said);
-    mqctl.run("resume all").done();
+    mqctl.run("heal").done();
   }
 
   @Test

@@ -123,8 +123,9 @@ class ShellTest {
 
   @Test
   void json_that_loses_its_quotes_is_stored_as_before_with_a_warning() throws IOException {
-    session("let name echo x");
-    session("put t '{\"id\":1}' \"{\\\"id\\\":1}\" \"[a b]\" {name}\"s x\" --attribute k=\"a b\"");
+    session(
+        "let name echo x",
+        "put t '{\"id\":1}' \"{\\\"id\\\":1}\" \"[a b]\" {name}\"s x\" --attribute k=\"a b\"");
     assertEquals("", err.toString());
     session("put t [\"a\"]", "put t { \"id\": 1 }", "put t \"{\"id\":1}\"", "put t {\"id\":1}");
     assertEquals("put t {id:1}", ran.getLast());
