@@ -74,24 +74,26 @@ final class Expectation {
     if (kind.equals("fail") && result.exitCode() == Result.INVALID) {
       return Optional.of(
           "expect fail is met only because the command was refused as invalid; if you mean that,"
-              + " write expect exit 2.");
+              + " write expect exit 2."
+              + publicError(result).map(error -> " The error was: " + error).orElse(""));
     }
     return kind.equals("contains") && text.isEmpty()
         ? Optional.of("expect contains has an empty text, which any output contains.")
         : Optional.empty();
   }
 
+  private Optional<String> publicError(Result result) {
+    boolean isPublic =
+        !result.isFromKeyword()
+            && WITH_PUBLIC_ERRORS.contains(Keywords.commandName(command))
+            && variables.arePublic(command);
+    return Optional.of(result.err().replaceFirst("^mqctl: ", "")).filter(_ -> isPublic);
+  }
+
   /** Describes a result that met the expectation, mostly in the words of the script itself. */
   String answer(Result result) {
     if (result.exitCode() != 0) {
-      boolean isPublic =
-          !result.isFromKeyword()
-              && WITH_PUBLIC_ERRORS.contains(Keywords.commandName(command))
-              && variables.arePublic(command);
-      return "failed as expected: "
-          + (isPublic
-              ? result.err().replaceFirst("^mqctl: ", "")
-              : "exit code " + result.exitCode());
+      return "failed as expected: " + publicError(result).orElse("exit code " + result.exitCode());
     }
     if (Variables.printsOnlyNodes(command)) {
       return result.out();
