@@ -64,6 +64,7 @@ import io.mq.ctl.cli.script.WaitCommand;
 import io.mq.ctl.cli.script.WhenCommand;
 import io.mq.ctl.cli.user.UserCommand;
 import io.mq.ctl.cluster.script.CommandRunner;
+import io.mq.ctl.cluster.script.ScriptException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -104,6 +105,7 @@ public final class CommandTree implements Commands {
 
   private final Context context;
   private final Map<String, CommandLine> built = new HashMap<>();
+  private boolean ranInvalidScript;
 
   public CommandTree(Context context) {
     this.context = context;
@@ -205,6 +207,11 @@ public final class CommandTree implements Commands {
     }
   }
 
+  @Override
+  public boolean ranInvalidScript() {
+    return ranInvalidScript;
+  }
+
   private List<String> usualForm(List<String> words) {
     List<String> line = new ArrayList<>(words);
     if (line.isEmpty()) {
@@ -232,6 +239,7 @@ public final class CommandTree implements Commands {
   @Override
   public int run(List<String> words, PrintWriter out, PrintWriter err) {
     List<String> line = usualForm(words);
+    ranInvalidScript = false;
     if (!context.enterCommand()) {
       err.println(
           "mqctl: commands are nested more than "
@@ -257,9 +265,22 @@ public final class CommandTree implements Commands {
   @Override
   public Optional<CommandRunner> forBackground() {
     return Optional.of(
-        (words, out, err) -> {
-          try (Context copy = context.copy()) {
-            return new CommandTree(copy).run(words, out, err);
+        new CommandRunner() {
+          @Override
+          public int run(List<String> words, PrintWriter out, PrintWriter err) {
+            try (Context copy = context.copy()) {
+              return new CommandTree(copy).run(words, out, err);
+            }
+          }
+
+          @Override
+          public Optional<String> mistake(List<String> words, boolean isWhole) {
+            return new CommandTree(context).mistake(words, isWhole);
+          }
+
+          @Override
+          public Optional<CommandRunner> forBackground() {
+            return Optional.of(this);
           }
         });
   }
@@ -298,7 +319,14 @@ public final class CommandTree implements Commands {
       root.getCommandSpec().usageMessage().footer(exitCodes());
     }
     ErrorHandler errors = new ErrorHandler();
-    root.setExecutionExceptionHandler(errors);
+    root.setExecutionExceptionHandler(
+        (thrown, command, parsed) -> {
+          ranInvalidScript =
+              thrown instanceof ScriptException e
+                  && !e.isUnmet()
+                  && !Thread.currentThread().isInterrupted();
+          return errors.handleExecutionException(thrown, command, parsed);
+        });
     root.setParameterExceptionHandler(errors);
     root.setExecutionStrategy(CommandTree::execute);
     root.registerConverter(TimeSpan.class, TimeSpan::parse);

@@ -23,8 +23,10 @@ const fault = (says) => says.replace(/\.$/, '')
     .replace(/^All (links|faults).*/, 'mended');
 
 /** Returns a few words for the top of the timeline, or nothing. */
-function brief(event, recording) {
-  const {says, who, kind, detail} = event;
+function brief(event, names) {
+  const {says, kind, detail} = event;
+  const who = names[event.who] || event.who;
+  if (says.endsWith('(start time unknown).')) return null;
   if (kind === 'violated') return {text: 'a promise breaks', rank: 0};
   if (kind === 'node' && detail.role === 'leader' && /leads term/.test(says)) return {text: `${who} leads`, rank: 1};
   if (kind === 'node' && isDown(detail.role)) {
@@ -43,6 +45,8 @@ export class Timeline {
   constructor(lanes, whole) {
     this.lanes = lanes;
     this.whole = whole;
+    /** @type {!Object<string, string>} The names of the services that nodes run. */
+    this.names = {};
   }
 
   /** Takes the colours of the current theme. */
@@ -73,7 +77,7 @@ export class Timeline {
     }
     this.width = this.lanes.clientWidth;
     this.height = this.lanes.clientHeight;
-    this.left = 30;
+    this.left = Math.max(30, ...Object.values(this.names).map((name) => Math.min(name.length, 12) * 9 + 6));
     this.top = 38;
     this.lane = (this.height - this.top - 26) / Math.max(1, recording.nodes.length);
     this.size = this.height > 190 ? 16 : 14;
@@ -106,7 +110,7 @@ export class Timeline {
     context.font = `italic 400 ${this.size}px ${this.font}`;
     const all = [];
     for (const event of this.recording.notable) {
-      const words = event.t <= this.end && brief(event, this.recording);
+      const words = event.t <= this.end && brief(event, this.names);
       if (words) all.push({...words, event, p: this.clock.page(event.t), from: 0, fault: words.rank === 0 && FAULT.test(event.says)});
     }
     const taken = [];
@@ -158,7 +162,7 @@ export class Timeline {
     context.fillRect(0, this.top - 10, this.left - 2, this.height);
     context.fillStyle = colours.ink;
     context.font = `800 ${this.size}px ${this.font}`;
-    for (const name of this.recording.nodes) context.fillText(name, 0, this.y(name) + this.size * 0.3);
+    for (const name of this.recording.nodes) context.fillText(this.names[name] || name, 0, this.y(name) + this.size * 0.3, this.left - 4);
     context.fillRect(now - 1, this.top - 14, 2, this.height - this.top - 2);
     context.beginPath();
     context.moveTo(now - 7, this.top - 18);

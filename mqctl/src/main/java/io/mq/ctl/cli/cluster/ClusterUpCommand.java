@@ -3,6 +3,7 @@ package io.mq.ctl.cli.cluster;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.FileOptions;
+import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cli.observe.StatusCommand;
 import io.mq.ctl.cli.output.Table;
@@ -18,18 +19,26 @@ import io.mq.ctl.cluster.change.HelmInstall;
 import io.mq.ctl.cluster.change.PodRestore;
 import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.config.Fields;
+import io.mq.ctl.cluster.host.Containers;
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.cluster.host.SidecarProcess;
 import io.mq.ctl.cluster.kube.Pods;
 import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.HelmRelease;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Threads;
 import io.mq.shared.backup.BackupSummary;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.id.NodeId;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -136,7 +145,7 @@ final class ClusterUpCommand extends BaseCommand {
             .filter(_ -> timeout == null)
             .flatMap(given -> given.description().find(Fields.START_TIMEOUT))
             .orElse(timeoutMillis("60s"));
-    Cluster started = context().clusters().up(cluster, settings, from, millis, progress());
+    Cluster started = up(cluster, settings, millis);
     ClusterHealth health = started.health();
     printer().rows(StatusCommand.table(started, health, isTable()));
     AccessFindings.of(started.state(), health).forEach(finding -> warn(finding.sentence()));
@@ -148,6 +157,45 @@ final class ClusterUpCommand extends BaseCommand {
     started.state().credentials().ca().ifPresent(ca -> note("Clients must trust " + ca + "."));
     restored.ifPresent(this::noteRestored);
     return ExitCode.OK;
+  }
+
+  private Cluster up(String cluster, Optional<ClusterFile> settings, long millis) {
+    Supplier<Cluster> up =
+        () ->
+            context()
+                .clusters()
+                .up(cluster, settings, Optional.ofNullable(backup), millis, progress());
+    if (temporary) {
+      return up.get(); // The script removes it.
+    }
+    try (ShutdownGuard _ = new ShutdownGuard()) {
+      try {
+        return up.get();
+      } finally {
+        if (Thread.currentThread().isInterrupted()) {
+          Threads.finish(() -> warn("interrupted; " + leftRunning(cluster)));
+        }
+      }
+    }
+  }
+
+  private String leftRunning(String cluster) {
+    ClusterFolder folder = context().clusters().home().folder(cluster);
+    Optional<ClusterState> state = Host.load(folder);
+    if (state.isEmpty()) {
+      return "no cluster was created.";
+    }
+    Map<NodeId, RunState> states = Host.of(state.get()).states(state.get().nodes());
+    List<String> running = new ArrayList<>();
+    state.get().nodeIds().stream()
+        .filter(node -> states.get(node) != RunState.DOWN)
+        .forEach(node -> running.add(Containers.nameOf(state.get(), node)));
+    if (state.get().program().filter(SidecarProcess::isRunning).isPresent()) {
+      running.add("the sidecar");
+    }
+    return ("still running in cluster %1$s: %2$s. To continue, run mqctl cluster up --name %1$s;"
+            + " to stop, run mqctl cluster down --cluster %1$s.")
+        .formatted(cluster, running.isEmpty() ? "nothing" : String.join(", ", running));
   }
 
   private void noteRestored(BackupSummary data) {

@@ -8,6 +8,8 @@ import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Stdout or stderr in UTF-8, which also takes messages that are no text. On a terminal, it escapes
@@ -15,15 +17,27 @@ import java.util.List;
  */
 public final class StandardStream extends PrintWriter {
 
+  /** How errors and warnings begin. */
+  private static final String COMPLAINT = "mqctl: ";
+
   private final OutputStream bytes;
+  private final boolean wrapsComplaints;
   private final boolean isTerminal;
 
   public StandardStream(FileDescriptor descriptor, boolean isTerminal) {
-    this(new BufferedOutputStream(new FileOutputStream(descriptor)), isTerminal);
+    this(
+        new BufferedOutputStream(new FileOutputStream(descriptor)),
+        isTerminal,
+        isTerminal && descriptor == FileDescriptor.err);
   }
 
   StandardStream(OutputStream bytes, boolean isTerminal) {
+    this(bytes, isTerminal, false);
+  }
+
+  private StandardStream(OutputStream bytes, boolean isTerminal, boolean wrapsComplaints) {
     super(bytes, false, StandardCharsets.UTF_8);
+    this.wrapsComplaints = wrapsComplaints;
     this.bytes = bytes;
     this.isTerminal = isTerminal;
   }
@@ -32,10 +46,24 @@ public final class StandardStream extends PrintWriter {
   public void write(String text, int offset, int length) {
     if (isTerminal) {
       String shown = Style.shown(text.substring(offset, offset + length));
+      if (wrapsComplaints && shown.startsWith(COMPLAINT)) {
+        shown = wrapped(shown, Terminals.columns(2).getAsInt());
+      }
       super.write(shown, 0, shown.length());
     } else {
       super.write(text, offset, length);
     }
+  }
+
+  /** Breaks lines at spaces, as a terminal would not. Indented ones quote a log or a file. */
+  static String wrapped(String message, int columns) {
+    return Stream.of(message.split("\n", -1))
+        .flatMap(
+            line ->
+                line.startsWith(" ")
+                    ? Stream.of(line)
+                    : Columns.wrapSentence(line, columns).stream())
+        .collect(Collectors.joining("\n"));
   }
 
   @Override

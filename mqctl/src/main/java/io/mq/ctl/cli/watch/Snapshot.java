@@ -2,6 +2,7 @@ package io.mq.ctl.cli.watch;
 
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.explain.Connections;
+import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.NodeEvent;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Optional;
  */
 record Snapshot(
     String cluster,
+    Vocabulary words,
     String clock,
     ClusterHealth health,
     Connections connections,

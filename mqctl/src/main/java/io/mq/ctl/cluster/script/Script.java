@@ -86,7 +86,7 @@ public final class Script {
     try {
       interpreter.finish();
     } catch (ScriptException e) {
-      throw new ScriptException(end + e.getMessage());
+      throw e.after(end);
     }
     if (unread != null) {
       throw new ScriptException(
@@ -99,17 +99,16 @@ public final class Script {
   }
 
   private void runLine(String place, String text) {
-    Pitfalls.of(text).forEach(warning -> interpreter.warn(place + warning));
     int exitCode;
     try {
-      exitCode = interpreter.run(text);
+      exitCode = interpreter.run(place, text);
     } catch (ScriptException e) {
-      throw new ScriptException(place + e.getMessage());
+      throw e.after(place);
     }
     if (exitCode == 1 && receives(text) && interpreter.isUnread()) {
       unread = unread == null ? place : unread;
     } else if (exitCode != 0) {
-      throw new ScriptException(
+      throw ScriptException.unmet(
           place + "expected \"" + text.strip() + "\" to succeed, got exit code " + exitCode);
     }
   }
@@ -119,8 +118,6 @@ public final class Script {
    * printed.
    */
   private static boolean receives(String line) {
-    List<String> words = Words.of(line).stream().map(Words.Word::text).toList();
-    int command = Keywords.commandIndex(words);
-    return command < words.size() && List.of("get", "consume").contains(words.get(command));
+    return List.of("get", "consume").contains(Keywords.commandName(Words.of(line)));
   }
 }
