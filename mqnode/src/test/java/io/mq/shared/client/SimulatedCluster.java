@@ -99,7 +99,8 @@ final class SimulatedCluster {
       String url, HttpRequest request, BooleanSupplier isGone, Consumer<HttpResponse> client) {
     boolean leads = url.equals(leader) && time.now() >= electedAt;
     if (time.now() < proxyFailsUntil) {
-      client.accept(new HttpResponse(404, Optional.empty(), Optional.empty(), "<h1>No route</h1>"));
+      client.accept(
+          new HttpResponse(404, Optional.empty(), "", Optional.empty(), "<h1>No route</h1>"));
     } else if (request.path().equals("/status")) {
       client.accept(SocketlessApi.success(leads ? "{\"role\":\"Leader\"}" : "{}"));
     } else if (leads) {
@@ -108,7 +109,7 @@ final class SimulatedCluster {
       client.accept(SocketlessApi.failure(ErrorCode.NO_LEADER));
     } else {
       client.accept(
-          new HttpResponse(307, Optional.of("NOT_LEADER"), Optional.of(leader + "/"), ""));
+          new HttpResponse(307, Optional.of("NOT_LEADER"), "", Optional.of(leader + "/"), ""));
     }
   }
 }

@@ -38,6 +38,9 @@ final class UsedVariables {
               + "|HOSTNAME|DISPLAY|EDITOR|PAGER|TMPDIR|LANG|LANGUAGE|(LC|XDG|SSH)_.*"
               + "|(?i:.*_proxy)");
 
+  /** An installed binary, such as an interpreter, has nearly every such word in it by chance. */
+  private static final Pattern COMMON_WORD = Pattern.compile("[^_]{1,5}");
+
   private UsedVariables() {}
 
   /**
@@ -62,7 +65,11 @@ final class UsedVariables {
         Map<String, Path> modules = modules(file);
         Set<String> wanted = new HashSet<>(environment);
         wanted.addAll(modules.keySet());
-        Set<String> names = mentioned(read(file), wanted);
+        String text = read(file);
+        if (text.contains("\0") && !file.startsWith(Path.of("").toAbsolutePath())) {
+          wanted.removeIf(COMMON_WORD.asMatchPredicate());
+        }
+        Set<String> names = mentioned(text, wanted);
         names.stream().filter(environment::contains).forEach(used::add);
         modules.keySet().retainAll(names);
         modules.values().stream().filter(Files::isRegularFile).forEach(waiting::add);

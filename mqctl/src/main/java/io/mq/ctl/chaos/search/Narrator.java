@@ -178,7 +178,9 @@ final class Narrator {
     } else if (tried.size() == 1 && tried.getFirst().isCell()) {
       List<Cell> cells = progress.cells();
       long done = cells.stream().filter(cell -> !cell.is(Outcome.Kind.UNTRIED)).count();
-      String count = cells.isEmpty() ? "" : "[%d/%d] ".formatted(done, cells.size());
+      boolean isUnasked =
+          progress.unasked().stream().anyMatch(it -> it.attempt().equals(tried.getFirst().key()));
+      String count = isUnasked ? "[for the points] " : "[%d/%d] ".formatted(done, cells.size());
       String key = place(round, 0, progress.layout());
       boolean isUnseen =
           outcome.kind() == Outcome.Kind.BACK

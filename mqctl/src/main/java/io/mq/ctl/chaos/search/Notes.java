@@ -60,6 +60,19 @@ final class Notes {
               .formatted(
                   SearchResult.some(progress.sampled().stream().map(Service::name).toList())));
     }
+    List<String> unasked =
+        progress.unasked().stream()
+            .map(
+                it ->
+                    it.attempt()
+                        + it.outcome().map(outcome -> " (" + outcome.text() + ")").orElse(""))
+            .toList();
+    if (!unasked.isEmpty()) {
+      notes.add(
+          "The trials at points needed these outages too, which are not judged here: "
+              + String.join(", ", unasked)
+              + ".");
+    }
     if (progress.runsTestsAlone()) {
       notes.add(
           "One cluster worked at a time, because two runs of the tests get in each other's way.");

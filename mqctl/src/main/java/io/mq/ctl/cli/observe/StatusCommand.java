@@ -108,8 +108,15 @@ public final class StatusCommand extends BaseCommand {
     if (!state.description().get(Fields.PUBLISH).isEmpty()) {
       columns.add("published");
     }
+    // A container listens where it likes; mqctl knows only the ports that it publishes.
     List<String> addresses =
-        ids.stream().map(state::node).map(node -> node.host() + ":" + node.port()).toList();
+        ids.stream()
+            .map(state::node)
+            .map(
+                node ->
+                    node.host()
+                        + (Containers.of(state, node.id()).isPresent() ? "" : ":" + node.port()))
+            .toList();
     return table.with("service", names).with("address", addresses).only(columns);
   }
 

@@ -46,6 +46,16 @@ class UsedVariablesTest {
   }
 
   @Test
+  void a_short_word_in_an_installed_binary_is_taken_for_chance() throws IOException {
+    Path python = Files.writeString(folder.resolve("python3"), "\0CI\0DEBUG\0PYTHONPATH\0GO_X\0");
+
+    assertEquals(
+        List.of("GO_X", "PYTHONPATH"),
+        UsedVariables.find(
+            List.of(python.toString()), Set.of("CI", "DEBUG", "PYTHONPATH", "GO_X")));
+  }
+
+  @Test
   void only_a_whole_word_mentions_a_variable() {
     Set<String> environment = Set.of("Aa", "MODE", "V2", "LAST");
 

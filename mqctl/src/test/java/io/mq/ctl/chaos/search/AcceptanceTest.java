@@ -178,26 +178,7 @@ class AcceptanceTest {
 
   /** Lets each run with a fault have one failure although its requests were answered. */
   private static UnaryOperator<Result> answering(String words) {
-    List<SeenFailure> failures =
-        List.of(
-            new SeenFailure(
-                0,
-                List.of("test_pay"),
-                words,
-                SeenFailure.Sign.ANSWERED,
-                SeenFailure.Absence.NONE,
-                1));
-    return it ->
-        it.faults().haveActed()
-            ? new Result(
-                it.outcome(),
-                it.isWell(),
-                false,
-                it.tookMillis(),
-                it.faults(),
-                new Result.Tests(1_000, 1_000, 5, Map.of(), failures, false, false),
-                it.sights())
-            : it;
+    return Stories.failing(words, SeenFailure.Sign.ANSWERED, SeenFailure.Absence.NONE);
   }
 
   @Test

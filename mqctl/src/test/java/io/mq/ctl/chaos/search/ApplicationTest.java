@@ -5,8 +5,10 @@ import static io.mq.ctl.chaos.search.Stories.search;
 import static io.mq.ctl.chaos.search.Stories.shop;
 import static io.mq.ctl.chaos.search.Stories.soundShop;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.Model.Effect;
 import io.mq.ctl.chaos.search.SimulatedSearch.Running;
@@ -177,14 +179,47 @@ class ApplicationTest {
     assertEquals("db:hang", search.result().review().open().getFirst().place());
   }
 
-  @Test
-  void a_deployment_is_aimed_at_the_requests_of_own_services_and_at_several_moments_of_a_worker() {
+  private static Model shopWithWorker() {
     Model model = soundShop().service("worker", 1, false);
     model.topology =
         new Topology(
             List.of("n2", "n3"), List.of(), List.of(), List.of(), false, List.of(), List.of("n3"));
+    return model;
+  }
 
-    SimulatedSearch search = search(model, "restart", "").call(HOURS);
+  @Test
+  void a_test_that_gives_up_is_excused_by_an_absent_worker_but_not_by_one_that_is_only_restarted() {
+    var givingUp =
+        Stories.failing("job not done", SeenFailure.Sign.GAVE_UP, SeenFailure.Absence.PARTLY);
+
+    SimulatedSearch killed =
+        search(shopWithWorker(), "worker:kill", "").distorting(givingUp).call(HOURS);
+    SimulatedSearch restarted =
+        search(shopWithWorker(), "worker:restart", "").distorting(givingUp).call(HOURS);
+
+    assertEquals(Status.OK, killed.status());
+    assertEquals(Status.UNDECIDED, restarted.status(), restarted.verdict());
+    assertTrue(restarted.verdict().contains("may have lost its job"), restarted.verdict());
+  }
+
+  @Test
+  void a_search_names_the_outages_that_it_needed_although_they_were_left_out() {
+    SimulatedSearch search = search(soundShop(), "points", "").call(HOURS);
+
+    List<String> ran =
+        trials(search)
+            .map(ApplicationTest::attempt)
+            .filter(Attempt::isCell)
+            .map(Attempt::key)
+            .toList();
+    String notes = String.join(" ", search.result().notes());
+    assertFalse(ran.isEmpty());
+    ran.forEach(cell -> assertTrue(notes.contains(cell + " (BACK)"), notes));
+  }
+
+  @Test
+  void a_deployment_is_aimed_at_the_requests_of_own_services_and_at_several_moments_of_a_worker() {
+    SimulatedSearch search = search(shopWithWorker(), "restart", "").call(HOURS);
 
     assertEquals(
         Set.of(

@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.search;
 
 import static io.mq.ctl.chaos.search.SimulatedSearch.options;
 
+import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.search.Model.Effect;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Result;
@@ -35,6 +36,24 @@ final class Stories {
   /** Returns the name of a service, and its cells. */
   static List<String> column(SimulatedSearch search, int service) {
     return search.result().table().rows().stream().map(row -> row.get(service + 1).text()).toList();
+  }
+
+  /** Lets each run with a fault have one failure. */
+  static UnaryOperator<Result> failing(
+      String words, SeenFailure.Sign sign, SeenFailure.Absence absence) {
+    List<SeenFailure> failures =
+        List.of(new SeenFailure(0, List.of("test_pay"), words, sign, absence, 1));
+    return it ->
+        it.faults().haveActed()
+            ? new Result(
+                it.outcome(),
+                it.isWell(),
+                false,
+                it.tookMillis(),
+                it.faults(),
+                new Result.Tests(1_000, 1_000, 5, it.tests().failedCases(), failures, false, false),
+                it.sights())
+            : it;
   }
 
   static Result changed(Result result, Outcome outcome, boolean isStarved) {

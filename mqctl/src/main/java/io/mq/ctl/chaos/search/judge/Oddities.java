@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.search.judge;
 import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.evidence.SeenFailure.Absence;
 import io.mq.ctl.chaos.evidence.SeenFailure.Sign;
+import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Outcome;
@@ -24,6 +25,10 @@ import java.util.stream.Stream;
 public final class Oddities {
 
   private static final int MAX_SHAPES = 500;
+
+  private static final String LOST_JOB =
+      " The worker may have lost its job as it was stopped; if the job was only late, let the test"
+          + " wait longer.";
 
   /** What a failure means for the verdict. Saved searches have these names. */
   public enum Standing {
@@ -98,20 +103,39 @@ public final class Oddities {
   void tried(List<Attempt> attempts, Result result, Topology topology, boolean hasOwnVerdict) {
     Attempt last = attempts.getLast();
     for (SeenFailure it : result.tests().failures()) {
-      Standing standing = hasOwnVerdict ? Standing.SHOWN : standing(it, attempts, topology);
+      boolean mayBeLost = mayHaveLostJob(it, last, topology);
+      Standing standing = mayBeLost ? Standing.UNEXPLAINED : standing(it, attempts, topology);
+      standing = hasOwnVerdict ? Standing.SHOWN : standing;
+      String question = it.question() + (mayBeLost ? LOST_JOB : "");
       Optional<Outcome> doubt =
           standing.compareTo(Standing.IN_DOUBT) < 0
               ? Optional.empty()
               : Optional.of(
                   result
                       .outcome()
-                      .doubted("In the trial " + last.place() + ", " + it.question())
+                      .doubted("In the trial " + last.place() + ", " + question)
                       .signed(
                           it.names().stream()
                               .map(name -> Outcome.line("doubt", name, it.quote()))
                               .toList()));
       add(new Seen(it, standing, last.place(), doubt));
     }
+  }
+
+  /**
+   * A worker that is stopped gracefully and started at once is hardly away, so that does not
+   * explain why a test has missed its work. Such a trial exists to find the job that gets lost.
+   */
+  private static boolean mayHaveLostJob(SeenFailure failure, Attempt attempt, Topology topology) {
+    Sign sign = failure.sign();
+    return attempt.outage() == Outage.plainest(Open.DRAINED)
+        && !attempt.isPlain()
+        && attempt.nodes().stream().allMatch(topology::isInBackground)
+        && failure.absence() != Absence.THROUGHOUT
+        && (sign == Sign.GAVE_UP
+            || sign == Sign.WAITED
+            || sign == Sign.ANSWERED
+            || sign == Sign.UNREAD);
   }
 
   private static Standing standing(SeenFailure failure, List<Attempt> attempts, Topology topology) {

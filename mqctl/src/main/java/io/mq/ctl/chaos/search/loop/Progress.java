@@ -287,6 +287,13 @@ public final class Progress {
     return plan.pointless();
   }
 
+  /** Returns the cells that the user has left out, but that a trial at a point needed first. */
+  public List<Tally> unasked() {
+    return tallies().stream()
+        .filter(it -> it.isCell() && plan.attempt(it.attempt()).isEmpty())
+        .toList();
+  }
+
   /** Returns the dependencies that have points on files, which are not planned. */
   public List<Service> spared() {
     return plan.catalog.all().stream()
