@@ -3,6 +3,7 @@ package io.mq.docs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.RequiredProgram;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,6 +28,8 @@ class ReadmeTourIT {
 
   private static final String PROMPT = "mqctl default (n3, t2)> ";
 
+  private static final Pattern ADDRESS = Pattern.compile("http://127\\.0\\.0\\.1:[0-9]+");
+
   private static final int LONGEST_SECONDS = 300;
 
   @TempDir private Path state;
@@ -40,9 +43,16 @@ class ReadmeTourIT {
   @Test
   void every_command_of_the_tour_prints_what_the_readme_shows() throws Exception {
     List<Step> tour = steps();
+    RequiredProgram.find("curl");
     assertTrue(tour.size() >= 3, "the tour was not found in the README: " + tour.size());
+    String address = "";
     for (Step step : tour) {
-      assertEquals(normal(step.shown()), normal(run(step.command(), step.typed())), step.command());
+      // The cluster takes the ports that are free.
+      List<String> printed = run(ADDRESS.matcher(step.command()).replaceAll(address), step.typed());
+      assertEquals(normal(step.shown()), normal(printed), step.command());
+      if (step.command().contains("cluster up")) {
+        address = ADDRESS.matcher(printed.getLast()).results().findFirst().orElseThrow().group();
+      }
     }
   }
 
@@ -100,7 +110,8 @@ class ReadmeTourIT {
   private Outcome carryOut(String command, List<String> typed) throws Exception {
     // Off a terminal, the shell has to be asked for by name.
     String line = command.equals("mqctl") ? "mqctl repl" : command;
-    ProcessBuilder shell = new ProcessBuilder("sh", "-c", "mqctl/bin/" + line);
+    ProcessBuilder shell =
+        new ProcessBuilder("sh", "-c", line.replaceFirst("^mqctl", "mqctl/bin/mqctl"));
     shell.directory(root().toFile());
     shell.environment().put("XDG_STATE_HOME", state.toString());
     shell.redirectInput(Files.write(state.resolve("typed"), typed).toFile());

@@ -36,8 +36,8 @@ class TutorialIT {
   }
 
   @Test
-  void the_readme_convicts_the_shop_and_ends_the_search_of_the_workflow() throws Exception {
-    String readme = find("README.md", "(?m)^\\$ (mqctl .* -- pytest)$").getFirst();
+  void the_tutorial_convicts_the_shop_and_ends_the_search_of_the_workflow() throws Exception {
+    String command = find("docs/start/tutorial.md", "(?m)^\\$ (mqctl .* -- pytest)$").getFirst();
     String workflow =
         find("docs/testing/ci.md", "(?s)run: >\\s+(mqctl .*? -- pytest)")
             .getFirst()
@@ -45,7 +45,7 @@ class TutorialIT {
     String options = workflow.replaceAll(".* (--budget \\S+) .* (--junit \\S+) .*", "$1 $2");
 
     // A shorter timeout could expire on a busy machine without any fault.
-    run(4, "PAYMENT_TIMEOUT=1 " + readme.replace(" -- ", " " + options + " -- "));
+    run(4, "PAYMENT_TIMEOUT=1 " + command.replace(" -- ", " " + options + " -- "));
 
     JunitXml last = JunitXml.read(folder.resolve("runs/junit.xml")).getLast();
     assertEquals("failure VIOLATION", last.result());
