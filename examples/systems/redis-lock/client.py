@@ -25,6 +25,11 @@ def answer(node: str, body: dict[str, Any]) -> dict[str, Any]:
         servers[node].ping()
         return {"role": "leader"}
     elif kind == "acquire":
+        pool = servers[node].connection_pool
+        try:
+            pool.release(pool.get_connection("PING"))
+        except RedisError as e:
+            return {"type": "error", "code": 11, "text": f"no connection: {e}"}  # Nothing was sent.
         lock = servers[node].lock(body["key"], timeout=EXPIRY_SECONDS)
         if not lock.acquire(blocking=False):
             return {"type": "error", "code": 11, "text": "another client holds the lock"}

@@ -36,6 +36,14 @@ def connect(node):
     return sentinels[node], primaries[node]
 
 
+def require_connection(redis):
+    """Connects ahead of a command. An error of the command itself does not tell whether it was sent."""
+    try:
+        redis.connection_pool.release(redis.connection_pool.get_connection("PING"))
+    except RedisError as e:
+        raise Refused(11, f"no connection: {e}") from e
+
+
 def status(node, sentinel):
     host = addresses[node].split(":")[0]
     if host == sentinel.discover_master("mq")[0]:
@@ -50,6 +58,8 @@ def answer(node, body):
         addresses.update(body["addresses"])
         return {}
     sentinel, redis = connect(node)
+    if body["type"] != "status":
+        require_connection(redis)
     key = body.get("key")
     match body["type"]:
         case "status" if sentinel is None:

@@ -58,6 +58,8 @@ for message in map(json.loads, sys.stdin):
     reply = {"type": request["type"] + "_ok", "in_reply_to": request["msg_id"]}
     try:
         reply.update(answer(message["dest"], request))
+    except ConnectionRefusedError as e:
+        reply.update(type="error", code=11, text=repr(e))  # The request was never sent.
     except (OSError, HTTPException, msgpack.UnpackException) as e:
         reply.update(type="error", code=0, text=repr(e))
     print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)

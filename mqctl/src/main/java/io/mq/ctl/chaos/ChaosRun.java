@@ -108,6 +108,9 @@ public final class ChaosRun {
     // Closed last, so that its end shows that all other files are complete.
     try (EvidenceLog evidence = new EvidenceLog(folder)) {
       evidence.add(plan);
+      if (system.traits().storesTerms()) {
+        evidence.add(new Course.StoredTerms(0));
+      }
       NodeNames names = recordNames(system, evidence);
       int comparisons;
       try (HistoryWriter history =

@@ -213,12 +213,17 @@ public final class Conditions {
         .formatted(lost.size(), values(lost), although, takers == 1 ? "1 get" : takers + " gets");
   }
 
-  /** Returns a violation that is proven by all operations of the topic. */
+  /** Returns a violation that is proven by all operations that can have affected an answer. */
   static Violation notLinearizable(TopicHistory history) {
     List<Operation> all = new ArrayList<>(history.puts);
     Arrays.stream(history.gets).filter(get -> get != null).forEach(all::add);
     all.addAll(history.empties);
-    all.addAll(history.unknownGets);
+    long end =
+        all.stream()
+            .filter(o -> o.outcome() == Outcome.OK)
+            .mapToLong(Operation::returnIndex)
+            .reduce(0, Math::max);
+    history.unknownGets.stream().filter(get -> get.callIndex() < end).forEach(all::add);
     String explanation =
         "a FIFO queue cannot execute these "
             + all.size()

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** Collects what is wrong or undecided in a history. For one thread. */
 public final class Findings {
@@ -39,6 +40,11 @@ public final class Findings {
   /** Adds a violation. */
   public void violation(Violation violation) {
     violations.add(violation);
+  }
+
+  /** Replaces each violation that has been added. */
+  public void revise(UnaryOperator<Violation> revision) {
+    violations.replaceAll(revision);
   }
 
   /** Counts elements that a violation has reported as lost. */

@@ -41,9 +41,8 @@ public final class LinearizationSearch {
      * There is none.
      *
      * @param operation the first that cannot have taken effect before it returned
-     * @param states those that were possible at its return
      */
-    record Impossible(Operation operation, Set<Model> states) implements Result {}
+    record Impossible(Operation operation) implements Result {}
 
     /** The search reached a limit. */
     record GaveUp() implements Result {}
@@ -121,12 +120,12 @@ public final class LinearizationSearch {
         .filter(operation -> operation.outcome() != Outcome.FAIL)
         .forEach(operation -> seen.add(seenValue(operation)));
     for (Operation operation : operations) {
-      boolean returns = operation.outcome() == Outcome.OK;
-      if (returns || (operation.outcome() == Outcome.UNKNOWN && leavesTrace(operation, seen))) {
+      if (operation.outcome() == Outcome.OK
+          || (operation.outcome() == Outcome.UNKNOWN && leavesTrace(operation, seen))) {
         events.add(new Event(operation.callIndex(), operation, false));
-      }
-      if (returns) {
-        events.add(new Event(operation.returnIndex(), operation, true));
+        if (operation.returnIndex() != Operation.NEVER) {
+          events.add(new Event(operation.returnIndex(), operation, true));
+        }
       }
     }
     events.sort(Comparator.comparingLong(Event::index));
@@ -169,6 +168,11 @@ public final class LinearizationSearch {
     return result;
   }
 
+  /** Returns the work that the search has done. */
+  public long steps() {
+    return steps;
+  }
+
   /** Follows at most this many ways. An order that is found is valid even if others were cut. */
   private Result run(int width) {
     running.clear();
@@ -182,12 +186,10 @@ public final class LinearizationSearch {
           return new Result.GaveUp();
         }
         if (ways.byPlace.isEmpty()) {
-          Set<Model> states = new HashSet<>();
-          reached.all().forEach(way -> states.add(way.state()));
-          return new Result.Impossible(event.operation(), states);
+          return new Result.Impossible(event.operation());
         }
         narrow(width);
-      } else if (event.operation().outcome() == Outcome.UNKNOWN) {
+      } else if (event.operation().returnIndex() == Operation.NEVER) {
         unknown.add(event.operation());
       } else {
         start(event.operation());
@@ -224,7 +226,8 @@ public final class LinearizationSearch {
   }
 
   /**
-   * Keeps the ways in which an operation takes effect before it returns.
+   * Keeps the ways in which an operation takes effect before it returns. If its outcome is unknown,
+   * it may also have had no effect at all.
    *
    * @return all ways that were considered
    */
@@ -243,6 +246,9 @@ public final class LinearizationSearch {
         done.clear(position);
         finished.add(new Way(way.state(), done, way.spent()));
       } else {
+        if (operation.outcome() == Outcome.UNKNOWN) {
+          finished.add(way);
+        }
         next(way).stream().filter(reached::add).forEach(open::add);
       }
     }

@@ -5,10 +5,14 @@ import io.mq.shared.check.LinearizationSearch.Result;
 import io.mq.shared.history.History;
 import io.mq.shared.history.Operation;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Checks that every topic of a history is linearizable. Topics are checked one by one, because
@@ -17,8 +21,8 @@ import java.util.Optional;
  */
 public final class QueueChecker {
 
-  /** Larger evidence is not minimized: each step checks all of it again. */
-  private static final int MAX_OPERATIONS_TO_MINIMIZE = 200;
+  /** In messages that are checked, and steps of the search, for the proof of one violation. */
+  private static final long PROOF_BUDGET = 1_000_000;
 
   private final CheckSettings settings;
 
@@ -66,10 +70,9 @@ public final class QueueChecker {
     if (history.valuesUnique) {
       found.addAll(find(Conditions.FOR_UNIQUE_VALUES, history));
     } else if (found.isEmpty()) {
-      switch (search(history)) {
+      switch (search(history).run()) {
         case Result.Linearizable _ -> {}
-        case Result.Impossible _ ->
-            found.add(minimize(this::notLinearizable, Conditions.notLinearizable(history)));
+        case Result.Impossible _ -> found.add(explain(history));
         case Result.GaveUp _ ->
             findings.undecided(
                 "topic "
@@ -81,45 +84,54 @@ public final class QueueChecker {
     found.forEach(findings::violation);
   }
 
-  private Optional<Violation> notLinearizable(TopicHistory history) {
-    return search(history) instanceof Result.Impossible
-        ? Optional.of(Conditions.notLinearizable(history))
-        : Optional.empty();
+  private Violation explain(TopicHistory history) {
+    Shrinker shrinker = new Shrinker(PROOF_BUDGET);
+    Condition isImpossible =
+        rest -> {
+          LinearizationSearch search = search(rest);
+          Result result = search.run();
+          shrinker.spend(search.steps());
+          return result instanceof Result.Impossible
+              ? Optional.of(Conditions.notLinearizable(rest))
+              : Optional.empty();
+        };
+    return minimize(isImpossible, Conditions.notLinearizable(history), shrinker);
   }
 
-  private Result search(TopicHistory history) {
+  private LinearizationSearch search(TopicHistory history) {
     List<Operation> operations = Conditions.notLinearizable(history).subHistory();
-    return new LinearizationSearch(operations, Model.FifoQueue.EMPTY, settings).run();
+    return new LinearizationSearch(operations, Model.FifoQueue.EMPTY, settings);
   }
 
   private static List<Violation> find(List<Condition> conditions, TopicHistory history) {
-    return conditions.stream()
-        .flatMap(
-            condition ->
-                condition.find(history).stream().map(violation -> minimize(condition, violation)))
-        .toList();
-  }
-
-  /** Removes messages from the evidence for as long as the rest violates the same condition. */
-  private static Violation minimize(Condition condition, Violation violation) {
-    Violation smallest = violation;
-    boolean smaller = violation.subHistory().size() <= MAX_OPERATIONS_TO_MINIMIZE;
-    while (smaller) {
-      Optional<Violation> next = withoutOneMessage(condition, smallest);
-      smaller = next.isPresent();
-      smallest = next.orElse(smallest);
+    List<Violation> found = new ArrayList<>();
+    for (Condition condition : conditions) {
+      condition
+          .find(history)
+          .ifPresent(it -> found.add(minimize(condition, it, new Shrinker(PROOF_BUDGET))));
     }
-    return smallest;
+    return found;
   }
 
-  private static Optional<Violation> withoutOneMessage(Condition condition, Violation violation) {
+  /** Leaves out messages and empty gets for as long as the rest violates the same condition. */
+  private static Violation minimize(Condition condition, Violation violation, Shrinker shrinker) {
     List<Operation> all = violation.subHistory();
-    return all.stream()
-        .map(Operation::value)
-        .filter(value -> value != null)
-        .distinct()
-        .map(value -> all.stream().filter(o -> !value.equals(o.value())).toList())
-        .flatMap(rest -> condition.find(new TopicHistory(violation.topic(), rest)).stream())
-        .findFirst();
+    Function<List<Object>, Optional<Violation>> check =
+        parts -> {
+          Set<Object> kept = new HashSet<>(parts);
+          shrinker.spend(all.size());
+          List<Operation> rest =
+              all.stream().filter(o -> part(o) == null || kept.contains(part(o))).toList();
+          return condition.find(new TopicHistory(violation.topic(), rest));
+        };
+    List<Object> parts =
+        all.stream().map(QueueChecker::part).filter(Objects::nonNull).distinct().toList();
+    List<Object> needed = shrinker.shrink(parts, some -> check.apply(some).isPresent());
+    return needed.size() == parts.size() ? violation : check.apply(needed).orElseThrow();
+  }
+
+  /** Returns what an operation is left out with, or null if it must stay. */
+  private static Object part(Operation operation) {
+    return operation.foundEmpty() ? operation : operation.value();
   }
 }

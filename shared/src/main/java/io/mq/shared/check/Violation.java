@@ -22,6 +22,9 @@ public record Violation(
     List<Operation> subHistory,
     List<Edge> cycle) {
 
+  /** So many operations of a proof fit on a screen. */
+  public static final int MAX_SHOWN = 16;
+
   /**
    * An edge of a cycle.
    *
@@ -121,6 +124,16 @@ public record Violation(
   /** Returns the same violation with another explanation. */
   public Violation explained(String text) {
     return new Violation(kind, topic, text, operations, subHistory, cycle);
+  }
+
+  /**
+   * Returns the operations of a proof that people are shown. One that is too long for that counts
+   * something, such as additions, so only the last of those that its sentence names are shown.
+   */
+  public static List<Operation> shown(List<Operation> named, List<Operation> proof) {
+    return proof.size() <= MAX_SHOWN
+        ? proof
+        : named.subList(Math.max(0, named.size() - MAX_SHOWN / 2), named.size());
   }
 
   /** Returns {@code topic orders}, or the name of another object. */

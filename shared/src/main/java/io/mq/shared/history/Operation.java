@@ -180,6 +180,11 @@ public record Operation(
 
   /** Returns a copy as if the response had been lost. */
   public Operation withoutResponse() {
+    return ended(Outcome.UNKNOWN, NEVER, NEVER);
+  }
+
+  /** Returns a copy with another end, and without a result. */
+  public Operation ended(Outcome otherOutcome, long endIndex, long endNanos) {
     return new Operation(
         op,
         process,
@@ -187,11 +192,11 @@ public record Operation(
         topic,
         argument,
         null,
-        Outcome.UNKNOWN,
+        otherOutcome,
         callIndex,
         callNanos,
-        NEVER,
-        NEVER,
+        endIndex,
+        endNanos,
         node,
         status,
         error);

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.report;
 
+import io.mq.shared.check.Violation;
 import io.mq.shared.history.History;
 import io.mq.shared.history.Operation;
 import io.mq.shared.json.JsonObject;
@@ -12,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A violation or a broken invariant, from {@code verdict.json}.
@@ -32,9 +34,6 @@ record Finding(
     Map<Long, String> sentences,
     List<Map<String, Object>> cycle) {
 
-  /** A larger close-up shows nothing. */
-  private static final int MAX_OPERATIONS = 40;
-
   /** Returns the first finding of each kind, the worst first. */
   static List<Finding> read(JsonObject verdict, History history) throws IOException {
     Map<Long, Operation> operations =
@@ -43,10 +42,12 @@ record Finding(
     // They are about the first finding, which is the worst.
     List<String> hints = new ArrayList<>(verdict.texts("hints"));
     for (JsonObject violation : verdict.objects("violations")) {
-      List<Operation> evidence = new ArrayList<>(select(violation, "ops", operations));
-      select(violation, "sub_history", operations).stream()
-          .filter(more -> evidence.size() < MAX_OPERATIONS && !evidence.contains(more))
-          .forEach(evidence::add);
+      List<Operation> named = select(violation, "ops", operations);
+      List<Operation> proof =
+          Stream.concat(named.stream(), select(violation, "sub_history", operations).stream())
+              .distinct()
+              .toList();
+      List<Operation> evidence = Violation.shown(named, proof);
       long end = evidence.stream().mapToLong(Operation::endNanos).max().orElse(0);
       all.add(of(violation, end, evidence, history).with(hints));
       hints.clear();

@@ -533,6 +533,7 @@ final class Reading {
     if (tests.isEmpty()
         && verdict.symptom().filter(it -> it.kind() == Symptom.Kind.EXIT).isEmpty()) {
       verdict.evidence().stream().limit(2 * LOG_LINES).map(facts::named).forEach(lines::add);
+      lines.addAll(verdict.hints());
     }
     return lines;
   }

@@ -15,6 +15,9 @@ import java.util.stream.Collectors;
  * time and in place, and it is named only if it is the one suspect, or if more evidence singles it
  * out. Otherwise the verdict names no cause.
  *
+ * <p>A suspect was active during the scene, or else ended shortly before it, and hit a leader, the
+ * whole network, or a node that answered one of the operations.
+ *
  * @param phrase the beginning of the headline, such as {@code After kill of n1}; may be empty
  * @param explanation sentences that follow the headline; may be empty
  * @param details lines for below the evidence

@@ -28,11 +28,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A history file and the result of checking it. */
 public record HistoryVerdict(Path file, History history, CheckReport report) {
 
-  private static final int MAX_EVIDENCE = 30;
+  private static final int MAX_EVIDENCE = Violation.MAX_SHOWN;
 
   /**
    * Reads and checks a file.
@@ -54,9 +55,17 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
 
   /** Returns {@code FILE: OK ...}, {@code FILE: VIOLATION ...} or {@code FILE: UNDECIDED ...}. */
   public String line() {
-    return file
-        + ": "
-        + worst().<Verdict>map(Verdict.Violated::new).orElse(report.verdict()).line();
+    Verdict verdict = worst().<Verdict>map(Verdict.Violated::new).orElse(report.verdict());
+    return file + ": " + verdict.line() + unknownOutcomes();
+  }
+
+  /** An OK proves less the more outcomes are unknown. For a test, that only means cancelled. */
+  String unknownOutcomes() {
+    boolean matters = report.verdict() instanceof Verdict.Ok && !TestsWorkload.wrote(history);
+    long unknown = matters ? count(Outcome.UNKNOWN) : 0;
+    return unknown == 0
+        ? ""
+        : "; " + unknown + (unknown == 1 ? " outcome was" : " outcomes were") + " unknown";
   }
 
   /** Returns the violation that affects most messages, if there is one. */
@@ -90,16 +99,13 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
     if (violation.cycle().size() > MAX_EVIDENCE) {
       lines.add("and more edges, which -o json lists");
     }
-    List<Operation> operations = violation.subHistory();
-    operations.stream()
-        .limit(MAX_EVIDENCE)
-        .map(each -> Workloads.describe(history, each))
-        .forEach(lines::add);
-    if (operations.size() > MAX_EVIDENCE) {
-      lines.add("and " + (operations.size() - MAX_EVIDENCE) + " more operations");
+    List<Operation> shown = Violation.shown(violation.operations(), violation.subHistory());
+    shown.forEach(each -> lines.add(Workloads.describe(history, each)));
+    if (shown.size() < violation.subHistory().size()) {
+      lines.add(tally(violation.subHistory().stream().filter(each -> !shown.contains(each))));
     }
-    violation.operations().stream()
-        .limit(MAX_EVIDENCE)
+    shown.stream()
+        .filter(violation.operations()::contains)
         .flatMap(operation -> history.faultsDuring(operation).stream())
         .distinct()
         .limit(MAX_EVIDENCE)
@@ -111,6 +117,20 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
         .forEach(more -> lines.add("also " + more.kind() + ": " + more.explanation()));
     lines.addAll(testOutput());
     return lines;
+  }
+
+  /** Returns a line such as {@code and more operations, which -o json lists: 40 add (ok)}. */
+  private static String tally(Stream<Operation> operations) {
+    Map<String, Integer> counts = new LinkedHashMap<>();
+    operations.forEach(
+        each ->
+            counts.merge(
+                "%s (%s)".formatted(each.f(), each.outcome().name().toLowerCase(Locale.ROOT)),
+                1,
+                Integer::sum));
+    return counts.entrySet().stream()
+        .map(count -> count.getValue() + " " + count.getKey())
+        .collect(Collectors.joining(", ", "and more operations, which -o json lists: ", ""));
   }
 
   /** Returns the output of the user's test that has decided the verdict, if one has. */
@@ -171,7 +191,7 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
     Map<String, Object> map = new LinkedHashMap<>();
     map.put("file", file.toString());
     map.put("verdict", report.verdict().name());
-    map.put("reason", report.verdict().reason());
+    map.put("reason", report.verdict().reason() + unknownOutcomes());
     map.put("truncated", history.truncated());
     List<Violation> violations = new ArrayList<>(report.violations());
     worst().ifPresent(worst -> Collections.swap(violations, 0, violations.indexOf(worst)));

@@ -100,6 +100,7 @@ public record RunVerdict(
     }
     Status status = isViolation ? Status.VIOLATION : Status.UNDECIDED;
     List<String> hints = new ArrayList<>(worst.hints());
+    ForgottenTerms.describe(facts).ifPresent(hints::addFirst);
     ExitRules.all(facts).stream()
         .filter(exit -> !worst.reason().contains(exit))
         .forEach(hints::add);
@@ -203,7 +204,9 @@ public record RunVerdict(
         + (hasClientsUnderFaults(facts) && facts.history().history().doneDuringFaults() == 0
             ? "; nothing was acknowledged while a fault was active"
             : "")
-        + facts.recoveryMillis().map(it -> "; recovered in " + it + " ms").orElse("");
+        + facts.recoveryMillis().map(it -> "; recovered in " + it + " ms").orElse("")
+        + facts.history().unknownOutcomes()
+        + ForgottenTerms.describe(facts).map(text -> "; but " + text).orElse("");
   }
 
   private static boolean hasClientsUnderFaults(Facts facts) {

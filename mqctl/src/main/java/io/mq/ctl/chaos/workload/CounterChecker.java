@@ -10,14 +10,17 @@ import io.mq.shared.check.Findings;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Checks the reads of one counter against its additions. */
@@ -84,9 +87,7 @@ final class CounterChecker {
     if (read.result() instanceof Long sum && uncertain.contains(sum - certain)) {
       return true;
     }
-    long least = certain + Collections.min(uncertain);
-    long most = certain + Collections.max(uncertain);
-    convict(read, "the final read by %s, but %s".formatted(found(read), making(least, most)));
+    convict(read, "the final read by %s, but %s".formatted(found(read), arithmetic(read)), false);
     return false;
   }
 
@@ -100,7 +101,8 @@ final class CounterChecker {
       }
       Map.Entry<Long, Long> range = read.result() instanceof Long sum ? sums.floorEntry(sum) : null;
       if (range == null || range.getValue() < (Long) read.result()) {
-        convict(read, found(read) + ", but no choice of the additions until then has that sum");
+        convict(
+            read, found(read) + ", but no choice of the additions until then has that sum", true);
         return false;
       }
     }
@@ -147,11 +149,11 @@ final class CounterChecker {
       long least = must.up() + may.down();
       long most = may.up() + must.down();
       if ((Long) read.result() < least || (Long) read.result() > most) {
-        String lag = found(read) + ", but " + making(least, most);
+        String lag = found(read) + ", but " + arithmetic(read);
         if (demanded == null) {
           findings.undecided(lag + "; say whether reads may lag with --linearizable=true or false");
         } else {
-          convict(read, lag);
+          convict(read, lag, false);
         }
         return;
       }
@@ -177,12 +179,69 @@ final class CounterChecker {
         .formatted(read.process(), show(read.result()), key, at(read.returnNanos()));
   }
 
-  private static String making(long least, long most) {
-    return "the acknowledged additions make " + (least == most ? least : least + " to " + most);
+  /** Says what the additions that began before the end of a read add up to. */
+  private String arithmetic(Operation read) {
+    Totals certain = new Totals(0, 0);
+    Totals open = certain;
+    int others = 0;
+    for (Operation addition : before(read)) {
+      if (addition.returnIndex() < read.callIndex()) {
+        certain = certain.plus(delta(addition));
+      } else if (delta(addition) != 0) {
+        open = open.plus(delta(addition));
+        others++;
+      }
+    }
+    long sum = certain.up() + certain.down();
+    String acknowledged = "the acknowledged additions make " + sum;
+    if (others == 0) {
+      return acknowledged;
+    }
+    long least = sum + open.down();
+    long most = sum + open.up();
+    boolean isInGap = read.result() instanceof Long found && found >= least && found <= most;
+    return "%s, and with the %s that may have taken effect, the sum is between %d and %d%s"
+        .formatted(
+            acknowledged,
+            others == 1 ? "one" : others,
+            least,
+            most,
+            isInGap ? ", but never " + read.result() : "");
   }
 
-  private void convict(Operation read, String sentence) {
-    List<Operation> evidence = Stream.concat(before(read).stream(), Stream.of(read)).toList();
-    findings.violation(new Violation(WRONG_SUM, key, sentence + ".", List.of(read), evidence));
+  private void convict(Operation read, String sentence, boolean mayLag) {
+    List<Operation> proof = new ArrayList<>(List.of(read));
+    List<Operation> all = before(read).stream().filter(add -> delta(add) != 0).toList();
+    Predicate<Operation> isCertain = add -> !mayLag && add.returnIndex() < read.callIndex();
+    proof.addAll(
+        Stream.of(1, -1)
+            .flatMap(sign -> overshooting(read, all, isCertain, sign).stream())
+            .findFirst()
+            .orElse(all));
+    findings.violation(new Violation(WRONG_SUM, key, sentence + ".", List.of(read), proof));
+  }
+
+  /**
+   * If every possible sum lies beyond what was read, in the direction of the sign, returns the
+   * additions that show it. Those that are left out could only take the sum further away.
+   */
+  private static Optional<List<Operation>> overshooting(
+      Operation read, List<Operation> additions, Predicate<Operation> isCertain, int sign) {
+    if (!(read.result() instanceof Long found)) {
+      return Optional.of(List.of());
+    }
+    List<Operation> needed =
+        new ArrayList<>(additions.stream().filter(add -> sign * delta(add) < 0).toList());
+    long nearest = needed.stream().mapToLong(CounterChecker::delta).sum();
+    Iterator<Operation> largestFirst =
+        additions.stream()
+            .filter(add -> sign * delta(add) > 0 && isCertain.test(add))
+            .sorted(Comparator.comparingLong(add -> -sign * delta(add)))
+            .iterator();
+    while (sign * Long.compare(nearest, found) <= 0 && largestFirst.hasNext()) {
+      needed.add(largestFirst.next());
+      nearest += delta(needed.getLast());
+    }
+    return sign * Long.compare(nearest, found) > 0 ? Optional.of(needed) : Optional.empty();
   }
 }

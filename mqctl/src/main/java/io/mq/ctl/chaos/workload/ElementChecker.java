@@ -290,8 +290,9 @@ final class ElementChecker {
         .filter(read -> getsAcknowledge || read.callIndex() < finalRead.returnIndex())
         .forEach(read -> found.addAll(elements(read)));
     List<Object> missing = absent(finalRead, found);
-    int excused =
-        (int) unknownGets.stream().filter(get -> get.callIndex() < finalRead.returnIndex()).count();
+    List<Operation> takers =
+        unknownGets.stream().filter(get -> get.callIndex() < finalRead.returnIndex()).toList();
+    int excused = takers.size();
     if (missing.size() <= excused) {
       return Optional.empty();
     }
@@ -307,6 +308,9 @@ final class ElementChecker {
     if (excused > 0) {
       explanation += " Gets of unknown outcome can have taken only %d of them.".formatted(excused);
     }
-    return Optional.of(new Violation(Kind.LOST, name, explanation, List.of(proof, finalRead)));
+    List<Operation> named = new ArrayList<>(List.of(finalRead));
+    missing.stream().limit(excused + 1L).map(proven::get).forEach(named::add);
+    List<Operation> all = Stream.concat(named.stream(), takers.stream()).toList();
+    return Optional.of(new Violation(Kind.LOST, name, explanation, named, all));
   }
 }

@@ -146,7 +146,7 @@ final class LockWorkload implements Workload {
             ? "and had not released it"
             : "and released it only " + at(first.endNanos());
     List<Operation> evidence = new ArrayList<>(first.operations());
-    evidence.addAll(second.operations());
+    evidence.add(second.acquire());
     return new Violation(
         HELD_TWICE,
         name,

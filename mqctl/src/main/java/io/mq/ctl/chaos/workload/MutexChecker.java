@@ -10,8 +10,9 @@ import io.mq.shared.check.Violation;
 import io.mq.shared.check.Violation.Kind;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Checks the mutex of Knossos, which has no owner: any client may release it, and a release that
@@ -22,19 +23,22 @@ final class MutexChecker {
   private static final Kind NOT_HELD =
       new Kind("NOT_HELD", "a lock was released while it was free");
 
-  /** The evidence has this many of the operations that began before the impossible one ended. */
-  private static final int MAX_EVIDENCE = 8;
-
   private MutexChecker() {}
 
   static void check(String key, List<Operation> operations, Findings findings) {
-    List<Operation> switches = operations.stream().map(MutexChecker::asSwitch).toList();
+    List<Operation> switches =
+        operations.stream()
+            .filter(o -> o.outcome() != Outcome.FAIL)
+            .map(MutexChecker::asSwitch)
+            .toList();
     Register free = new Register(true, false);
     switch (new LinearizationSearch(switches, free, findings.settings()).run()) {
       case Result.Linearizable _ -> {}
-      case Result.Impossible found ->
-          findings.violation(
-              explain(key, operations.get(switches.indexOf(found.operation())), operations));
+      case Result.Impossible(Operation failed) -> {
+        RegisterProof proof = new RegisterProof(switches, free, failed, findings.settings());
+        Operation culprit = originals(List.of(failed), operations).getFirst();
+        findings.violation(explain(key, culprit, originals(proof.operations(free), operations)));
+      }
       case Result.GaveUp _ ->
           findings.undecided(
               "the search for a valid order of the operations on " + key + " reached its limit");
@@ -46,16 +50,13 @@ final class MutexChecker {
     return o.with("cas", List.of(!locks, locks), null);
   }
 
-  private static Violation explain(String key, Operation culprit, List<Operation> operations) {
+  private static List<Operation> originals(List<Operation> switches, List<Operation> operations) {
+    Set<Long> ops = switches.stream().map(Operation::op).collect(Collectors.toSet());
+    return operations.stream().filter(operation -> ops.contains(operation.op())).toList();
+  }
+
+  private static Violation explain(String key, Operation culprit, List<Operation> evidence) {
     boolean locks = LockWorkload.ACQUIRE.is(culprit);
-    List<Operation> before =
-        operations.stream()
-            .filter(o -> o.callIndex() < culprit.returnIndex() && !o.equals(culprit))
-            .filter(o -> o.outcome() != Outcome.FAIL || !LockWorkload.ACQUIRE.is(o))
-            .toList();
-    List<Operation> evidence =
-        new ArrayList<>(before.subList(Math.max(0, before.size() - MAX_EVIDENCE), before.size()));
-    evidence.add(culprit);
     return new Violation(
         locks ? LockWorkload.HELD_TWICE : NOT_HELD,
         key,

@@ -70,10 +70,10 @@ final class RegisterStart {
   private static void checkFromStart(
       Map<String, List<Operation>> keys, Map<String, String> options, Findings findings) {
     if (options.containsKey(Options.INITIAL)) {
-      adopt(check(keys, Options.initial(options), findings.settings()), findings);
+      adopt(check(keys, Options.initial(options), true, findings.settings()), findings);
       return;
     }
-    CheckReport fromEmpty = check(keys, null, findings.settings());
+    CheckReport fromEmpty = check(keys, null, true, findings.settings());
     if (fromEmpty.violations().isEmpty() || !options.containsKey(Options.JEPSEN)) {
       adopt(fromEmpty, findings);
     } else {
@@ -82,9 +82,9 @@ final class RegisterStart {
   }
 
   private static CheckReport check(
-      Map<String, List<Operation>> keys, Object initial, CheckSettings settings) {
+      Map<String, List<Operation>> keys, Object initial, boolean isKnown, CheckSettings settings) {
     Findings findings = new Findings(settings.withMinimum(0));
-    RegisterChecker checker = new RegisterChecker(settings, initial);
+    RegisterChecker checker = new RegisterChecker(settings, initial, isKnown);
     keys.forEach((key, operations) -> checker.check(key, operations, findings));
     return findings.report(List.of(), "");
   }
@@ -99,7 +99,7 @@ final class RegisterStart {
   private static void tryOtherStarts(Map<String, List<Operation>> all, Findings findings) {
     Map<String, List<Operation>> keys = new LinkedHashMap<>(all);
     keys.replaceAll((_, operations) -> operations.stream().filter(o -> !readsNil(o)).toList());
-    CheckReport best = check(keys, null, findings.settings());
+    CheckReport best = check(keys, null, false, findings.settings());
     if (best.verdict() instanceof Verdict.Ok) {
       findings.undecided(
           "the history is linearizable only without its reads of nil, which Knossos takes to mean"
@@ -112,7 +112,7 @@ final class RegisterStart {
             ? Set.of()
             : firstSeen(keys.get(best.violations().getFirst().topic()));
     for (Object start : starts) {
-      CheckReport report = check(keys, start, findings.settings());
+      CheckReport report = check(keys, start, false, findings.settings());
       if (report.verdict() instanceof Verdict.Ok) {
         findings.undecided(
             ("the history is linearizable if each register starts at %s, but not if it starts"

@@ -10,7 +10,14 @@ import java.util.random.RandomGenerator;
 
 /**
  * The user's own commands and assertions. {@code chaos.tests} runs and records them, and {@link
- * TestChecker} judges them. {@code docs/reference/history-format.md} describes the operations.
+ * TestChecker} judges them.
+ *
+ * <p>The topic of a {@code test} is the command, and its argument is {@code before}, {@code during}
+ * or {@code after} the faults. {@code fail} means only that it did not pass: its error is a line
+ * such as {@code hung: killed after 2m}, followed by the end of its output. {@code info} means that
+ * mqctl cancelled it. An {@code assert} is the first report of an assertion in a state: {@code
+ * held}, {@code failed} or {@code open}. The topic of a {@code doubt} says why the run cannot be
+ * OK, and that of a {@code skip} names a command that did not run to its end.
  */
 public final class TestsWorkload implements Workload {
 

@@ -112,6 +112,9 @@ public final class Workloads {
       return findings.report(history.operations(), "");
     }
     workload.get().check(history, findings);
+    if (!workload.get().equals(TESTS)) {
+      findings.revise(new Witnesses(workload.get(), history, settings)::addTo);
+    }
     workload.get().checkAvailability(history, findings);
     return findings.report(history.operations(), workload.get().promise());
   }

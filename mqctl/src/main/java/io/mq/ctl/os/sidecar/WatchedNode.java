@@ -6,9 +6,11 @@ import io.mq.shared.client.Http;
 import io.mq.shared.client.HttpRequest;
 import io.mq.shared.client.HttpResponse;
 import io.mq.shared.id.NodeId;
+import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.NodeEvent;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -112,7 +114,7 @@ final class WatchedNode implements AutoCloseable {
     return status(answer.json());
   }
 
-  private static Status status(JsonObject json) throws IOException {
+  static Status status(JsonObject json) throws IOException {
     if (json.text("type", "").equals("error")) {
       throw new IOException(json.text("text", "the client program knows no status"));
     }
@@ -122,7 +124,20 @@ final class WatchedNode implements AutoCloseable {
             .filter(Long.class::isInstance)
             .map(Long.class::cast)
             .findFirst();
-    return new Status(json.text("role").toUpperCase(Locale.ROOT), json.number("term", 0), applied);
+    return new Status(json.text("role").toUpperCase(Locale.ROOT), term(json), applied);
+  }
+
+  /** Takes text, too, because that is how JSON often carries numbers of 64 bits. */
+  private static long term(JsonObject status) throws IOException {
+    Object term = status.fields().get("term");
+    try {
+      return term == null || term.equals("")
+          ? 0
+          : new BigDecimal(term.toString().strip()).longValueExact();
+    } catch (NumberFormatException | ArithmeticException e) {
+      throw new IOException(
+          "the term in its status must be a whole number; got " + Json.write(term), e);
+    }
   }
 
   NodeId id() {

@@ -23,6 +23,7 @@ import io.mq.shared.fault.FaultEvidence;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +31,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RunVerdictTest {
 
@@ -107,6 +110,77 @@ class RunVerdictTest {
     assertEquals(
         "2 operations, all linearizable; effective faults: 1 kill; recovered in 40 ms",
         verdict.reason());
+  }
+
+  @Test
+  void ok_says_how_many_outcomes_were_unknown() throws IOException {
+    Files.writeString(
+        folder.history(),
+        """
+        {"index":5,"time":960,"process":"c3","op":3,"type":"invoke","f":"enqueue","topic":"q","value":"a2"}
+        """,
+        StandardOpenOption.APPEND);
+
+    assertTrue(judge().reason().endsWith("; 1 outcome was unknown"), judge().reason());
+    assertTrue(judge().history().line().endsWith("all linearizable; 1 outcome was unknown"));
+  }
+
+  /** Lets n1 lead term 7 before its fault, and report a role and a term once a second after it. */
+  private void comesBackAs(String reports) throws IOException {
+    String event = "{\"time\":%d,\"node\":\"n1\",\"role\":\"%s\",\"term\":%s}\n";
+    StringBuilder events = new StringBuilder(event.formatted(5, "LEADER", 7));
+    long nanos = 0;
+    for (String report : reports.split(", ", -1)) {
+      String[] words = report.split(" ", -1);
+      nanos += 1_000_000_000;
+      events.append(event.formatted(nanos, words[0], words[1]));
+    }
+    Files.writeString(folder.events(), events);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          FOLLOWER 0, LEADER 1                | true
+          CANDIDATE 1, FOLLOWER 8             | true
+          FOLLOWER 2, FOLLOWER 2              | true
+          FOLLOWER 0, FOLLOWER 0, FOLLOWER 7  | false
+          FOLLOWER 2, FOLLOWER 5, LEADER 8    | false
+          CANDIDATE 9, FOLLOWER 8, FOLLOWER 8 | false
+          """)
+  void ok_points_out_a_node_that_forgets_its_term_but_not_one_that_is_still_starting(
+      String reports, boolean hasForgotten) throws IOException {
+    add(new Course.StoredTerms(0));
+    comesBackAs(reports);
+
+    RunVerdict verdict = judge();
+
+    assertEquals(Status.OK, verdict.status());
+    assertEquals(hasForgotten, verdict.reason().contains("n1 forgot its term"), verdict.reason());
+  }
+
+  @Test
+  void forgotten_term_is_named_beside_a_violation() throws IOException {
+    add(new Course.StoredTerms(0));
+    history("a1", "never put");
+    comesBackAs("LEADER 1");
+
+    String hint = judge().hints().getFirst();
+
+    assertTrue(hint.contains("was in term 7 at 0.00 ms, and in term 1 at 1000.00 ms"), hint);
+  }
+
+  @Test
+  void node_may_forget_its_term_if_it_keeps_no_data_or_is_wiped() throws IOException {
+    comesBackAs("LEADER 1");
+    assertFalse(judge().reason().contains("term"));
+
+    add(new Course.StoredTerms(0));
+    Files.writeString(
+        folder.history(), Files.readString(folder.history()).replace("\"kill\"", "\"wipe\""));
+    assertFalse(judge().reason().contains("term"));
   }
 
   @Test

@@ -13,8 +13,8 @@ class WorkloadsTest {
   @Test
   void read_of_an_overwritten_value_is_stale() {
     assertVerdict(
-        "VIOLATION STALE_READ in orders: c3 read 1 from orders at 31.00 ms, but by then orders can"
-            + " only have contained 2.",
+        "VIOLATION STALE_READ in orders: c3 read 1 from orders at 31.00 ms, but orders cannot have"
+            + " contained 1 then: the write of 2 had ended at 23.00 ms.",
         "lin-kv",
         """
         c1 write 1  |--|
@@ -44,8 +44,8 @@ class WorkloadsTest {
   @Test
   void two_updates_of_the_same_value_lose_one() {
     assertVerdict(
-        "VIOLATION LOST_UPDATE in orders: c2 changed orders from 1 to 3 at 26.00 ms, but by then"
-            + " orders can only have contained 2.",
+        "VIOLATION LOST_UPDATE in orders: c2 changed orders from 1 to 3 at 26.00 ms, but orders"
+            + " cannot have contained 1 then: the write of 2 had ended at 20.00 ms.",
         "lin-kv",
         """
         c1 write 1  |--|
@@ -60,8 +60,8 @@ class WorkloadsTest {
   @Test
   void update_that_contradicts_only_a_read_is_not_called_lost() {
     assertVerdict(
-        "VIOLATION NOT_LINEARIZABLE in orders: c2 changed orders from 2 to 3 at 26.00 ms, but by"
-            + " then orders can only have contained 1.",
+        "VIOLATION NOT_LINEARIZABLE in orders: c2 changed orders from 2 to 3 at 26.00 ms, but c3"
+            + " read 1 from orders at 20.00 ms, and no order of the operations allows both.",
         "lin-kv",
         """
         c1 write 1  |--|
@@ -69,9 +69,30 @@ class WorkloadsTest {
         c3 read 1        |--|
         c2 cas 2,3             |--|
         """,
+        "c1 write 1 to orders: 12.00 ms to 15.00 ms, ok",
         "c2 write 2 to orders: 12.00 ms to 15.00 ms, ok",
         "c3 read orders: 17.00 ms to 20.00 ms, got 1",
         "c2 change orders from 2 to 3: 23.00 ms to 26.00 ms, ok");
+  }
+
+  @Test
+  void later_answers_show_which_of_two_reads_is_wrong() {
+    assertVerdict(
+        "VIOLATION STALE_READ in orders: c3 read 1 from orders at 20.00 ms, but orders cannot have"
+            + " contained 1 then if the later answers are right, starting with the one at 25.00"
+            + " ms.",
+        "lin-kv",
+        """
+        c1 write 1  |--|
+        c2 write 2  |--|
+        c3 read 1        |--|
+        c4 read 2             |--|
+        c5 read 2                  |--|
+        """,
+        "c1 write 1 to orders: 12.00 ms to 15.00 ms, ok",
+        "c2 write 2 to orders: 12.00 ms to 15.00 ms, ok",
+        "c3 read orders: 17.00 ms to 20.00 ms, got 1",
+        "c4 read orders: 22.00 ms to 25.00 ms, got 2");
   }
 
   @Test
@@ -131,7 +152,8 @@ class WorkloadsTest {
   void counter_must_contain_all_acknowledged_additions() {
     assertVerdict(
         "VIOLATION WRONG_SUM in orders: the final read by c3 found 9 in orders at 25.00 ms, but the"
-            + " acknowledged additions make 5 to 7.",
+            + " acknowledged additions make 5, and with the one that may have taken effect, the sum"
+            + " is between 5 and 7.",
         "g-counter",
         """
         c1 add 5   |--|

@@ -1,9 +1,11 @@
 package io.mq.ctl.os.sidecar;
 
 import static io.mq.ctl.Waits.waitFor;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.mq.shared.id.NodeId;
+import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +27,9 @@ class WatchedNodeTest {
 
   @AfterEach
   void killServer() throws InterruptedException {
-    server.destroyForcibly().waitFor();
+    if (server != null) {
+      server.destroyForcibly().waitFor();
+    }
   }
 
   /** The probe answers late, as one does that needs an interpreter. */
@@ -48,6 +52,20 @@ class WatchedNodeTest {
 
   private static void awaitReady(WatchedNode node) {
     waitFor("a status").ignoreExceptions().until(() -> node.status().role().equals("LEADER"));
+  }
+
+  private static long termOf(String json) throws IOException {
+    return WatchedNode.status(Json.parse("{\"role\":\"leader\",\"term\":" + json + "}")).term();
+  }
+
+  @Test
+  void a_term_may_be_text_but_must_be_a_whole_number() throws IOException {
+    assertEquals(7, termOf("\"7\""));
+    assertEquals(7, termOf("7.0"));
+    assertEquals(0, termOf("null"));
+    assertEquals(
+        "the term in its status must be a whole number; got \"seven\"",
+        assertThrows(IOException.class, () -> termOf("\"seven\"")).getMessage());
   }
 
   @Test

@@ -1,0 +1,100 @@
+package io.mq.ctl.chaos.verdict;
+
+import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.shared.history.Operation;
+import io.mq.shared.json.JsonObject;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Finds nodes that keep their data and come back from a restart in an earlier term. That is no
+ * violation, since clients may never notice, but it lets a node vote twice in a term.
+ *
+ * <p>A correct server may report a term before it has stored it, 0 while it starts, and the terms
+ * of old entries while it replays them. So 0 never counts, and another term only if the node led
+ * it, or kept reporting it.
+ */
+final class ForgottenTerms {
+
+  private static final long STEADY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private record Report(long nanos, String role, long term) {}
+
+  private record Fall(String node, Report before, Report after) {}
+
+  private ForgottenTerms() {}
+
+  /** Returns a sentence about the first such restart, without a full stop. */
+  static Optional<String> describe(Facts facts) {
+    if (facts.evidence().last(Course.StoredTerms.class).isEmpty()) {
+      return Optional.empty();
+    }
+    List<FaultSpan> spans = facts.spans();
+    List<Fall> falls =
+        facts.events().stream()
+            .filter(event -> event.has("term"))
+            .map(event -> event.text("node", ""))
+            .distinct()
+            .flatMap(node -> firstFall(node, facts.events(), spans).stream())
+            .sorted(Comparator.comparingLong(fall -> fall.after().nanos()))
+            .toList();
+    if (falls.isEmpty()) {
+      return Optional.empty();
+    }
+    Fall first = falls.getFirst();
+    List<String> others = falls.stream().skip(1).map(Fall::node).toList();
+    return Optional.of(
+        ("%s forgot its term in a restart: it was in term %d at %s, and in term %d at %s%s. A node"
+                + " must store its term and its vote, or it can vote twice and lose commits")
+            .formatted(
+                first.node(),
+                first.before().term(),
+                Operation.millis(first.before().nanos()),
+                first.after().term(),
+                Operation.millis(first.after().nanos()),
+                others.isEmpty() ? "" : " (so did " + String.join(" and ", others) + ")"));
+  }
+
+  private static Optional<Fall> firstFall(
+      String node, List<JsonObject> events, List<FaultSpan> spans) {
+    List<FaultSpan> own = spans.stream().filter(span -> span.victims().contains(node)).toList();
+    Report highest = new Report(0, "", 0);
+    Report since = highest;
+    for (Report now : reports(node, events)) {
+      since = now.term() == since.term() ? since : now;
+      boolean isSure = now.role().equals("LEADER") || now.nanos() - since.nanos() >= STEADY_NANOS;
+      if (now.term() >= highest.term()) {
+        highest = isSure ? now : highest;
+      } else if (isBetween(own, Impact.DAMAGES, highest, now)) {
+        highest = new Report(0, "", 0);
+      } else if (now.term() > 0
+          && (isSure || now.role().equals("CANDIDATE"))
+          && isBetween(own, Impact.RESTARTS, highest, now)) {
+        return Optional.of(new Fall(node, highest, now));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isBetween(List<FaultSpan> spans, Impact impact, Report from, Report to) {
+    return spans.stream()
+        .filter(span -> span.has(impact))
+        .anyMatch(span -> span.toNanos() >= from.nanos() && span.fromNanos() <= to.nanos());
+  }
+
+  private static List<Report> reports(String node, List<JsonObject> events) {
+    List<Report> reports = new ArrayList<>();
+    for (JsonObject event : events) {
+      if (event.has("term") && event.text("node", "").equals(node)) {
+        reports.add(
+            new Report(event.number("time", 0), event.text("role", ""), event.number("term", 0)));
+      }
+    }
+    reports.sort(Comparator.comparingLong(Report::nanos));
+    return reports;
+  }
+}
