@@ -532,7 +532,7 @@ final class Reading {
     // The evidence of an exit is the log, which is already here.
     if (tests.isEmpty()
         && verdict.symptom().filter(it -> it.kind() == Symptom.Kind.EXIT).isEmpty()) {
-      verdict.evidence().stream().limit(2 * LOG_LINES).map(facts::named).forEach(lines::add);
+      verdict.evidence().stream().limit(5 * LOG_LINES).map(facts::named).forEach(lines::add);
       lines.addAll(verdict.hints());
     }
     return lines;

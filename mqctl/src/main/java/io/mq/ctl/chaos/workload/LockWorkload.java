@@ -86,6 +86,11 @@ final class LockWorkload implements Workload {
   }
 
   @Override
+  public boolean hasCompleteProofs() {
+    return true;
+  }
+
+  @Override
   public void check(History history, Findings findings) {
     if (history.header().options().containsKey(Options.JEPSEN)) {
       Workload.byKey(history).forEach((key, all) -> MutexChecker.check(key, all, findings));

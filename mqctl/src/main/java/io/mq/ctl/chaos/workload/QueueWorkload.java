@@ -84,6 +84,11 @@ public final class QueueWorkload implements Workload {
   }
 
   @Override
+  public boolean hasCompleteProofs() {
+    return true;
+  }
+
+  @Override
   public void check(History history, Findings findings) {
     history.operations().stream()
         .filter(

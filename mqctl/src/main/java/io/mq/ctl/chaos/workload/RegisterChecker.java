@@ -161,12 +161,16 @@ public final class RegisterChecker {
         .filter(o -> !Objects.equals(leftBehind(o), seenValue(suspect)))
         .map(
             o ->
-                ": %s %s had ended %s"
-                    .formatted(
-                        o.kind() == Operation.Kind.READ ? "a read of" : "the write of",
-                        show(leftBehind(o)),
-                        at(o.returnNanos())))
+                ": %s %s had ended %s".formatted(noun(o), show(leftBehind(o)), at(o.returnNanos())))
         .orElse(", in any order of the operations");
+  }
+
+  private static String noun(Operation operation) {
+    return switch (operation.kind()) {
+      case READ -> "a read of";
+      case CAS -> "the change to";
+      default -> "the write of";
+    };
   }
 
   private static Object leftBehind(Operation operation) {

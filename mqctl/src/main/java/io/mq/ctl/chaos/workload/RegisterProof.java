@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -97,21 +98,25 @@ final class RegisterProof {
    */
   List<Operation> operations(Register origin) {
     List<Operation> known = both(conflict.subList(0, conflict.size() - 1), source);
-    List<Operation> sources = updatesFor(known);
-    sources.sort(Comparator.comparingLong(Operation::callIndex));
-    Optional<List<Operation>> needed =
-        shrinker
-            .find(sources, some -> isPossible(both(known, optional(some)), origin))
-            .filter(found -> found.size() <= MAX_SOURCES + conflict.size());
-    if (needed.isEmpty()) {
-      return both(known, List.of(failed));
-    }
-    // A source may show what another operation was chosen for.
+    // The source may be an update of unknown outcome that cannot have taken effect at all.
     List<Operation> others =
-        shrinker.shrink(
-            both(known, needed.get()),
-            rest -> hasSource(rest) && isPossible(rest, origin) && contradictFailed(rest));
+        withSources(known, some -> isPossible(some.stream().map(this::withEffect).toList(), origin))
+            .or(() -> withSources(known, some -> isPossible(some, origin)))
+            .orElse(known);
     return both(others, List.of(failed));
+  }
+
+  private Optional<List<Operation>> withSources(
+      List<Operation> known, Predicate<List<Operation>> isExplained) {
+    List<Operation> updates = updatesFor(known);
+    updates.sort(Comparator.comparingLong(Operation::callIndex));
+    // A source may show what another operation was chosen for, so all are shrunk once more.
+    Predicate<List<Operation>> isProof =
+        some -> hasSource(some) && isExplained.test(some) && contradictFailed(some);
+    return shrinker
+        .find(updates, some -> isExplained.test(both(known, optional(some))))
+        .filter(needed -> needed.size() <= MAX_SOURCES + conflict.size())
+        .map(needed -> shrinker.shrink(both(known, needed), isProof));
   }
 
   /**
@@ -186,15 +191,14 @@ final class RegisterProof {
   }
 
   private boolean isPossible(List<Operation> operations, Register origin) {
-    List<Operation> all = operations.stream().map(o -> source.contains(o) ? inTime(o) : o).toList();
-    return search(all, origin) instanceof Result.Linearizable;
+    return search(operations, origin) instanceof Result.Linearizable;
   }
 
-  /** Returns an update that has certainly taken effect when the failed operation ends. */
-  private Operation inTime(Operation update) {
-    return update.returnIndex() < failed.returnIndex()
-        ? update
-        : update.ended(Outcome.OK, failed.returnIndex(), failed.returnNanos());
+  /** Makes sure that the source has taken effect when the failed operation ends. */
+  private Operation withEffect(Operation operation) {
+    return source.contains(operation) && operation.returnIndex() > failed.returnIndex()
+        ? operation.ended(Outcome.OK, failed.returnIndex(), failed.returnNanos())
+        : operation;
   }
 
   /** Returns the other updates that can lead to a value which these operations have found. */

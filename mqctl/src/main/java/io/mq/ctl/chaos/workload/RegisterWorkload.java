@@ -39,6 +39,11 @@ final class RegisterWorkload implements Workload {
   }
 
   @Override
+  public boolean hasCompleteProofs() {
+    return true;
+  }
+
+  @Override
   public void check(History history, Findings findings) {
     RegisterStart.check(history, findings);
   }

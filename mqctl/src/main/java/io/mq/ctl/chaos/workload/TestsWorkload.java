@@ -138,6 +138,11 @@ public final class TestsWorkload implements Workload {
   }
 
   @Override
+  public boolean hasCompleteProofs() {
+    return true;
+  }
+
+  @Override
   public void check(History history, Findings findings) {
     new TestChecker(history, findings).check();
   }

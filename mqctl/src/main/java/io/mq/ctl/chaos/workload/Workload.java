@@ -80,6 +80,11 @@ public interface Workload {
   /** Reports what is wrong with a history, or why that cannot be decided. */
   void check(History history, Findings findings);
 
+  /** Returns true if the checker's proofs need no {@link Witnesses}, which cost more checks. */
+  default boolean hasCompleteProofs() {
+    return false;
+  }
+
   /** Reports if too few requests succeeded. */
   default void checkAvailability(History history, Findings findings) {
     Availability.check(history, this, findings);

@@ -112,7 +112,7 @@ public final class Workloads {
       return findings.report(history.operations(), "");
     }
     workload.get().check(history, findings);
-    if (!workload.get().equals(TESTS)) {
+    if (!workload.get().hasCompleteProofs()) {
       findings.revise(new Witnesses(workload.get(), history, settings)::addTo);
     }
     workload.get().checkAvailability(history, findings);

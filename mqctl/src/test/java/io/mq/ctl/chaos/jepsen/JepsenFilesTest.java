@@ -62,7 +62,7 @@ class JepsenFilesTest {
                 + text.replaceAll("(?m)^(?=.)", "INFO  jepsen.util - "))) {
       assertEquals(
           "VIOLATION STALE_READ in the register: p1 read 1 from the register at 6.00 ms, but the"
-              + " register cannot have contained 1 then: the write of 2 had ended at 4.00 ms.",
+              + " register cannot have contained 1 then: the change to 2 had ended at 4.00 ms.",
           verdict(file),
           file);
     }

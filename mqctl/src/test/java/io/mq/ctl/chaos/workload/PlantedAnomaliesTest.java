@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class PlantedAnomaliesTest {
 
-  private static final int SEEDS = Integer.getInteger("proofs.seeds", 8);
+  private static final int SEEDS = Integer.getInteger("proofs.seeds", 10);
 
   /**
    * A workload with what else chooses its checker.

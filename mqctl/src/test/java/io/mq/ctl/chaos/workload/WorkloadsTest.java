@@ -45,7 +45,7 @@ class WorkloadsTest {
   void two_updates_of_the_same_value_lose_one() {
     assertVerdict(
         "VIOLATION LOST_UPDATE in orders: c2 changed orders from 1 to 3 at 26.00 ms, but orders"
-            + " cannot have contained 1 then: the write of 2 had ended at 20.00 ms.",
+            + " cannot have contained 1 then: the change to 2 had ended at 20.00 ms.",
         "lin-kv",
         """
         c1 write 1  |--|

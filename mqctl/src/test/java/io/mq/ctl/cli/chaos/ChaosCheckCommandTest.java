@@ -96,8 +96,8 @@ class ChaosCheckCommandTest {
     assertEquals(
         file
             + """
-            : VIOLATION STALE_READ in k: c3 read 1 from k at 6.00 ms, but by then k can only have \
-            contained 2.
+            : VIOLATION STALE_READ in k: c3 read 1 from k at 6.00 ms, but k cannot have contained 1 \
+            then: the change to 2 had ended at 4.00 ms.
               c1 write 1 to k: 1.00 ms to 2.00 ms, ok
               c2 change k from 1 to 2: 3.00 ms to 4.00 ms, ok
               c3 read k: 5.00 ms to 6.00 ms, got 1
