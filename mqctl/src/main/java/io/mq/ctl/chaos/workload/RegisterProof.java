@@ -43,6 +43,7 @@ final class RegisterProof {
   private static final int MAX_SOURCES = 8;
 
   private static final int MAX_SUSPECTS = 8;
+  private static final int MAX_PAST = 16;
 
   private final List<Operation> history;
   private final Register start;
@@ -98,10 +99,10 @@ final class RegisterProof {
    */
   List<Operation> operations(Register origin) {
     List<Operation> known = both(conflict.subList(0, conflict.size() - 1), source);
-    // The source may be an update of unknown outcome that cannot have taken effect at all.
+    // The source may be an update without an answer so far, which cannot have taken effect at all.
     List<Operation> others =
-        withSources(known, some -> isPossible(some.stream().map(this::withEffect).toList(), origin))
-            .or(() -> withSources(known, some -> isPossible(some, origin)))
+        withSources(known, some -> isPossible(some, Outcome.OK, origin))
+            .or(() -> withSources(known, some -> isPossible(some, Outcome.UNKNOWN, origin)))
             .orElse(known);
     return both(others, List.of(failed));
   }
@@ -184,21 +185,26 @@ final class RegisterProof {
             List.of(failed));
     long first = required.stream().mapToLong(Operation::callIndex).min().orElseThrow();
     List<Operation> updates = updatesFor(required);
-    // In place of the updates that ended earlier, the register may begin with any value.
-    boolean hasPast = updates.removeIf(o -> o.returnIndex() < first);
-    return search(both(required, optional(updates)), hasPast ? Register.ANY : start)
-        instanceof Result.Impossible;
+    List<Operation> recent = updates.stream().filter(o -> o.returnIndex() > first).toList();
+    // A long past is too slow to search. In its place, the register may begin with any value.
+    Result result =
+        updates.size() - recent.size() > MAX_PAST
+            ? search(both(required, optional(recent)), Register.ANY)
+            : search(both(required, optional(updates)), start);
+    return result instanceof Result.Impossible;
   }
 
-  private boolean isPossible(List<Operation> operations, Register origin) {
-    return search(operations, origin) instanceof Result.Linearizable;
-  }
-
-  /** Makes sure that the source has taken effect when the failed operation ends. */
-  private Operation withEffect(Operation operation) {
-    return source.contains(operation) && operation.returnIndex() > failed.returnIndex()
-        ? operation.ended(Outcome.OK, failed.returnIndex(), failed.returnNanos())
-        : operation;
+  /**
+   * If the source is still running when the failed operation ends, it ends then, with an outcome.
+   */
+  private boolean isPossible(List<Operation> operations, Outcome ofSource, Register origin) {
+    List<Operation> all = new ArrayList<>(operations);
+    all.replaceAll(
+        o ->
+            source.contains(o) && o.returnIndex() > failed.returnIndex()
+                ? o.ended(ofSource, failed.returnIndex(), failed.returnNanos())
+                : o);
+    return search(all, origin) instanceof Result.Linearizable;
   }
 
   /** Returns the other updates that can lead to a value which these operations have found. */

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Judges the proof of a history in which one operation was planted. */
@@ -83,7 +84,7 @@ record ProofJudge(HistoryVerdict verdict, Plant plant, Operation planted) {
     if (proof.size() > MAX_TRIED) {
       return Optional.empty();
     }
-    if (isCurable(proof)) {
+    if (isCurable(proof, 1)) {
       return Optional.of("leaves out an operation that would explain it");
     }
     if (violation.kind().name().equals("WRONG_SUM")) {
@@ -91,7 +92,8 @@ record ProofJudge(HistoryVerdict verdict, Plant plant, Operation planted) {
     }
     return proof.stream()
         .map(gone -> proof.stream().filter(o -> !o.equals(gone)).toList())
-        .filter(rest -> sentence(violation, rest).equals(alone) && !isCurable(rest))
+        .filter(rest -> sentence(violation, rest).equals(alone))
+        .filter(rest -> !isCurable(rest, 1) && !isCurableByThePast(rest) && !isCurable(rest, 2))
         .findFirst()
         .map(_ -> "has an operation that could be left out");
   }
@@ -105,15 +107,25 @@ record ProofJudge(HistoryVerdict verdict, Plant plant, Operation planted) {
         .findFirst();
   }
 
-  /** Returns true if one more operation of the history makes these valid. */
-  private boolean isCurable(List<Operation> operations) {
-    return verdict.history().operations().stream()
-        .filter(more -> more.outcome() != Operation.Outcome.FAIL && !has(operations, more))
-        .anyMatch(
-            more ->
-                isValid(
-                    history(
-                        verdict.history(), Stream.concat(operations.stream(), Stream.of(more)))));
+  /** Returns true if at most so many more operations of the history make these valid. */
+  private boolean isCurable(List<Operation> operations, int more) {
+    if (isValid(history(verdict.history(), operations.stream()))) {
+      return true;
+    }
+    return more > 0
+        && verdict.history().operations().stream()
+            .filter(o -> o.outcome() != Operation.Outcome.FAIL && !has(operations, o))
+            .map(o -> Stream.concat(operations.stream(), Stream.of(o)).toList())
+            .anyMatch(longer -> isCurable(longer, more - 1));
+  }
+
+  /** Returns true if the beginning of the history, up to some point, makes these valid. */
+  private boolean isCurableByThePast(List<Operation> operations) {
+    List<Operation> others =
+        verdict.history().operations().stream().filter(o -> !has(operations, o)).toList();
+    return IntStream.range(0, others.size())
+        .mapToObj(end -> Stream.concat(others.stream().limit(end), operations.stream()))
+        .anyMatch(all -> isValid(history(verdict.history(), all)));
   }
 
   /** Asks only the checker, which is cheaper than getting a proof. */
