@@ -7,11 +7,12 @@ import io.mq.shared.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds nodes that keep their data and come back from a restart in an earlier term. That is no
+ * Finds nodes that keep their data and come back from a restart with an earlier term. That is no
  * violation, since clients may never notice, but it lets a node vote twice in a term.
  *
  * <p>A correct server may report a term before it has stored it, 0 while it starts, and the terms
@@ -22,7 +23,13 @@ final class ForgottenTerms {
 
   private static final long STEADY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private record Report(long nanos, String role, long term) {}
+  private record Report(long nanos, String role, long term) {
+
+    String describe() {
+      return "%s in term %d at %s"
+          .formatted(role.toLowerCase(Locale.ROOT), term, Operation.millis(nanos));
+    }
+  }
 
   private record Fall(String node, Report before, Report after) {}
 
@@ -48,14 +55,12 @@ final class ForgottenTerms {
     Fall first = falls.getFirst();
     List<String> others = falls.stream().skip(1).map(Fall::node).toList();
     return Optional.of(
-        ("%s forgot its term in a restart: it was in term %d at %s, and in term %d at %s%s. A node"
-                + " must store its term and its vote, or it can vote twice and lose commits")
+        ("%s forgot its term in a restart: it was %s, and then %s%s. A node must store its term and"
+                + " its vote, or it can vote twice and lose commits")
             .formatted(
                 first.node(),
-                first.before().term(),
-                Operation.millis(first.before().nanos()),
-                first.after().term(),
-                Operation.millis(first.after().nanos()),
+                first.before().describe(),
+                first.after().describe(),
                 others.isEmpty() ? "" : " (so did " + String.join(" and ", others) + ")"));
   }
 
@@ -64,20 +69,43 @@ final class ForgottenTerms {
     List<FaultSpan> own = spans.stream().filter(span -> span.victims().contains(node)).toList();
     Report highest = new Report(0, "", 0);
     Report since = highest;
-    for (Report now : reports(node, events)) {
+    List<Report> reports = reports(node, events);
+    for (Report now : reports) {
       since = now.term() == since.term() ? since : now;
       boolean isSure = now.role().equals("LEADER") || now.nanos() - since.nanos() >= STEADY_NANOS;
-      if (now.term() >= highest.term()) {
-        highest = isSure ? now : highest;
-      } else if (isBetween(own, Impact.DAMAGES, highest, now)) {
-        highest = new Report(0, "", 0);
-      } else if (now.term() > 0
-          && (isSure || now.role().equals("CANDIDATE"))
-          && isBetween(own, Impact.RESTARTS, highest, now)) {
-        return Optional.of(new Fall(node, highest, now));
+      boolean isEarlier = now.term() < highest.term();
+      if (isEarlier || (isElectedAgain(highest, now) && hasRestartedIn(now, reports, own))) {
+        if (isBetween(own, Impact.DAMAGES, highest, now)) {
+          highest = new Report(0, "", 0);
+        } else if (now.term() > 0
+            && (isSure || now.role().equals("CANDIDATE"))
+            && isBetween(own, Impact.RESTARTS, highest, now)) {
+          return Optional.of(new Fall(node, highest, now));
+        }
+      }
+      if (isSure && !isEarlier) {
+        highest = now;
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * A candidate raises its term, so a follower can lead its own term only if it has forgotten it.
+   */
+  private static boolean isElectedAgain(Report before, Report now) {
+    return now.term() == before.term()
+        && before.role().equals("FOLLOWER")
+        && now.role().equals("LEADER");
+  }
+
+  /** Some clients call a candidate a follower, so it must have had the term before the restart. */
+  private static boolean hasRestartedIn(Report now, List<Report> reports, List<FaultSpan> spans) {
+    long first =
+        reports.stream().filter(it -> it.term() == now.term()).findFirst().orElse(now).nanos();
+    return spans.stream()
+        .filter(span -> span.has(Impact.RESTARTS))
+        .anyMatch(span -> span.fromNanos() >= first && span.fromNanos() <= now.nanos());
   }
 
   private static boolean isBetween(List<FaultSpan> spans, Impact impact, Report from, Report to) {

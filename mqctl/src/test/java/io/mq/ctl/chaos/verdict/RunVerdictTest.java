@@ -146,6 +146,8 @@ class RunVerdictTest {
           FOLLOWER 0, LEADER 1                | true
           CANDIDATE 1, FOLLOWER 8             | true
           FOLLOWER 2, FOLLOWER 2              | true
+          FOLLOWER 8, FOLLOWER 8, LEADER 8    | false
+          FOLLOWER 0, LEADER 7                | false
           FOLLOWER 0, FOLLOWER 0, FOLLOWER 7  | false
           FOLLOWER 2, FOLLOWER 5, LEADER 8    | false
           CANDIDATE 9, FOLLOWER 8, FOLLOWER 8 | false
@@ -162,6 +164,22 @@ class RunVerdictTest {
   }
 
   @Test
+  void follower_that_is_restarted_and_elected_in_the_same_term_has_forgotten_it()
+      throws IOException {
+    add(new Course.StoredTerms(0));
+    Files.writeString(
+        folder.events(),
+        """
+        {"time":-2000000000,"node":"n1","role":"FOLLOWER","term":1}
+        {"time":5,"node":"n1","role":"FOLLOWER","term":1}
+        {"time":900,"node":"n1","role":"FOLLOWER","term":0}
+        {"time":990,"node":"n1","role":"LEADER","term":1}
+        """);
+
+    assertTrue(judge().reason().contains("n1 forgot its term"), judge().reason());
+  }
+
+  @Test
   void forgotten_term_is_named_beside_a_violation() throws IOException {
     add(new Course.StoredTerms(0));
     history("a1", "never put");
@@ -169,7 +187,9 @@ class RunVerdictTest {
 
     String hint = judge().hints().getFirst();
 
-    assertTrue(hint.contains("was in term 7 at 0.00 ms, and in term 1 at 1000.00 ms"), hint);
+    assertTrue(
+        hint.contains("leader in term 7 at 0.00 ms, and then leader in term 1 at 1000.00 ms"),
+        hint);
   }
 
   @Test
