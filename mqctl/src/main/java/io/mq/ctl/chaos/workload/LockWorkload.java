@@ -86,6 +86,11 @@ final class LockWorkload implements Workload {
   }
 
   @Override
+  public boolean hasCompleteProofs() {
+    return true;
+  }
+
+  @Override
   public void check(History history, Findings findings) {
     if (history.header().options().containsKey(Options.JEPSEN)) {
       Workload.byKey(history).forEach((key, all) -> MutexChecker.check(key, all, findings));
@@ -146,7 +151,7 @@ final class LockWorkload implements Workload {
             ? "and had not released it"
             : "and released it only " + at(first.endNanos());
     List<Operation> evidence = new ArrayList<>(first.operations());
-    evidence.addAll(second.operations());
+    evidence.add(second.acquire());
     return new Violation(
         HELD_TWICE,
         name,
