@@ -7,6 +7,7 @@ import io.mq.ctl.chaos.search.loop.Cell;
 import io.mq.ctl.chaos.search.loop.Progress;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Service;
+import io.mq.ctl.chaos.verdict.ForgottenTerms;
 import io.mq.ctl.chaos.verdict.Symptom;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,6 +83,11 @@ final class Notes {
           "The tests pass only once on a cluster, so each trial got a new one, and ran them only"
               + " after its outage.");
     }
+    progress.cells().stream()
+        .map(cell -> cell.outcome().reason())
+        .filter(ForgottenTerms::isIn)
+        .findFirst()
+        .ifPresent(notes::add);
     if (onlyDeadConnectionsHurt(progress.cells())) {
       // No cure is named: a client may lack a timeout, or may have given up because of one.
       notes.add("The system got over a kill, but not over an outage that closes no connection.");

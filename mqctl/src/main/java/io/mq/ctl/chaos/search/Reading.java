@@ -23,6 +23,7 @@ import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.verdict.Facts;
+import io.mq.ctl.chaos.verdict.ForgottenTerms;
 import io.mq.ctl.chaos.verdict.Rules;
 import io.mq.ctl.chaos.verdict.RunVerdict;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
@@ -351,6 +352,8 @@ final class Reading {
   private Outcome back() throws IOException {
     long millis = backMillis();
     String time = Math.max(1, Math.ceilDiv(millis, 1_000)) + " s";
+    String term =
+        ForgottenTerms.describe(facts).map(it -> " But " + facts.named(it) + ".").orElse("");
     String wait = SlowComeback.explain(facts, facts.clearedNanos(), millis);
     String restarts =
         facts.evidence().all(Exit.class).stream()
@@ -365,7 +368,7 @@ final class Reading {
     return outcome(
         Outcome.Kind.BACK,
         "back in " + time + (failures() == 0 ? "" : " (" + failures() + ")"),
-        story() + ", the system was back in " + time + "." + restarts + wait,
+        story() + ", the system was back in " + time + "." + restarts + term + wait,
         millis);
   }
 

@@ -19,9 +19,11 @@ import java.util.concurrent.TimeUnit;
  * of old entries while it replays them. So 0 never counts, and another term only if the node led
  * it, or kept reporting it.
  */
-final class ForgottenTerms {
+public final class ForgottenTerms {
 
   private static final long STEADY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final String FORGOT = " forgot its term in a restart: ";
 
   private record Report(long nanos, String role, long term) {
 
@@ -36,7 +38,7 @@ final class ForgottenTerms {
   private ForgottenTerms() {}
 
   /** Returns a sentence about the first such restart, without a full stop. */
-  static Optional<String> describe(Facts facts) {
+  public static Optional<String> describe(Facts facts) {
     if (facts.evidence().last(Course.StoredTerms.class).isEmpty()) {
       return Optional.empty();
     }
@@ -55,13 +57,18 @@ final class ForgottenTerms {
     Fall first = falls.getFirst();
     List<String> others = falls.stream().skip(1).map(Fall::node).toList();
     return Optional.of(
-        ("%s forgot its term in a restart: it was %s, and then %s%s. A node must store its term and"
-                + " its vote, or it can vote twice and lose commits")
+        ("%sit was %s, and then %s%s. A node must store its term and its vote, or it can vote twice"
+                + " and lose commits")
             .formatted(
-                first.node(),
+                first.node() + FORGOT,
                 first.before().describe(),
                 first.after().describe(),
                 others.isEmpty() ? "" : " (so did " + String.join(" and ", others) + ")"));
+  }
+
+  /** Returns true if a reason has the sentence of {@link #describe}. */
+  public static boolean isIn(String reason) {
+    return reason.contains(FORGOT);
   }
 
   private static Optional<Fall> firstFall(

@@ -14,6 +14,8 @@ import io.mq.ctl.chaos.search.Model.Effect;
 import io.mq.ctl.chaos.search.SimulatedSearch.Running;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Options;
+import io.mq.ctl.chaos.search.model.Outcome;
+import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.search.model.Topology;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
@@ -200,6 +202,23 @@ class ApplicationTest {
     assertEquals(Status.OK, killed.status());
     assertEquals(Status.UNDECIDED, restarted.status(), restarted.verdict());
     assertTrue(restarted.verdict().contains("may have lost its job"), restarted.verdict());
+  }
+
+  @Test
+  void a_search_that_is_ok_points_out_a_forgotten_term_once() {
+    String reason = "The system was back. But n1 forgot its term in a restart: it led term 7.";
+    Outcome back = Outcome.without(Outcome.Kind.BACK, "back", reason);
+
+    SimulatedSearch search =
+        search(soundShop(), "kill", "points")
+            .distorting(
+                it ->
+                    new Result(
+                        back, true, false, it.tookMillis(), it.faults(), it.tests(), it.sights()))
+            .call(HOURS);
+
+    assertEquals(Status.OK, search.status());
+    assertEquals(List.of(reason), search.result().notes());
   }
 
   @Test
