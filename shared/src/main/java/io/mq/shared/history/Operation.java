@@ -13,7 +13,8 @@ import java.util.Locale;
  * @param argument what the client sent, as one of the {@link Values}
  * @param result what it got back; null unless the outcome is OK
  * @param callIndex the index of its first event
- * @param returnIndex the index of its last event; {@link #NEVER} if the outcome is unknown
+ * @param returnIndex the index of its last event; in a history, {@link #NEVER} if the outcome is
+ *     unknown
  * @param returnNanos {@link #NEVER} if the outcome is unknown
  * @param node the node that responded or was asked, or null
  * @param status the HTTP status, or 0
