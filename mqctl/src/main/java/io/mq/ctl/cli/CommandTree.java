@@ -198,8 +198,12 @@ public final class CommandTree implements Commands {
   public Optional<String> mistake(List<String> words, boolean isWhole) {
     List<String> line = usualForm(words);
     try {
-      built.computeIfAbsent(branch(line), this::build).parseArgs(line.toArray(String[]::new));
-      return Optional.empty();
+      ParseResult parsed =
+          built.computeIfAbsent(branch(line), this::build).parseArgs(line.toArray(String[]::new));
+      return parsed.asCommandLineList().getLast().getCommand() instanceof WhenCommand waiting
+              && !waiting.command().isEmpty()
+          ? mistake(waiting.command(), isWhole)
+          : Optional.empty();
     } catch (ParameterException e) {
       return isWhole || e instanceof UnmatchedArgumentException
           ? Optional.of(ErrorHandler.message(e))

@@ -91,7 +91,13 @@ class RunCommandTest extends CommandLineFixture {
   void an_invalid_command_is_not_the_failure_that_a_line_expects() {
     for (String keyword : List.of("", "within 1h ", "background ", "expect fail expect fail ")) {
       for (String mistake :
-          List.of("putt t c", "put t c --dleay 1s", "put", "sleep soon", "kill {olld}")) {
+          List.of(
+              "putt t c",
+              "put t c --dleay 1s",
+              "put",
+              "sleep soon",
+              "kill {olld}",
+              "when leader putt t c")) {
         // A script from stdin is not checked ahead.
         String lines = "let old echo n1\n" + keyword + "expect fail " + mistake;
         assertEquals(1, mqctl(input(lines), "run", "-"), lines);

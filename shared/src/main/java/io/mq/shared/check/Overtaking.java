@@ -24,7 +24,9 @@ final class Overtaking {
     firstDeliveredFrom[puts] = NONE;
     for (int v = puts - 1; v >= 0; v--) {
       int later = firstDeliveredFrom[v + 1];
-      firstDeliveredFrom[v] = history.getReturn[v] < returnOf(later) ? v : later;
+      // A get that ended before its put began is wrong by itself, and proves nothing about others.
+      boolean isSound = history.getReturn[v] > history.putCall[v];
+      firstDeliveredFrom[v] = isSound && history.getReturn[v] < returnOf(later) ? v : later;
     }
   }
 

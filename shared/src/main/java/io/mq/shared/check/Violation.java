@@ -58,8 +58,7 @@ public record Violation(
     public static final Kind NOT_LINEARIZABLE =
         new Kind("NOT_LINEARIZABLE", "no order of the operations explains the answers");
 
-    public static final Kind STALE_READ =
-        new Kind("STALE_READ", "a read returned a value that had been overwritten");
+    public static final Kind STALE_READ = new Kind("STALE_READ", "a read missed an earlier write");
 
     /** A compare-and-set succeeded although the register contained another value. */
     public static final Kind LOST_UPDATE =

@@ -20,4 +20,8 @@ public record NodeEvent(
     String role,
     Long term,
     String leader,
-    Long commitIndex) {}
+    Long commitIndex) {
+
+  /** Ends the text about the role of a program whose term cannot be read. */
+  public static final String UNREAD_TERM = ", with a term that is no whole number";
+}

@@ -26,7 +26,7 @@ public final class FaultWords {
   private static final Map<String, String> SYNONYMS =
       inverse(
           """
-          kill: crash die fail sigkill
+          kill: crash die fail sigkill kill-leader
           terminate: shutdown sigterm
           restart: bounce
           crash-loop: flap
@@ -57,7 +57,7 @@ public final class FaultWords {
       inverse(
           """
           restart: new-address recreate reboot
-          pause: hang
+          pause: hang client-cut
           late-start: late-boot warming-up
           terminate: maintenance transfer
           delay: overloaded client-delay reorder

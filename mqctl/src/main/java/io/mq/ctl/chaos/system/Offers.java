@@ -53,6 +53,8 @@ public record Offers(Map<Need, String> lacking) {
         : Optional.of(
             reasons.stream()
                 .filter(reason -> !reason.isEmpty())
+                .filter(
+                    reason -> reasons.stream().noneMatch(it -> it.startsWith(reason + ", and ")))
                 .distinct()
                 .collect(Collectors.joining("; ")));
   }

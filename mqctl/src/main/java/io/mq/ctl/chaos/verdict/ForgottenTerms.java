@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.shared.history.Operation;
 import io.mq.shared.json.JsonObject;
+import io.mq.shared.wire.NodeEvent;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -16,14 +17,17 @@ import java.util.concurrent.TimeUnit;
  * violation, since clients may never notice, but it lets a node vote twice in a term.
  *
  * <p>A correct server may report a term before it has stored it, 0 while it starts, and the terms
- * of old entries while it replays them. So 0 never counts, and another term only if the node led
- * it, or kept reporting it.
+ * of old entries while it replays them. So a term counts only if the node led it, or kept reporting
+ * it, and 0 only if the node kept leading it.
  */
 public final class ForgottenTerms {
 
   private static final long STEADY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final String FORGOT = " forgot its term in a restart: ";
+
+  private static final String UNREAD =
+      " sends a term that is no whole number, so its terms were not checked";
 
   private record Report(long nanos, String role, long term) {
 
@@ -37,10 +41,18 @@ public final class ForgottenTerms {
 
   private ForgottenTerms() {}
 
-  /** Returns a sentence about the first such restart, without a full stop. */
+  /**
+   * Returns a sentence about the first such restart, or about a term that cannot be read; without a
+   * full stop.
+   */
   public static Optional<String> describe(Facts facts) {
-    if (facts.evidence().last(Course.StoredTerms.class).isEmpty()) {
-      return Optional.empty();
+    Optional<String> unread =
+        facts.events().stream()
+            .filter(event -> event.text("text", "").endsWith(NodeEvent.UNREAD_TERM))
+            .map(event -> event.text("node", "") + UNREAD)
+            .findFirst();
+    if (unread.isPresent() || facts.evidence().last(Course.StoredTerms.class).isEmpty()) {
+      return unread;
     }
     List<FaultSpan> spans = facts.spans();
     List<Fall> falls =
@@ -68,7 +80,7 @@ public final class ForgottenTerms {
 
   /** Returns true if a reason has the sentence of {@link #describe}. */
   public static boolean isIn(String reason) {
-    return reason.contains(FORGOT);
+    return reason.contains(FORGOT) || reason.contains(UNREAD);
   }
 
   private static Optional<Fall> firstFall(
@@ -76,15 +88,21 @@ public final class ForgottenTerms {
     List<FaultSpan> own = spans.stream().filter(span -> span.victims().contains(node)).toList();
     Report highest = new Report(0, "", 0);
     Report since = highest;
+    Report previous = highest;
     List<Report> reports = reports(node, events);
     for (Report now : reports) {
+      boolean keepsLeading =
+          now.role().equals("LEADER")
+              && previous.role().equals("LEADER")
+              && previous.term() == now.term();
+      previous = now;
       since = now.term() == since.term() ? since : now;
       boolean isSure = now.role().equals("LEADER") || now.nanos() - since.nanos() >= STEADY_NANOS;
       boolean isEarlier = now.term() < highest.term();
       if (isEarlier || (isElectedAgain(highest, now) && hasRestartedIn(now, reports, own))) {
         if (isBetween(own, Impact.DAMAGES, highest, now)) {
           highest = new Report(0, "", 0);
-        } else if (now.term() > 0
+        } else if ((now.term() > 0 || (keepsLeading && now.nanos() - since.nanos() >= STEADY_NANOS))
             && (isSure || now.role().equals("CANDIDATE"))
             && isBetween(own, Impact.RESTARTS, highest, now)) {
           return Optional.of(new Fall(node, highest, now));

@@ -112,21 +112,20 @@ public final class RegisterChecker {
     List<Operation> suspects = proof.suspects().stream().filter(shown::contains).toList();
     suspects = suspects.isEmpty() ? List.of(failed) : suspects;
     Operation first = suspects.getFirst();
+    String held = seenValue(first) == null ? "been empty" : "contained " + show(seenValue(first));
+    String impossible = key + " cannot have " + held + " then";
     String contradiction;
     if (suspects.size() > 1) {
-      List<String> others = suspects.stream().skip(1).map(o -> did(o, key)).toList();
       contradiction =
-          String.join(" and ", others)
-              + ", and no order of the operations allows "
-              + (others.size() == 1 ? "both" : "all that");
+          "no order of the operations allows " + (suspects.size() == 2 ? "both" : "all that");
+    } else if (first.equals(failed)) {
+      contradiction = impossible + reason(first, shown);
     } else {
       contradiction =
-          "%s cannot have %s then%s"
-              .formatted(
-                  key,
-                  seenValue(first) == null ? "been empty" : "contained " + show(seenValue(first)),
-                  reason(first, failed, shown));
+          "the later answers, from the one %s on, show that %s"
+              .formatted(at(failed.returnNanos()), impossible);
     }
+    String deeds = String.join(", and ", suspects.stream().map(o -> did(o, key)).toList());
     // A stale read can fix an order of concurrent writes that only a later compare-and-set
     // contradicts. So an update is lost only if the updates contradict each other.
     boolean hasRead = conflict.stream().anyMatch(o -> o.kind() == Operation.Kind.READ);
@@ -134,7 +133,7 @@ public final class RegisterChecker {
     return new Violation(
         failed.kind() == Operation.Kind.READ ? Kind.STALE_READ : ofUpdate,
         key,
-        "%s, but %s.".formatted(did(first, key), contradiction),
+        "%s, but %s.".formatted(deeds, contradiction),
         suspects,
         shown);
   }
@@ -151,10 +150,7 @@ public final class RegisterChecker {
   }
 
   /** Names the operation that contradicts the suspect most directly. */
-  private static String reason(Operation suspect, Operation failed, List<Operation> proof) {
-    if (!suspect.equals(failed)) {
-      return " if the later answers are right, starting with the one " + at(failed.returnNanos());
-    }
+  private static String reason(Operation suspect, List<Operation> proof) {
     return proof.stream()
         .filter(o -> o.returnIndex() < suspect.callIndex())
         .max(Comparator.comparingLong(Operation::callIndex))

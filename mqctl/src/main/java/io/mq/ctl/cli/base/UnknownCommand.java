@@ -165,7 +165,12 @@ public final class UnknownCommand {
     List<String> named = named(commands, word);
     List<String> paths = named.isEmpty() ? synonyms(word) : named;
     if (!paths.isEmpty()) {
-      return paths.stream().flatMap(path -> faults.orNearest(path).stream()).toList();
+      // With chaos crash, a user gets the test of a command, and not the crash of a node.
+      boolean mayBeFault = faultWords.contains(word) && paths.getFirst().startsWith("chaos ");
+      return Stream.concat(
+              mayBeFault ? faults.lines(word).stream() : Stream.of(),
+              paths.stream().flatMap(path -> faults.orNearest(path).stream()))
+          .toList();
     }
     return faultWords.contains(word) ? faults.lines(word) : List.of(word);
   }

@@ -43,6 +43,11 @@ public final class WhenCommand extends BaseCommand {
   @Option(names = "--timeout", paramLabel = "TIME", description = "Timeout (default: 10m)")
   TimeSpan timeout = TimeSpan.parse("10m");
 
+  /** Returns the words of the command that follows the wait; none if it only waits. */
+  public List<String> command() {
+    return List.copyOf(command);
+  }
+
   @Override
   protected ExitCode run() throws ConfigException {
     Condition wanted = Condition.parse(condition);

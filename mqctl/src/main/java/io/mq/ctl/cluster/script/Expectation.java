@@ -15,6 +15,22 @@ final class Expectation {
   private static final Set<String> WITH_PUBLIC_ERRORS =
       Set.of("put", "get", "peek", "topic", "select", "status");
 
+  /** These refuse a line only for its arguments, but may quote a log when they fail. */
+  private static final Set<String> WITH_PUBLIC_REFUSALS =
+      Set.of(
+          "kill",
+          "pause",
+          "resume",
+          "start",
+          "stop",
+          "restart",
+          "isolate",
+          "partition",
+          "elect",
+          "transfer-leader",
+          "wait",
+          "logs");
+
   private final Variables variables;
   private final String kind;
   private final Word operand;
@@ -73,8 +89,8 @@ final class Expectation {
   Optional<String> doubt(Result result) {
     if (kind.equals("fail") && result.exitCode() == Result.INVALID) {
       return Optional.of(
-          "expect fail is met only because the command was refused as invalid; if you mean that,"
-              + " write expect exit 2."
+          "expect fail is met only because the command was refused as invalid; correct it, or write"
+              + " expect exit 2 if you mean that."
               + publicError(result).map(error -> " The error was: " + error).orElse(""));
     }
     return kind.equals("contains") && text.isEmpty()
@@ -83,9 +99,11 @@ final class Expectation {
   }
 
   private Optional<String> publicError(Result result) {
+    String name = Keywords.commandName(command);
     boolean isPublic =
         !result.isFromKeyword()
-            && WITH_PUBLIC_ERRORS.contains(Keywords.commandName(command))
+            && (WITH_PUBLIC_ERRORS.contains(name)
+                || (result.exitCode() == Result.INVALID && WITH_PUBLIC_REFUSALS.contains(name)))
             && variables.arePublic(command);
     return Optional.of(result.err().replaceFirst("^mqctl: ", "")).filter(_ -> isPublic);
   }

@@ -6,7 +6,6 @@ import io.mq.shared.client.Http;
 import io.mq.shared.client.HttpRequest;
 import io.mq.shared.client.HttpResponse;
 import io.mq.shared.id.NodeId;
-import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.NodeEvent;
 import java.io.IOException;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -45,9 +45,10 @@ final class WatchedNode implements AutoCloseable {
    *
    * @param role in upper case
    * @param term 0 if the program has none
+   * @param hasUnreadTerm whether it has sent something else than a whole number as its term
    * @param applied how many changes it has applied, if it reports that
    */
-  record Status(String role, long term, Optional<Long> applied) {}
+  record Status(String role, long term, boolean hasUnreadTerm, Optional<Long> applied) {}
 
   /** A status that a probe has found, and the node's process when that probe began. */
   private record Polled(Status status, Optional<ProcessHandle> process) {}
@@ -91,7 +92,7 @@ final class WatchedNode implements AutoCloseable {
   static WatchedNode of(SidecarConfig.Node node, NodeProbes probes, Hosts hosts) {
     Http http = http(node, hosts);
     return new WatchedNode(
-        node, () -> new Status(probes.role(http, hosts), 0, Optional.empty()), http::close);
+        node, () -> new Status(probes.role(http, hosts), 0, false, Optional.empty()), http::close);
   }
 
   /** Returns a node that speaks the RRMQ API. */
@@ -124,19 +125,21 @@ final class WatchedNode implements AutoCloseable {
             .filter(Long.class::isInstance)
             .map(Long.class::cast)
             .findFirst();
-    return new Status(json.text("role").toUpperCase(Locale.ROOT), term(json), applied);
+    OptionalLong term = term(json);
+    return new Status(
+        json.text("role").toUpperCase(Locale.ROOT), term.orElse(0), term.isEmpty(), applied);
   }
 
   /** Takes text, too, because that is how JSON often carries numbers of 64 bits. */
-  private static long term(JsonObject status) throws IOException {
+  private static OptionalLong term(JsonObject status) {
     Object term = status.fields().get("term");
     try {
-      return term == null || term.equals("")
-          ? 0
-          : new BigDecimal(term.toString().strip()).longValueExact();
+      return OptionalLong.of(
+          term == null || term.equals("")
+              ? 0
+              : new BigDecimal(term.toString().strip()).longValueExact());
     } catch (NumberFormatException | ArithmeticException e) {
-      throw new IOException(
-          "the term in its status must be a whole number; got " + Json.write(term), e);
+      return OptionalLong.empty();
     }
   }
 
@@ -192,7 +195,10 @@ final class WatchedNode implements AutoCloseable {
           // Leaves out how far the node has caught up, or each write would be a change of status.
           status =
               Optional.of(probe.ask())
-                  .map(now -> new Status(now.role(), now.term(), Optional.empty()));
+                  .map(
+                      now ->
+                          new Status(
+                              now.role(), now.term(), now.hasUnreadTerm(), Optional.empty()));
         } catch (IOException e) {
           problem = e.getMessage(); // It is down, paused or starting.
         }
@@ -200,7 +206,8 @@ final class WatchedNode implements AutoCloseable {
         if (status.isPresent() && !status.equals(last)) {
           String role = status.get().role().toLowerCase(Locale.ROOT);
           long term = status.get().term();
-          addEvent("role", term > 0 ? role + " in term " + term : role, status);
+          String remark = status.get().hasUnreadTerm() ? NodeEvent.UNREAD_TERM : "";
+          addEvent("role", term > 0 ? role + " in term " + term : role + remark, status);
         }
         last = status;
         Thread.sleep(status.isPresent() && !hasNews() ? STEADY_POLL_MILLIS : POLL_MILLIS);

@@ -158,8 +158,6 @@ class MessageEvidenceTest {
             "n1 led term 3 with the votes of itself n3, of 3 nodes",
             "n2 led term 3 with the votes of itself, of 3 nodes"),
         about("votes", evidence));
-    assertEquals(
-        "n1 and n2 both led term 3: a read returned a value that had been overwritten.",
-        judge().reason());
+    assertEquals("n1 and n2 both led term 3: a read missed an earlier write.", judge().reason());
   }
 }

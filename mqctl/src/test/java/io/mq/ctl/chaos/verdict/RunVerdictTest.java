@@ -20,6 +20,7 @@ import io.mq.ctl.chaos.verdict.InvariantChecker.Kind;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.fault.FaultEvidence;
+import io.mq.shared.wire.NodeEvent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,6 +126,17 @@ class RunVerdictTest {
     assertTrue(judge().history().line().endsWith("all linearizable; 1 outcome was unknown"));
   }
 
+  @Test
+  void ok_says_that_a_term_could_not_be_read() throws IOException {
+    Files.writeString(
+        folder.events(),
+        "{\"time\":5,\"node\":\"n1\",\"text\":\"leader" + NodeEvent.UNREAD_TERM + "\"}\n");
+
+    assertTrue(
+        judge().reason().contains("; but n1 sends a term that is no whole number"),
+        judge().reason());
+  }
+
   /** Lets n1 lead term 7 before its fault, and report a role and a term once a second after it. */
   private void comesBackAs(String reports) throws IOException {
     String event = "{\"time\":%d,\"node\":\"n1\",\"role\":\"%s\",\"term\":%s}\n";
@@ -145,6 +157,8 @@ class RunVerdictTest {
           """
           FOLLOWER 0, LEADER 1                | true
           CANDIDATE 1, FOLLOWER 8             | true
+          LEADER 0, LEADER 0                  | true
+          FOLLOWER 0, LEADER 0, LEADER 7      | false
           FOLLOWER 2, FOLLOWER 2              | true
           FOLLOWER 8, FOLLOWER 8, LEADER 8    | false
           FOLLOWER 0, LEADER 7                | false

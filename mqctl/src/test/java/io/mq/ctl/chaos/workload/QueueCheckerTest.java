@@ -181,6 +181,19 @@ class QueueCheckerTest {
   }
 
   @Test
+  void message_that_came_before_its_put_does_not_make_an_earlier_one_lost() {
+    assertViolation(
+        Violation.Kind.BEFORE_PUT,
+        "m2 was delivered at 20.00 ms, before its put began at 23.00 ms.",
+        """
+        c1 put m1  |--|
+        c2 get m2        |--|
+        c1 put m2              |--|
+        """,
+        2);
+  }
+
+  @Test
   void message_cannot_be_delivered_before_its_put() {
     assertViolation(
         Violation.Kind.BEFORE_PUT,

@@ -60,8 +60,8 @@ class WorkloadsTest {
   @Test
   void update_that_contradicts_only_a_read_is_not_called_lost() {
     assertVerdict(
-        "VIOLATION NOT_LINEARIZABLE in orders: c2 changed orders from 2 to 3 at 26.00 ms, but c3"
-            + " read 1 from orders at 20.00 ms, and no order of the operations allows both.",
+        "VIOLATION NOT_LINEARIZABLE in orders: c2 changed orders from 2 to 3 at 26.00 ms, and c3"
+            + " read 1 from orders at 20.00 ms, but no order of the operations allows both.",
         "lin-kv",
         """
         c1 write 1  |--|
@@ -78,9 +78,8 @@ class WorkloadsTest {
   @Test
   void later_answers_show_which_of_two_reads_is_wrong() {
     assertVerdict(
-        "VIOLATION STALE_READ in orders: c3 read 1 from orders at 20.00 ms, but orders cannot have"
-            + " contained 1 then if the later answers are right, starting with the one at 25.00"
-            + " ms.",
+        "VIOLATION STALE_READ in orders: c3 read 1 from orders at 20.00 ms, but the later answers,"
+            + " from the one at 25.00 ms on, show that orders cannot have contained 1 then.",
         "lin-kv",
         """
         c1 write 1  |--|

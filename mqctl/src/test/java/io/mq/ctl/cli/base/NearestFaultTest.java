@@ -158,6 +158,8 @@ class NearestFaultTest {
     assertSuggests("fault add block --from n1 --to n2", "block --from n1 --to n2");
     assertSuggests("isolate n1 --lease 5s", "disconnect n1 --lease 5s");
     assertSuggests("heal", "unblock n1 n2");
+    assertSuggests("kill n1 or chaos crash", "crash n1");
+    assertSuggests("pause n1", "client-cut n1");
     assertSuggests("resume n2", "unfreeze n2");
     assertSuggests("kill-leader or transfer-leader", "failover");
     assertSuggests("partition n1 '|' n2 n3", "split n1 | n2 n3");

@@ -54,18 +54,16 @@ class WatchedNodeTest {
     waitFor("a status").ignoreExceptions().until(() -> node.status().role().equals("LEADER"));
   }
 
-  private static long termOf(String json) throws IOException {
-    return WatchedNode.status(Json.parse("{\"role\":\"leader\",\"term\":" + json + "}")).term();
+  private static WatchedNode.Status withTerm(String json) throws IOException {
+    return WatchedNode.status(Json.parse("{\"role\":\"leader\",\"term\":" + json + "}"));
   }
 
   @Test
-  void a_term_may_be_text_but_must_be_a_whole_number() throws IOException {
-    assertEquals(7, termOf("\"7\""));
-    assertEquals(7, termOf("7.0"));
-    assertEquals(0, termOf("null"));
-    assertEquals(
-        "the term in its status must be a whole number; got \"seven\"",
-        assertThrows(IOException.class, () -> termOf("\"seven\"")).getMessage());
+  void a_term_may_be_text_and_one_that_is_no_number_is_noted_but_not_refused() throws IOException {
+    assertEquals(7, withTerm("\"7\"").term());
+    assertEquals(7, withTerm("7.0").term());
+    assertEquals(new WatchedNode.Status("LEADER", 0, false, Optional.empty()), withTerm("null"));
+    assertEquals(new WatchedNode.Status("LEADER", 0, true, Optional.empty()), withTerm("\"t7\""));
   }
 
   @Test
