@@ -35,9 +35,9 @@ class LengthTest {
   }
 
   @Test
-  void the_manual_has_at_most_70000_words() throws IOException {
+  void the_manual_has_at_most_67000_words() throws IOException {
     int words = wordsBelow(Path.of("../docs"));
-    assertTrue(words <= 70_000, words + " words");
+    assertTrue(words <= 67_000, words + " words");
   }
 
   private static int wordsBelow(Path folder) throws IOException {
