@@ -11,6 +11,7 @@ import io.mq.ctl.chaos.verdict.ForgottenTerms;
 import io.mq.ctl.chaos.verdict.Symptom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Sentences about the user's tests: what they miss, and how they were run and judged. */
 final class Notes {
@@ -61,19 +62,7 @@ final class Notes {
               .formatted(
                   SearchResult.some(progress.sampled().stream().map(Service::name).toList())));
     }
-    List<String> unasked =
-        progress.unasked().stream()
-            .map(
-                it ->
-                    it.attempt()
-                        + it.outcome().map(outcome -> " (" + outcome.text() + ")").orElse(""))
-            .toList();
-    if (!unasked.isEmpty()) {
-      notes.add(
-          "The trials at points needed these outages too, which are not judged here: "
-              + String.join(", ", unasked)
-              + ".");
-    }
+    unasked(progress).ifPresent(notes::add);
     if (progress.runsTestsAlone()) {
       notes.add(
           "One cluster worked at a time, because two runs of the tests get in each other's way.");
@@ -103,6 +92,17 @@ final class Notes {
         .distinct()
         .forEach(notes::add);
     return notes;
+  }
+
+  private static Optional<String> unasked(Progress progress) {
+    return progress.unasked().stream()
+        .map(it -> it.attempt() + it.outcome().map(run -> " (" + run.text() + ")").orElse(""))
+        .reduce((some, more) -> some + ", " + more)
+        .map(
+            all ->
+                "The trials at points needed these outages too, which are not judged here: "
+                    + all
+                    + ".");
   }
 
   private static boolean onlyDeadConnectionsHurt(List<Cell> cells) {
