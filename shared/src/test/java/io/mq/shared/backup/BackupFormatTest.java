@@ -186,8 +186,8 @@ final class BackupFormatTest {
         "end 1 2     | end 1 3     | checksum mismatch",
         "settings    | ttl         | corrupt after 0 messages: duplicate topic or unknown field,"
             + " {\"name\":\"orders\",\"nextMessageId\":8,\"ttl\":{\"delayMillis\":\"5000\"}}",
-        "message 7 0 | message 8 0 | corrupt after 1 messages: message 8 has a wrong id or is too"
-            + " large",
+        "message 7 0 | message 8 0 | corrupt after 1 messages: message 8 has a wrong id or count,"
+            + " or more than 67108864 bytes",
       })
   void errors_say_what_is_wrong(String from, String to, String refusal) throws IOException {
     assertEquals(refusal, refusal(written().replace(from, to).getBytes(StandardCharsets.UTF_8)));

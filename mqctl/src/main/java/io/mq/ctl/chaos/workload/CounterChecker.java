@@ -238,10 +238,12 @@ final class CounterChecker {
             .filter(add -> sign * delta(add) > 0 && isCertain.test(add))
             .sorted(Comparator.comparingLong(add -> -sign * delta(add)))
             .iterator();
-    while (sign * Long.compare(nearest, found) <= 0 && largestFirst.hasNext()) {
+    while (sign * Integer.signum(Long.compare(nearest, found)) <= 0 && largestFirst.hasNext()) {
       needed.add(largestFirst.next());
       nearest += delta(needed.getLast());
     }
-    return sign * Long.compare(nearest, found) > 0 ? Optional.of(needed) : Optional.empty();
+    return sign * Integer.signum(Long.compare(nearest, found)) > 0
+        ? Optional.of(needed)
+        : Optional.empty();
   }
 }

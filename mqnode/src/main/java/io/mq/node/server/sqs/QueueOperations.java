@@ -336,8 +336,7 @@ final class QueueOperations {
     }
     if (texts.keySet().stream().filter(name -> name.startsWith(TAG)).count() > MAX_TAGS) {
       throw new SqsException(
-          SqsError.INVALID_PARAMETER,
-          "Too many tags added for queue " + queue + ". The limit is " + MAX_TAGS + ".");
+          SqsError.INVALID_PARAMETER, "Too many tags added for queue " + queue + ".");
     }
   }
 
