@@ -117,6 +117,11 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>${maven-surefire.version}</version>
         <configuration>
+          <!--
+            Many tests run mqctl inside their JVM, and so in this folder. It would take a report that appears here
+            meanwhile for one of the command that it is testing.
+          -->
+          <reportsDirectory>${maven.multiModuleProjectDirectory}/target/failsafe-reports</reportsDirectory>
           <failIfNoTests>true</failIfNoTests>
           <includes>
             <include>${e2e.tests}</include>
