@@ -104,8 +104,12 @@ public final class Oddities {
     Attempt last = attempts.getLast();
     for (SeenFailure it : result.tests().failures()) {
       boolean mayBeLost = mayHaveLostJob(it, last, topology);
-      Standing standing = mayBeLost ? Standing.UNEXPLAINED : standing(it, attempts, topology);
-      standing = hasOwnVerdict ? Standing.SHOWN : standing;
+      Standing standing;
+      if (hasOwnVerdict) {
+        standing = Standing.SHOWN;
+      } else {
+        standing = mayBeLost ? Standing.UNEXPLAINED : standing(it, attempts, topology);
+      }
       String question = it.question() + (mayBeLost ? LOST_JOB : "");
       Optional<Outcome> doubt =
           standing.compareTo(Standing.IN_DOUBT) < 0

@@ -42,11 +42,7 @@ public final class Plan implements Judge.Intent {
 
   public Plan(Knowledge known, PointCatalog.Saved points, List<Attempt> fruitful) {
     this.known = known;
-    catalog =
-        new PointCatalog(
-            points,
-            known.layout,
-            known.isOfApplication() && !known.options.selection().namesFiles());
+    catalog = new PointCatalog(points, known.layout, maySkipFiles());
     fruitful.forEach(it -> this.fruitful.put(it.key(), it));
     changed();
   }
@@ -95,14 +91,18 @@ public final class Plan implements Judge.Intent {
     return List.copyOf(fruitful.values());
   }
 
+  /** Returns true unless the user has asked for all files, or for particular ones. */
+  private boolean maySkipFiles() {
+    return known.isOfApplication() && !known.options.selection().namesFiles();
+  }
+
   /**
    * Returns true for a dependency: the user's tests ask whether their own code is right, not its
    * files.
    */
   public boolean sparesFiles(String node) {
     Topology topology = known.baseline.topology();
-    return known.isOfApplication()
-        && !known.options.selection().namesFiles()
+    return maySkipFiles()
         && known.layout.service(node).isStock()
         // If no service calls another, the application runs inside the tests.
         && (topology.isCalled(node) || known.targets().stream().noneMatch(topology::isCalled));
@@ -224,13 +224,14 @@ public final class Plan implements Judge.Intent {
     }
     Set<String> done = catalog.keysAtWork(run);
     done.add(waiter.point());
+    // Without supervisors, no call on a file is seen.
+    boolean seesFiles = prefersSupervisors();
     return attempts()
         .filter(it -> it.aimed() == 0 && it.follows().isEmpty() && known.isOpen(it))
         .filter(it -> it.aim().withinMillis() <= waiter.aim().withinMillis())
-        // Without supervisors, no call on a file is seen.
         .filter(
             it ->
-                prefersSupervisors()
+                seesFiles
                     || catalog.get(it.point()).orElseThrow().point().kind() != Point.Kind.FILE)
         .filter(it -> done.add(it.point()))
         .toList();
