@@ -1,4 +1,3 @@
-# The cluster of most demos. With these long timeouts, a busy machine causes no election that the
-# demo does not tell of.
+# The cluster of most demos. Its long timeouts prevent unexpected elections on a busy machine.
 nodes: 5
 timing: {electionMinMillis: 3000, electionMaxMillis: 5000}

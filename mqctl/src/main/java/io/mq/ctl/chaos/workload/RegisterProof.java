@@ -57,7 +57,7 @@ final class RegisterProof {
   /** The answers that contradict each other, whatever the other operations did. */
   private final List<Operation> conflict;
 
-  /** The update that the failed operation has probably seen; empty if there is none. */
+  /** The update that probably wrote the value that the failed operation saw, if any. */
   private final List<Operation> source;
 
   /**

@@ -19,7 +19,7 @@ public record CurrentCluster(Traits traits, boolean needsTests) {
 
   private static final int DEFAULT_NODES = 3;
 
-  /** Looks at the cluster. If there is none, returns the one that {@code cluster up} starts. */
+  /** Describes the selected cluster, or the default of {@code cluster up} if none exists. */
   public static CurrentCluster of(CommandSpec command) {
     Root root = (Root) command.root().userObject();
     Context context = root.context();

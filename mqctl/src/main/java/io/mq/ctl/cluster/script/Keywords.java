@@ -31,7 +31,7 @@ public final class Keywords {
     return index;
   }
 
-  /** Returns the name of the command behind all keywords; empty if there is none. */
+  /** Returns the name of the command that follows the keywords, or an empty string. */
   static String commandName(List<Words.Word> words) {
     int index = commandIndex(words.stream().map(Words.Word::text).toList());
     return index < words.size() ? words.get(index).text() : "";

@@ -30,7 +30,7 @@ public record Topology(
   public static final Topology UNKNOWN =
       new Topology(List.of(), List.of(), List.of(), List.of(), false, List.of(), List.of());
 
-  /** Returns true if the traffic has shown anything about who calls whom. */
+  /** Returns true if the traffic has shown which services call each other. */
   public boolean isKnown() {
     return !uncalled.isEmpty() || !withoutHttp.isEmpty();
   }
