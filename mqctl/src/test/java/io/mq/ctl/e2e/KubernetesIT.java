@@ -78,7 +78,8 @@ class KubernetesIT {
   /**
    * Returns a script that stands in front of kubectl or helm. While the file {@code steps} exists,
    * it kills mqctl after each change that is not listed there yet. While {@code hang} exists, helm
-   * install never ends.
+   * install never ends. While the folder {@code answers} exists, a repeated command gets its
+   * earlier answer at once: that from before helm install, or from after it.
    */
   private String wrapper(Path program) {
     return """
@@ -93,6 +94,14 @@ class KubernetesIT {
         shift 7
         exec '%s' "$@" ;;
       logs) exit 0 ;;
+    esac
+    if [ -d "$folder/answers" ]; then
+      answer="$folder/answers/$({ ls "$folder/installed" 2>&1; echo "$*"; } | cksum)"
+      [ -e "$answer" ] || '%3$s' "$@" > "$answer" || { rm "$answer"; exit 1; }
+      [ "$3" != install ] || touch "$folder/installed"
+      exec cat "$answer"
+    fi
+    case $3 in
       install) [ ! -e "$folder/hang" ] || exec '%3$s' "$@" --wait ;;
       get | status) exec '%3$s' "$@" ;;
     esac
@@ -204,6 +213,18 @@ class KubernetesIT {
   }
 
   @Test
+  void an_installation_that_takes_no_time_is_not_taken_for_missing() throws Exception {
+    upWithoutPods(up + " -n 1");
+    awaitClaims(1);
+    helm("uninstall q");
+    Files.createDirectory(folder.resolve("answers"));
+    upWithoutPods("cluster up");
+    Files.delete(folder.resolve("installed"));
+
+    upWithoutPods("cluster up");
+  }
+
+  @Test
   void a_rollback_keeps_the_users_and_does_not_make_production_a_test_again() throws Exception {
     upWithoutPods(up + " -n 1");
     awaitClaims(1);
@@ -246,6 +267,8 @@ class KubernetesIT {
     process.waitFor();
     helm.forEach(ProcessHandle::destroyForcibly);
     Files.delete(hang);
+    String said = Files.readString(tool.state().resolve("begun-stderr"));
+    assertTrue(said.contains("release q stays in " + ControlPlane.CONTEXT + "/" + namespace), said);
     assertTrue(helm("status q").contains("pending-install"));
   }
 

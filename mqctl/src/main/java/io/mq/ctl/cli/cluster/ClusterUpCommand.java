@@ -165,15 +165,17 @@ final class ClusterUpCommand extends BaseCommand {
             context()
                 .clusters()
                 .up(cluster, settings, Optional.ofNullable(backup), millis, progress());
-    if (temporary) {
-      return up.get(); // The script removes it.
-    }
+    // The script removes a temporary cluster.
+    return temporary ? up.get() : tellingInterrupt(up, () -> leftRunning(cluster));
+  }
+
+  private Cluster tellingInterrupt(Supplier<Cluster> up, Supplier<String> left) {
     try (ShutdownGuard _ = new ShutdownGuard()) {
       try {
         return up.get();
       } finally {
         if (Thread.currentThread().isInterrupted()) {
-          Threads.finish(() -> warn("interrupted; " + leftRunning(cluster)));
+          Threads.finish(() -> warn("interrupted; " + left.get()));
         }
       }
     }
@@ -222,15 +224,26 @@ final class ClusterUpCommand extends BaseCommand {
     HelmInstall.Settings settings = kube.settings(Optional.ofNullable(nodes));
     Optional<PodRestore.Source> from =
         Optional.ofNullable(backup).map(path -> new PodRestore.Source(path, Backup.verify(path)));
+    long millis = timeoutMillis("5m");
     Cluster started =
-        HelmInstall.up(
-            context().clusters(), release, settings, from, timeoutMillis("5m"), progress());
+        tellingInterrupt(
+            () -> HelmInstall.up(context().clusters(), release, settings, from, millis, progress()),
+            () -> leftInstalled(release));
     printer().rows(StatusCommand.table(started.health()));
     note(
         "Clients in Kubernetes reach it at https://%s.%s.svc:%d."
             .formatted(release.objectName(), release.namespace(), Pods.CLIENT_PORT));
     from.map(PodRestore.Source::summary).ifPresent(this::noteRestored);
     return ExitCode.OK;
+  }
+
+  private String leftInstalled(HelmRelease release) {
+    if (!context().clusters().home().folder(release.name()).exists()) {
+      return "nothing was installed.";
+    }
+    return ("what Helm has installed of release %1$s stays in %2$s. To continue, run mqctl cluster"
+            + " up --name %1$s; to stop, run mqctl cluster down --cluster %1$s.")
+        .formatted(release.name(), release.place());
   }
 
   private Optional<ClusterFile> settings() throws ConfigException {

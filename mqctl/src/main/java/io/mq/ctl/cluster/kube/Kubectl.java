@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,11 +25,24 @@ public final class Kubectl {
   private static final long HELM_SECONDS = 300;
   private static final int MAX_ERROR_LINES = 8;
 
+  /** The commands of kubectl and helm that only read. */
+  private static final Set<String> READS = Set.of("get", "logs", "status");
+
+  private static final AtomicLong CHANGES = new AtomicLong();
+
   private final HelmRelease release;
 
   /** Creates a runner for a release, which need not exist. */
   public Kubectl(HelmRelease release) {
     this.release = release;
+  }
+
+  /**
+   * Returns the number of commands of this process that have ended and may have changed a release.
+   * What was read before the last of them is out of date.
+   */
+  static long changes() {
+    return CHANGES.get();
   }
 
   List<String> command(String... arguments) {
@@ -44,7 +59,7 @@ public final class Kubectl {
 
   /** Runs kubectl and returns its output. */
   public String run(String... arguments) {
-    return execute(command(arguments), "kubectl " + arguments[0], "", KUBECTL_SECONDS);
+    return execute(command(arguments), arguments[0], "", KUBECTL_SECONDS);
   }
 
   /** Runs {@code kubectl get} and returns the object or list. */
@@ -62,7 +77,7 @@ public final class Kubectl {
     Map<String, Object> changed = new LinkedHashMap<>(secret.fields());
     changed.put("data", data);
     List<String> command = command("replace", "--filename=-", "--output=json");
-    return parse(execute(command, "kubectl replace", Json.write(changed), KUBECTL_SECONDS));
+    return parse(execute(command, "replace", Json.write(changed), KUBECTL_SECONDS));
   }
 
   private static JsonObject parse(String output) {
@@ -76,10 +91,7 @@ public final class Kubectl {
   /** Runs helm and returns its output. */
   public String helm(List<String> arguments) {
     return execute(
-        line("helm", "--kube-context=", arguments),
-        "helm " + arguments.getFirst(),
-        "",
-        HELM_SECONDS);
+        line("helm", "--kube-context=", arguments), arguments.getFirst(), "", HELM_SECONDS);
   }
 
   private String execute(List<String> command, String action, String input, long seconds) {
@@ -89,8 +101,12 @@ public final class Kubectl {
     } catch (IOException e) {
       throw ClusterException.failed(
           "cannot run " + command.getFirst() + "; install it, and put it on the PATH.");
+    } finally {
+      if (!READS.contains(action)) {
+        CHANGES.incrementAndGet();
+      }
     }
-    String what = action + " in " + release.place();
+    String what = command.getFirst() + " " + action + " in " + release.place();
     if (ended.exitCode().isEmpty()) {
       throw ClusterException.unknown(what + " did not end within " + seconds + " s.");
     }

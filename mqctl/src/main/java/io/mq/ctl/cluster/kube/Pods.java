@@ -52,12 +52,12 @@ public final class Pods {
   private final Map<Port, Tunnel> tunnels = new ConcurrentHashMap<>();
   private volatile ReleaseStatus status;
   private volatile long readNanos;
+  private volatile long changesBeforeRead = -1;
   private ClusterException failure;
 
   private Pods(HelmRelease release) {
     this.release = release;
     this.kubectl = new Kubectl(release);
-    this.readNanos = System.nanoTime() - STATUS_NANOS;
   }
 
   /** Returns the pods of a release. */
@@ -91,9 +91,9 @@ public final class Pods {
     }
   }
 
-  /** Returns the status of at most a second ago. */
+  /** Returns the status of at most a second ago, with all changes that this process has made. */
   public synchronized ReleaseStatus status() {
-    if (System.nanoTime() - readNanos >= STATUS_NANOS) {
+    if (!wasReadWithin(STATUS_NANOS)) {
       return refresh();
     }
     if (failure != null) {
@@ -102,8 +102,13 @@ public final class Pods {
     return status;
   }
 
+  private boolean wasReadWithin(long nanos) {
+    return changesBeforeRead == Kubectl.changes() && System.nanoTime() - readNanos < nanos;
+  }
+
   /** Returns the current status. */
   public synchronized ReleaseStatus refresh() {
+    long changes = Kubectl.changes();
     try {
       ReleaseStatus now = look(release);
       boolean isKnown =
@@ -130,6 +135,7 @@ public final class Pods {
       throw e;
     } finally {
       readNanos = System.nanoTime();
+      changesBeforeRead = changes;
     }
   }
 
@@ -175,8 +181,8 @@ public final class Pods {
             .orElseThrow(() -> new ConnectException(host + " is no pod of " + release.name()))
             .ordinal();
     // Only what is known already: a connection has no time to ask.
-    ReleaseStatus known = status;
-    if (known != null && System.nanoTime() - readNanos < 2 * STATUS_NANOS) {
+    ReleaseStatus known = wasReadWithin(2 * STATUS_NANOS) ? status : null;
+    if (known != null) {
       Optional<Pod> pod = known.pod(ordinal);
       if (pod.filter(each -> each.hasStarted() && !each.isDown()).isEmpty()) {
         throw new ConnectException(whyDown(ordinal, pod));
@@ -227,26 +233,18 @@ public final class Pods {
    * interruption.
    */
   private void control(int ordinal, Pod pod, String mark, String... arguments) {
-    try {
-      if (!mark.isEmpty()) {
-        annotate(ordinal, mark);
-      }
-      try {
-        var _ = exec(ordinal, arguments);
-      } catch (ClusterException e) {
-        Threads.finish(() -> annotate(ordinal, pod.mark()));
-        throw e;
-      }
-      if (mark.isEmpty()) {
-        annotate(ordinal, mark);
-      }
-    } finally {
-      forgetStatus();
+    if (!mark.isEmpty()) {
+      annotate(ordinal, mark);
     }
-  }
-
-  private synchronized void forgetStatus() {
-    readNanos = System.nanoTime() - 2 * STATUS_NANOS;
+    try {
+      var _ = exec(ordinal, arguments);
+    } catch (ClusterException e) {
+      Threads.finish(() -> annotate(ordinal, pod.mark()));
+      throw e;
+    }
+    if (mark.isEmpty()) {
+      annotate(ordinal, mark);
+    }
   }
 
   private void annotate(int ordinal, String mark) {
@@ -293,7 +291,6 @@ public final class Pods {
   /** Sets the number of pods. */
   public void scale(int replicas) {
     var _ = kubectl.run("scale", "statefulset", release.objectName(), "--replicas=" + replicas);
-    forgetStatus();
   }
 
   /** Begins to replace the pods, one at a time. */
@@ -303,7 +300,6 @@ public final class Pods {
     Object template = Map.of("metadata", Map.of("annotations", annotations));
     String patch = Json.write(Map.of("spec", Map.of("template", template)));
     var _ = kubectl.run("patch", "statefulset", release.objectName(), "--patch=" + patch);
-    forgetStatus();
   }
 
   /** Records the number of nodes, for pods with empty volumes and for upgrades of the release. */
@@ -329,7 +325,6 @@ public final class Pods {
   private void record(String configMap, String key, String value) {
     String patch = Json.write(Map.of("data", Map.of(key, value)));
     var _ = kubectl.run("patch", "configmap", configMap, "--type=merge", "--patch=" + patch);
-    forgetStatus();
   }
 
   /** Deletes the volume claim of a pod, and the pod. Returns when the claim is gone. */
@@ -361,7 +356,6 @@ public final class Pods {
 
   private void deletePod(int ordinal) {
     var _ = kubectl.run("delete", "pod", name(ordinal), "--ignore-not-found", "--wait=false");
-    forgetStatus();
   }
 
   /** Removes all pods and keeps their volumes. */
@@ -408,7 +402,6 @@ public final class Pods {
             "configmap/" + release.objectName(),
             "configmap/" + release.installationName());
     progress.deleted("Uninstalled release " + release.name() + " from " + release.place() + ".");
-    forgetStatus();
   }
 
   private void requireTesting(ReleaseStatus now) {
