@@ -63,6 +63,9 @@ public class QueueState {
     Optional<ByteBuffer> next() throws E;
   }
 
+  /** How many sessions can be open. */
+  public static final int MAX_SESSIONS = Sessions.MAX_SESSIONS;
+
   /** The bytes of a state cannot be read. */
   public static class DamagedException extends Exception {
     private static final long serialVersionUID = 1;

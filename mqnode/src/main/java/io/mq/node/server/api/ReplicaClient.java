@@ -1,5 +1,6 @@
 package io.mq.node.server.api;
 
+import io.mq.node.queue.QueueState;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Command.TopicCommand;
 import io.mq.node.queue.command.Message;
@@ -343,7 +344,10 @@ public final class ReplicaClient {
       case SESSIONS_FULL ->
           new ApiException(
               ErrorCode.SESSIONS_FULL,
-              "too many sessions or unconfirmed responses; confirm responses with the header "
+              "there are "
+                  + QueueState.MAX_SESSIONS
+                  + " sessions, or their unconfirmed responses take a third of the queues' memory;"
+                  + " confirm responses with the header "
                   + Headers.CONFIRMED
                   + " and close unused sessions");
     };

@@ -45,10 +45,6 @@ public final class ApiException extends CompletionException {
   /**
    * Returns the BUSY error of a request that was not admitted, because its client floods the port.
    */
-  static ApiException throttled() {
-    return throttled("too many such requests are waiting; send them more slowly");
-  }
-
   static ApiException throttled(String detail) {
     ApiException error = new ApiException(ErrorCode.BUSY, detail);
     error.isThrottled = true;

@@ -101,7 +101,9 @@ final class FairQueue {
     int ahead = flow.waiting.isEmpty() ? 0 : clients.get(client).waiting;
     if (ahead >= maxWaiting - waiting) {
       forgetIfIdle(ticket.key, flow);
-      throw ApiException.throttled();
+      throw ApiException.throttled(
+          "%d requests are waiting for their turn, and this client has its share of the %d that may; send them more slowly"
+              .formatted(waiting, maxWaiting));
     }
     Client owner = clients.computeIfAbsent(client, _ -> new Client());
     owner.flows.putIfAbsent(ticket.key, flow);
@@ -133,7 +135,11 @@ final class FairQueue {
       // No timer is needed: each request that holds something ends at its own timeout.
       if (System.nanoTime() - next.arrivalNanos >= maxWaitNanos) {
         forgetIfIdle(next.key, flow);
-        notifications.add(() -> next.admitted.completeExceptionally(ApiException.throttled()));
+        ApiException late =
+            ApiException.throttled(
+                "this request has not had its turn within %d ms; send requests more slowly"
+                    .formatted(maxWaitNanos / 1_000_000));
+        notifications.add(() -> next.admitted.completeExceptionally(late));
       } else {
         hold(flow, next);
         notifications.add(() -> next.admitted.complete(null));
