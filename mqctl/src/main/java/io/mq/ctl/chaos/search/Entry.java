@@ -92,7 +92,7 @@ public record Entry(Status status, String reason, List<String> details, String f
     }
     String rate = "%d of %d new clusters".formatted(proof.repeats(), proof.tries());
     if (finding.isProven()) {
-      return rate + ".";
+      return rate + (proof.repeats() == 0 ? ", but one wrong result is proof enough." : ".");
     }
     if (proof.repeats() == 0) {
       return rate

@@ -383,7 +383,8 @@ final class Reading {
       return "After " + String.join(", and then ", clauses);
     }
     long aimed = begun.stream().filter(fault -> !fault.point().isEmpty()).count();
-    return "After %d faults, %d of them at points".formatted(begun.size(), aimed)
+    return "After %d faults%s"
+            .formatted(begun.size(), aimed == 0 ? "" : ", " + aimed + " of them at points")
         + verdict
             .likeliestNanos()
             .flatMap(nanos -> begun.stream().filter(fault -> fault.time() == nanos).findFirst())

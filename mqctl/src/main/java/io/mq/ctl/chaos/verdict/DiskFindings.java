@@ -10,6 +10,7 @@ import io.mq.ctl.os.disk.DiskRecord;
 import io.mq.ctl.os.disk.PowerLoss;
 import io.mq.shared.json.Json;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -175,6 +176,38 @@ public record DiskFindings(
     return file.wasTruncated()
         || file.unsyncedMillis() < 0
         || file.unsyncedMillis() + ROUNDING_MILLIS >= millis;
+  }
+
+  /**
+   * Returns a hint about the replicas that never sync, and had lost data by some time. Their losses
+   * add up, so no single one need be close enough to a violation to be blamed for it.
+   */
+  Optional<String> missingSyncs(long millis) {
+    List<String> nodes = new ArrayList<>();
+    List<PowerLoss> losses = new ArrayList<>();
+    records.forEach(
+        (node, record) -> {
+          List<PowerLoss> own =
+              record.losses().stream()
+                  .filter(loss -> loss.atMillis() <= millis && loss.files() > 0)
+                  .toList();
+          if (record.syncs().isEmpty() && !own.isEmpty()) {
+            nodes.add(node);
+            losses.addAll(own);
+          }
+        });
+    if (records.size() == 1 || nodes.isEmpty()) {
+      return Optional.empty();
+    }
+    PowerLoss.File largest =
+        losses.stream()
+            .flatMap(loss -> loss.listed().stream())
+            .max(Comparator.comparingLong(PowerLoss.File::bytes))
+            .orElseThrow();
+    return Optional.of(
+        ("%s never synced in this run, and had lost %s by then; the largest loss was in `%s`. A"
+                + " write that must outlive a power loss needs a sync before it is acknowledged")
+            .formatted(String.join(" ", nodes), PowerLoss.total(losses), largest.name()));
   }
 
   /** Returns what each victim of a fault has lost by it. */

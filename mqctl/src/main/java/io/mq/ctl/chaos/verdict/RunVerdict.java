@@ -109,6 +109,10 @@ public record RunVerdict(
             .filter(_ -> isViolation)
             .flatMap(each -> each.symptom().stream())
             .min(Comparator.comparing(Symptom::kind));
+    symptom
+        .filter(it -> it.kind() == Symptom.Kind.WRONG_RESULT)
+        .flatMap(it -> facts.disks().missingSyncs(it.millis()))
+        .ifPresent(hints::add);
     return new RunVerdict(
             status, worst.reason(), worst.summary(), evidence, hints, breaches, symptom, facts)
         .named()

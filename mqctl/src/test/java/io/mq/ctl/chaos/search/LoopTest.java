@@ -164,7 +164,9 @@ class LoopTest {
     SimulatedSearch search =
         search(soundShop(), "db:kill", "").distorting(failingOnce(Symptom.Kind.ASSERTION));
 
-    assertEquals("VIOLATION It fails. 0 of 3 new clusters.", search.call(HOURS).verdict());
+    assertEquals(
+        "VIOLATION It fails. 0 of 3 new clusters, but one wrong result is proof enough.",
+        search.call(HOURS).verdict());
   }
 
   @Test

@@ -11,13 +11,13 @@ import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryRecorder;
 import io.mq.shared.history.HistoryWriter;
 import io.mq.shared.history.Operation.Kind;
-import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,16 +82,12 @@ class HeadlineTest {
         second * 1_000L, "power loss", bytes, files.length, List.of(files), 0, "", List.of());
   }
 
-  private void n1HasLost(List<DiskRecord.Syncs> syncs, PowerLoss... losses) throws IOException {
-    Map<String, Object> record =
-        Json.object(
-            "losses", Stream.of(losses).map(Json::fields).toList(),
-            "syncs", syncs.stream().map(Json::fields).toList(),
-            "unmodelled", List.of(),
-            "hits", List.of());
-    disks =
-        new DiskFindings(
-            true, Map.of("n1", Json.parse(Json.write(record)).as(DiskRecord.class)), Map.of(), "");
+  private static DiskRecord record(List<DiskRecord.Syncs> syncs, PowerLoss... losses) {
+    return new DiskRecord(syncs, List.of(losses), List.of(), List.of(), List.of());
+  }
+
+  private void n1HasLost(List<DiskRecord.Syncs> syncs, PowerLoss... losses) {
+    disks = new DiskFindings(true, Map.of("n1", record(syncs, losses)), Map.of(), "");
   }
 
   @Test
@@ -137,6 +133,24 @@ class HeadlineTest {
 
     n1HasLost(List.of(new DiskRecord.Syncs(2_500, 1)), loss(3, pid));
     assertEquals(loss + "It dropped unsynced data: 5 bytes.", headline("g-set", ONE_NODE, story));
+  }
+
+  @Test
+  void replicas_that_never_sync_are_named_with_what_they_had_lost_by_the_violation() {
+    PowerLoss.File meta = new PowerLoss.File("meta", 31, -1, true, false);
+    PowerLoss.File journal = new PowerLoss.File("journal", 400, -1, false, false);
+    Map<String, DiskRecord> records = new TreeMap<>();
+    records.put("n1", record(List.of(), loss(3, meta, journal), loss(9, journal)));
+    records.put("n2", record(List.of(new DiskRecord.Syncs(2_500, 1)), loss(3, journal)));
+    records.put("n3", record(List.of(), loss(4, meta)));
+    DiskFindings replicas = new DiskFindings(true, records, Map.of(), "");
+
+    assertEquals(
+        "n1 n3 never synced in this run, and had lost 462 bytes by then; the largest loss was in"
+            + " `journal`. A write that must outlive a power loss needs a sync before it is"
+            + " acknowledged",
+        replicas.missingSyncs(5_000).orElseThrow());
+    assertEquals(Optional.empty(), replicas.missingSyncs(2_000));
   }
 
   @Test
