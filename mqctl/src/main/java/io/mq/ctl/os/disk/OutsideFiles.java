@@ -28,6 +28,8 @@ final class OutsideFiles {
       Pattern.compile(
           "(?s)/(proc|sys|dev|run|etc|var/(run|log|cache|lock)|memfd:[^/]*)(/.*)?"
               + "|.*/(\\.cache|__pycache__|hsperfdata_[^/]*)/.*"
+              // The logs of glog and klog, which go to /tmp by default.
+              + "|.*\\.log\\.(INFO|WARNING|ERROR|FATAL)\\.[0-9]{8}-[0-9]{6}\\.[0-9]+"
               + "|.*(\\.(pid|lock|so)| \\(deleted\\))");
 
   private static final Pattern LOG = Pattern.compile("(?si).*/[^/]*(log|out|err)[^/]*|.*/logs?/.*");

@@ -154,6 +154,7 @@ final class SupervisorIT {
   @Test
   void files_outside_the_data_folder_are_never_touched() throws Exception {
     start(
+        "put('../db.host.user.log.INFO.20270101-171726.42', 'a log of glog')",
         "put('../plain', '1')",
         "symlink('../target', 'symbolic'); put('symbolic', '2')",
         "put('../linked', ''); link('../linked', 'hard'); put('hard', '3')",
