@@ -160,6 +160,25 @@ class ApplicationTest {
   }
 
   @Test
+  void a_request_that_comes_once_a_minute_is_tried_without_a_second_pass() {
+    Model model =
+        Models.application("quick tests", 300, 1)
+            .at("n2", 50_000, "request HEARTBEAT on 5432 to n1");
+
+    List<String> keys =
+        trials(search(model, "points", "").call(HOURS)).map(it -> attempt(it).key()).toList();
+
+    assertTrue(keys.stream().anyMatch(it -> it.endsWith(Attempt.SECOND)), keys.toString());
+    assertEquals(
+        List.of(false),
+        keys.stream()
+            .filter(it -> it.contains("HEARTBEAT"))
+            .map(it -> it.endsWith(Attempt.SECOND))
+            .distinct()
+            .toList());
+  }
+
+  @Test
   void a_pool_that_loses_a_connection_to_each_reset_is_drained() {
     Model model = Models.named("loses a connection of its pool to each reset");
 

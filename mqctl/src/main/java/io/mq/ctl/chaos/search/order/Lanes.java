@@ -21,6 +21,9 @@ public final class Lanes {
   private static final double ROOM_BELOW = 0.75;
   private static final double FULL_ABOVE = 0.95;
 
+  /** About half a minute, which is longer than most clusters need to start again. */
+  private static final int MAX_IDLE_LOOKS = 15;
+
   /**
    * How many clusters may work at once.
    *
@@ -67,6 +70,10 @@ public final class Lanes {
     boolean isUp;
     boolean isSupervised;
     boolean wasAlone;
+
+    /** How often it was idle while the machine had room for only one trial. */
+    int idleLooks;
+
     Optional<Work> work = Optional.empty();
     final List<Step> past = new ArrayList<>();
   }
@@ -141,6 +148,21 @@ public final class Lanes {
     if (!machine.hasMemory()) {
       limit = Math.clamp(up(), 1, limit);
     }
+    if (limit == 1 && tasks().anyMatch(Task.Try.class::isInstance)) {
+      dropIdle();
+    }
+  }
+
+  /**
+   * Gives up the clusters that have long been idle. They may be what fills the machine: a service
+   * can come back from a fault in a busy loop, and still pass the tests.
+   */
+  private void dropIdle() {
+    for (Lane lane : lanes) {
+      if (lane.work.isEmpty() && ++lane.idleLooks > MAX_IDLE_LOOKS) {
+        lane.isUp = false;
+      }
+    }
   }
 
   /** From now on, there is one cluster at a time. Those that are up may have been spoilt. */
@@ -188,6 +210,7 @@ public final class Lanes {
     }
     lanes.forEach(other -> other.wasAlone &= other.work.isEmpty());
     lane.wasAlone = busy() == 0;
+    lane.idleLooks = 0;
     lane.isUp = true;
     lane.work = Optional.of(work);
     return new Job(lanes.indexOf(lane), isFresh, lane.isSupervised, demand.task());

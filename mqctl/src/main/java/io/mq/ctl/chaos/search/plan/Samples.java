@@ -33,6 +33,9 @@ final class Samples {
   /** Each trial runs the tests several times, so from this length on there is time for fewer. */
   private static final long COSTLY_MILLIS = 1_000;
 
+  /** A longer wait is for a timer or for luck, and not for what each run of the tests does. */
+  private static final long RARE_MILLIS = 60_000;
+
   private static final Pattern PORT = Pattern.compile(" on [0-9]+");
   private static final Pattern TEMPORARY = Pattern.compile("(?i)[ /.]te?mp[^ ]*/");
 
@@ -143,6 +146,9 @@ final class Samples {
   boolean wantsSecondPass(KnownPoint point, Outage outage) {
     if (!known.isOfApplication() || known.options.selection().names(point.point())) {
       return true;
+    }
+    if (!isFile(point) && point.waitMillis() > RARE_MILLIS) {
+      return false; // Its second occurrence would keep the tests running for minutes.
     }
     return isFile(point)
         ? !trees.containsKey(point.key())
