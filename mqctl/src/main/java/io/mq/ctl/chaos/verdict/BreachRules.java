@@ -104,6 +104,12 @@ final class BreachRules {
   }
 
   private static List<String> leaders(Facts facts, Breach breach) {
-    return facts.leaders(breach.time(), breach.time());
+    // The first of two leaders in a term may be gone when the second is elected.
+    long from =
+        facts.timeline().rivals().stream()
+            .filter(_ -> breach.kind() == InvariantChecker.Kind.TWO_LEADERS)
+            .mapToLong(Timeline.Leader::toNanos)
+            .reduce(breach.time(), Math::min);
+    return facts.leaders(from, breach.time());
   }
 }

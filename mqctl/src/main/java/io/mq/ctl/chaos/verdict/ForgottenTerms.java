@@ -85,11 +85,14 @@ public final class ForgottenTerms {
 
   private static Optional<Fall> firstFall(
       String node, List<JsonObject> events, List<FaultSpan> spans) {
-    List<FaultSpan> own = spans.stream().filter(span -> span.victims().contains(node)).toList();
+    List<Report> reports = reports(node, events);
+    List<FaultSpan> own =
+        spans.stream()
+            .filter(span -> span.victims().contains(node) || hasStartedDuring(span, reports))
+            .toList();
     Report highest = new Report(0, "", 0);
     Report since = highest;
     Report previous = highest;
-    List<Report> reports = reports(node, events);
     for (Report now : reports) {
       boolean keepsLeading =
           now.role().equals("LEADER")
@@ -113,6 +116,11 @@ public final class ForgottenTerms {
       }
     }
     return Optional.empty();
+  }
+
+  /** Some faults, such as a late start, also restart other nodes than their victims. */
+  private static boolean hasStartedDuring(FaultSpan span, List<Report> reports) {
+    return reports.stream().anyMatch(it -> it.term() == 0 && span.overlaps(it.nanos(), it.nanos()));
   }
 
   /**

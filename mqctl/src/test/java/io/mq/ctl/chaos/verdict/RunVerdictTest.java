@@ -194,6 +194,31 @@ class RunVerdictTest {
   }
 
   @Test
+  void two_leaders_of_a_term_are_both_shown_with_the_bystander_that_forgot_it() throws IOException {
+    add(new Course.StoredTerms(0));
+    add(
+        new InvariantChecker.Breach(
+            InvariantChecker.Kind.TWO_LEADERS, "n1 and n2", 3_000_000_000L));
+    Files.writeString(
+        folder.events(),
+        """
+        {"time":-2000000000,"type":"role","node":"n1","role":"LEADER","term":1}
+        {"time":-2000000000,"type":"role","node":"n2","role":"FOLLOWER","term":1}
+        {"time":5,"type":"role","node":"n2","role":"FOLLOWER","term":1}
+        {"time":900,"type":"state","node":"n1","condition":"down"}
+        {"time":2000000000,"type":"role","node":"n2","role":"FOLLOWER","term":0}
+        {"time":3000000000,"type":"role","node":"n2","role":"LEADER","term":1}
+        """);
+
+    RunVerdict verdict = judge();
+
+    assertEquals(
+        List.of("n1 led term 1 from the start to 0.00 ms", "n2 led term 1 from 3000.00 ms"),
+        verdict.evidence());
+    assertTrue(verdict.hints().toString().contains("n2 forgot its term"), verdict.toString());
+  }
+
+  @Test
   void forgotten_term_is_named_beside_a_violation() throws IOException {
     add(new Course.StoredTerms(0));
     history("a1", "never put");
