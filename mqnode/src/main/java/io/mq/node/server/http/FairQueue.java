@@ -113,6 +113,12 @@ final class FairQueue {
     return ticket;
   }
 
+  private ApiException tooLate() {
+    return ApiException.throttled(
+        "this request has not had its turn within %d ms; send requests more slowly"
+            .formatted(maxWaitNanos / 1_000_000));
+  }
+
   private void hold(Flow flow, Ticket ticket) {
     ticket.holds = true;
     flow.held += ticket.amount;
@@ -135,11 +141,7 @@ final class FairQueue {
       // No timer is needed: each request that holds something ends at its own timeout.
       if (System.nanoTime() - next.arrivalNanos >= maxWaitNanos) {
         forgetIfIdle(next.key, flow);
-        ApiException late =
-            ApiException.throttled(
-                "this request has not had its turn within %d ms; send requests more slowly"
-                    .formatted(maxWaitNanos / 1_000_000));
-        notifications.add(() -> next.admitted.completeExceptionally(late));
+        notifications.add(() -> next.admitted.completeExceptionally(tooLate()));
       } else {
         hold(flow, next);
         notifications.add(() -> next.admitted.complete(null));
