@@ -179,8 +179,8 @@ public record DiskFindings(
   }
 
   /**
-   * Returns a hint about the replicas that never sync, and had lost data by some time. Their losses
-   * add up, so no single one need be close enough to a violation to be blamed for it.
+   * Returns a hint if most replicas never sync, and had lost data by some time. Their losses add
+   * up, so no single one need be close enough to a violation to be blamed for it.
    */
   Optional<String> missingSyncs(long millis) {
     List<String> nodes = new ArrayList<>();
@@ -196,7 +196,7 @@ public record DiskFindings(
             losses.addAll(own);
           }
         });
-    if (records.size() == 1 || nodes.isEmpty()) {
+    if (records.size() == 1 || 2 * nodes.size() <= records.size()) {
       return Optional.empty();
     }
     PowerLoss.File largest =

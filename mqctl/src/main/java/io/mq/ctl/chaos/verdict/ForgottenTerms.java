@@ -88,7 +88,7 @@ public final class ForgottenTerms {
     List<Report> reports = reports(node, events);
     List<FaultSpan> own =
         spans.stream()
-            .filter(span -> span.victims().contains(node) || hasStartedDuring(span, reports))
+            .filter(span -> span.victims().contains(node) || hasRestartedBeside(span, node, events))
             .toList();
     Report highest = new Report(0, "", 0);
     Report since = highest;
@@ -118,9 +118,16 @@ public final class ForgottenTerms {
     return Optional.empty();
   }
 
-  /** Some faults, such as a late start, also restart other nodes than their victims. */
-  private static boolean hasStartedDuring(FaultSpan span, List<Report> reports) {
-    return reports.stream().anyMatch(it -> it.term() == 0 && span.overlaps(it.nanos(), it.nanos()));
+  /**
+   * Some faults, such as a late start, also restart other nodes than their victims. Such a node is
+   * away or in term 0 meanwhile. Damage is done only to the victims, so it excuses no other node.
+   */
+  private static boolean hasRestartedBeside(FaultSpan span, String node, List<JsonObject> events) {
+    return !span.has(Impact.DAMAGES)
+        && events.stream()
+            .filter(it -> it.text("node", "").equals(node))
+            .filter(it -> span.overlaps(it.number("time", 0), it.number("time", 0)))
+            .anyMatch(it -> !it.text("condition", "up").equals("up") || it.number("term", 1) == 0);
   }
 
   /**

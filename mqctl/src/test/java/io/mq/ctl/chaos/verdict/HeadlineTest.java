@@ -151,6 +151,8 @@ class HeadlineTest {
             + " acknowledged",
         replicas.missingSyncs(5_000).orElseThrow());
     assertEquals(Optional.empty(), replicas.missingSyncs(2_000));
+    // By then only one of three had lost anything.
+    assertEquals(Optional.empty(), replicas.missingSyncs(3_500));
   }
 
   @Test

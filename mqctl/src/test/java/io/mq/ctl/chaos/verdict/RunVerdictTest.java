@@ -219,6 +219,35 @@ class RunVerdictTest {
   }
 
   @Test
+  void bystander_that_never_reports_term_0_has_forgotten_its_term_too() throws IOException {
+    add(new Course.StoredTerms(0));
+    Files.writeString(
+        folder.events(),
+        """
+        {"time":5,"type":"role","node":"n2","role":"LEADER","term":5}
+        {"time":900,"type":"state","node":"n2","condition":"down"}
+        {"time":2000000000,"type":"role","node":"n2","role":"LEADER","term":1}
+        """);
+
+    assertTrue(judge().reason().contains("n2 forgot its term"), judge().reason());
+  }
+
+  @Test
+  void damage_to_another_node_does_not_excuse_a_forgotten_term() throws IOException {
+    add(new Course.StoredTerms(0));
+    Files.writeString(
+        folder.history(),
+        Files.readString(folder.history())
+            + """
+            {"index":5,"time":960,"process":"nemesis","op":3,"type":"info","f":"truncate","value":"cut","node":"n3"}
+            """);
+    add(new FaultOutcome(960, "truncate", 3, List.of("n3"), "", Optional.empty(), List.of(), ""));
+    comesBackAs("FOLLOWER 0, LEADER 1");
+
+    assertTrue(judge().reason().contains("n1 forgot its term"), judge().reason());
+  }
+
+  @Test
   void forgotten_term_is_named_beside_a_violation() throws IOException {
     add(new Course.StoredTerms(0));
     history("a1", "never put");
