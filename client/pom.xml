@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.mq</groupId>
     <artifactId>mq</artifactId>
-    <version>0.8.0</version>
+    <version>0.9.0</version>
   </parent>
 
   <!-- The sources and their tests are in shared. mq-shared keeps these classes, because programs depend on it. -->

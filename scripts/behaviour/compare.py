@@ -13,11 +13,11 @@ from behaviour.story import Facts, Story
 
 CORRECTIONS = recording.RECORDINGS / "corrections.txt"
 KEYS = ("release", "story", "use", "fact", "was", "now")
-MAX_SHOWN_FACTS = 5
+MAX_SHOWN_FACTS = 10
 MAX_SHOWN_CHARACTERS = 1_500
 SKIPPED = 3
 
-# Differences and corrections have the same keys. A correction also has a reason, and * for any text.
+# Differences and corrections have the same keys. A correction also has a reason.
 Entry = dict[str, str]
 
 
@@ -40,7 +40,7 @@ def read_corrections(text: str) -> list[Entry]:
 
 
 def matches(correction: Entry, difference: Entry) -> bool:
-    return all(re.fullmatch(".*".join(map(re.escape, correction[key].split("*"))), difference[key]) for key in KEYS)
+    return all(correction[key] == difference[key] for key in KEYS)
 
 
 def changes(release: str, story: Story, observed: list[Facts]) -> list[Changed]:
