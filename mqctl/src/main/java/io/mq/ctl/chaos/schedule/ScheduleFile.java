@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -161,9 +160,9 @@ public final class ScheduleFile {
     Optional<ConfigValue> when = fault.field("when");
     FaultNames.Meaning meaning = FaultNames.meaning(name.text());
     Map<String, String> settings = new LinkedHashMap<>(meaning.settings());
-    Map<String, String> common = new HashMap<>();
+    Set<String> common = new HashSet<>();
     if (meaning.forMillis() > 0) {
-      common.put("for", Durations.format(meaning.forMillis()));
+      common.add("for");
     }
     for (Map.Entry<String, ConfigValue> field : fault.fields().entrySet()) {
       String key = field.getKey();
@@ -173,8 +172,10 @@ public final class ScheduleFile {
               && (!key.equals("times") || fault.field("before").isPresent());
       if (field.getValue().value() == null) {
         warnings.accept(field.getValue().place() + "no value, ignored.");
-      } else if (isCommon || !isSaved || kind.setting(key).isPresent()) {
-        (isCommon ? common : settings).put(key, text(field.getValue()));
+      } else if (isCommon) {
+        common.add(key);
+      } else if (!isSaved || kind.setting(key).isPresent()) {
+        settings.put(key, text(field.getValue()));
       }
     }
     if (!isSaved) {
@@ -194,7 +195,7 @@ public final class ScheduleFile {
   /**
    * Within braces, YAML reads {@code nodes: n1, n2} and {@code for:1s} as fields without a value.
    */
-  private static void rejectStrays(ConfigValue fault, FaultKind kind, Map<String, String> common)
+  private static void rejectStrays(ConfigValue fault, FaultKind kind, Set<String> common)
       throws ConfigException {
     Map.Entry<String, ConfigValue> last = null;
     for (Map.Entry<String, ConfigValue> field : fault.fields().entrySet()) {
@@ -215,16 +216,10 @@ public final class ScheduleFile {
   }
 
   /** A remark may have a colon too, as in a time of day or a URL. */
-  private static boolean lacksSpace(String stray, FaultKind kind, Map<String, String> common) {
-    String[] parts = stray.split(":", 2);
-    try {
-      if (parts.length == 2) {
-        UnknownFields.check(kind, Map.of(parts[0], parts[1]), common, _ -> {});
-      }
-      return parts.length == 2 && kind.setting(parts[0]).isPresent();
-    } catch (IllegalArgumentException e) {
-      return true;
-    }
+  private static boolean lacksSpace(String stray, FaultKind kind, Set<String> common) {
+    String name = stray.substring(0, Math.max(0, stray.indexOf(':')));
+    return kind.setting(name).isPresent()
+        || (PlannedFault.FIELDS.contains(name) && !common.contains(name));
   }
 
   /** A list names nodes, and a list of lists the groups of a partition. */
@@ -332,7 +327,7 @@ public final class ScheduleFile {
       ConfigValue fault,
       FaultKind kind,
       Map<String, String> written,
-      Map<String, String> common,
+      Set<String> common,
       Consumer<String> warnings)
       throws ConfigException {
     try {

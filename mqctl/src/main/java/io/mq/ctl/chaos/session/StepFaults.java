@@ -180,7 +180,7 @@ final class StepFaults {
     all.putAll(settings);
     PlannedFault fault;
     try {
-      Map<String, String> common = Map.of("nodes", selectors, "for", "0");
+      Set<String> common = Set.of("nodes", "for");
       Settings values =
           kind.read(
               UnknownFields.check(

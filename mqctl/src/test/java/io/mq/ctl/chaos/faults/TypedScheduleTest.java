@@ -36,22 +36,15 @@ class TypedScheduleTest {
       textBlock =
           """
           {kind: kill, node: n1, duration: 1s}   | kill has no field node, duration; write nodes, for instead
-          {kind: delay, delay: 200ms}            | write delayMillis instead
-          {kind: pause, Nodes: n1}               | write nodes instead
-          {kind: isolate, direction: in}         | its settings are port
+          {kind: delay, delay: 200ms}            | delayMillis
+          {kind: kill, enabled: false}           | comment it out
           {kind: kill, server: n1}               | write nodes instead
-          {kind: drop, chance: 0.9}              | write rate instead
-          {kind: isolate, nodes: n1, from: n2}   | would ignore "from: n2"
-          {kind: kill, nodes: all, except: n1}   | list the others in nodes
-          {kind: kill, at: 1s, for: 1s, end: 3s} | how long the fault lasts
-          {kind: kill, signal: TERM}             | terminate for SIGTERM
           {kind: drop, messages: append, vote}   | write a list in brackets
           {kind: kill, nodes: db, cache}         | write a list in brackets
           {kind: kill}/---/- kind: pause         | the file has a second document
           {kind: kill, nodes: n1, n2}            | write a list in brackets
           {kind: kill, for:1s}                   | a space must follow the colon
           {kind: kill, nodes: []}                | name at least one node
-          {kind: kill, times: 3}                 | times requires the field before
           {kind: kill, at: 5}                    | expected a duration such as
           {kind: kill, at: 0.5ms}                | whole milliseconds
           {kind: cutoff}                         | did you mean isolate?
@@ -85,6 +78,25 @@ class TypedScheduleTest {
   void what_only_looks_like_a_mistake_is_accepted(String text) throws ConfigException {
     assertEquals("n1", fault(text).nodes());
     assertFalse(warnings.isEmpty());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"300ms", "n2", "leader", "25%", "SIGTERM", "in", "true", "2026-03-01"})
+  void an_unknown_field_gets_a_warning_and_changes_nothing_whatever_its_value(String value)
+      throws ConfigException {
+    for (String kind : List.of("transfer", "restart", "drop", "isolate")) {
+      PlannedFault plain = fault("{kind: " + kind + "}");
+      for (String name : List.of("took", "last_node", "time", "enabled", "jumpMillis")) {
+        warnings.clear();
+        PlannedFault read = fault("{kind: %s, %s: %s}".formatted(kind, name, value));
+
+        assertEquals(
+            List.of(plain.nodes(), plain.atMillis(), plain.forMillis()),
+            List.of(read.nodes(), read.atMillis(), read.forMillis()));
+        assertFalse(read.settings().written().containsKey("jumpMillis"));
+        assertTrue(warnings.toString().contains("no field " + name), warnings.toString());
+      }
+    }
   }
 
   @Test
