@@ -129,6 +129,10 @@ class CrashInputAndExitIT {
     String listsTheRest = MEND + "; ! grep new f";
 
     assertSays(0, ok, crash(listsTheRest));
+    assertSays(
+        0,
+        ok,
+        crash(MEND + "; echo 2 problems remain >&2; exit 1", "--check", "test -s $MQ_DATA/f"));
     assertSays(0, ok, crash(listsTheRest, "--check", "test -s $MQ_DATA/f"));
     assertSays(0, ok, crash("grep -q new f && exit; echo new > t; mv t f; exit 1"));
     assertSays(0, ok, crash("test -s f || exit 0; : > f; echo Fixing f >&2; exit 1"));

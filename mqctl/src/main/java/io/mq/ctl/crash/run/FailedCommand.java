@@ -96,16 +96,24 @@ final class FailedCommand {
     if (stable.isEmpty() || isDone(again)) {
       return stable;
     }
-    // It fails even with nothing left to mend. A linter then lists what remains, as its output, and
-    // has nothing to complain of in empty files. A program that dies halfway does so again.
-    if (again.orElseThrow().atEnd().said().length == 0 || worker.hasPrintedAnError()) {
-      return List.of();
-    }
+    // It fails even with nothing left to mend, and a linter then lists what remains. With a check,
+    // the user has said which files matter, so it is enough that it has read and rewritten those.
+    boolean hasOutput = again.orElseThrow().atEnd().said().length > 0;
     List<String> inputs =
         read.stream()
             .flatMap(inode -> clean.first().paths(inode).stream())
             .filter(path -> isRegular(clean.first(), path))
             .toList();
+    if (plan.criterion().isCheck()
+        && (hasOutput || worker.hasPrintedAnError())
+        && stable.stream().anyMatch(inputs::contains)) {
+      return stable.stream().filter(path -> hasData(clean.last(), path)).toList();
+    }
+    // Otherwise it must have nothing to complain of in empty files, unlike one that dies halfway.
+    if (!hasOutput || worker.hasPrintedAnError()) {
+      return List.of();
+    }
+
     return isDone(experiments.onMadeUp(emptied(start, stable)))
             || isDone(experiments.onMadeUp(emptied(start, inputs)))
         ? stable.stream().filter(path -> hasData(clean.last(), path)).toList()
