@@ -8,17 +8,18 @@ import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.cluster.config.ClusterSource;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
  * @param isOfJunit whether a JUnit test has asked for the run
  * @param variables the names of the environment variables that the nodes and clients use. Any value
  *     may be a secret, so none is known here
+ * @param needed those of them for which the file of the cluster has no default
  */
 public record RunSpec(
     Optional<Integer> nodes,
@@ -40,18 +42,16 @@ public record RunSpec(
     WorkloadPlan workload,
     Optional<TestPlan> tests,
     boolean isOfJunit,
-    List<String> variables) {
+    List<String> variables,
+    List<String> needed) {
 
-  /**
-   * Returns the start of a command that a shell refuses to run while one of these variables is not
-   * set.
-   */
-  public static String demands(Collection<String> variables) {
-    return variables.stream().map("%1$s=\"${%1$s?}\" "::formatted).collect(Collectors.joining());
+  /** Returns the start of a command that a shell refuses to run without the needed variables. */
+  private String demands() {
+    return needed.stream().map("%1$s=\"${%1$s?}\" "::formatted).collect(Collectors.joining());
   }
 
   /** Returns the arguments of a trial. */
-  public static RunSpec of(Trial trial, List<String> variables) {
+  public static RunSpec of(Trial trial, List<String> variables, List<String> needed) {
     Subject system = trial.system();
     return new RunSpec(
         switch (system) {
@@ -66,7 +66,8 @@ public record RunSpec(
         trial.driver().workload(),
         trial.driver().tests(),
         system instanceof Subject.OfJunit,
-        variables);
+        variables,
+        needed);
   }
 
   /** Returns the command that repeats the run with a schedule file. */
@@ -75,7 +76,7 @@ public record RunSpec(
       return "// In the JUnit test, instead of faults() and seed(): .options(\"--schedule\", %s)"
           .formatted(Json.write(schedule));
     }
-    StringBuilder command = new StringBuilder(demands(variables)).append("mqctl chaos run");
+    StringBuilder command = new StringBuilder(demands()).append("mqctl chaos run");
     nodes.ifPresent(number -> command.append(" -n ").append(number));
     file.ifPresent(
         source -> source.words().forEach(word -> command.append(' ').append(quoted(word))));
@@ -119,7 +120,7 @@ public record RunSpec(
     return file.map(
         source ->
             Stream.of(
-                    Stream.of(demands(variables) + "mqctl cluster up --name finding"),
+                    Stream.of(demands() + "mqctl cluster up --name finding"),
                     source.words().stream().map(RunSpec::quoted),
                     Stream.of("--from", quoted(data.toString())))
                 .flatMap(words -> words)
@@ -144,7 +145,9 @@ public record RunSpec(
     // Releases up to 0.7 recorded some values, and their users still look for the field.
     map.put(
         "environment",
-        variables.stream().map(name -> Json.object("name", name, "value", null)).toList());
+        variables.stream()
+            .map(name -> Json.object("name", name, "value", null, "needed", needed.contains(name)))
+            .toList());
     map.put("workload", Json.fields(workload));
     // Release 0.1 had these outside of the workload, where its users still look for them.
     map.put("clients", workload.clients());
@@ -187,7 +190,16 @@ public record RunSpec(
         workload(run),
         run.has("tests") ? Optional.of(TestPlan.read(run.object("tests"))) : Optional.empty(),
         false,
-        variables);
+        variables,
+        variables.stream().filter(Predicate.not(unneeded(run)::contains)).toList());
+  }
+
+  /** Returns the variables that a recorded run had, and on which its command does not insist. */
+  public static List<String> unneeded(JsonObject run) throws JsonException {
+    return run.objects("environment").stream()
+        .filter(it -> !Boolean.TRUE.equals(it.fields().get("needed")))
+        .map(it -> it.text("name", ""))
+        .toList();
   }
 
   private static WorkloadPlan workload(JsonObject run) throws IOException {

@@ -86,7 +86,8 @@ class PrivateValuesIT {
               .objects("cells")
               .getFirst()
               .text("command");
-      assertTrue(repeat.startsWith("COLOR=\"${COLOR?}\" LEVEL=\"${LEVEL?}\" mqctl "), repeat);
+      assertTrue(repeat.startsWith("COLOR=\"${COLOR?}\" mqctl "), repeat);
+      assertTrue(found.contains("may matter: LEVEL"), found);
       shell(mqctl, 4, repeat);
       String shrunk =
           shell(mqctl, 0, "unset LEVEL; mqctl chaos shrink --time 1ms --repeat 1 runs/latest");

@@ -226,4 +226,16 @@ class SearchIT {
         "OUTAGE +N2\nkill +back in \\d+ s.*OK The system came back from the fault",
         mqctl.run("chaos search -n 3 --only n2:kill --for 500ms --rate 50 --runs " + folder));
   }
+
+  @Test
+  void a_fault_for_which_the_file_lacks_a_field_is_refused_with_its_name() throws Exception {
+    Files.writeString(
+        folder.resolve("bare.yaml"),
+        "{nodes: 3, sandbox: true, command: sleep 9, ready: '{port}'}");
+
+    assertSays(
+        2,
+        "power-loss does not work.*keeps_data: true",
+        shell("mqctl chaos search -f bare.yaml --only power-loss -- true"));
+  }
 }

@@ -25,6 +25,7 @@ import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -118,7 +119,13 @@ public final class Testbed implements AutoCloseable {
     isUnharmed &= schedule.faults().isEmpty();
     wasUsed = true;
     RunFolder folder = ChaosRun.record(trial, schedule, site, witnesses, log);
-    RunSpec spec = RunSpec.of(trial, variablesOf(trial));
+    List<String> variables = variablesOf(trial);
+    List<String> needed =
+        new ArrayList<>(UsedVariables.needed(texts, composeFiles(trial), variables));
+    if (trial.system() instanceof Subject.FromFile from) {
+      from.file().program().ifPresent(it -> needed.removeAll(it.env().keySet()));
+    }
+    RunSpec spec = RunSpec.of(trial, variables, needed);
     Map<String, Object> arguments = spec.asMap(folder.schedule().toString());
     RunResult result = RunResult.judge(folder);
     if (use.keepsData()) {
@@ -151,12 +158,16 @@ public final class Testbed implements AutoCloseable {
   static List<String> usedVariables(Trial trial, List<String> textsOfNodes) {
     List<String> all = new ArrayList<>(textsOfNodes);
     trial.driver().tests().ifPresent(tests -> all.addAll(tests.texts()));
-    if (trial.system() instanceof Subject.FromFile from
-        && !from.file().description().get(Fields.CONTAINERS).isEmpty()) {
-      // Compose has filled in the variables that these files mention.
-      from.source().files().forEach(file -> all.add(file.toAbsolutePath().toString()));
-    }
+    composeFiles(trial).forEach(file -> all.add(file.toAbsolutePath().toString()));
     return UsedVariables.find(all, System.getenv().keySet());
+  }
+
+  /** Compose has filled in the variables that these files mention. */
+  private static List<Path> composeFiles(Trial trial) {
+    return trial.system() instanceof Subject.FromFile from
+            && !from.file().description().get(Fields.CONTAINERS).isEmpty()
+        ? from.source().files()
+        : List.of();
   }
 
   /** Returns true if a trial has run here. */

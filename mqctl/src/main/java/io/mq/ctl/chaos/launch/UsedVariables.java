@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -40,6 +41,10 @@ final class UsedVariables {
 
   /** An installed binary, such as an interpreter, has nearly every such word in it by chance. */
   private static final Pattern COMMON_WORD = Pattern.compile("[^_]{1,5}");
+
+  private static final String EXPANDED = "(?<![$\\\\])\\$(%1$s\\b|\\{%1$s(}|:?\\?))";
+  private static final String ASSIGNED =
+      "\\b%1$s=(?!\"?\\$\\{?%1$s\\b)|\\b(for|read( -r)?) %1$s\\b";
 
   private UsedVariables() {}
 
@@ -76,6 +81,21 @@ final class UsedVariables {
       }
     }
     return used.stream().filter(AMBIENT.asMatchPredicate().negate()).toList();
+  }
+
+  /**
+   * Returns those of some variables that the texts expand without a default, and do not set
+   * themselves. That a program merely has such a word says too little to insist on a variable.
+   */
+  static List<String> needed(Collection<String> texts, List<Path> files, List<String> variables) {
+    String all =
+        Stream.concat(texts.stream(), files.stream().map(UsedVariables::read))
+            .collect(Collectors.joining("\n"))
+            .replaceAll("(?m)^\\s*#.*", "");
+    return variables.stream()
+        .filter(name -> Pattern.compile(EXPANDED.formatted(name)).matcher(all).find())
+        .filter(name -> !Pattern.compile(ASSIGNED.formatted(name)).matcher(all).find())
+        .toList();
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.report;
 
+import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Evidence;
 import io.mq.ctl.chaos.evidence.ExitWatch;
@@ -89,7 +90,16 @@ record ReportData(String journal, String run) {
                 verdict.text("verdict", "The run did not finish."),
                 "detail",
                 verdict.text("reason", "")));
-    run.put("command", verdict.has("run") ? verdict.object("run").text("command", "") : "");
+    if (verdict.has("run")) {
+      List<String> others = RunSpec.unneeded(verdict.object("run"));
+      String remark =
+          others.isEmpty()
+              ? ""
+              : "\n# Variables that were set, and may matter: " + String.join(", ", others);
+      run.put("command", verdict.object("run").text("command", "") + remark);
+    } else {
+      run.put("command", "");
+    }
     run.put(
         "dataCommand", verdict.has("run") ? verdict.object("run").text("data_command", "") : "");
     run.put("story", story(folder, verdict, names));

@@ -126,9 +126,7 @@ final class Fingerprint {
   /** Removes the values that a release up to 0.7 has put into the commands of a saved state. */
   static String removeValues(String json, Path search) {
     Map<String, String> recorded = recorded(search);
-    return json.replace(
-        escaped(assignments(recorded) + "mqctl "),
-        escaped(RunSpec.demands(recorded.keySet()) + "mqctl "));
+    return json.replace(escaped(assignments(recorded) + "mqctl "), "mqctl ");
   }
 
   private static String escaped(String text) {

@@ -125,7 +125,8 @@ final class FirstFormat {
         findings,
         List.of(),
         slowestMillis,
-        Map.of());
+        Map.of(),
+        Optional.empty());
   }
 
   private void readCell(JsonObject cell) throws JsonException {

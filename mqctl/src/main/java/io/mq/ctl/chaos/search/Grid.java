@@ -133,6 +133,12 @@ record Grid(Layout layout, Traits traits) {
     if (mistake.isPresent()) {
       throw ClusterException.usage(mistake.get());
     }
+    List<Outage> named = Stream.of(Outage.values()).filter(selection::asksFor).toList();
+    if (!named.isEmpty()
+        && named.stream().allMatch(it -> misfit(it).isPresent())
+        && selection.isOnlyOfNamedFaults()) {
+      throw ClusterException.usage(misfit(named.getFirst()).orElseThrow());
+    }
     boolean hasCell =
         layout.targets().stream()
             .anyMatch(
@@ -140,19 +146,47 @@ record Grid(Layout layout, Traits traits) {
                     Outage.ofTable().stream()
                         .anyMatch(it -> each.fits().contains(it) && selection.includes(each, it)));
     if (!hasCell && !(selection.hasPoints() && layout.hasPoints())) {
-      List<String> near =
-          selection.only().stream()
-              .filter(word -> FaultNames.find(word).isPresent())
-              .flatMap(word -> nearest(word).stream())
-              .filter(word -> !selection.only().contains(word) && !selection.skip().contains(word))
-              .distinct()
-              .toList();
       throw ClusterException.usage(
           "no fault that fits a service is left; change --only or --skip"
-              + (traits.keepsData() ? "." : ", or write keeps_data: true in the cluster file.")
-              + (near.isEmpty() ? "" : " Did you mean " + String.join(" or ", near) + "?"));
+              + (traits.keepsData() ? "." : ", or write keeps_data: true in the cluster file."));
     }
     return selection;
+  }
+
+  /**
+   * Returns what the file lacks for the faults that the user has named, or else for power losses.
+   */
+  List<String> misfits(Selection selection) {
+    return Stream.of(Outage.values())
+        .filter(
+            it ->
+                selection.asksFor(it)
+                    || (it == Outage.plainest(Returns.WITH_ONLY_SYNCED)
+                        && layout.targets().stream()
+                            .anyMatch(service -> selection.includes(service, it))))
+        .flatMap(it -> misfit(it).stream())
+        .toList();
+  }
+
+  /** Returns a sentence if an outage fits no service. */
+  private Optional<String> misfit(Outage outage) {
+    if (layout.targets().stream().anyMatch(it -> it.fits().contains(outage))) {
+      return Optional.empty();
+    }
+    String reason =
+        traits
+            .offers()
+            .refusal(kind(outage.faults().getFirst()).needs())
+            .filter(it -> !it.isEmpty())
+            .orElse(
+                outage.needsDisk()
+                    ? "it needs a service with a volume of its own"
+                    : "it needs more nodes");
+    if (!traits.keepsData()
+        && (outage.needsDisk() || (outage.stopsNodes() && traits.nodes() < 3))) {
+      reason = "it needs keeps_data: true in the cluster file";
+    }
+    return Optional.of(outage.word() + " does not work on this cluster: " + reason + ".");
   }
 
   private String advice(String word, List<String> services) {

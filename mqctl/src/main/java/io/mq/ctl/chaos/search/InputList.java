@@ -15,9 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The {@link Inputs} of a search one by one, so that a later call can say which has changed. It
- * never decides whether a search continues. It has nothing from which the value of a variable or
- * the contents of a file could be guessed.
+ * The {@link Inputs} of a search one by one, so that a later call can say which has changed. It has
+ * nothing from which the value of a variable or the contents of a file could be guessed.
  *
  * @param folder the current one
  * @param settings the command, the options and the images
@@ -26,7 +25,11 @@ import java.util.stream.Stream;
 public record InputList(
     String folder, List<Setting> settings, List<String> variables, List<Source> files) {
 
-  private static final String FILE = "inputs.json";
+  static final String FILE = "inputs.json";
+
+  /** Begins the name of a setting that is no option. */
+  static final String IMAGE = "the image of ";
+
   private static final int MAX_NAMED = 3;
 
   /** A name for people, such as {@code --confirm}, and a digest of the value. */
@@ -34,6 +37,12 @@ public record InputList(
 
   /** A file, and when it was last modified. */
   public record Source(String path, long bytes, long millis) {}
+
+  /** Returns true if two searches have the same command line, whatever else differs. */
+  boolean hasOptionsOf(InputList other) {
+    return settings.stream()
+        .allMatch(it -> it.name().startsWith(IMAGE) || other.settings.contains(it));
+  }
 
   void write(Path search) throws IOException {
     RunFolder.write(search.resolve(FILE), Json.write(Json.fields(this)));

@@ -26,6 +26,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +79,7 @@ public record Inputs(String command, String files, Optional<String> contents) {
     List<Object> command =
         new ArrayList<>(
             List.of(
-                RunSpec.of(trial, List.of()).command(""),
+                RunSpec.of(trial, List.of(), List.of()).command(""),
                 Path.of("").toAbsolutePath(),
                 options.selection(),
                 options.outageMillis(),
@@ -128,7 +129,7 @@ public record Inputs(String command, String files, Optional<String> contents) {
         roots.add(Path.of(each.image().context().get()));
         cluster = cluster.replace(each.image().id(), "");
       } else {
-        settings.add(setting("the image of " + each.service(), each.image().id()));
+        settings.add(setting(InputList.IMAGE + each.service(), each.image().id()));
       }
     }
     sources.sums.add(portable(cluster));
@@ -186,6 +187,9 @@ public record Inputs(String command, String files, Optional<String> contents) {
     /** For each folder on the way to the current file, when the latest of its entries changed. */
     private final Deque<Instant> newestEntries = new ArrayDeque<>();
 
+    /** The files to which the shell has redirected the output of this call. */
+    private final Set<Object> ownOutput = new HashSet<>();
+
     private final Path runs;
     private final Path accepted;
     private Path root;
@@ -195,6 +199,13 @@ public record Inputs(String command, String files, Optional<String> contents) {
     Sources(Path runs, Path accepted) {
       this.runs = runs;
       this.accepted = accepted;
+      for (String stream : List.of("/dev/stdout", "/dev/stderr")) {
+        try {
+          ownOutput.add(Files.readAttributes(Path.of(stream), BasicFileAttributes.class).fileKey());
+        } catch (IOException e) {
+          // It is closed.
+        }
+      }
     }
 
     void read(Path folder) throws IOException {
@@ -269,7 +280,8 @@ public record Inputs(String command, String files, Optional<String> contents) {
 
     @Override
     public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-      if (AcceptedFindings.isFileOfEntries(file, accepted)) {
+      if (AcceptedFindings.isFileOfEntries(file, accepted)
+          || ownOutput.contains(attributes.fileKey())) {
         var _ = visitEntry(file);
         return FileVisitResult.CONTINUE;
       }
@@ -290,7 +302,7 @@ public record Inputs(String command, String files, Optional<String> contents) {
         if (listed.put(file, new InputList.Source(name, size, millis)) == null) {
           sum(file, size);
         }
-        if (size > 0) { // A shell empties the file to which it sends the output of this call.
+        if (size > 0) { // tee empties the file to which it copies the output of this call.
           noteChange(file, changed);
         }
       }

@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.search;
 
 import io.mq.ctl.chaos.RunResult;
+import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.Cued.FaultBegun;
@@ -477,6 +478,11 @@ final class Reading {
     JsonObject commands = new JsonObject(result.arguments());
     List<String> details = isGood ? new ArrayList<>() : details();
     verdict.story().ifPresent(story -> details.addAll(story.lines()));
+    if (!isGood && !RunSpec.unneeded(commands).isEmpty()) {
+      details.add(
+          "variables that were set, and may matter: "
+              + String.join(", ", RunSpec.unneeded(commands)));
+    }
     if (commands.has("data_command")) {
       details.add("start on its data: " + commands.text("data_command"));
     }

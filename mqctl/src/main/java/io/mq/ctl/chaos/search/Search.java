@@ -110,6 +110,7 @@ public final class Search implements AutoCloseable {
             backWithinMillis.orElse(0L),
             backWithinMillis.map(_ -> settings.patientMillis()).orElse(0L),
             settings.isDeep());
+    grid.misfits(options.selection()).forEach(log.steps());
     int most = Nodes.of(trial.system()).areIsolated() ? Machine.mostClusters() : 1;
     Lanes.Capacity capacity =
         new Lanes.Capacity(settings.jobs().orElse(most), settings.jobs().isPresent());
@@ -118,7 +119,10 @@ public final class Search implements AutoCloseable {
     choices.isLight = true;
     try (SearchFolder folder =
         SearchFolder.open(
-            settings, inputs, grid.layout(), options, acceptance.digest(), log.steps())) {
+            settings,
+            new SearchFolder.Call(
+                inputs, grid.layout(), options, acceptance.digest(), acceptance::accepts),
+            log.steps())) {
       Loop loop = new Loop(grid.layout(), options, capacity, folder.saved());
       loop.accept(acceptance::accepts);
       Trials trials = new Trials(launcher, choices, grid, options, folder.path(), log);

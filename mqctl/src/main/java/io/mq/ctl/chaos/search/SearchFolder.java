@@ -1,10 +1,12 @@
 package io.mq.ctl.chaos.search;
 
 import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.search.judge.Site;
 import io.mq.ctl.chaos.search.loop.Loop;
 import io.mq.ctl.chaos.search.loop.Saved;
 import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.model.Options;
+import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.order.Lanes;
 import io.mq.shared.files.AtomicFile;
 import io.mq.shared.json.Json;
@@ -16,17 +18,18 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -37,7 +40,8 @@ import java.util.stream.Stream;
  * report.html     the same as a page
  * points.tsv      each point, and what was tried there
  * progress.json   what a later call needs to continue
- * inputs.json     what a later call needs to say why it does not
+ * inputs.json     what a later call needs to say what has changed
+ * before-change-N/      those two and search.json, as they were before a change
  * TIME-db-kill-seed1/   the run of each trial
  * </pre>
  */
@@ -47,6 +51,15 @@ final class SearchFolder implements Closeable {
 
   private static final String REOPENED =
       ", since only the accepted findings have changed; --fresh starts a new one.";
+
+  private static final String CHANGED =
+      ", but %s. Its results no longer count: it tries what has failed, then what it has never"
+          + " tried, and then the oldest.";
+  private static final String RESULT = "search.json";
+  private static final String BEFORE_CHANGE = "before-change-";
+
+  /** A search gets its results back if its inputs return to one of so many earlier states. */
+  private static final int MAX_UNDONE = 16;
 
   /** The files of format 1 have no number, and no release has written format 2. */
   private static final int FORMAT = 3;
@@ -93,86 +106,154 @@ final class SearchFolder implements Closeable {
   }
 
   /**
-   * Opens the latest search of the same command if it can be continued, or else a new one.
+   * What this call searches.
    *
    * @param accepted see {@link Acceptance#digest}
    */
-  static SearchFolder open(
-      Search.Settings settings,
+  record Call(
       Fingerprint fingerprint,
       Layout layout,
       Options options,
       String accepted,
-      Consumer<String> log)
+      BiPredicate<Site, Outcome> accepts) {
+
+    private Inputs inputs(Head like) {
+      return like.salt()
+          .map(fingerprint::salted)
+          .orElseGet(() -> fingerprint.unsalted(like.path()));
+    }
+
+    private boolean hasInputsOf(Head other) {
+      return inputs(other).matches(other.inputs(), fingerprint.changeSince(other.path()).isEmpty());
+    }
+
+    /** That includes the folder and the variables. */
+    private boolean hasCommandOf(Head other) {
+      return inputs(other).command().equals(other.inputs().command());
+    }
+
+    private boolean hasOptionsOf(Head other) {
+      return hasCommandOf(other)
+          || InputList.read(other.path()).filter(fingerprint.list()::hasOptionsOf).isPresent();
+    }
+
+    private String changeSince(Head other) {
+      return fingerprint.describeChange(other.path(), hasCommandOf(other));
+    }
+
+    private Head head(Path path, String salt) {
+      return new Head(
+          path,
+          fingerprint.salted(salt),
+          Optional.of(salt),
+          Optional.of(fingerprint.settings()),
+          Optional.empty());
+    }
+
+    /** A team that has just accepted a finding need not wait for the whole search again. */
+    private boolean continues(Head head, Saved saved) {
+      return head.end()
+          .map(end -> end.hasOpenFindings() && !end.accepted().equals(accepted))
+          .orElseGet(
+              () ->
+                  !new Loop(layout, options, new Lanes.Capacity(1, true), saved)
+                      .progress()
+                      .isFinished());
+    }
+  }
+
+  /** Opens the latest search of the same command if it is unfinished, or else a new one. */
+  static SearchFolder open(Search.Settings settings, Call call, Consumer<String> log)
       throws IOException {
     Files.createDirectories(settings.runs());
     List<Head> searches = searches(settings.runs());
     String salt = salt(searches);
     List<Head> candidates = settings.isFresh() ? List.of() : searches;
-    Function<Path, Head> headOf =
-        path ->
-            new Head(
-                path,
-                fingerprint.salted(salt),
-                Optional.of(salt),
-                Optional.of(fingerprint.settings()),
-                Optional.empty());
-    Optional<String> refusal = Optional.empty();
-    List<Head> others = new ArrayList<>();
-    for (Head its : candidates) {
-      Path earlier = its.path();
-      Inputs inputs =
-          its.salt().map(fingerprint::salted).orElseGet(() -> fingerprint.unsalted(earlier));
-      if (!inputs.matches(its.inputs(), fingerprint.changeSince(earlier).isEmpty())) {
-        if (!inputs.command().equals(its.inputs().command())) {
-          others.add(its);
-          continue;
-        }
-        refusal = refusal.or(() -> refusal(its, fingerprint.describeChange(earlier, true)));
-        break;
-      }
-      Optional<FileChannel> lock = lock(earlier);
+    List<Head> own =
+        Stream.concat(
+                candidates.stream().filter(it -> call.hasCommandOf(it) || call.hasInputsOf(it)),
+                candidates.stream().filter(call::hasOptionsOf))
+            .distinct()
+            .toList();
+    for (Head earlier : own) {
+      Optional<FileChannel> lock = lock(earlier.path());
       if (lock.isEmpty()) {
-        refusal = refusal.or(() -> refusal(its, "another process works on it"));
+        log.accept(refusal(earlier, "another process works on it"));
         continue;
       }
-      Optional<Saved> saved = saved(its, layout);
-      if (saved.filter(it -> continues(its, it, layout, options, accepted)).isEmpty()) {
+      Optional<Saved> saved = resume(earlier, call, log);
+      if (saved.isEmpty()) {
         lock.get().close();
-        if (saved.isEmpty()) {
-          refusal = refusal(its, "its " + STATE + " is damaged, or of a later release");
-        }
         break;
       }
-      log.accept("Continuing the search in " + earlier + its.end().map(_ -> REOPENED).orElse("."));
-      new RunFolder(earlier).linkAsLatest();
-      fingerprint.list().write(earlier);
-      return new SearchFolder(headOf.apply(earlier), lock.get(), saved.get());
+      new RunFolder(earlier.path()).linkAsLatest();
+      SearchFolder folder =
+          new SearchFolder(call.head(earlier.path(), salt), lock.get(), saved.get());
+      folder.save(saved.get());
+      call.fingerprint().list().write(earlier.path());
+      return folder;
     }
-    nearest(others, candidates, fingerprint)
-        .flatMap(its -> refusal(its, fingerprint.describeChange(its.path(), false)))
-        .ifPresent(log);
-    refusal.ifPresent(log);
+    candidates.stream()
+        .limit(1)
+        .filter(it -> own.isEmpty() && it.end().isEmpty())
+        .forEach(it -> log.accept(refusal(it, call.changeSince(it))));
     LocalDateTime now = LocalDateTime.now(ZoneId.systemDefault());
     Path path = RunFolder.create(settings.runs(), "search", 1, now).path();
-    fingerprint.list().write(path);
-    return new SearchFolder(headOf.apply(path), lock(path).orElseThrow(), Saved.START);
+    call.fingerprint().list().write(path);
+    return new SearchFolder(call.head(path, salt), lock(path).orElseThrow(), Saved.START);
   }
 
-  private static Optional<String> refusal(Head earlier, String why) {
-    return Optional.of("The search in %s is not continued: %s.".formatted(earlier.path(), why));
+  /** Returns the state with which a search goes on; empty if it does not. */
+  private static Optional<Saved> resume(Head latest, Call call, Consumer<String> log)
+      throws IOException {
+    int changes = 0;
+    while (Files.exists(latest.path().resolve(BEFORE_CHANGE + (changes + 1)))) {
+      changes++;
+    }
+    // Two jobs that differ in a variable take turns, and must not undo each other's work.
+    Optional<Head> same =
+        Stream.concat(
+                Stream.of(latest),
+                IntStream.iterate(changes, n -> n > 0, n -> n - 1)
+                    .limit(MAX_UNDONE)
+                    .boxed()
+                    .flatMap(n -> head(latest.path().resolve(BEFORE_CHANGE + n)).stream()))
+            .filter(call::hasInputsOf)
+            .findFirst();
+    Optional<Saved> saved = saved(same.orElse(latest), call.layout());
+    if (saved.isEmpty()) {
+      log.accept(refusal(latest, "its " + STATE + " is damaged, or of a later release"));
+      return saved;
+    }
+    // One night on which the tests fail without faults must not cost the order of many nights.
+    boolean wasBlocked =
+        saved.get().calm().obstacle().isPresent() && saved.get().outdated().isPresent();
+    if (same.isPresent()
+        ? !call.continues(same.get(), saved.get())
+        : latest.end().isPresent() && !wasBlocked) {
+      return Optional.empty();
+    }
+    log.accept(
+        "Continuing the search in "
+            + latest.path()
+            + same.map(it -> it.end().map(_ -> REOPENED).orElse("."))
+                .orElseGet(() -> CHANGED.formatted(call.changeSince(latest))));
+    if (!same.equals(Optional.of(latest))) {
+      Path copy = Files.createDirectory(latest.path().resolve(BEFORE_CHANGE + (changes + 1)));
+      for (String name : List.of(STATE, InputList.FILE, RESULT)) {
+        if (Files.exists(latest.path().resolve(name))) {
+          Files.copy(
+              latest.path().resolve(name), copy.resolve(name), StandardCopyOption.COPY_ATTRIBUTES);
+        }
+      }
+    }
+    return same.isPresent()
+        ? saved
+        : saved.map(it -> it.afterChange(call.layout(), call.options(), call.accepts()));
   }
 
-  /**
-   * Returns the unfinished search of another command that the user may have meant to continue: the
-   * latest with the same options, or else the very latest.
-   */
-  private static Optional<Head> nearest(List<Head> others, List<Head> all, Fingerprint inputs) {
-    return others.stream()
-        .filter(it -> it.settings().equals(Optional.of(inputs.settings())))
-        .findFirst()
-        .or(() -> all.stream().limit(1).filter(others::contains).findFirst())
-        .filter(it -> it.end().isEmpty());
+  private static String refusal(Head earlier, String why) {
+    return "The search in %s is not continued: %s.".formatted(earlier.path(), why);
   }
 
   /** With one salt for the folder, the slow hash is computed once. */
@@ -181,18 +262,6 @@ final class SearchFolder implements Closeable {
         .flatMap(each -> each.salt().stream())
         .findFirst()
         .orElseGet(() -> UUID.randomUUID().toString());
-  }
-
-  /** A team that has just accepted a finding need not wait for the whole search again. */
-  private static boolean continues(
-      Head head, Saved saved, Layout layout, Options options, String accepted) {
-    return head.end()
-        .map(end -> end.hasOpenFindings() && !end.accepted().equals(accepted))
-        .orElseGet(
-            () ->
-                !new Loop(layout, options, new Lanes.Capacity(1, true), saved)
-                    .progress()
-                    .isFinished());
   }
 
   private static Optional<Saved> saved(Head head, Layout layout) {
@@ -277,7 +346,7 @@ final class SearchFolder implements Closeable {
   }
 
   void write(SearchResult result) throws IOException {
-    RunFolder.write(path().resolve("search.json"), Json.writePretty(result.asMap()) + "\n");
+    RunFolder.write(path().resolve(RESULT), Json.writePretty(result.asMap()) + "\n");
     if (!result.points().isEmpty()) {
       RunFolder.write(
           path().resolve("points.tsv"),

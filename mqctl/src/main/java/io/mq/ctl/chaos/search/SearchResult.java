@@ -127,6 +127,13 @@ public final class SearchResult {
                   + (left().isEmpty() ? "" : " Left: " + some(left()) + ".")
                   + coverage.map(it -> " " + it.sentence()).orElse("")));
     }
+    if (!progress.formerFailures().isEmpty()) {
+      entries.add(
+          Entry.undecided(
+              "These failed before the last change, and have not been tried since: "
+                  + some(progress.formerFailures().stream().map(Attempt::place).distinct().toList())
+                  + "."));
+    }
     entries.addAll(byCause());
     cells(cell -> cell.finding().isEmpty() && cell.is(Outcome.Kind.DOUBT) && !cell.isAccepted())
         .map(Entry::of)

@@ -20,6 +20,7 @@ class UsedVariablesTest {
   @TempDir Path folder;
 
   private static String assignments(Set<String> environment, String... texts) {
+    List<String> used = UsedVariables.find(List.of(texts), environment);
     String command =
         new RunSpec(
                 Optional.empty(),
@@ -28,21 +29,35 @@ class UsedVariablesTest {
                 WorkloadPlan.DEFAULT,
                 Optional.empty(),
                 false,
-                UsedVariables.find(List.of(texts), environment))
+                used,
+                UsedVariables.needed(List.of(texts), List.of(), used))
             .command("s.yaml");
     return command.substring(0, command.indexOf("mqctl chaos run")).strip();
   }
 
   @Test
-  void variables_of_commands_programs_and_their_modules_are_repeated() throws IOException {
+  void variables_of_commands_programs_and_their_modules_are_named() throws IOException {
     Path client = Files.writeString(folder.resolve("client.py"), "import db\nos.getenv('LEVEL')");
     Files.writeString(folder.resolve("db.py"), "os.environ['ACKS']; os.environ['HOME']");
     Files.writeString(folder.resolve("other.py"), "os.environ['OTHER']");
     Set<String> environment = Set.of("LEVEL", "ACKS", "SYNC", "HOME", "OTHER");
 
     assertEquals(
-        "ACKS=\"${ACKS?}\" LEVEL=\"${LEVEL?}\" SYNC=\"${SYNC?}\"",
-        assignments(environment, "exec db --sync ${SYNC:-yes} $UNSET", client.toString()));
+        List.of("ACKS", "LEVEL", "SYNC"),
+        UsedVariables.find(
+            List.of("exec db --sync ${SYNC:-yes} $UNSET", client.toString()), environment));
+  }
+
+  @Test
+  void a_command_insists_only_on_what_the_cluster_file_expands_without_a_default()
+      throws IOException {
+    Path app = Files.writeString(folder.resolve("app.py"), "time.strftime('%S'); os.system('$S')");
+    Set<String> environment = Set.of("S", "A", "B", "SYNC", "OWN", "INNER");
+
+    assertEquals(
+        "A=\"${A?}\" B=\"${B?}\"",
+        assignments(
+            environment, app.toString(), "OWN=1; A=$A db -S ${B:?} ${SYNC:-yes} $OWN $$INNER"));
   }
 
   @Test

@@ -52,7 +52,16 @@ class SearchFolderTest {
     Search.Settings settings =
         new Search.Settings(
             options.selection(), 1, 0, 0, 0, 3, Optional.empty(), false, false, false, runs);
-    return SearchFolder.open(settings, inputs, model.layout(), options, accepted, said::add);
+    return SearchFolder.open(
+        settings,
+        new SearchFolder.Call(inputs, model.layout(), options, accepted, (_, _) -> false),
+        said::add);
+  }
+
+  private static void assertHasNoResults(Saved saved) {
+    assertEquals(
+        List.of(Saved.START.calm(), List.of(), List.of()),
+        List.of(saved.calm(), saved.tallies(), saved.findings()));
   }
 
   private static InputList list(String confirm, List<String> variables, Source... files) {
@@ -60,27 +69,30 @@ class SearchFolderTest {
         "/shop", List.of(new InputList.Setting("--confirm", confirm)), variables, List.of(files));
   }
 
-  /** Returns what a call says that differs from an unfinished search, and leaves nothing behind. */
+  /** Returns what a call says that differs from an unfinished search with two files. */
   private String saidAbout(String command, InputList list) throws IOException {
-    said.clear();
+    runs = Files.createDirectory(runs.resolve("next"));
+    InputList before = list("3", List.of(), new Source("app.js", 10, 1), new Source(".env", 20, 1));
+    try (SearchFolder folder =
+        open(
+            Stories.soundShop(),
+            options("", ""),
+            new Fingerprint(Map.of(), _ -> INPUTS, Optional.empty(), before))) {
+      folder.save(new SimulatedSearch(Stories.soundShop(), 1, options("", "")).call(1).saved());
+    }
     Inputs inputs = new Inputs(command, "edited", Optional.of("edited"));
     Fingerprint changed = new Fingerprint(Map.of(), _ -> inputs, Optional.empty(), list);
     try (SearchFolder folder = open(Stories.soundShop(), options("", ""), changed)) {
-      assertEquals(Saved.START, folder.saved());
+      assertHasNoResults(folder.saved());
     }
-    return String.join("\n", said).replaceFirst("The search in .* is not continued: ", "");
+    return said.getLast().replaceAll(".*(is not continued:|, but) | Its results.*", "");
   }
 
   @Test
   @Tag("e2e")
-  void a_search_that_is_not_continued_says_what_has_changed() throws IOException {
+  void a_search_says_what_has_changed() throws IOException {
     Source app = new Source("app.js", 10, 1);
     Source env = new Source(".env", 20, 1);
-    Fingerprint first =
-        new Fingerprint(Map.of(), _ -> INPUTS, Optional.empty(), list("3", List.of(), app, env));
-    try (SearchFolder folder = open(Stories.soundShop(), options("", ""), first)) {
-      folder.save(new SimulatedSearch(Stories.soundShop(), 1, options("", "")).call(1).saved());
-    }
 
     assertEquals("the variable url is new.", saidAbout("other", list("3", List.of("url"))));
     assertEquals("--confirm has changed.", saidAbout("other", list("5", List.of(), app, env)));
@@ -103,7 +115,8 @@ class SearchFolderTest {
 
   @Test
   @Tag("e2e")
-  void only_an_unfinished_search_of_the_same_inputs_is_continued() throws IOException {
+  void results_count_only_for_the_same_inputs_and_again_when_a_change_is_undone()
+      throws IOException {
     Model model = Models.named("crash in recovery");
     Options options = options("", "");
     SimulatedSearch search = new SimulatedSearch(model, 1, options).callUntilViolation(HOURS);
@@ -112,10 +125,9 @@ class SearchFolderTest {
       assertEquals(Saved.START, saved(model, options, INPUTS), "another process works on it");
     }
 
-    assertEquals(
-        Saved.START, saved(model, options, new Inputs("other", "files", Optional.of("other"))));
-    assertEquals(
-        Saved.START, saved(model, options, new Inputs("command", "edited", Optional.of("edited"))));
+    assertHasNoResults(saved(model, options, new Inputs("other", "files", Optional.of("other"))));
+    assertHasNoResults(
+        saved(model, options, new Inputs("command", "edited", Optional.of("edited"))));
     assertEquals(
         search.saved(),
         saved(model, options, new Inputs("elsewhere", "touched", INPUTS.contents())));
@@ -127,7 +139,7 @@ class SearchFolderTest {
   }
 
   @Test
-  void a_file_of_any_name_that_has_changed_since_the_last_call_starts_the_search_again()
+  void a_file_of_any_name_that_has_changed_since_the_last_call_outdates_the_results()
       throws IOException {
     Model model = Stories.soundShop();
     Options options = options("", "");
@@ -141,15 +153,15 @@ class SearchFolderTest {
         time ->
             new Fingerprint(
                 Map.of(),
-                _ -> new Inputs(INPUTS.command(), INPUTS.files(), Optional.of("other")),
+                _ -> new Inputs(INPUTS.command(), INPUTS.files(), Optional.of("as of " + time)),
                 Optional.of(new Fingerprint.Change(Path.of("settings.json"), time)),
                 list("3", List.of()));
 
     try (SearchFolder folder = open(model, options, writtenAt.apply(saved.minusSeconds(1)))) {
       assertEquals(begun, folder.saved(), "a test has written it");
     }
-    try (SearchFolder folder = open(model, options, writtenAt.apply(saved.plusSeconds(1)))) {
-      assertEquals(Saved.START, folder.saved());
+    try (SearchFolder folder = open(model, options, writtenAt.apply(saved.plusSeconds(3_600)))) {
+      assertHasNoResults(folder.saved());
       assertTrue(said.getLast().contains("such as settings.json"), said.toString());
     }
   }
@@ -196,7 +208,7 @@ class SearchFolderTest {
     }
 
     try (SearchFolder folder = open(model, options, with("canary-1", "other"))) {
-      assertEquals(Saved.START, folder.saved());
+      assertHasNoResults(folder.saved());
       assertTrue(
           said.getLast().contains("one of the variables MODE, PIN has another value"),
           said.toString());
@@ -232,14 +244,14 @@ class SearchFolderTest {
     Options options = options("kill,pause", "");
 
     try (SearchFolder folder = open(model, options, with("other", "1"))) {
-      assertEquals(Saved.START, folder.saved());
+      assertHasNoResults(folder.saved());
     }
     try (SearchFolder folder = open(model, options, with("a \"canary\"", "1"))) {
       assertEquals(state.getParent(), folder.path());
       folder.save(folder.saved());
     }
     String saved = Files.readString(state);
-    assertTrue(saved.contains("${PIN?}\\\" mqctl chaos run") && !saved.contains("canary"), saved);
+    assertTrue(saved.contains("\"mqctl chaos run") && !saved.contains("canary"), saved);
   }
 
   @Test

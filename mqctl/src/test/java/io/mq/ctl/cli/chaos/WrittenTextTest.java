@@ -40,6 +40,7 @@ class WrittenTextTest {
             WorkloadPlan.DEFAULT,
             Optional.empty(),
             false,
+            List.of(),
             List.of());
 
     Process shell =

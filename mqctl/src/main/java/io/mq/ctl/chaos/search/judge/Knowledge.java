@@ -6,9 +6,11 @@ import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.model.Move;
 import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.search.model.Outcome;
+import io.mq.ctl.chaos.search.model.Outdated;
 import io.mq.ctl.chaos.search.model.Pace;
 import io.mq.ctl.chaos.search.model.Service;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** What the runs of a search have shown. Only the {@link Judge} can change it. */
@@ -26,6 +28,7 @@ public final class Knowledge {
   public final Trust trust;
   public final Oddities oddities;
   public final Findings findings;
+  public final Outdated outdated;
   private long slowestMillis;
 
   /** Its part of a saved search, under the names that the file has. */
@@ -43,6 +46,8 @@ public final class Knowledge {
     List<Finding> findings();
 
     long slowestMillis();
+
+    Optional<Outdated> outdated();
   }
 
   public Knowledge(Layout layout, Options options, Saved saved) {
@@ -55,6 +60,7 @@ public final class Knowledge {
     oddities = new Oddities(saved.oddities());
     findings = new Findings(saved.findings(), options, ledger);
     slowestMillis = saved.slowestMillis();
+    outdated = saved.outdated().orElse(Outdated.NONE);
   }
 
   public long slowestMillis() {

@@ -11,6 +11,7 @@ import io.mq.ctl.chaos.search.model.Job;
 import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.search.model.Outcome;
+import io.mq.ctl.chaos.search.model.Outdated;
 import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.search.order.Heuristic;
@@ -19,6 +20,7 @@ import io.mq.ctl.chaos.search.order.Order;
 import io.mq.ctl.chaos.search.plan.Plan;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 
@@ -78,7 +80,8 @@ public final class Loop {
         known.findings.all(),
         plan.fruitful(),
         known.slowestMillis(),
-        order.spentMillis());
+        order.spentMillis(),
+        Optional.of(known.outdated).filter(it -> !it.equals(Outdated.NONE)));
   }
 
   /** See {@link Order#next}. */

@@ -88,6 +88,11 @@ public final class Progress {
     return plan.attempts().filter(known::isOpen).toList();
   }
 
+  /** Returns the attempts that failed before the inputs changed, and have not run since. */
+  public List<Attempt> formerFailures() {
+    return open().stream().filter(known.outdated::hasFailed).toList();
+  }
+
   /** See {@link Forecast#leftMillis}. */
   public OptionalLong leftMillis() {
     return forecast.leftMillis();

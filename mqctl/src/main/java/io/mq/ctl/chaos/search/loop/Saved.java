@@ -2,17 +2,32 @@ package io.mq.ctl.chaos.search.loop;
 
 import io.mq.ctl.chaos.search.judge.Baseline;
 import io.mq.ctl.chaos.search.judge.Finding;
+import io.mq.ctl.chaos.search.judge.Findings;
 import io.mq.ctl.chaos.search.judge.Knowledge;
+import io.mq.ctl.chaos.search.judge.Ledger;
 import io.mq.ctl.chaos.search.judge.Ledger.Tally;
 import io.mq.ctl.chaos.search.judge.Oddities;
 import io.mq.ctl.chaos.search.judge.ParallelSafety;
+import io.mq.ctl.chaos.search.judge.Site;
 import io.mq.ctl.chaos.search.judge.Trust;
 import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.search.model.KnownPoint;
+import io.mq.ctl.chaos.search.model.Layout;
+import io.mq.ctl.chaos.search.model.Move;
+import io.mq.ctl.chaos.search.model.Options;
+import io.mq.ctl.chaos.search.model.Outcome;
+import io.mq.ctl.chaos.search.model.Outdated;
+import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.search.model.Topology;
 import io.mq.ctl.chaos.search.plan.PointCatalog;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 
 /**
  * All that a later call needs to continue a search. The jobs that were running are simply open.
@@ -20,6 +35,7 @@ import java.util.Optional;
  * @param fruitful the long outages that have brought new points
  * @param slowestMillis the longest time that the system has needed to come back
  * @param spentMillis by the names of the shares
+ * @param outdated absent unless the inputs of the search have changed
  */
 public record Saved(
     Baseline.Saved calm,
@@ -31,29 +47,71 @@ public record Saved(
     List<Finding> findings,
     List<Attempt> fruitful,
     long slowestMillis,
-    Map<String, Long> spentMillis)
+    Map<String, Long> spentMillis,
+    Optional<Outdated> outdated)
     implements Knowledge.Saved {
 
   /** A search that has not begun. */
-  public static final Saved START =
-      new Saved(
-          new Baseline.Saved(
-              Optional.empty(),
-              0,
-              false,
-              List.of(),
-              List.of(),
-              Topology.UNKNOWN,
-              false,
-              "",
-              Optional.empty()),
-          ParallelSafety.Answer.UNKNOWN,
-          new PointCatalog.Saved(List.of(), List.of(), Map.of(), false),
-          List.of(),
-          new Trust.Saved(Map.of(), List.of(), false),
-          new Oddities.Saved(List.of(), List.of(), List.of()),
-          List.of(),
-          List.of(),
-          0,
-          Map.of());
+  public static final Saved START = start(List.of(), Optional.empty());
+
+  private static Saved start(List<KnownPoint> points, Optional<Outdated> outdated) {
+    return new Saved(
+        new Baseline.Saved(
+            Optional.empty(),
+            0,
+            false,
+            List.of(),
+            List.of(),
+            Topology.UNKNOWN,
+            false,
+            "",
+            Optional.empty()),
+        ParallelSafety.Answer.UNKNOWN,
+        new PointCatalog.Saved(points, List.of(), Map.of(), false),
+        List.of(),
+        new Trust.Saved(Map.of(), List.of(), false),
+        new Oddities.Saved(List.of(), List.of(), List.of()),
+        List.of(),
+        List.of(),
+        0,
+        Map.of(),
+        outdated);
+  }
+
+  /**
+   * Returns the search after a change of its inputs. It has no results, but knows what to try
+   * first, and the way to each point at which something has failed.
+   */
+  public Saved afterChange(Layout layout, Options options, BiPredicate<Site, Outcome> accepts) {
+    Findings old = new Knowledge(layout, options, this).findings;
+    old.accept(accepts);
+    List<String> tried = new ArrayList<>();
+    for (Tally tally : tallies) {
+      tried.add(tally.attempt());
+      if (tally.state() == Ledger.State.MISSED && !tally.point().isEmpty()) {
+        tried.add(tally.point()); // Its other attempts never run, and must not stay first.
+      }
+    }
+    findings.forEach(it -> tried.add(it.subject().key()));
+    List<String> failed =
+        old.open().stream()
+            .flatMap(it -> it.recipe().steps().stream())
+            .flatMap(it -> Stream.of(it.key(), it.follows()))
+            .filter(key -> !key.isEmpty())
+            .toList();
+    Outdated all = outdated.orElse(Outdated.NONE).plus(tried, failed);
+    List<String> nodes = layout.targets().stream().map(Service::node).toList();
+    Set<String> selectors =
+        new HashSet<>(List.of(Move.SAME, Move.OTHERS, "leader", "follower", "all"));
+    layout.targets().forEach(it -> selectors.add(it.selector()));
+    return start(
+        catalog.points().stream()
+            .filter(it -> all.hasFailedAt(it.key()) && nodes.containsAll(it.nodes()))
+            .filter(
+                it ->
+                    it.prefix().stream()
+                        .allMatch(move -> selectors.containsAll(List.of(move.nodes().split(" ")))))
+            .toList(),
+        Optional.of(all));
+  }
 }

@@ -89,6 +89,18 @@ public record Selection(List<String> only, List<String> skip) {
     return terms(only).stream().anyMatch(term -> term.fault().equals(outage.word()));
   }
 
+  /** Returns true if {@code --only} names an outage, also as that of a point. */
+  public boolean asksFor(Outage outage) {
+    return names(outage) || places(only).stream().anyMatch(it -> it.fault().equals(outage.word()));
+  }
+
+  /** Returns true if {@code --only} allows no fault but those that it names. */
+  public boolean isOnlyOfNamedFaults() {
+    return terms(only).stream().anyMatch(it -> it.service().isEmpty())
+        || (terms(only).stream().noneMatch(it -> it.fault().isEmpty())
+            && places(only).stream().noneMatch(it -> it.fault().isEmpty()));
+  }
+
   private boolean choosesPoints() {
     return only.contains(POINTS) || !places(only).isEmpty();
   }

@@ -88,6 +88,13 @@ final class Rounds {
         ready.computeIfAbsent(attempt.share(), _ -> new ArrayList<>()).add(attempt);
       }
     }
+    long due =
+        ready.values().stream()
+            .flatMap(List::stream)
+            .mapToLong(known.outdated::rank)
+            .min()
+            .orElse(0);
+    ready.values().forEach(attempts -> attempts.removeIf(it -> known.outdated.rank(it) > due));
     for (Predicate<Attempt> first :
         List.<Predicate<Attempt>>of(this::holdsUpOthers, this::goesFirst)) {
       if (ready.values().stream().flatMap(List::stream).anyMatch(first)) {
