@@ -98,7 +98,7 @@ class ImportRulesTest {
   @Test
   void only_external_command_and_the_owners_of_long_lived_processes_start_one() {
     String nodes = "DetachedProcess|Hosts|Machine|MaelstromDisks|MaelstromSystem";
-    String helpers = "Views|Tunnel|CleanUpGuard|PauseGuard";
+    String helpers = "Views|Tunnel|CleanUpGuard|PauseGuard|Tty";
     String programsOfTheUser =
         "ClientProgram|TestProcess|Job|StayingChecker|SavedStates|ExecCommand|ConsumeCommand|UiCommand";
     String owners = String.join("|", "ExternalCommand", nodes, helpers, programsOfTheUser);

@@ -14,11 +14,13 @@ import io.mq.ctl.cli.cluster.CleanUpCommand;
 import io.mq.ctl.cli.cluster.ClusterCommand;
 import io.mq.ctl.cli.cluster.SidecarCommand;
 import io.mq.ctl.cli.cluster.TlsCommand;
+import io.mq.ctl.cli.fault.BlockCommand;
 import io.mq.ctl.cli.fault.FaultCommand;
 import io.mq.ctl.cli.fault.HealCommand;
 import io.mq.ctl.cli.fault.IsolateCommand;
 import io.mq.ctl.cli.fault.IsolateLeaderCommand;
 import io.mq.ctl.cli.fault.PartitionCommand;
+import io.mq.ctl.cli.fault.UnblockCommand;
 import io.mq.ctl.cli.help.CompleteCommand;
 import io.mq.ctl.cli.help.CompletionCommand;
 import io.mq.ctl.cli.help.HelpCommand;
@@ -98,9 +100,9 @@ public final class CommandTree implements Commands {
       List.of(
           ("cluster start stop restart node tls user topic put get consume peek status watch ui"
                + " logs exec events explain doctor kill pause resume power-loss crash-loop wipe"
-               + " elect transfer-leader kill-leader pause-leader isolate-leader isolate partition"
-               + " fault heal chaos maelstrom bench playground run repl wait when select help man"
-               + " completion complete values sidecar clean-up session version")
+               + " elect transfer-leader kill-leader pause-leader isolate-leader isolate block"
+               + " unblock partition fault heal chaos maelstrom bench playground run repl wait when"
+               + " select help man completion complete values sidecar clean-up session version")
               .split(" "));
 
   private final Context context;
@@ -145,6 +147,8 @@ public final class CommandTree implements Commands {
       case "isolate-leader" -> new IsolateLeaderCommand();
       case "transfer-leader" -> new TransferLeaderCommand();
       case "partition" -> new PartitionCommand();
+      case "block" -> new BlockCommand();
+      case "unblock" -> new UnblockCommand();
       case "heal" -> new HealCommand();
       case "fault" -> FaultCommand.create();
       case "node" -> NodeCommand.create();
@@ -200,6 +204,7 @@ public final class CommandTree implements Commands {
     try {
       ParseResult parsed =
           built.computeIfAbsent(branch(line), this::build).parseArgs(line.toArray(String[]::new));
+      checkArguments(parsed);
       return parsed.asCommandLineList().getLast().getCommand() instanceof WhenCommand waiting
               && !waiting.command().isEmpty()
           ? mistake(waiting.command(), isWhole)
@@ -353,7 +358,17 @@ public final class CommandTree implements Commands {
         && !unknown.getFirst().startsWith("-")) {
       throw new UnmatchedArgumentException(last, unknown);
     }
+    checkArguments(parsed);
     return new RunLast().execute(parsed);
+  }
+
+  /** Checks what the annotations of a command cannot say. */
+  private static void checkArguments(ParseResult parsed) {
+    List<CommandLine> path = parsed.asCommandLineList();
+    if (path.stream().noneMatch(CommandLine::isUsageHelpRequested)
+        && path.getLast().getCommand() instanceof PutCommand put) {
+      put.checkSource();
+    }
   }
 
   private static String[] exitCodes() {

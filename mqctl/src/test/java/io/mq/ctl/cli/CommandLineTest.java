@@ -395,7 +395,7 @@ class CommandLineTest extends CommandLineFixture {
   @Test
   void a_wrong_command_line_is_described_in_our_own_words() {
     assertRefused("kill", "kill needs NODE, as in: mqctl kill n2");
-    assertRefused("put", "put needs TOPIC and MESSAGE, as in: mqctl put orders hello");
+    assertRefused("put", "put needs TOPIC, as in: mqctl put orders hello");
     assertRefused("get t -n", "--count needs a value, as in --count N.");
     assertRefused("get t -n --wait 1s", "--count needs a value, as in --count N.");
     assertRefused("get t -n x", "--count must be a whole number; got \"x\".");
@@ -434,7 +434,7 @@ class CommandLineTest extends CommandLineFixture {
   @Test
   void a_suggestion_keeps_the_cluster_that_was_named() {
     assertRefused(
-        "unblock --cluster b", "unknown command \"unblock\"; did you mean heal --cluster b?");
+        "reconnect --cluster b", "unknown command \"reconnect\"; did you mean heal --cluster b?");
     assertRefused(
         "--cluster b fault add cut n1",
         "unknown command \"fault add cut\"; did you mean isolate n1 --cluster b?");
@@ -454,8 +454,8 @@ class CommandLineTest extends CommandLineFixture {
         "vanish does not work on this cluster (it needs sandbox: true in the cluster file)";
     assertRefused("chaos run -n 3 --faults vanish", reason + "; did you mean kill?");
     assertRefused(
-        "chaos run -n 3 --faults unblock",
-        "there is no fault \"unblock\"; a run ends each of its faults by itself.");
+        "chaos run -n 3 --faults reconnect",
+        "there is no fault \"reconnect\"; a run ends each of its faults by itself.");
 
     Path file =
         Files.writeString(temporary.resolve("s.yaml"), "duration: 1s\nfaults: [{kind: vansh}]");

@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.e2e.Tool.Ended;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What the everyday commands say about a real cluster. */
 @Timeout(600)
@@ -34,8 +36,7 @@ class MessagesIT {
   @Test
   void the_command_that_is_suggested_for_a_common_word_can_be_pasted() {
     for (String typed :
-        List.of(
-            "block n1 n2", "lag n1", "vanish n3", "unblock", "revive n3", "freeze n2", "thaw n2")) {
+        List.of("cut n1 n2", "lag n1", "vanish n3", "uncut", "revive n3", "freeze n2", "thaw n2")) {
       String suggested = mqctl.run(typed).err().replaceAll("(?s).*did you mean |\\?.*", "");
       assertEquals(0, mqctl.run(suggested).status(), typed + " -> " + suggested);
     }
@@ -99,5 +100,40 @@ class MessagesIT {
         "{ \"$0\" -q chaos run --faults none --duration 1s --seed 1..99; echo $? >&2; } | true";
     Ended ended = mqctl.runProgram(Path.of("/bin/sh"), "-c", pipeline, mqctl.launcher().toString());
     assertEquals("mqctl: stdout was closed; stopped before seed 2.\n5\n", ended.err());
+  }
+
+  @Test
+  void unblock_opens_one_link_and_leaves_all_other_faults() {
+    assertSays("block n2 n1", 0, "Blocked n1 <-> n2 for 10m, or until mqctl heal.");
+    mqctl.run("isolate n1").done();
+    mqctl.run("fault add delay --delay 1ms --from n2 --to n1").done();
+
+    assertSays("unblock n1 n2", 0, "Unblocked n1 <-> n2.");
+
+    List<String> left =
+        mqctl
+            .run("fault list -o tsv")
+            .done()
+            .lines()
+            .skip(1)
+            .map(
+                row ->
+                    row.replaceAll("(n.)\t.*?\t(\\w+)\t[^\t]* (n.)( seed \\S+)?\t.*", "$1 $2 $3"))
+            .toList();
+    assertEquals(List.of("n1 block n3", "n2 delay n1", "n3 block n1"), left);
+    assertSays("unblock n1 n2", 0, "Found no block on n1 <-> n2.");
+    assertEquals(2, mqctl.run("block n1 n1").status());
+  }
+
+  @Test
+  void a_file_or_all_of_the_input_is_one_message(@TempDir Path folder) throws Exception {
+    Path file = Files.writeString(folder.resolve("order"), "one\r\n\ntwo");
+    assertSays("put orders --file " + file, 0, "Put 1 message.");
+    mqctl.run("three\nfour", "put", "orders", "--file", "-").done();
+
+    assertEquals(2, mqctl.run("put orders also --file " + file).status());
+    assertEquals(2, mqctl.run("put orders --file " + Files.write(file, new byte[] {-1})).status());
+    assertEquals("one\r\n\ntwo", mqctl.run("get orders").done());
+    assertEquals("three\nfour", mqctl.run("get orders -n 9").done());
   }
 }

@@ -41,7 +41,7 @@ public final class Context implements AutoCloseable {
   public static final Function<String, Optional<String>> UNATTENDED = _ -> Optional.of("yes");
 
   private final Map<String, String> environment;
-  private final InputStream in;
+  private InputStream in;
   private final PrintWriter out;
   private final PrintWriter err;
   private final Terminals terminals;
@@ -221,14 +221,20 @@ public final class Context implements AutoCloseable {
     }
   }
 
-  /** Sets the terminal that a shell has opened, so that its commands can use it. */
-  public void setTty(Tty opened) {
+  /** Sets the terminal that a shell has opened, and the input that its commands get from it. */
+  public void setTty(Tty opened, InputStream typed) {
     tty = opened;
+    in = typed;
   }
 
   /** Returns whether a shell has opened the terminal. */
   public boolean hasShell() {
     return tty != null;
+  }
+
+  /** Returns whether the current command was entered in a shell, and is no line of a script. */
+  public boolean isTyped() {
+    return hasShell() && canAsk();
   }
 
   /** Returns the terminal. The caller closes it, which has no effect on that of a shell. */

@@ -6,6 +6,7 @@ import io.mq.ctl.chaos.faults.FaultNames;
 import io.mq.ctl.chaos.faults.FaultWords;
 import io.mq.ctl.chaos.faults.SupportedFaults;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,11 @@ import picocli.CommandLine.Model.OptionSpec;
 final class FaultCommands {
 
   private static final String ANY_NODE = "NODE";
+  private static final String NUMBER = "-?[0-9][\\w.]*%?";
+
+  /** By the label of an option, the values that may be meant for it. */
+  private static final Map<String, String> UNITS =
+      Map.of("TIME", ".*[smh]", "RATE", "[0-9.]+%?", "BYTES", "[0-9]+", "N", "[0-9]+");
 
   /** These commands work where the fault does that they end. */
   private static final Map<String, String> ENDED = Map.of("start", "kill", "resume", "pause");
@@ -42,7 +48,11 @@ final class FaultCommands {
     this.root = root;
     this.lookUp = lookUp;
     this.arguments = arguments;
-    this.nodes = arguments.stream().takeWhile(word -> word.matches("[a-z][\\w,-]*|\\|")).toList();
+    this.nodes =
+        arguments.stream()
+            .filter(word -> !word.matches(NUMBER))
+            .takeWhile(word -> word.matches("[a-z][\\w,-]*|\\|"))
+            .toList();
   }
 
   private CurrentCluster cluster() {
@@ -95,10 +105,13 @@ final class FaultCommands {
 
   private String line(String name, FaultKind kind) {
     // Two nodes are the ends of a link, while isolate would also cut them off from all others.
-    boolean isOfLink =
-        nodes.size() == 2 || arguments.stream().anyMatch(it -> it.matches("--(from|to|shape).*"));
-    if (name.equals("block") && kind.name().equals("isolate") && isOfLink) {
-      return line("fault add block");
+    if (name.equals("block") && kind.name().equals("isolate")) {
+      if (arguments.stream().anyMatch(it -> it.matches("--(from|to|shape).*"))) {
+        return line("fault add block");
+      }
+      if (nodes.size() == 2) {
+        return line("block");
+      }
     }
     return Stream.of(
             FaultNames.ownCommand(kind.name()).orElse(kind.name()), "fault add " + kind.name())
@@ -113,7 +126,7 @@ final class FaultCommands {
     CommandSpec command = command(path).orElseThrow();
     List<String> words = new ArrayList<>(List.of(path));
     if (!command.positionalParameters().isEmpty()) {
-      CommandLine.Range arity = command.positionalParameters().getFirst().arity();
+      CommandLine.Range arity = command.positionalParameters().getLast().arity();
       words.addAll(nodes.stream().limit(arity.max()).map(it -> it.replace("|", "'|'")).toList());
       words.addAll(nodes.isEmpty() && arity.min() > 0 ? List.of(ANY_NODE) : List.of());
     } else if (command.findOption("--from") != null && !nodes.isEmpty()) {
@@ -124,13 +137,41 @@ final class FaultCommands {
     }
     List<String> example =
         List.of(String.join(" ", command.usageMessage().footer()).split(" ", -1));
-    for (OptionSpec option : command.options()) {
+    List<String> values = bareValues();
+    // What the fault needs gets the first value, and its lease the next.
+    for (OptionSpec option :
+        command.options().stream().sorted(Comparator.comparing(it -> !it.required())).toList()) {
       if (!option.inherited() && !words.contains(option.longestName())) {
         List<String> typed = use(option, arguments);
+        if (typed.isEmpty()) {
+          typed = takeValue(option, values);
+        }
         words.addAll(typed.isEmpty() && option.required() ? use(option, example) : typed);
       }
     }
     return String.join(" ", words);
+  }
+
+  /** Returns the numbers that were typed without an option, as in {@code slow n2 500ms}. */
+  private List<String> bareValues() {
+    List<String> values = new ArrayList<>();
+    for (int i = 0; i < arguments.size(); i++) {
+      if (arguments.get(i).matches(NUMBER)
+          && (i == 0 || !arguments.get(i - 1).matches("--?[a-z-]+"))) {
+        values.add(arguments.get(i));
+      }
+    }
+    return values;
+  }
+
+  /** Gives an option the first value that fits its unit. */
+  private static List<String> takeValue(OptionSpec option, List<String> values) {
+    Optional<String> value =
+        values.stream()
+            .filter(it -> it.matches(UNITS.getOrDefault(option.paramLabel(), "")))
+            .findFirst();
+    value.ifPresent(values::remove);
+    return value.map(it -> List.of(option.longestName(), it)).orElse(List.of());
   }
 
   /** Returns an option with its value, as it is among some words. */

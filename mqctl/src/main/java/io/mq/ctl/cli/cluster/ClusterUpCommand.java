@@ -31,6 +31,7 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.backup.BackupSummary;
 import io.mq.shared.config.ConfigException;
+import io.mq.shared.config.NodeTiming;
 import io.mq.shared.id.NodeId;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -97,7 +98,7 @@ final class ClusterUpCommand extends BaseCommand {
 
   @Option(
       names = "--temporary",
-      description = "In a script: make this the default cluster and remove it at the end")
+      description = "In a script or shell: select this cluster, and remove it at the end")
   boolean temporary;
 
   @Option(
@@ -105,10 +106,21 @@ final class ClusterUpCommand extends BaseCommand {
       description = "Show what would be started, with which settings, and change nothing")
   boolean dryRun;
 
+  @Option(
+      names = "--election-timeout",
+      paramLabel = "TIME",
+      description =
+          "With -n: followers wait this long for a silent leader, or up to twice (default: 300ms)")
+  TimeSpan electionTimeout;
+
   @Mixin KubeOptions kube = new KubeOptions();
 
   @Override
   protected ExitCode run() throws ConfigException {
+    if (temporary && !dryRun && context().isTyped()) {
+      // If this fails, the rest of a pasted demo must not hit the cluster that was selected.
+      context().setCluster(Optional.of(context().clusters().unusedName("temporary")));
+    }
     Optional<ClusterFile> settings = settings();
     String cluster = chooseName(settings);
     Optional<HelmRelease> release = kube.release(context().clusters().home().folder(cluster));
@@ -129,16 +141,9 @@ final class ClusterUpCommand extends BaseCommand {
     if (dryRun) {
       return showPlan(cluster, settings);
     }
+
     if (temporary) {
-      if (context().clusters().home().folder(cluster).exists()) {
-        throw ClusterException.usage(
-            "cluster " + cluster + " exists; --temporary only works with a new cluster.");
-      }
-      context()
-          .scriptCluster()
-          .orElseThrow(
-              () -> ClusterException.usage("--temporary only works in a script (mqctl run FILE)."))
-          .use(cluster);
+      useTemporary(cluster);
     }
     long millis =
         settings
@@ -211,9 +216,9 @@ final class ClusterUpCommand extends BaseCommand {
   }
 
   private ExitCode upOnKubernetes(HelmRelease release) {
-    if (files.source().isPresent() || temporary || dryRun) {
+    if (files.source().isPresent() || temporary || dryRun || electionTimeout != null) {
       throw ClusterException.usage(
-          "-f, --temporary and --dry-run are for clusters on this machine, not in %s."
+          "-f, --election-timeout, --temporary and --dry-run are for clusters on this machine, not in %s."
               .formatted(release.place()));
     }
     if (users != null && !users.equals(ClusterFile.OWN_USERS)) {
@@ -246,8 +251,42 @@ final class ClusterUpCommand extends BaseCommand {
         .formatted(release.name(), release.place());
   }
 
+  /** Hands a new cluster to the script or shell, which removes it at its end. */
+  private void useTemporary(String cluster) {
+    if (context().clusters().home().folder(cluster).exists()) {
+      throw ClusterException.usage(
+          "cluster " + cluster + " exists; --temporary only works with a new cluster.");
+    }
+    context()
+        .scriptCluster()
+        .orElseThrow(
+            () ->
+                ClusterException.usage(
+                    "--temporary only works in a script (mqctl run FILE), or in the shell."))
+        .use(cluster);
+  }
+
   private Optional<ClusterFile> settings() throws ConfigException {
     requireSize(nodes, files.first());
+    if (electionTimeout != null) {
+      long millis = electionTimeout.millis();
+      if (nodes == null || millis < 150 || millis > 60_000) {
+        throw ClusterException.usage(
+            "--election-timeout needs -n, and a time from 150ms to 1m; got "
+                + electionTimeout
+                + ".");
+      }
+      NodeTiming usual = NodeTiming.DEFAULT;
+      return Optional.of(
+          ClusterFile.ofSize(nodes)
+              .with(
+                  Fields.TIMING,
+                  new NodeTiming(
+                      usual.tickMillis(),
+                      usual.heartbeatMillis(),
+                      (int) millis,
+                      2 * (int) millis)));
+    }
     return files.source().isPresent()
         ? Optional.of(readCluster(files.source().orElseThrow()))
         : Optional.ofNullable(nodes).map(ClusterFile::ofSize);

@@ -24,6 +24,8 @@ final class Everyday {
                   "start",
                   "pause",
                   "resume",
+                  "block",
+                  "unblock",
                   "isolate",
                   "partition",
                   "fault add",

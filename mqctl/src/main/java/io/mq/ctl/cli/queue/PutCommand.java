@@ -9,13 +9,21 @@ import io.mq.shared.client.MqSession;
 import io.mq.shared.client.Outcome;
 import io.mq.shared.client.PutSeries;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** {@code mqctl put}. */
@@ -29,6 +37,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  mqctl put orders hello",
       "  seq 100 | mqctl put orders -        one message per line",
+      "  mqctl put orders --file order.json  the whole file as one message",
       "  mqctl put orders hello --delay 5m --attribute color=blue"
     })
 public final class PutCommand extends ClientCommand {
@@ -45,10 +54,16 @@ public final class PutCommand extends ClientCommand {
 
   @Parameters(
       index = "1..*",
-      arity = "1..*",
+      arity = "0..*",
       paramLabel = "MESSAGE",
       description = "Messages; a single - reads one message per line from stdin")
-  List<String> messages;
+  List<String> messages = List.of();
+
+  @Option(
+      names = "--file",
+      paramLabel = "FILE",
+      description = "Put this whole file as one message; - for all of stdin")
+  Path file;
 
   @Option(
       names = "--delay",
@@ -73,6 +88,19 @@ public final class PutCommand extends ClientCommand {
 
   private long count;
 
+  /** Rejects a line that has both messages and a file, or neither. */
+  public void checkSource() {
+    if (file == null && messages.isEmpty()) {
+      throw new MissingParameterException(
+          spec.commandLine(),
+          spec.positionalParameters().getLast(),
+          "Missing required parameter: 'MESSAGE'");
+    }
+    if (file != null && !messages.isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "give either messages or --file, not both");
+    }
+  }
+
   @Override
   ExitCode run(MqSession session) throws IOException {
     boolean readsStdin = !literal && messages.equals(List.of(STDIN));
@@ -84,7 +112,7 @@ public final class PutCommand extends ClientCommand {
       if (readsStdin) {
         putLines(session);
       } else {
-        put(session, messages);
+        put(session, file == null ? messages : List.of(readFile()));
       }
     } catch (RequestException | IOException e) {
       if (count > 0) {
@@ -101,6 +129,24 @@ public final class PutCommand extends ClientCommand {
       printer().record(record);
     }
     return ExitCode.OK;
+  }
+
+  private String readFile() throws IOException {
+    boolean isStdin = file.toString().equals(STDIN);
+    String name = isStdin ? "stdin" : file.toString();
+    byte[] bytes;
+    try (InputStream opened = isStdin ? null : Files.newInputStream(requireFile(file))) {
+      bytes = (isStdin ? context().in() : opened).readNBytes(Utf8Lines.MAX_LINE_BYTES + 1);
+    }
+    if (bytes.length > Utf8Lines.MAX_LINE_BYTES) {
+      throw ClusterException.usage(name + " has more than 8 MiB, which no node accepts; split it.");
+    }
+    try {
+      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+    } catch (CharacterCodingException e) {
+      throw ClusterException.usage(
+          name + " is not UTF-8; convert it with iconv, or encode it with base64.");
+    }
   }
 
   /** Puts lines that arrive together in few requests. */

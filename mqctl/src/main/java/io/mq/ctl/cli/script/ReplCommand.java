@@ -3,6 +3,7 @@ package io.mq.ctl.cli.script;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.Commands;
 import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.ScriptCluster;
 import io.mq.ctl.cli.complete.Completions;
 import io.mq.ctl.cli.complete.LiveValues;
 import io.mq.ctl.cli.complete.LiveValues.Snapshot;
@@ -15,6 +16,8 @@ import io.mq.ctl.cluster.script.Interpreter;
 import io.mq.ctl.cluster.script.LineReader;
 import io.mq.ctl.cluster.script.TextLines;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 
 /** {@code mqctl repl}. */
@@ -60,7 +63,7 @@ public final class ReplCommand extends BaseCommand {
       try (Tty tty = Tty.open();
           TerminalLines lines = new TerminalLines(tty, settings)) {
         live.onChange(lines::redraw);
-        context().setTty(tty);
+        context().setTty(tty, lines.input());
         context().setPrompt(lines::ask);
         note("Type ? for help, and exit to leave.");
         run(commands, lines);
@@ -69,8 +72,16 @@ public final class ReplCommand extends BaseCommand {
   }
 
   private int run(CommandRunner runner, LineReader lines) throws IOException {
-    try (Interpreter interpreter = new Interpreter(runner, out(), err(), style()::narration)) {
+    Optional<ScriptCluster> outer = context().scriptCluster();
+    try (ScriptCluster cluster = new ScriptCluster(context());
+        Interpreter interpreter = new Interpreter(runner, out(), err(), style()::narration)) {
+      if (lines.isTyped()) { // So that a script can be pasted.
+        context().setScriptCluster(Optional.of(cluster));
+        interpreter.set("here", Path.of("").toAbsolutePath().toString());
+      }
       return new Shell(interpreter, out(), err()).run(lines);
+    } finally {
+      context().setScriptCluster(outer);
     }
   }
 

@@ -41,7 +41,8 @@ final class LineParser implements Parser {
   }
 
   private static void requireComplete(String line, Scan scan) {
-    if (scan.openQuote().isPresent()) {
+    // The text of say is not split into words, so an apostrophe in it opens no quote.
+    if (scan.openQuote().isPresent() && !line.stripLeading().startsWith("say ")) {
       throw new EOFError(-1, line.length(), "missing closing quote", "" + scan.openQuote().get());
     }
     if (scan.endsInBackslash()) {

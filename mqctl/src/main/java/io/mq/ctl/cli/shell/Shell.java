@@ -6,6 +6,7 @@ import io.mq.ctl.cluster.script.LineReader;
 import io.mq.ctl.cluster.script.LineReader.Line;
 import io.mq.ctl.cluster.script.Pitfalls;
 import io.mq.ctl.cluster.script.ScriptException;
+import io.mq.ctl.cluster.script.Words;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayDeque;
@@ -33,6 +34,7 @@ public final class Shell {
         topic create orders      then: put orders hello, get orders
         kill-leader              or kill n2; start all starts them again
         pause n2                 resume all resumes them
+        block n1 n2              unblock n1 n2 reconnects them
         partition leader         heal reconnects them
         run FILE                 run a script of such commands
 
@@ -116,9 +118,20 @@ public final class Shell {
     }
   }
 
+  /** Alt-Enter makes such entries, and the history may have some. A quoted line feed is text. */
+  private static boolean hasSeveralLines(String text) {
+    StringBuilder between = new StringBuilder(text.strip());
+    Words.scan(text.strip()).words().reversed().forEach(it -> between.delete(it.start(), it.end()));
+    return between.indexOf("\n") >= 0;
+  }
+
   private int run(String text, LineReader lines) {
     try {
       // A person can type the line again, but a program relies on what earlier releases did.
+      if (lines.isTyped() && hasSeveralLines(text)) {
+        throw new ScriptException(
+            "this entry has several lines, so nothing was done; enter them one by one.");
+      }
       Pitfalls.operator(text)
           .filter(_ -> lines.isTyped())
           .ifPresent(

@@ -4,6 +4,8 @@ import io.mq.ctl.cli.complete.Completions;
 import io.mq.ctl.cli.complete.Completions.Completion;
 import io.mq.ctl.cluster.script.Keywords;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jline.keymap.KeyMap;
 import org.jline.reader.Candidate;
 import org.jline.reader.Completer;
 import org.jline.reader.EndOfFileException;
@@ -22,6 +25,7 @@ import org.jline.reader.LineReader.Option;
 import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.ParsedLine;
 import org.jline.reader.UserInterruptException;
+import org.jline.reader.Widget;
 import org.jline.reader.impl.LineReaderImpl;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.Terminal.Signal;
@@ -48,6 +52,8 @@ public final class TerminalLines implements io.mq.ctl.cluster.script.LineReader 
   private final Terminal terminal;
   private final boolean dumb;
   private final LineReader reader;
+  private final Paste paste;
+  private final TerminalInput input;
 
   /**
    * Settings of the line editor.
@@ -80,12 +86,30 @@ public final class TerminalLines implements io.mq.ctl.cluster.script.LineReader 
     // The cluster may change after readLine was given a prompt, but before redraw has an effect.
     reader.getWidgets().put(LineReader.CALLBACK_INIT, this::updatePrompt);
     reader.getWidgets().put(REDRAW, () -> updatePrompt() && redisplay());
+    paste = new Paste((LineReaderImpl) reader);
+    input = new TerminalInput(terminal, paste);
+    Widget suspend = () -> suspend(tty);
+    reader.getKeyMaps().values().forEach(keys -> keys.bind(suspend, KeyMap.ctrl('Z')));
     Thread thread = Thread.currentThread();
-    terminal.handle(Signal.INT, _ -> thread.interrupt());
+    terminal.handle(
+        Signal.INT,
+        _ -> {
+          paste.discard();
+          thread.interrupt();
+        });
     if (dumb) {
       // JLine does not forward signals to dumb terminals.
       Signals.register("INT", thread::interrupt);
     }
+  }
+
+  /** Gives the terminal back as the system's shell expects it, and draws the line again later. */
+  private boolean suspend(Tty tty) {
+    terminal.writer().println(LineReaderImpl.BRACKETED_PASTE_OFF);
+    tty.suspend();
+    terminal.writer().print(LineReaderImpl.BRACKETED_PASTE_ON);
+    reader.callWidget(LineReader.REDRAW_LINE);
+    return updatePrompt();
   }
 
   private static LineReader reader(Terminal terminal, Settings settings) {
@@ -164,12 +188,14 @@ public final class TerminalLines implements io.mq.ctl.cluster.script.LineReader 
   @Override
   public Optional<Line> next() {
     settings.refresh().run();
+    input.discard();
     while (true) {
       try {
         String typed = reader.readLine(promptText());
         return Optional.of(new Line("", typed.replace("\\\n", "")));
       } catch (UserInterruptException e) {
         Thread.interrupted(); // Discards the line.
+        paste.discard();
       } catch (EndOfFileException e) {
         return Optional.empty();
       }
@@ -179,11 +205,15 @@ public final class TerminalLines implements io.mq.ctl.cluster.script.LineReader 
   /** Asks a question. The answer is not kept in the history. */
   public Optional<String> ask(String question) {
     try {
-      LineReader plain = LineReaderBuilder.builder().terminal(terminal).build();
-      return Optional.of(plain.readLine(question));
-    } catch (UserInterruptException | EndOfFileException e) {
+      return input.readLine(question, paste.takeAnswer());
+    } catch (InterruptedIOException e) {
       return Optional.empty();
     }
+  }
+
+  /** Returns the standard input for commands. */
+  public InputStream input() {
+    return input;
   }
 
   /** Redraws the prompt if it is visible. Thread-safe. */

@@ -42,11 +42,13 @@ public final class WatchScreen {
     HEAL,
     REDRAW,
     HELP,
+    SUSPEND,
     QUIT,
     DIGIT,
     OTHER
   }
 
+  private final Tty tty;
   private final Terminal terminal;
   private final Probe probe;
   private final Function<List<String>, String> commands;
@@ -72,6 +74,7 @@ public final class WatchScreen {
    */
   public WatchScreen(
       Tty tty, Probe probe, Function<List<String>, String> commands, boolean coloured) {
+    this.tty = tty;
     this.terminal = tty.terminal();
     this.probe = probe;
     this.commands = commands;
@@ -83,21 +86,30 @@ public final class WatchScreen {
     SignalHandler before = terminal.handle(Signal.INT, _ -> over = true);
     SignalHandler beforeResize = terminal.handle(Signal.WINCH, _ -> isDirty.set(true));
     Attributes attributes = terminal.enterRawMode();
-    terminal.puts(Capability.enter_ca_mode);
-    terminal.puts(Capability.keypad_xmit);
-    terminal.puts(Capability.cursor_invisible);
+    enterScreen();
     try (ExecutorService worker = Executors.newSingleThreadExecutor(WatchScreen::daemon)) {
       loop(worker);
       worker.shutdownNow();
     } finally {
-      terminal.puts(Capability.cursor_visible);
-      terminal.puts(Capability.keypad_local);
-      terminal.puts(Capability.exit_ca_mode);
+      leaveScreen();
       terminal.setAttributes(attributes);
       terminal.handle(Signal.INT, before);
       terminal.handle(Signal.WINCH, beforeResize);
       terminal.flush();
     }
+  }
+
+  private void enterScreen() {
+    terminal.puts(Capability.enter_ca_mode);
+    terminal.puts(Capability.keypad_xmit);
+    terminal.puts(Capability.cursor_invisible);
+    isDirty.set(true);
+  }
+
+  private void leaveScreen() {
+    terminal.puts(Capability.cursor_visible);
+    terminal.puts(Capability.keypad_local);
+    terminal.puts(Capability.exit_ca_mode);
   }
 
   private static Thread daemon(Runnable task) {
@@ -165,6 +177,7 @@ public final class WatchScreen {
     bind(map, Key.FORTH, Capability.key_npage, "\u001b[6~");
     map.bind(Key.REDRAW, KeyMap.ctrl('L'));
     map.bind(Key.HELP, "?");
+    map.bind(Key.SUSPEND, KeyMap.ctrl('Z'));
     map.bind(Key.KILL, "k");
     map.bind(Key.RESTART, "r", "s");
     map.bind(Key.PAUSE, "p");
@@ -221,6 +234,11 @@ public final class WatchScreen {
       case HELP -> showsHelp = true;
       case HEAL -> act(worker, "heal");
       case REDRAW -> isDirty.set(true);
+      case SUSPEND -> {
+        leaveScreen();
+        tty.suspend();
+        enterScreen();
+      }
       case QUIT -> over = true;
       case OTHER -> message = "";
     }

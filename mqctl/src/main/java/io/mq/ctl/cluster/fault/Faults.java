@@ -4,6 +4,7 @@ import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.shared.client.CallThreads;
+import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.FaultJson.Renewal;
 import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.FaultView;
@@ -14,6 +15,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutorService;
@@ -74,6 +77,41 @@ public final class Faults implements AutoCloseable {
           }
           return cleared;
         });
+  }
+
+  /** Ends the blocks of some links, which come in both directions, and returns those blocks. */
+  public Outcome unblock(Set<Link> links) {
+    return onAll(nodes(links.stream().map(Link::from).toList()), node -> unblock(node, links));
+  }
+
+  /** A block of several peers is replaced by one of the others, before it is cleared. */
+  private List<FaultView> unblock(NodeRecord node, Set<Link> links) throws IOException {
+    List<FaultView> cleared = new ArrayList<>();
+    for (FaultView fault : admin.faults(node)) {
+      FaultSpec old = fault.spec();
+      SortedSet<NodeId> rest =
+          new TreeSet<>(old.peers().isEmpty() ? cluster.get().nodeIds() : old.peers());
+      rest.remove(node.id());
+      if (old.effect() instanceof Effect.Block
+          && rest.removeIf(peer -> links.contains(new Link(node.id(), peer)))) {
+        if (!rest.isEmpty()) {
+          long lease = Math.max(1, fault.remainingMillis());
+          admin.addFaults(
+              node,
+              List.of(
+                  new FaultSpec(
+                      old.effect(),
+                      old.direction(),
+                      rest,
+                      old.messages(),
+                      old.port(),
+                      old.seed(),
+                      lease)));
+        }
+        cleared.addAll(admin.clearFault(node, fault.id()));
+      }
+    }
+    return cleared;
   }
 
   /** Renews the leases of faults, given by their ids. */

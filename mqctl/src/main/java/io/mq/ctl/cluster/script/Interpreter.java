@@ -421,7 +421,8 @@ public final class Interpreter implements AutoCloseable {
   }
 
   private int within(List<Word> words) {
-    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis("within", words));
+    long start = System.nanoTime();
+    long end = start + TimeUnit.MILLISECONDS.toNanos(millis("within", words));
     List<Word> command = commandAfterTime("within", words);
     if (isDryRun) {
       return run(command);
@@ -430,7 +431,15 @@ public final class Interpreter implements AutoCloseable {
       try {
         StringWriter messages = new StringWriter();
         int exitCode = run(command, messages);
-        if (exitCode == 0 || System.nanoTime() - end >= 0) {
+        long now = System.nanoTime();
+        if (exitCode == 0 && now - end > 0) {
+          warn(
+              "within %s: the command succeeded only after %s; to fail then, use timeout."
+                  .formatted(
+                      variables.shown(words.getFirst()),
+                      Durations.format(Math.ceilDiv(now - start, 1_000_000))));
+        }
+        if (exitCode == 0 || now - end >= 0) {
           err.print(messages);
           return exitCode;
         }

@@ -154,10 +154,13 @@ class NearestFaultTest {
 
   @Test
   void common_words_get_whole_lines() {
-    assertSuggests("fault add block --from n1 --to n2 --both", "block n1 n2");
-    assertSuggests("fault add block --from n1 --to n2", "block --from n1 --to n2");
+    assertSuggests("block n1 n2", "cut n1 n2");
+    assertSuggests("fault add delay --from n2 --both --delay 500ms", "slow n2 500ms");
+    assertSuggests("fault add delay --from n2 --both --delay 1s --lease 30s", "lag 1s n2 30s");
+    assertSuggests("fault add drop --from n2 --both --rate 35%", "loss n2 35%");
+    assertSuggests("fault add block --from n1 --to n2", "cut --from n1 --to n2");
     assertSuggests("isolate n1 --lease 5s", "disconnect n1 --lease 5s");
-    assertSuggests("heal", "unblock n1 n2");
+    assertSuggests("heal", "uncut n1 n2");
     assertSuggests("kill n1 or chaos crash", "crash n1");
     assertSuggests("pause n1", "client-cut n1");
     assertSuggests("resume n2", "unfreeze n2");
@@ -173,7 +176,7 @@ class NearestFaultTest {
 
     assertEquals(List.of("kill n1"), suggest(MQNODE, "", "vanish n1"));
     assertEquals(List.of("chaos run --faults vanish"), suggest(sandbox, "", "vanish n1"));
-    assertEquals(List.of("pause n1"), suggest(Mqnode.traits(1), "", "block n1"));
+    assertEquals(List.of("pause n1"), suggest(Mqnode.traits(1), "", "cut n1"));
     assertEquals(
         "unknown command \"vansh\"; did you mean chaos run --faults vanish -- COMMAND?",
         UnknownCommand.describe(root, List.of("vansh"), () -> new CurrentCluster(sandbox, true)));

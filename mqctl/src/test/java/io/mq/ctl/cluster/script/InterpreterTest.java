@@ -187,6 +187,19 @@ class InterpreterTest {
   }
 
   @Test
+  void within_warns_of_a_success_after_its_time() {
+    StringWriter said = new StringWriter();
+    try (Interpreter late =
+        new Interpreter((_, _, _) -> 0, new PrintWriter(said), new PrintWriter(said))) {
+      assertEquals(0, late.run("within 1h sleep 1ms"));
+      assertEquals("", said.toString());
+      assertEquals(0, late.run("within 1ms sleep 20ms"));
+    }
+    assertTrue(
+        said.toString().contains("within 1ms: the command succeeded only after"), said.toString());
+  }
+
+  @Test
   void timeout_interrupts_only_slow_commands() throws IOException {
     run("timeout 10s print a");
 
