@@ -21,7 +21,7 @@ def test_each_order_is_charged_once() -> None:
     charges = call("GET", f"{PAYMENTS}/charges")
     assert orders <= charges.keys()
     charged_twice = [order for order, count in charges.items() if count > 1]
-    assert not charged_twice
+    assert not charged_twice, "an order was charged twice"
 
 
 def call(method: str, url: str, body: object = None) -> Any:
@@ -40,3 +40,7 @@ def call(method: str, url: str, body: object = None) -> Any:
             if time.monotonic() > deadline:
                 raise
             time.sleep(0.2)
+
+
+if __name__ == "__main__":
+    test_each_order_is_charged_once()

@@ -1,5 +1,6 @@
 """Registers on n1. When n1 does not answer, the other nodes serve stale reads, unless NO_CACHE is set."""
 
+import contextlib
 import json
 import os
 import socket
@@ -10,6 +11,13 @@ from typing import Any
 node = socket.gethostname()
 values: dict[str, Any] = {}
 lock = threading.Lock()
+log = open("log", "a+")
+os.fsync(log.fileno())
+os.fsync(os.open(".", os.O_RDONLY))
+log.seek(0)
+for line in log:
+    with contextlib.suppress(ValueError):  # A power loss may have torn this write, which was never confirmed.
+        values.update(json.loads(line))
 
 
 def apply(request: dict[str, Any]) -> dict[str, Any]:
@@ -19,7 +27,14 @@ def apply(request: dict[str, Any]) -> dict[str, Any]:
             return {"type": "error", "code": 22}
         if request["type"] == "read":
             return {"value": values.get(key)}
-        values[key] = request.get("to", request.get("value"))
+        value = request.get("to", request.get("value"))
+        try:
+            log.write("\n" + json.dumps({key: value}))
+            log.flush()
+            os.fsync(log.fileno())
+        except OSError:
+            os._exit(1)  # What the disk holds is unknown now.
+        values[key] = value
         return {}
 
 

@@ -1,6 +1,8 @@
 package io.mq.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +19,25 @@ class LinksTest {
   @Test
   void every_link_and_every_path_of_a_page_leads_to_a_file_and_heading() throws IOException {
     assertEquals(List.of(), new Links(ROOT).broken());
+  }
+
+  @Test
+  void the_pages_of_the_archive_need_nothing_of_the_checkout(@TempDir Path archive)
+      throws Exception {
+    String copy =
+        "cp -R CHANGELOG.md CONTRIBUTING.md docs examples \"$0\" && scripts/archive-readme >"
+            + " \"$0/README.md\"";
+    assertEquals(
+        0,
+        new ProcessBuilder("sh", "-c", copy, archive.toString())
+            .directory(ROOT.toFile())
+            .start()
+            .waitFor());
+
+    assertEquals(List.of(), new Links(archive).broken());
+    String readme = Files.readString(archive.resolve("README.md"));
+    assertTrue(readme.contains("```sh\nbin/mqctl cluster up -n 5"), readme);
+    assertFalse(readme.contains("mvn ") || readme.contains("mqctl/bin"), readme);
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.Waits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,8 +29,6 @@ class ReadmeTourIT {
 
   private static final String PROMPT = "mqctl default (n3, t2)> ";
 
-  private static final Pattern ADDRESS = Pattern.compile("http://127\\.0\\.0\\.1:[0-9]+");
-
   private static final int LONGEST_SECONDS = 300;
 
   @TempDir private Path state;
@@ -45,13 +44,20 @@ class ReadmeTourIT {
     List<Step> tour = steps();
     RequiredProgram.find("curl");
     assertTrue(tour.size() >= 3, "the tour was not found in the README: " + tour.size());
-    String address = "";
+    String variables = "";
     for (Step step : tour) {
-      // The cluster takes the ports that are free.
-      List<String> printed = run(ADDRESS.matcher(step.command()).replaceAll(address), step.typed());
-      assertEquals(normal(step.shown()), normal(printed), step.command());
-      if (step.command().contains("cluster up")) {
-        address = ADDRESS.matcher(printed.getLast()).results().findFirst().orElseThrow().group();
+      String command = variables + step.command();
+      if (step.command().matches("\\w+=.*")) {
+        variables = command + "; ";
+      } else if (step.command().equals("mqctl explain")) {
+        // It only looks, and a busy machine may be holding another election.
+        Waits.waitFor("the explanation of the README")
+            .untilAsserted(
+                () ->
+                    assertEquals(
+                        normal(step.shown()), normal(carryOut(command, List.of()).lines())));
+      } else {
+        assertEquals(normal(step.shown()), normal(run(command, step.typed())), command);
       }
     }
   }
@@ -110,8 +116,8 @@ class ReadmeTourIT {
   private Outcome carryOut(String command, List<String> typed) throws Exception {
     // Off a terminal, the shell has to be asked for by name.
     String line = command.equals("mqctl") ? "mqctl repl" : command;
-    ProcessBuilder shell =
-        new ProcessBuilder("sh", "-c", line.replaceFirst("^mqctl", "mqctl/bin/mqctl"));
+    ProcessBuilder shell = new ProcessBuilder("sh", "-c", line);
+    shell.environment().put("PATH", root().resolve("mqctl/bin") + ":" + System.getenv("PATH"));
     shell.directory(root().toFile());
     shell.environment().put("XDG_STATE_HOME", state.toString());
     shell.redirectInput(Files.write(state.resolve("typed"), typed).toFile());
@@ -129,6 +135,8 @@ class ReadmeTourIT {
         lines.stream()
             .map(line -> line.replaceAll("\\bn[1-9]\\b", "nX").replaceAll("[0-9]+", "#"))
             .map(line -> line.replaceAll("\\S*/mqctl/clusters/", ""))
+            // Whether a blocked link has traffic depends on which node leads.
+            .map(line -> line.replaceAll("(block both nX +# +#).*", "$1"))
             .map(line -> line.replaceAll(" +", " ").strip())
             .filter(line -> !line.isEmpty())
             .sorted()

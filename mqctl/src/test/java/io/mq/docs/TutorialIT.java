@@ -54,6 +54,18 @@ class TutorialIT {
   }
 
   @Test
+  void the_readme_convicts_its_application_and_its_command() throws Exception {
+    Files.copy(
+        ROOT.resolve("examples/clusters/five-rrmq.json"),
+        Files.createDirectory(folder.resolve("d")).resolve("five-rrmq.json"));
+    List<String> commands = find("README.md", "(?m)^\\$ (mqctl -q chaos (search|crash) .*)");
+
+    // Shorter times could expire on a busy machine without any fault.
+    assertTrue(run(4, "PAYMENT_TIMEOUT=2 " + commands.getFirst()).contains("charged twice"));
+    assertTrue(run(4, "-C d " + commands.getLast()).contains("five-rrmq.json is empty"));
+  }
+
+  @Test
   void the_fixed_shop_passes_two_seeds_side_by_side() throws Exception {
     // A pause, because a network fault may meet no traffic in so short a run.
     Files.writeString(
