@@ -10,7 +10,6 @@
     <version>0.9.0</version>
   </parent>
 
-  <!-- The sources and their tests are in shared. mq-shared keeps these classes, because programs depend on it. -->
   <artifactId>mq-client</artifactId>
   <name>mq-client</name>
   <description>The Java client of the queue.</description>
@@ -18,6 +17,7 @@
   <properties>
     <!-- It runs in the JVM of its users' programs. -->
     <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
 
   <!-- src/archive/mq-client.pom names the same ones. -->
@@ -34,29 +34,7 @@
 
   <build>
     <finalName>mq-client</finalName>
-    <sourceDirectory>../shared/src/main/java</sourceDirectory>
     <plugins>
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <includes>
-            <include>io/mq/shared/client/*.java</include>
-            <include>io/mq/shared/json/Json*.java</include>
-            <include>io/mq/shared/tls/*.java</include>
-            <include>io/mq/shared/wire/Batches.java</include>
-            <include>io/mq/shared/wire/Definiteness.java</include>
-            <include>io/mq/shared/wire/ErrorCode.java</include>
-            <include>io/mq/shared/wire/Pipelining.java</include>
-            <include>io/mq/shared/wire/Headers.java</include>
-          </includes>
-          <excludes>
-            <exclude>**/PodClient.java</exclude>
-            <exclude>**/package-info.java</exclude>
-          </excludes>
-          <!-- Maven would not notice a change of a source that is not listed above. Without its class, a test fails. -->
-          <implicit>none</implicit>
-        </configuration>
-      </plugin>
       <plugin>
         <artifactId>maven-resources-plugin</artifactId>
         <executions>

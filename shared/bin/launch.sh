@@ -74,7 +74,8 @@ find_java() {
 # Succeeds if a source of the two programs is newer than the file $1.
 changed_since() {
   [ -n "$(find "$root/pom.xml" "$root/scripts/picocli/pom.xml" "$root/shared/pom.xml" "$root/shared/src/main" \
-    "$root/mqnode/pom.xml" "$root/mqnode/src/main" "$root/mqctl/pom.xml" "$root/mqctl/src/main" -newer "$1" 2> /dev/null)" ]
+    "$root/client/src/main" "$root/mqnode/pom.xml" "$root/mqnode/src/main" "$root/mqctl/pom.xml" "$root/mqctl/src/main" \
+    -newer "$1" 2> /dev/null)" ]
 }
 
 # Succeeds if a source file has changed since the last build, as after git pull. An installed archive has no sources.

@@ -47,7 +47,7 @@ class DeadCodeTest {
       programs.addAll(read(module, "classes"));
       read(module, "test-classes");
     }
-    assertTrue(programs.size() > 1000, "the classes were not found: " + programs.size());
+    read("client", "test-classes"); assertTrue(programs.size() > 1000, "the classes were not found: " + programs.size());
     classes.values().forEach(this::addReferences);
 
     List<String> dead = new ArrayList<>();

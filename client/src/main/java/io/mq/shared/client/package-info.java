@@ -9,8 +9,7 @@
  * that wait at the same time share requests ({@code Lane}), and {@code Callbacks} runs the user's
  * code apart from the puts.
  *
- * <p>The module {@code client} compiles this package again as {@code mq-client}, so it and the
- * classes that it uses must be valid Java 21.
+ * <p>The module {@code shared} compiles these sources too, because programs find the client there.
  *
  * <p>Import rule: the JDK, OkHttp with Okio, {@code shared.json}, {@code shared.tls} and {@code
  * shared.wire}.
