@@ -42,8 +42,9 @@ final class Call<T> {
    * A response after which the same request would be refused again.
    *
    * @param isFromNode false if it may come from a proxy or another program
+   * @param since when the call was first answered so
    */
-  record Rejection(ErrorCode code, String detail, boolean isFromNode) {}
+  record Rejection(ErrorCode code, String detail, boolean isFromNode, long since) {}
 
   private static final long MAX_SILENCE_MILLIS = 5_000;
 
@@ -78,6 +79,10 @@ final class Call<T> {
   private int credits;
   private int scouts;
   private boolean isScouting;
+
+  /** Whether the next attempt asks for the status, to learn what has answered 404. */
+  private boolean asksWhatAnswers;
+
   private long creditedNanos;
   private volatile String lastNode = "";
   private String hangingNode = "";
@@ -129,6 +134,11 @@ final class Call<T> {
   /** Notes that an earlier call has sent the same request, and got no answer. */
   void repeatUnanswered() {
     mayHaveTakenEffect = true;
+  }
+
+  /** Ends a call that has not begun. */
+  void skip(Outcome<T> result) {
+    outcome = result;
   }
 
   /** Returns null until the call has ended. */
@@ -222,7 +232,7 @@ final class Call<T> {
             () -> heldUntil,
             deadline.end(),
             deadline.isStrict);
-    isScouting = scouts > 0 && !route.knowsLeader();
+    isScouting = asksWhatAnswers || (scouts > 0 && !route.knowsLeader());
     if (isScouting) {
       return new Attempt(lastNode, Change.alone(HttpRequest.of("GET", "/status")), patience);
     }
@@ -243,8 +253,7 @@ final class Call<T> {
     attemptNanos = now - attemptStart;
     unreachedNodes = 0;
     if (isScouting) {
-      scouted(reply);
-      conclude(null, now);
+      conclude(scouted(reply), now);
       return;
     }
     Outcome<T> known = evaluate(reply);
@@ -257,18 +266,25 @@ final class Call<T> {
     conclude(known, now);
   }
 
-  private void scouted(Reply status) {
+  private Outcome<T> scouted(Reply status) {
+    route.learnStatus(status);
+    if (asksWhatAnswers && route.leadsToOtherProgram()) {
+      return refused(ErrorCode.NOT_FOUND, rejection.orElseThrow().detail(), false);
+    }
+    asksWhatAnswers = false;
     scouts--;
     if (Replies.leads(status)) {
       route.learnLeader(lastNode);
     } else {
       route.leave(lastNode);
     }
+    return null;
   }
 
   void lost(NoResponseException failure, long now) {
     if (failure.getCause() instanceof TlsFileException) {
-      rejection = Optional.of(new Rejection(ErrorCode.BAD_REQUEST, failure.getMessage(), true));
+      rejection =
+          Optional.of(new Rejection(ErrorCode.BAD_REQUEST, failure.getMessage(), true, now));
       conclude(refused(ErrorCode.BAD_REQUEST, failure.getMessage(), false), now);
       return;
     }
@@ -389,7 +405,26 @@ final class Call<T> {
   private Outcome<T> rejected(ErrorCode code, Reply response) {
     String detail = Refusals.detail(code, response);
     boolean isFromNode = response.errorCode().filter(code.name()::equals).isPresent();
-    rejection = Optional.of(new Rejection(code, detail, isFromNode));
+    rejection =
+        Optional.of(
+            new Rejection(
+                code,
+                detail,
+                isFromNode,
+                rejection
+                    .filter(it -> it.code() == code)
+                    .map(Rejection::since)
+                    .orElse(attemptStart)));
+    if (code == ErrorCode.NOT_FOUND && !isFromNode && !route.leadsToOtherProgram()) {
+      // A gateway without a route answers just like a program without the /v1 API.
+      asksWhatAnswers = true;
+      lastError = lastNode + ": status " + response.status() + " for " + change.request().path();
+      lastRefusal =
+          Optional.of(
+              new Outcome.Refused<>(
+                  code, lastError + "; check the URL, and the routes of any proxy"));
+      return null;
+    }
     return retry != Retry.IDEMPOTENT && !code.isDefinite()
         ? new Outcome.Unknown<>(detail)
         : refused(code, detail, isFromNode);

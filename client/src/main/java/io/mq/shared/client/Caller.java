@@ -119,6 +119,7 @@ final class Caller {
     try {
       HttpRequest request = HttpRequest.of("GET", "/status");
       HttpResponse status = http.send(url, request, Math.min(timeoutMillis, STATUS_TIMEOUT_MILLIS));
+      route.learnStatus(status);
       return Replies.leads(status)
           ? Optional.of(new Claim(url, status.json().number("term", 0)))
           : Optional.empty();

@@ -69,13 +69,13 @@ public final class ConsumerSettings {
   /**
    * Returns the most messages to hold.
    *
-   * @param leasesAhead false if each of them counts as a delivery, so that few are better
+   * @param prefetches false if each of them counts as a delivery, so that few are better
    */
-  int maxUnacknowledged(boolean leasesAhead) {
+  int maxUnacknowledged(boolean prefetches) {
     if (maxUnacknowledged > 0) {
       return maxUnacknowledged;
     }
-    return leasesAhead
+    return prefetches
         ? MAX_UNACKNOWLEDGED
         : Math.clamp(2L * threads, USUAL_UNACKNOWLEDGED, MAX_UNACKNOWLEDGED);
   }

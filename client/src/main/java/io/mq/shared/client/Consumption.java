@@ -5,7 +5,6 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.mq.shared.client.Call.Retry;
-import io.mq.shared.client.Leases.Lease;
 import io.mq.shared.client.Leases.Update;
 import io.mq.shared.json.Json;
 import io.mq.shared.wire.ErrorCode;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 
 /**
  * The decisions of one consumer: what to lease, extend and release, and when it has ended. Pure;
@@ -41,6 +41,9 @@ final class Consumption {
   /** With fewer, a far consumer would wait for them. With more, fewer leases share a request. */
   private static final int MAX_UPDATES = 4;
 
+  /** How soon a consumer notices another limit of deliveries. */
+  private static final long DESCRIBE_NANOS = SECONDS.toNanos(10);
+
   private static final long NEVER = Long.MAX_VALUE;
 
   /** Gets what the user should know. It must not call back. */
@@ -59,7 +62,9 @@ final class Consumption {
   private final RetryPauses pauses;
   private final Fetches fetches;
   private final Map<Call<?>, Sent> updates = new HashMap<>();
-  private Call<Boolean> describing;
+  private Call<Map<String, Object>> describing;
+  private long describedAt;
+  private long maxDeliveries;
   private boolean knowsTopic;
   private long handled;
   private long wakeAt = NEVER;
@@ -85,12 +90,17 @@ final class Consumption {
   private Outcome<Long> result;
   private boolean isOver;
 
-  Consumption(Route route, String topic, ConsumerSettings settings, Court court, Log log) {
+  Consumption(
+      Route route, String topic, ConsumerSettings settings, Semaphore suspectsTurn, Log log) {
     this.route = route;
     this.topic = topic;
     this.settings = settings;
     this.log = log;
-    this.leases = new Leases(settings.threads, MILLISECONDS.toNanos(settings.leaseMillis), court);
+    this.leases =
+        new Leases(
+            Math.min(settings.threads, settings.maxUnacknowledged(true)),
+            MILLISECONDS.toNanos(settings.leaseMillis),
+            suspectsTurn);
     this.prefetch = new Prefetch(settings.threads, route.link);
     this.pauses = new RetryPauses(settings.retryDelayMillis);
     this.fetches = new Fetches(route, topic);
@@ -153,28 +163,28 @@ final class Consumption {
 
   private void returnOverdue(long now) {
     long nanos = prefetch.maxWaitNanos(leases.isOrdered());
-    if (!isDue(later(leases.waitingSince(), nanos), now)) {
+    leases.postponeSuspects(NANOSECONDS.toMillis(5 * nanos), now);
+    if (!isDue(leases.overdueAt(nanos), now)) {
       return;
     }
     if (leases.hasIdleThread()) {
-      leases.returnOverdue(now - nanos, now);
+      leases.returnWaiting(lease -> leases.overdueAt(lease, nanos) <= now, now);
       returnOverdue(now);
     } else {
-      leases.returnAll(now);
+      leases.returnWaiting(lease -> true, now);
       prefetch.clogged();
       returnsNextMessages = fetches.isFetching();
     }
   }
 
   private Call<?> nextToFetch(long now) {
-    if (!knowsTopic && describing == null) {
+    if (describing == null && (!knowsTopic || now - describedAt > DESCRIBE_NANOS)) {
       describing =
           new Call<>(
               route,
               Change.alone(topicRequest()),
               Retry.IDEMPOTENT,
-              response ->
-                  Boolean.TRUE.equals(Replies.info(response.json()).settings().get("ordered")),
+              response -> Replies.info(response.json()).settings(),
               route.deadline(now, 0));
       return describing;
     }
@@ -182,10 +192,14 @@ final class Consumption {
       return null;
     }
     Call<?> preparation = fetches.prepare(now);
-    if (preparation != null || !knowsTopic) {
+    if (preparation != null || !knowsTopic || !isDue(pauses.restsUntil(), now)) {
       return preparation;
     }
     int window = Math.min(prefetch.window(leases.isOrdered()), limit());
+    window =
+        Math.min(
+            window,
+            Math.max(settings.threads, pauses.room(now) - leases.unacknowledged() + leases.work()));
     int max = Math.min(limit() - leases.unacknowledged(), window - leases.work());
     long bytes = Math.min(prefetch.maxBytes(), Prefetch.MAX_WAITING_BYTES - waitingBytes());
     boolean isWorthIt =
@@ -204,7 +218,7 @@ final class Consumption {
   }
 
   private int limit() {
-    return settings.maxUnacknowledged(fetches.leasesAhead());
+    return settings.maxUnacknowledged(fetches.prefetches());
   }
 
   private Map<String, Object> lease(int max, long bytes, int window) {
@@ -214,7 +228,7 @@ final class Consumption {
             NANOSECONDS.toMillis(3 * lastFetchNanos),
             settings.leaseMillis,
             ConsumerSettings.MAX_LEASE_MILLIS);
-    if (!fetches.leasesAhead()) {
+    if (!fetches.prefetches()) {
       return Json.object("max", Math.clamp(max, 1, MAX_PLAIN_LEASE), "leaseMillis", millis);
     }
     Map<String, Object> lease =
@@ -260,7 +274,9 @@ final class Consumption {
 
   private long lingerNanos() {
     boolean isPressing =
-        isStopping() || (fetches.isPolling() && (hasFinishedGroup || leases.isAllHandled()));
+        isStopping()
+            || leases.hasLastAttempts()
+            || (fetches.isPolling() && (hasFinishedGroup || leases.isAllHandled()));
     return isPressing ? 0 : Math.max(LINGER_NANOS, route.link.fastestNanos() / MAX_UPDATES);
   }
 
@@ -272,20 +288,16 @@ final class Consumption {
       case RETURN -> Changes.settle("return", topic, receipts, Map.of());
       case RENEW -> extend(update, settings.leaseMillis, null);
       case RETRY -> extend(update, update.pauseMillis(), "failed");
-      // If it crashes the process, it comes again after a pause, like any message that fails.
-      case ANNOUNCE ->
-          extend(
-              update,
-              settings.leaseMillis
-                  + pauses.leastMillis(update.leases().getFirst().message.attempt()),
-              "started");
+      // An extension by 0 would return the messages.
+      case EXPIRE -> extend(update, Math.max(1, update.pauseMillis()), null);
+      case ANNOUNCE -> extend(update, settings.leaseMillis + update.pauseMillis(), "started");
     };
   }
 
   private Change extend(Update update, long millis, String handling) {
     Map<String, Object> parameters =
         Json.object("leaseMillis", Math.min(millis, ConsumerSettings.MAX_LEASE_MILLIS));
-    if (handling != null && update.leases().getFirst().isAhead) {
+    if (handling != null && update.leases().getFirst().isPrefetched) {
       parameters.put("handling", handling);
     }
     return Changes.settle("extend", topic, update.receipts(), parameters);
@@ -300,12 +312,19 @@ final class Consumption {
     } else if (fetched != null) {
       fetched(call, fetched, now);
     } else if (call.equals(describing)) {
-      if (describing.outcome() instanceof Outcome.Done<Boolean>(Boolean isOrdered)) {
-        leases.setOrdered(isOrdered);
+      if (describing.outcome() instanceof Outcome.Done<Map<String, Object>>(var its)) {
+        if (!knowsTopic) {
+          leases.setOrdered(Boolean.TRUE.equals(its.get("ordered")));
+        }
+        maxDeliveries =
+            its.get("maxDeliveries") instanceof Number limit ? limit.longValue() : NEVER;
+        describedAt = now;
         knowsTopic = true;
       }
       describing = null;
-      judge(call, now);
+      if (!isStopping()) {
+        judge(call, now);
+      }
     } else if (fetches.sessionCallEnded(call, now) && !isStopping()) {
       judge(call, now);
     }
@@ -317,9 +336,9 @@ final class Consumption {
     } else {
       uncarried = fetched.finished();
     }
-    leases.add(fetched.messages(), fetched.areAhead(), fetched.expires(), now);
+    leases.add(fetched.messages(), fetched.arePrefetched(), maxDeliveries, fetched.expires(), now);
     if (isStopping() || returnsNextMessages) {
-      leases.returnAll(now);
+      leases.returnWaiting(lease -> true, now);
     }
     returnsNextMessages &= fetches.isUnanswered();
     if (!fetched.messages().isEmpty()) {
@@ -347,6 +366,9 @@ final class Consumption {
       leases.unanswered(update, now);
       return;
     }
+    if (update.step() == Lease.Step.RETRY || update.step() == Lease.Step.EXPIRE) {
+      update.leases().forEach(lease -> pauses.waits(update.pauseMillis(), now));
+    }
     int lost =
         leases.updated(
             update, Set.copyOf(stale == null ? update.receipts() : stale), sent.at(), now);
@@ -366,7 +388,7 @@ final class Consumption {
     }
     Optional<Call.Rejection> rejection = call.rejection();
     if (rejection.isPresent()) {
-      refusedSince = Math.min(refusedSince, now);
+      refusedSince = Math.min(refusedSince, rejection.get().since());
       if (now - refusedSince >= graceNanos(rejection.get())) {
         fail(new Outcome.Refused<>(rejection.get().code(), rejection.get().detail()), now);
         return false;

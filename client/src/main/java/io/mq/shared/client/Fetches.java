@@ -35,7 +35,7 @@ final class Fetches {
    */
   record Fetched(
       List<MqMessage> messages,
-      boolean areAhead,
+      boolean arePrefetched,
       long expires,
       Update finished,
       boolean isAcknowledged) {}
@@ -69,7 +69,7 @@ final class Fetches {
     this.session = new Numbering(route, true);
   }
 
-  boolean leasesAhead() {
+  boolean prefetches() {
     return session.isPipelined();
   }
 
@@ -101,7 +101,7 @@ final class Fetches {
       opening = session.open(route.deadline(now, 0));
       return opening;
     }
-    return !leasesAhead() && !isUnanswered && now - openedAt > RECHECK_NANOS ? close(now) : null;
+    return !prefetches() && !isUnanswered && now - openedAt > RECHECK_NANOS ? close(now) : null;
   }
 
   /**
@@ -180,14 +180,14 @@ final class Fetches {
     Fetched fetched =
         new Fetched(
             outcome instanceof Outcome.Done<List<MqMessage>> done ? done.value() : List.of(),
-            leasesAhead(),
+            prefetches(),
             expires,
             finished,
             piggyback == null || piggyback.isAnswered());
     boolean isEmpty = call.wasRefusedByNodeAs(ErrorCode.QUEUE_EMPTY);
-    // The session does not remember that a wait for a lease ahead has found nothing.
+    // The session does not remember that a wait for a prefetch has found nothing.
     boolean isRemembered =
-        outcome instanceof Outcome.Done || (isEmpty && !(leasesAhead() && call.hasWaited()));
+        outcome instanceof Outcome.Done || (isEmpty && !(prefetches() && call.hasWaited()));
     boolean isGone = call.wasRefusedByNodeAs(ErrorCode.SESSION_UNKNOWN);
     if (isGone) {
       session.expired();

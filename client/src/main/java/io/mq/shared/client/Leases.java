@@ -1,8 +1,11 @@
 package io.mq.shared.client;
 
+import io.mq.shared.client.Lease.State;
+import io.mq.shared.client.Lease.Step;
 import io.mq.shared.wire.Pipelining;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -11,6 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -21,31 +27,27 @@ import java.util.function.Predicate;
  * acknowledged only after its handler has returned. In an ordered topic, it is started only after
  * the handler has succeeded with all earlier messages of its group.
  *
- * <p>A message whose leases keep expiring is a <em>suspect</em>: it may crash its process. Its
- * start is announced, so that the next expiry counts against it. Only one suspect of a process is
- * on trial at a time, so that a crash counts against no other.
+ * <p>The cluster does not count a prefetched lease that expires, unless its start was announced. So
+ * the last attempt that a topic allows is announced before its handler starts. If such a message
+ * has also lost a lease before, it is a <em>suspect</em>: it may be what crashes the process. A
+ * process runs one suspect at a time, so that the next crash makes no other one a dead letter.
  */
 final class Leases {
 
-  /** One expiry is usual after any crash, and announcing all those messages would be slow. */
-  private static final int SUSPECT_LOSSES = 2;
+  /**
+   * Messages that were held together come back together, and could crash together for ever. After
+   * so many lost leases, each start is announced with one of a few lengths of lease, which parts
+   * them.
+   */
+  private static final int SCATTERED_LOSSES = 2;
 
-  /** What the cluster can be told about leases. */
-  enum Step {
-    RENEW,
-    /** The handler is about to get a suspect. */
-    ANNOUNCE,
-    ACKNOWLEDGE,
-    /** The handler has failed. Deliver the messages again after a pause. */
-    RETRY,
-    /** No handler has seen the messages. */
-    RETURN
-  }
+  private static final int SCATTER_SECONDS = 4;
+  private static final int SUSPECT_PATIENCE = 10;
 
   /**
    * One step for some messages.
    *
-   * @param pauseMillis for {@link Step#RETRY}
+   * @param pauseMillis until the messages come again; for an announcement, beyond the usual lease
    */
   record Update(Step step, List<Lease> leases, long pauseMillis) {
     List<String> receipts() {
@@ -53,62 +55,23 @@ final class Leases {
     }
   }
 
-  private enum State {
-    WAITING,
-    /** A thread is set aside for it, and the cluster has not confirmed that yet. */
-    ANNOUNCING,
-    ANNOUNCED,
-    RUNNING,
-    ENDED
-  }
-
-  /** One message on lease. */
-  static final class Lease {
-    /** False if the lease counts as a delivery, whatever becomes of it. */
-    final boolean isAhead;
-
-    /** Null once the handler is done with it, so that it takes no memory. */
-    MqMessage message;
-
-    long startedAt;
-
-    private final String receipt;
-    private final Optional<String> group;
-    private final boolean isSuspect;
-    private final long arrivedAt;
-    private State state = State.WAITING;
-
-    /** The lease certainly lasts until then. */
-    private long expires;
-
-    /** Whether an extension is under way, which a second one could overtake. */
-    private boolean isBeingExtended;
-
-    private Step end;
-    private long pauseMillis;
-
-    private Lease(MqMessage message, boolean isAhead, long expires, long now) {
-      this.message = message;
-      this.isAhead = isAhead;
-      this.receipt = message.receipt;
-      this.group = message.group();
-      this.isSuspect = isAhead && message.lostLeases >= SUSPECT_LOSSES;
-      this.arrivedAt = now;
-      this.expires = expires;
-    }
-  }
-
   private final int threads;
   private final long leaseNanos;
-  private final Court court;
+
+  /** Has one permit for all consumers of the process. */
+  private final Semaphore suspectsTurn;
+
   private final Set<Lease> held = new LinkedHashSet<>();
   private final ArrayDeque<Lease> waiting = new ArrayDeque<>();
 
   /** The leases whose acknowledgement is due and not under way. */
   private final List<Lease> finished = new ArrayList<>();
 
-  /** The same for those to retry or return. */
-  private final List<Lease> unfinished = new ArrayList<>();
+  /** The same for all other steps but renewals. */
+  private final List<Lease> unreported = new ArrayList<>();
+
+  /** Those that have a thread, and wait for their announcement. */
+  private final List<Lease> announced = new ArrayList<>();
 
   /** In an ordered topic, how many messages of each group wait or have a thread. */
   private final Map<Optional<String>, Integer> groups = new HashMap<>();
@@ -117,6 +80,7 @@ final class Leases {
   private boolean isOrdered;
   private int busyThreads;
   private int waitingSuspects;
+  private long suspectBytes;
   private int returning;
   private long waitingBytes;
   private long finishedSince;
@@ -126,11 +90,14 @@ final class Leases {
 
   private boolean isRenewing;
 
-  /** The suspect whose start is announced, until its end is confirmed. Null without one. */
-  private Lease onTrial;
+  /** The suspect that has the turn, until its end is confirmed. Null without one. */
+  private Lease runningSuspect;
 
-  Leases(int threads, long leaseNanos, Court court) {
-    this.court = court;
+  /** The last attempts that have started, until their ends are confirmed. */
+  private final Set<Lease> atRisk = new HashSet<>();
+
+  Leases(int threads, long leaseNanos, Semaphore suspectsTurn) {
+    this.suspectsTurn = suspectsTurn;
     this.threads = threads;
     this.leaseNanos = leaseNanos;
   }
@@ -145,12 +112,22 @@ final class Leases {
 
   /** Returns the number of leases, without those that the next request can acknowledge. */
   int unacknowledged() {
-    return held.size() - finished.size();
+    return held.size() - finished.size() - blockedSuspects();
   }
 
   /** Returns the number of messages that have a thread, or wait for nothing else. */
   int work() {
-    return busyThreads + waiting.size() - (court.isFree() ? 0 : waitingSuspects);
+    return busyThreads + waiting.size() - blockedSuspects();
+  }
+
+  /** Returns how many suspects wait for their turn, while a thread could do something else. */
+  private int blockedSuspects() {
+    return hasIdleThread() && suspectsTurn.availablePermits() == 0 ? waitingSuspects : 0;
+  }
+
+  /** Returns true if an acknowledgement must not wait, because a start may depend on it. */
+  boolean hasLastAttempts() {
+    return !atRisk.isEmpty();
   }
 
   long waitingBytes() {
@@ -165,8 +142,9 @@ final class Leases {
     return !waiting.isEmpty();
   }
 
+  /** A single thread keeps the order of the topic, so it waits until the next suspect may start. */
   boolean hasIdleThread() {
-    return busyThreads < threads;
+    return busyThreads < threads && (threads > 1 || runningSuspect == null);
   }
 
   /** Returns true if messages are on their way back, which later ones could overtake. */
@@ -183,9 +161,10 @@ final class Leases {
     return held.isEmpty() && busyThreads == 0;
   }
 
-  void add(List<MqMessage> messages, boolean areAhead, long expires, long now) {
+  void add(
+      List<MqMessage> messages, boolean arePrefetched, long maxDeliveries, long expires, long now) {
     for (MqMessage message : messages) {
-      Lease lease = new Lease(message, areAhead, expires, now);
+      Lease lease = new Lease(message, arePrefetched, maxDeliveries, expires, now);
       held.add(lease);
       waiting.add(lease);
       countWaiting(lease, 1);
@@ -199,6 +178,7 @@ final class Leases {
   private void countWaiting(Lease lease, int sign) {
     waitingBytes += sign * lease.message.size;
     waitingSuspects += lease.isSuspect ? sign : 0;
+    suspectBytes += lease.isSuspect ? sign * lease.message.size : 0;
   }
 
   /** A lease is renewed after a third of its length, which leaves the rest for an election. */
@@ -208,24 +188,30 @@ final class Leases {
 
   /** Returns true if {@link #start} has something to do. */
   boolean canStart(long now) {
-    return isAnnounced(now) || nextToStart(now) != null;
+    return nextAnnounced(now) != null || nextToStart(now) != null;
   }
 
-  private boolean isAnnounced(long now) {
-    return onTrial != null && onTrial.state == State.ANNOUNCED && now < onTrial.expires;
+  /** A crash must not also take the message that the same thread has just finished. */
+  private Lease nextAnnounced(long now) {
+    for (Lease lease : announced) {
+      if (lease.state == State.ANNOUNCED && now < lease.expires && atRisk.size() < threads) {
+        return lease;
+      }
+    }
+    return null;
   }
 
   private Lease nextToStart(long now) {
     if (!hasIdleThread() || (isOrdered && busyGroups.size() == groups.size())) {
       return null;
     }
-    boolean isCourtFree = court.isFree();
+    boolean isTurnFree = suspectsTurn.availablePermits() > 0;
     Set<Optional<String>> passedGroups = waitingSuspects > 0 ? new HashSet<>() : Set.of();
     for (Lease lease : waiting) {
       if (now >= lease.expires) {
         return null; // Another consumer may have it by now. The renewal will tell.
       }
-      if (lease.isSuspect && !isCourtFree) {
+      if (lease.isSuspect && !isTurnFree) {
         passedGroups.add(lease.group);
       } else if (!isOrdered
           || !(busyGroups.contains(lease.group) || passedGroups.contains(lease.group))) {
@@ -237,42 +223,51 @@ final class Leases {
 
   /** Returns the next message for the handler, or null if none may start now. */
   Lease start(long now) {
-    if (isAnnounced(now)) {
-      return run(onTrial, now);
+    Lease lease = nextAnnounced(now);
+    while (lease == null) {
+      lease = nextToStart(now);
+      if (lease == null || (lease.isSuspect && !suspectsTurn.tryAcquire())) {
+        return null;
+      }
+      runningSuspect = lease.isSuspect ? lease : runningSuspect;
+      waiting.remove(lease);
+      countWaiting(lease, -1);
+      busyThreads++;
+      if (isOrdered) {
+        busyGroups.add(lease.group);
+      }
+      lease.startedAt = now;
+      if (lease.isLastAttempt || lease.message.lostLeases >= SCATTERED_LOSSES) {
+        announce(lease);
+        lease = null;
+      }
     }
-    Lease lease = nextToStart(now);
-    if (lease == null || (lease.isSuspect && !court.tryEnter())) {
-      return null;
+    if (announced.remove(lease) && lease.isLastAttempt) {
+      atRisk.add(lease);
     }
-    waiting.remove(lease);
-    countWaiting(lease, -1);
-    busyThreads++;
-    if (isOrdered) {
-      busyGroups.add(lease.group);
-    }
-    if (!lease.isSuspect) {
-      return run(lease, now);
-    }
-    lease.state = State.ANNOUNCING;
-    onTrial = lease;
-    return start(now);
+    lease.state = State.RUNNING;
+    return lease;
   }
 
-  private static Lease run(Lease lease, long now) {
-    lease.state = State.RUNNING;
-    lease.startedAt = now;
-    return lease;
+  private void announce(Lease lease) {
+    lease.state = State.ANNOUNCING;
+    lease.step = Step.ANNOUNCE;
+    int seconds = new SplittableRandom(lease.receipt.hashCode()).nextInt(SCATTER_SECONDS);
+    lease.pauseMillis = lease.isLastAttempt ? 0 : 1_000L * seconds;
+    announced.add(lease);
+    unreported.add(lease);
   }
 
   /** Notes that the handler has returned. Returns true if that was the last of its group here. */
   boolean succeeded(Lease lease, long now) {
-    end(lease, Step.ACKNOWLEDGE, now);
+    end(lease, Step.ACKNOWLEDGE, 0, now);
     return isOrdered && !groups.containsKey(lease.group);
   }
 
   void failed(Lease lease, long pauseMillis, long now) {
-    lease.pauseMillis = pauseMillis;
-    end(lease, Step.RETRY, now);
+    // A reported failure would make the cluster forgive the lost leases, whose handlers may have
+    // run.
+    end(lease, lease.isSuspect ? Step.EXPIRE : Step.RETRY, pauseMillis, now);
     returnRestOfGroup(lease, now);
   }
 
@@ -283,48 +278,81 @@ final class Leases {
     }
   }
 
-  private void returnWaiting(Predicate<Lease> which, long now) {
-    List<Lease> chosen = waiting.stream().filter(which).toList();
-    waiting.removeIf(which);
-    chosen.forEach(lease -> end(lease, Step.RETURN, now));
+  /** Returns some waiting messages to the topic, with those behind them in their groups. */
+  void returnWaiting(Predicate<Lease> which, long now) {
+    release(which, Step.RETURN, 0, now);
+  }
+
+  private void release(Predicate<Lease> which, Step step, long pauseMillis, long now) {
+    Set<Optional<String>> broken = new HashSet<>();
+    for (int left = waiting.size(); left > 0; left--) {
+      Lease lease = waiting.remove();
+      if (isOrdered && broken.contains(lease.group)) {
+        end(lease, Step.RETURN, 0, now);
+      } else if (which.test(lease)) {
+        broken.add(lease.group);
+        end(lease, step, pauseMillis, now);
+      } else {
+        waiting.add(lease);
+      }
+    }
+  }
+
+  /**
+   * Makes room for other messages if suspects take half of it. Returned, they would be at the head
+   * of the topic again, so they stay away for a while.
+   */
+  void postponeSuspects(long pauseMillis, long now) {
+    BooleanSupplier areTooMany =
+        () ->
+            2 * suspectBytes > Prefetch.MAX_WAITING_BYTES
+                || waitingSuspects > Pipelining.MAX_MESSAGES;
+    if (blockedSuspects() > 0 && areTooMany.getAsBoolean()) {
+      release(each -> each.isSuspect && areTooMany.getAsBoolean(), Step.EXPIRE, pauseMillis, now);
+    }
   }
 
   /** Returns all messages that no handler has started to the topic. */
   void returnAll(long now) {
     returnWaiting(lease -> true, now);
-    if (onTrial != null
-        && (onTrial.state == State.ANNOUNCING || onTrial.state == State.ANNOUNCED)) {
-      end(onTrial, Step.RETURN, now);
+    List.copyOf(announced).forEach(lease -> end(lease, Step.RETURN, 0, now));
+  }
+
+  /**
+   * Returns when a message will have waited too long, so that another consumer should get it. That
+   * is never if its return would count as a delivery.
+   */
+  long overdueAt(long maxWaitNanos) {
+    long first = Long.MAX_VALUE;
+    for (Lease lease : waiting) {
+      first = Math.min(first, overdueAt(lease, maxWaitNanos));
+      if (!lease.isSuspect) {
+        break;
+      }
     }
+    return first;
   }
 
-  /** Returns since when the first message has waited, if it can be returned without harm. */
-  long waitingSince() {
-    return waiting.isEmpty() || !waiting.getFirst().isAhead
-        ? Long.MAX_VALUE
-        : waiting.getFirst().arrivedAt;
-  }
-
-  /** Returns the messages that have waited since a time to the topic, with their groups. */
-  void returnOverdue(long since, long now) {
-    Set<Optional<String>> overdue = new HashSet<>();
-    waiting.stream()
-        .filter(each -> each.arrivedAt <= since)
-        .forEach(each -> overdue.add(each.group));
-    returnWaiting(each -> isOrdered ? overdue.contains(each.group) : each.arrivedAt <= since, now);
+  /** A suspect that lacks only its turn would mostly be fetched again, so it waits far longer. */
+  long overdueAt(Lease lease, long maxWaitNanos) {
+    int factor = lease.isSuspect && hasIdleThread() ? SUSPECT_PATIENCE : 1;
+    return lease.isPrefetched ? lease.arrivedAt + factor * maxWaitNanos : Long.MAX_VALUE;
   }
 
   /** Lets the leases of the messages that are being handled expire. */
   void abandonRunning() {
     held.removeIf(lease -> lease.state == State.RUNNING);
     busyThreads = 0;
-    if (onTrial != null) {
-      endTrial(onTrial);
+    if (runningSuspect != null) {
+      forget(runningSuspect);
     }
   }
 
   /** Ends the handler's part. A lease that is not held any more has nothing to report. */
-  private void end(Lease lease, Step step, long now) {
+  private void end(Lease lease, Step step, long pauseMillis, long now) {
+    if (announced.remove(lease)) {
+      unreported.remove(lease);
+    }
     if (lease.state == State.WAITING) {
       countWaiting(lease, -1);
     } else {
@@ -336,25 +364,27 @@ final class Leases {
     }
     lease.state = State.ENDED;
     lease.message = null;
-    lease.end = step;
+    lease.step = step;
+    lease.pauseMillis = pauseMillis;
     if (held.contains(lease)) {
       returning += step == Step.RETURN ? 1 : 0;
       queue(lease, now);
     } else {
-      endTrial(lease);
+      forget(lease);
     }
   }
 
-  private void endTrial(Lease lease) {
-    if (lease.equals(onTrial)) {
-      onTrial = null;
-      court.leave();
+  private void forget(Lease lease) {
+    atRisk.remove(lease);
+    if (lease.equals(runningSuspect)) {
+      runningSuspect = null;
+      suspectsTurn.release();
     }
   }
 
   private void queue(Lease ended, long now) {
-    if (ended.end != Step.ACKNOWLEDGE) {
-      unfinished.add(ended);
+    if (ended.step != Step.ACKNOWLEDGE) {
+      unreported.add(ended);
       return;
     }
     finishedSince = finished.isEmpty() ? now : finishedSince;
@@ -390,27 +420,33 @@ final class Leases {
       return null;
     }
     isRenewing = true;
-    return extension(Step.RENEW, live.subList(0, Math.min(live.size(), Pipelining.MAX_MESSAGES)));
+    // Those that expire first, since there may be more than one request can carry.
+    return begin(
+        new Update(
+            Step.RENEW,
+            live.stream()
+                .sorted(Comparator.comparingLong(each -> each.expires))
+                .limit(Pipelining.MAX_MESSAGES)
+                .toList(),
+            0));
   }
 
-  private static Update extension(Step step, List<Lease> leases) {
-    leases.forEach(lease -> lease.isBeingExtended = true);
-    return new Update(step, leases, 0);
+  private static Update begin(Update update) {
+    update.leases().forEach(lease -> lease.isBeingExtended = isExtension(update));
+    return update;
   }
 
   /** Begins an announcement, retry or return. Returns null if none can leave now. */
   Update report() {
-    if (onTrial != null && onTrial.state == State.ANNOUNCING && !onTrial.isBeingExtended) {
-      return extension(Step.ANNOUNCE, List.of(onTrial));
-    }
+
     List<Lease> alike = new ArrayList<>();
-    for (Iterator<Lease> all = unfinished.iterator(); all.hasNext(); ) {
+    for (Iterator<Lease> all = unreported.iterator(); all.hasNext(); ) {
       Lease lease = all.next();
       Lease first = alike.isEmpty() ? lease : alike.getFirst();
       if (!lease.isBeingExtended
-          && lease.end == first.end
+          && lease.step == first.step
           && lease.pauseMillis == first.pauseMillis
-          && lease.isAhead == first.isAhead
+          && lease.isPrefetched == first.isPrefetched
           && alike.size() < Pipelining.MAX_MESSAGES) {
         alike.add(lease);
         all.remove();
@@ -418,7 +454,7 @@ final class Leases {
     }
     return alike.isEmpty()
         ? null
-        : new Update(alike.getFirst().end, alike, alike.getFirst().pauseMillis);
+        : begin(new Update(alike.getFirst().step, alike, alike.getFirst().pauseMillis));
   }
 
   /**
@@ -431,8 +467,8 @@ final class Leases {
     for (Lease lease : update.leases()) {
       if (!isExtension(update)) {
         held.remove(lease);
-        returning -= lease.end == Step.RETURN ? 1 : 0;
-        endTrial(lease);
+        returning -= lease.step == Step.RETURN ? 1 : 0;
+        forget(lease);
       } else if (lease.state != State.ENDED && stale.contains(lease.receipt)) {
         lose(lease, now);
         lost++;
@@ -450,16 +486,16 @@ final class Leases {
     held.remove(lease);
     if (lease.state != State.RUNNING) {
       waiting.remove(lease);
-      end(lease, Step.RETURN, now);
+      end(lease, Step.RETURN, 0, now);
     }
     returnRestOfGroup(lease, now);
   }
 
   /** Ends an update without an answer. It is due again, and repeating it is harmless. */
   void unanswered(Update update, long now) {
-    if (!isExtension(update)) {
-      update.leases().forEach(lease -> queue(lease, now));
-    }
+    update.leases().stream()
+        .filter(lease -> lease.step == update.step())
+        .forEach(lease -> queue(lease, now));
     extended(update);
   }
 

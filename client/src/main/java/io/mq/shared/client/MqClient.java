@@ -119,7 +119,7 @@ public final class MqClient implements AutoCloseable {
     notifyAll();
   }
 
-  /** Returns a session, whose requests take effect exactly once. */
+  /** Returns a session, whose requests take effect exactly once. It is cheap to create. */
   public MqSession session() {
     return new MqSession(this, route.settings.deadlineMillis(), route.hasStrictDeadline(), true);
   }
@@ -188,8 +188,7 @@ public final class MqClient implements AutoCloseable {
 
   /** Gives up at the first node that does not respond. The other sessions then expire. */
   private void closeSessions() {
-    Queue<Long> open = new ConcurrentLinkedQueue<>(route.sessions);
-    route.sessions.clear();
+    Queue<Long> open = new ConcurrentLinkedQueue<>(route.sessions.drain());
     long millis =
         CLOSE_TIMEOUT_MILLIS + TimeUnit.NANOSECONDS.toMillis(3 * route.link.fastestNanos());
     Runnable closer =

@@ -1,18 +1,18 @@
 package io.mq.shared.client;
 
-import io.mq.shared.client.Leases.Lease;
 import java.lang.System.Logger.Level;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Passes the messages of a topic to a handler until it is closed. It leases ahead, extends the
- * leases of messages that take long, and follows the leader. A message is acknowledged when the
- * handler returns, and delivered again if the handler throws.
+ * Passes the messages of a topic to a handler until it is closed. It prefetches, extends the leases
+ * of messages that take long, and follows the leader. A message is acknowledged when the handler
+ * returns, and delivered again if the handler throws.
  *
  * <p>It keeps the JVM alive. The threads of the handler start on demand, and end after a minute
  * without work. Problems are logged to the {@link System.Logger} of this class. Thread-safe.
@@ -31,15 +31,12 @@ public final class MqConsumer implements AutoCloseable {
   /** Two handlers that closed each other's consumers would otherwise wait for each other. */
   private static final ThreadLocal<Boolean> IS_HANDLER = ThreadLocal.withInitial(() -> false);
 
-  private static final Court COURT = new Court();
+  private static final Semaphore SUSPECTS_TURN = new Semaphore(1);
 
   private final MqClient client;
   private final String topic;
   private final int maxThreads;
   private final Handler handler;
-
-  /** Handlers see the classes of the code that has started the consumer. */
-  private final ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
 
   // Threads hold this lock except while they wait, call the cluster or run the handler.
   private final ReentrantLock lock = new ReentrantLock();
@@ -48,6 +45,13 @@ public final class MqConsumer implements AutoCloseable {
   private final Consumption consumption;
   private final Set<Thread> threads = new HashSet<>();
   private int idleThreads;
+
+  /**
+   * The next thread for the handler; null while one starts. A thread inherits thread locals and its
+   * class loader from its creator. So the caller of {@code consume} creates the first, and each
+   * creates the next before it runs any handler.
+   */
+  private Thread spare = newThread();
 
   /** Whether a thread has been woken or started, and has not looked for a message yet. */
   private boolean isThreadComing;
@@ -66,7 +70,7 @@ public final class MqConsumer implements AutoCloseable {
             client.route(),
             topic,
             settings,
-            COURT,
+            SUSPECTS_TURN,
             (text, isFatal) -> log(isFatal ? Level.ERROR : Level.WARNING, text, null));
   }
 
@@ -147,22 +151,25 @@ public final class MqConsumer implements AutoCloseable {
     if (idleThreads > 0) {
       forHandlers.signal();
       isThreadComing = true;
-    } else if (threads.size() < maxThreads) {
-      Thread thread =
-          Thread.ofPlatform()
-              .daemon(false)
-              .name("mq-handler-" + threads.size())
-              .unstarted(() -> event(this::handleMessages));
-      thread.setContextClassLoader(classLoader);
-      thread.start();
-      threads.add(thread);
+    } else if (threads.size() < maxThreads && spare != null) {
+      spare.start();
+      threads.add(spare);
+      spare = null;
       isThreadComing = true;
     }
+  }
+
+  private Thread newThread() {
+    return Thread.ofPlatform()
+        .daemon(false)
+        .name("mq-handler-" + threads.size())
+        .unstarted(() -> event(this::handleMessages));
   }
 
   private void handleMessages() {
     IS_HANDLER.set(true);
     try {
+      spare = newThread();
       isThreadComing = false;
       while (!hasEnded) {
         long now = Clock.now();

@@ -12,7 +12,7 @@ public final class MqMessage {
 
   final String receipt;
 
-  /** How many of its leases ahead have expired. */
+  /** How many of its prefetched leases have expired. */
   final long lostLeases;
 
   /** About its size in memory. */

@@ -23,14 +23,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Sends requests that take effect exactly once, however often they are retried. Opens its session
- * with the first request that needs one. It sends one request at a time, so each thread should have
- * its own. The callbacks of its asynchronous puts may use it too.
+ * Sends requests that take effect exactly once, however often they are retried. It sends one
+ * request at a time, so each thread should have its own. An idle one holds nothing in the cluster,
+ * so closing it is optional. The callbacks of its asynchronous puts may use it too.
  *
  * <p>Programs without sessions get plain requests: one that was sent and not answered is not
  * retried, and its outcome is unknown.
  */
-public final class MqSession {
+public final class MqSession implements AutoCloseable {
 
   /**
    * The statistics of a topic; -1 if the node does not report them.
@@ -209,6 +209,13 @@ public final class MqSession {
     buffer.flush();
   }
 
+  /** Waits as {@link #flush} does. Later calls are refused with {@code STOPPING}. */
+  @Override
+  public void close() {
+    buffer.flush();
+    buffer.close();
+  }
+
   private static String withOptions(String message, Map<String, Object> options) {
     Map<String, Object> fields = new LinkedHashMap<>(options);
     fields.put("message", message);
@@ -275,7 +282,7 @@ public final class MqSession {
         && left > 0
         && !Thread.currentThread().isInterrupted());
     expectsMessages = leased instanceof Outcome.Done && client.caller().lane(lastNode).isBusy();
-    if (isRefused(leased, ErrorCode.NOT_FOUND)) {
+    if (isRefused(leased, ErrorCode.NOT_FOUND) && client.route().leadsToOtherProgram()) {
       return get(topic, deadline)
           .map(text -> List.of(new LeasedBytes("", text.getBytes(StandardCharsets.UTF_8))));
     }
@@ -345,7 +352,7 @@ public final class MqSession {
               return all;
             },
             deadline);
-    if (isRefused(topics, ErrorCode.NOT_FOUND)) {
+    if (isRefused(topics, ErrorCode.NOT_FOUND) && client.route().leadsToOtherProgram()) {
       return topicNames(deadline)
           .map(
               names ->
@@ -390,14 +397,18 @@ public final class MqSession {
       return refusal.get();
     }
     while (true) {
-      if (session.isSupported() && !session.isOpen()) {
-        Outcome<T> unsent = session.openedOrDoneWithout(run(session.open(deadline)));
+      if (session.needsOpening()) {
+        Call<Numbering.Opened> opening = session.open(deadline);
+        client.route().sessions.open(opening, () -> run(opening));
+        Outcome<T> unsent = session.openedOrDoneWithout(opening.outcome());
         if (unsent != null) {
           return unsent;
         }
       }
-      Call<T> call = session.call(change, session.next(), reader, deadline);
+      long number = session.next();
+      Call<T> call = session.call(change, number, reader, deadline);
       Outcome<T> outcome = run(call);
+      session.ended(number, call);
       if (!call.needsNewSession()
           || deadline.isOver(Clock.now())
           || Thread.currentThread().isInterrupted()) {

@@ -5,19 +5,23 @@ import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Pipelining;
 
-/** A session in the cluster, which numbers requests so that each takes effect once. Pure. */
+/** A session in the cluster, which numbers requests so that each takes effect once. */
 final class Numbering {
 
   private static final long UNOPENED = 0;
+  private static final long RECHECK_REQUESTS = 1_000;
 
-  /** The response to the request for a session. Nodes up to 0.7 name no format. */
-  record Opened(long id, long format) {}
+  /** An open session, and its last number. Nodes up to 0.7 name no format. */
+  record Opened(long id, long format, long sequence) {}
 
   private final Route route;
   private volatile boolean isSupported;
   private long id = UNOPENED;
   private long sequence;
   private long format;
+
+  /** The last number whose request may still take effect, or 0. */
+  private long unknown;
 
   /**
    * Creates a session that is not open yet.
@@ -38,7 +42,7 @@ final class Numbering {
     return id != UNOPENED;
   }
 
-  /** Returns true if every node keeps chained puts in order, and lets consumers lease ahead. */
+  /** Returns true if every node keeps chained puts in order, and lets consumers prefetch. */
   boolean isPipelined() {
     return isOpen() && format >= Pipelining.FORMAT;
   }
@@ -52,7 +56,7 @@ final class Numbering {
             Retry.IDEMPOTENT,
             response -> {
               JsonObject json = response.json();
-              return new Opened(json.number("session"), json.number("format", 0));
+              return new Opened(json.number("session"), json.number("format", 0), 0);
             },
             deadline);
     call.neverWait();
@@ -62,7 +66,8 @@ final class Numbering {
   void opened(Opened session) {
     id = session.id();
     format = session.format();
-    sequence = 0;
+    unknown = 0;
+    sequence = session.sequence();
     route.openedSession();
   }
 
@@ -76,10 +81,10 @@ final class Numbering {
     switch (outcome) {
       case Outcome.Done<Opened>(Opened session) -> {
         opened(session);
-        route.sessions.add(id);
+        route.sessions.opened(id);
       }
       case Outcome.Refused<Opened>(ErrorCode code, String detail) -> {
-        if (code != ErrorCode.NOT_FOUND) {
+        if (code != ErrorCode.NOT_FOUND || !route.leadsToOtherProgram()) {
           return new Outcome.Refused<>(code, detail);
         }
         isSupported = false;
@@ -88,6 +93,40 @@ final class Numbering {
         return new Outcome.Refused<>(ErrorCode.NO_LEADER, detail); // The request was not sent.
       }
     }
+    return null;
+  }
+
+  /** Returns true if it has to be opened before the next request. Takes an idle one if it can. */
+  boolean needsOpening() {
+    Opened idle = isSupported && !isOpen() ? route.sessions.borrow() : null;
+    if (idle != null) {
+      opened(idle);
+    }
+    return isSupported && !isOpen();
+  }
+
+  /** Takes the end of a numbered request. One that is done rules out those before it. */
+  void ended(long number, Call<?> call) {
+    if (call.outcome() instanceof Outcome.Done) {
+      unknown = number >= unknown ? 0 : unknown;
+    } else if (call.outcome() == null || call.mayHaveTakenEffect()) {
+      unknown = Math.max(unknown, number);
+    }
+  }
+
+  /** Returns false while a request in another session could overtake one that was made here. */
+  boolean isSettled() {
+    return unknown == 0;
+  }
+
+  /** Gives an open session back. Returns the call that closes it if it is not needed, or null. */
+  Call<Boolean> release(long now) {
+    // Replacing the sessions of an old cluster now and then shows when it has been upgraded.
+    boolean isDue = !isPipelined() && sequence > RECHECK_REQUESTS;
+    if (isDue || !route.sessions.offer(new Opened(id, format, sequence))) {
+      return close(route.deadline(now, 0));
+    }
+    id = UNOPENED;
     return null;
   }
 
@@ -111,7 +150,7 @@ final class Numbering {
 
   /** Forgets a session that the cluster no longer knows. */
   void expired() {
-    route.sessions.remove(id);
+    route.sessions.expired(id, isSettled());
     id = UNOPENED;
   }
 

@@ -6,8 +6,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import io.mq.shared.wire.Pipelining;
 
 /**
- * Decides how much a consumer leases ahead: what its handler will need until the next messages can
- * be there. More would only keep them from other consumers. Pure; not thread-safe.
+ * Decides how much a consumer prefetches: what its handler will need until the next messages can be
+ * there. More would only keep them from other consumers. Pure; not thread-safe.
  */
 final class Prefetch {
 

@@ -34,12 +34,15 @@ final class PutBuffer {
       new Outcome.Refused<>(
           ErrorCode.TOPIC_FULL, "the topic is full, and a later call cannot wait longer");
 
+  private static final String CLOSED = "the session is closed";
+
   /** A blocking call. */
   private record Turn(SessionCall call, Condition isNext) {}
 
   private final MqClient client;
   private final Consumer<String> lastNode;
   private final SessionClock clock;
+  private final Numbering session;
   private final PutQueue puts;
   private final Callbacks callbacks;
 
@@ -64,6 +67,7 @@ final class PutBuffer {
   private boolean hasPicker;
 
   private boolean isWatched;
+  private boolean isClosed;
 
   /** Whether a put has failed since the last command left. */
   private boolean hasFailed;
@@ -85,6 +89,7 @@ final class PutBuffer {
   PutBuffer(MqClient client, Numbering session, boolean isStrict, Consumer<String> lastNode) {
     this.client = client;
     this.lastNode = lastNode;
+    this.session = session;
     this.clock = new SessionClock(isStrict);
     this.puts = new PutQueue(session, client.route().link, clock, this::end);
     this.callbacks = new Callbacks(client);
@@ -139,9 +144,9 @@ final class PutBuffer {
         // Before the check: either close() finds this buffer, or this put finds the client closed.
         client.sendingBuffers().add(this);
       }
-      if (client.isClosed()) {
+      if (isClosed || client.isClosed()) {
         advance(called);
-        return refused(ErrorCode.STOPPING, "the client is closed");
+        return refused(ErrorCode.STOPPING, isClosed ? CLOSED : "the client is closed");
       }
       BufferedPut put =
           new BufferedPut(
@@ -205,6 +210,9 @@ final class PutBuffer {
     Turn turn;
     lock.lock();
     try {
+      if (isClosed) {
+        return new Outcome.Refused<>(ErrorCode.STOPPING, CLOSED);
+      }
       long now = Clock.now();
       SessionCall call =
           new SessionCall(++calls, topic, clock.time(now), deadline.end() - now, held);
@@ -275,6 +283,25 @@ final class PutBuffer {
     }
     if (puts.isEmpty()) {
       client.sendingBuffers().remove(this);
+    }
+    if (puts.isEmpty()
+        && turns.isEmpty()
+        && session.isOpen()
+        && (isClosed || session.isSettled())) {
+      Call<?> closing = session.release(now);
+      if (closing != null) {
+        client.background().execute(() -> client.caller().run(closing, Caller::sleep));
+      }
+    }
+  }
+
+  void close() {
+    lock.lock();
+    try {
+      isClosed = true;
+      advance(Clock.now());
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -441,9 +468,15 @@ final class PutBuffer {
 
   private void send(Call<?> call) {
     Throwable failure = null;
+    Call<Numbering.Opened> opening = puts.opening();
+    Runnable run = () -> client.caller().run(call, this::pauseCommand);
     lock.unlock();
     try {
-      client.caller().run(call, this::pauseCommand);
+      if (call.equals(opening)) {
+        client.route().sessions.open(opening, run);
+      } else {
+        run.run();
+      }
       lastNode.accept(call.lastNode());
     } catch (RuntimeException | Error e) {
       failure = e; // Such as an invalid URL, which a blocking put throws to its caller.

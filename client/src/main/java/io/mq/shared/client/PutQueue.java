@@ -216,7 +216,7 @@ final class PutQueue {
       }
       return null;
     }
-    if (session.isSupported() && !session.isOpen()) {
+    if (session.needsOpening()) {
       opening = session.open(deadline(group, now));
       return opening;
     }
@@ -325,6 +325,7 @@ final class PutQueue {
       flight.call = null;
       flight.mayHaveTakenEffect = failure != null || call.mayHaveTakenEffect();
       flight.isDone = outcome instanceof Outcome.Done;
+      session.ended(flight.number, call);
       if (flight.isDone) {
         clock.succeeded(call.progressNanos(), now);
         window.done(flight.chars(), call.attemptNanos());
@@ -356,6 +357,11 @@ final class PutQueue {
     if (!flights.isEmpty() && flights.getFirst().call != null) {
       flights.getFirst().call.holdUntil(now);
     }
+  }
+
+  /** Returns the call that is opening the session, or null. */
+  Call<Numbering.Opened> opening() {
+    return opening;
   }
 
   private void openingEnded(Throwable failure) {

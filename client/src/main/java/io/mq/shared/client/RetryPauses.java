@@ -1,6 +1,9 @@
 package io.mq.shared.client;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import java.util.PriorityQueue;
 
 /**
  * Decides when a failed message comes again. Pure; not thread-safe.
@@ -9,6 +12,10 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
  * would be back before the last has failed, and no other message would get its turn. So each
  * failure also books twice its cost in a calendar, and a retry waits for the bookings before it.
  * That leaves half of the time to other messages. A pause that the user has set stays as it is.
+ *
+ * <p>A message waits for its retry on a lease, which takes memory in the nodes. So when many wait,
+ * the consumer stops prefetching, and rests after each failure. It does not stop, because it has to
+ * notice when its handler works again.
  */
 final class RetryPauses {
 
@@ -21,8 +28,15 @@ final class RetryPauses {
    */
   private static final int STRETCH_BITS = 3;
 
+  static final int MANY_WAITING = 4_000;
+  static final long REST_NANOS = MILLISECONDS.toNanos(100);
+
   private final long delayMillis;
   private long bookedUntil;
+  private long restsUntil;
+
+  /** When the pauses end. Has only the last {@link #MANY_WAITING}, which is enough to count. */
+  private final PriorityQueue<Long> ends = new PriorityQueue<>();
 
   /** Takes the delay of the settings, which may be {@link ConsumerSettings#GROWING}. */
   RetryPauses(long delayMillis) {
@@ -30,10 +44,33 @@ final class RetryPauses {
   }
 
   /** Returns the pause after an attempt, if no other message fails. */
-  long leastMillis(int attempt) {
+  private long leastMillis(int attempt) {
     return delayMillis != ConsumerSettings.GROWING
         ? delayMillis
         : Math.min(FIRST_MILLIS << Math.clamp(attempt - 1L, 0, 10), MAX_GROWN_MILLIS);
+  }
+
+  /** Returns how many more messages may fail before the consumer slows down. */
+  int room(long now) {
+    while (!ends.isEmpty() && ends.peek() <= now) {
+      ends.remove();
+    }
+    return MANY_WAITING - ends.size();
+  }
+
+  /** Returns the time before which the consumer asks for no messages. */
+  long restsUntil() {
+    return restsUntil;
+  }
+
+  /** Notes that a message has begun its pause. */
+  void waits(long pauseMillis, long now) {
+    boolean isFull = room(now) == 0;
+    ends.add(now + MILLISECONDS.toNanos(pauseMillis));
+    if (isFull) {
+      ends.remove();
+      restsUntil = Math.max(restsUntil, now) + REST_NANOS;
+    }
   }
 
   /** Books a failed attempt, and returns its pause. */

@@ -1,8 +1,8 @@
 package io.mq.shared.client;
 
+import io.mq.shared.json.JsonObject;
+import java.io.IOException;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -12,13 +12,13 @@ final class Route {
   final ClientSettings settings;
   final Link link;
 
-  /** The ids of the sessions that the client has to close. Consumers close their own. */
-  final Set<Long> sessions = ConcurrentHashMap.newKeySet();
+  final SessionPool sessions = new SessionPool();
 
   private final AtomicReference<String> leader = new AtomicReference<>();
   private final AtomicInteger next = new AtomicInteger();
   private volatile List<String> urls;
   private volatile boolean hasOpenedSession;
+  private volatile boolean isOtherProgram;
 
   Route(List<String> urls, ClientSettings settings) {
     this.settings = settings;
@@ -54,6 +54,23 @@ final class Route {
   /** Returns true if the URLs are known to lead to mq's own nodes, which name all their errors. */
   boolean leadsToMq() {
     return hasOpenedSession;
+  }
+
+  /** Takes a response to {@code GET /status}. Only mq's nodes report their membership. */
+  void learnStatus(Reply status) {
+    try {
+      JsonObject json = status.json();
+      if (json.has("role")) {
+        isOtherProgram = !(json.has("membership") && json.has("applied"));
+      }
+    } catch (IOException e) {
+      // It is the page of a proxy, which says nothing about the nodes.
+    }
+  }
+
+  /** Returns true if a node has shown that it is another program with the RRMQ API. */
+  boolean leadsToOtherProgram() {
+    return isOtherProgram;
   }
 
   boolean knowsLeader() {

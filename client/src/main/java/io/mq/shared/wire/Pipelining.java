@@ -1,12 +1,12 @@
 package io.mq.shared.wire;
 
-/** What nodes and clients agree on for leases ahead and chained puts. */
+/** What nodes and clients agree on for prefetching and chained puts. */
 public final class Pipelining {
 
   /** The format of the cluster from which on every node serves both. */
   public static final int FORMAT = 11;
 
-  /** The most messages in one lease ahead: as many as one request can acknowledge. */
+  /** The most messages in one prefetch: as many as one request can acknowledge. */
   public static final int MAX_MESSAGES = 1000;
 
   /** The most bytes that it can ask for. */

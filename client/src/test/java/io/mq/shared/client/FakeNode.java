@@ -52,6 +52,11 @@ final class FakeNode implements AutoCloseable {
     return answers(status, Map.of(), body);
   }
 
+  /** Has no sessions, and the status of a program from a course. */
+  FakeNode isOtherProgram() {
+    return answers(404, "{\"success\":false}").answers(200, "{\"role\":\"Leader\",\"term\":1}");
+  }
+
   FakeNode answersError(int status, String code) {
     return answers(status, Map.of("Mq-Error", code), "{\"success\":false}");
   }

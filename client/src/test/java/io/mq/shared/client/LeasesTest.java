@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.mq.shared.client.Leases.Lease;
-import io.mq.shared.client.Leases.Step;
+import io.mq.shared.client.Lease.Step;
 import io.mq.shared.client.Leases.Update;
 import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 
 /** What seeds seldom reach: leases that expire, and several consumers in one process. */
@@ -19,18 +19,18 @@ class LeasesTest {
 
   private static final long LEASE = 900;
 
-  private final Court court = new Court();
+  private final Semaphore turn = new Semaphore(1);
 
   private Leases holding(int count, int lostLeases) throws IOException {
     List<MqMessage> messages = new ArrayList<>();
     for (int id = 1; id <= count; id++) {
       String json =
-          "{'id':%d,'attempt':1,'receipt':'r%d','message':'m','lostLeases':%d}"
-              .formatted(id, id, lostLeases);
+          "{'id':%d,'attempt':%d,'receipt':'r%d','message':'m','lostLeases':%d}"
+              .formatted(id, lostLeases + 1, id, lostLeases);
       messages.add(new MqMessage(Json.parse(json.replace('\'', '"'))));
     }
-    Leases leases = new Leases(2, LEASE, court);
-    leases.add(messages, true, LEASE, 0);
+    Leases leases = new Leases(2, LEASE, turn);
+    leases.add(messages, true, 3, LEASE, 0);
     return leases;
   }
 

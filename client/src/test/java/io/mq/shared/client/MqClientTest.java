@@ -408,20 +408,20 @@ class MqClientTest {
   @Test
   @Tag("e2e")
   void without_sessions_a_put_is_not_retried() {
-    FakeNode plain = node().answers(404, "{\"success\":false}").keepsSilent();
+    FakeNode plain = node().isOtherProgram().keepsSilent();
     // The only attempt lasts until the deadline. A retry would begin after three seconds.
     MqSession session = session(within(3_000, 8_000), plain.url());
 
     assertInstanceOf(Unknown.class, session.put("t", "a"));
 
-    assertEquals(List.of("POST /v1/sessions", "PUT /message"), plain.asked);
+    assertEquals(List.of("POST /v1/sessions", "GET /status", "PUT /message"), plain.asked);
   }
 
   @Test
   void without_error_codes_the_http_status_decides() {
     FakeNode plain =
         node()
-            .answers(404, "{\"success\":false}")
+            .isOtherProgram()
             .answers(409, "{\"success\":false}")
             .answers(404, "{\"success\":false}")
             .answers(404, "{\"success\":false}");
@@ -436,7 +436,7 @@ class MqClientTest {
   void the_body_decides_if_a_program_answers_with_any_status() {
     FakeNode plain =
         node()
-            .answers(404, "{\"success\":false}")
+            .isOtherProgram()
             .answers(200, "{\"success\": false}")
             .answers(500, "{\"success\": true}")
             .answers(400, "{\"success\": false}");

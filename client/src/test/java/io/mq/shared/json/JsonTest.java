@@ -3,8 +3,8 @@ package io.mq.shared.json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.mq.shared.id.NodeId;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +65,7 @@ class JsonTest {
 
   @Test
   void values_of_other_types_are_written_as_strings() {
-    assertEquals("{\"node\":\"n3\"}", Json.write(Map.of("node", new NodeId(3))));
+    assertEquals("{\"node\":\"n3\"}", Json.write(Map.of("node", URI.create("n3"))));
   }
 
   @Test

@@ -24,6 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -212,5 +214,35 @@ final class ConsumerLoopTest {
     assertEquals(unknown, client.consume("typo", this::block).await());
     done(session.putAll("t", numbers(3)));
     assertEquals(unknown, client.consume("t", _ -> session.deleteTopic("t")).await());
+  }
+
+  @Test
+  void each_handler_inherits_from_the_thread_that_has_started_its_consumer() {
+    InheritableThreadLocal<String> tenant = new InheritableThreadLocal<>();
+    for (String name : List.of("a", "b")) {
+      tenant.set(name);
+      done(session.createTopic(name));
+      done(session.putAll(name, numbers(3)));
+      client.consume(
+          name,
+          LONG.withThreads(3),
+          _ -> {
+            seen.add(name + tenant.get());
+            tenant.set("changed");
+            mayFinish.await();
+          });
+    }
+
+    waitFor("six handlers").until(() -> seen.size() == 6);
+    assertEquals(Set.of("aa", "bb"), Set.copyOf(seen));
+  }
+
+  @Test
+  void a_burst_of_threads_with_a_session_each_leaves_sessions_for_others() {
+    try (ExecutorService requests = Executors.newVirtualThreadPerTaskExecutor()) {
+      numbers(11_000).forEach(text -> requests.execute(() -> client.session().put("t", text)));
+    }
+
+    assertEquals(11_000, done(session.topic("t")).ready());
   }
 }

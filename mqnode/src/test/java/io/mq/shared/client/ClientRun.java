@@ -4,9 +4,7 @@ import static io.mq.shared.client.Timeline.MILLI;
 import static io.mq.shared.client.Timeline.SECOND;
 
 import io.mq.node.queue.command.Command;
-import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Result;
-import io.mq.node.queue.command.TopicSettings;
 import io.mq.shared.client.Scenario.Trouble;
 import io.mq.shared.client.SimulatedConsumer.End;
 import io.mq.shared.client.SimulatedConsumer.Work;
@@ -14,8 +12,6 @@ import io.mq.shared.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /** Plays one scenario: messages are put and consumed, the consumers idle, and all is closed. */
@@ -25,6 +21,7 @@ final class ClientRun implements SimulatedConsumer.Handler {
   private static final long IDLE_NANOS = 20 * SECOND;
   private static final long PATIENCE = 3_600 * SECOND;
   private static final int RESTARTS = 6;
+  private static final int KILLS = 5;
 
   private final Timeline time = new Timeline();
   private final RandomGenerator random;
@@ -38,6 +35,7 @@ final class ClientRun implements SimulatedConsumer.Handler {
 
   private long staying;
   private int restarting;
+  private boolean isClosing;
   private boolean isTroubled = true;
 
   ClientRun(Scenario scenario, RandomGenerator random) {
@@ -51,7 +49,7 @@ final class ClientRun implements SimulatedConsumer.Handler {
   }
 
   void play() {
-    createTopics();
+    cluster.createTopics(scenario.has(Trouble.FULL_TOPIC) ? 1 + scenario.messages() / 4 : 0);
     planOutages();
     if (scenario.isLive()) {
       startConsumers();
@@ -73,31 +71,6 @@ final class ClientRun implements SimulatedConsumer.Handler {
     closeAll();
   }
 
-  private void createTopics() {
-    TreeMap<String, String> ordered = new TreeMap<>(Map.of("ordered", "" + scenario.isOrdered()));
-    TopicSettings plain = TopicSettings.ofTexts(ordered);
-    long room = scenario.has(Trouble.FULL_TOPIC) ? 1 + scenario.messages() / 4 : 0;
-    cluster.queue.apply(new Command.CreateTopic("dead"));
-    cluster.queue.apply(
-        new Command.CreateTopic(
-            "t",
-            new TopicSettings(
-                0,
-                0,
-                plain.leaseMillis(),
-                Optional.of(new TopicSettings.DeadLetters("dead", scenario.maxDeliveries()))
-                    .filter(rule -> rule.afterDeliveries() > 0),
-                new TopicSettings.Limits(room, 0, false),
-                plain.ordered(),
-                plain.deduplication(),
-                false,
-                Optional.empty(),
-                false,
-                false,
-                0,
-                plain.attributes())));
-  }
-
   /** Plans at most one outage of each kind, soon enough to meet the transfers. */
   private void planOutages() {
     long span = 4 * scenario.roundTrip() + scenario.transferNanos(scenario.messages()) + 20 * MILLI;
@@ -106,12 +79,8 @@ final class ClientRun implements SimulatedConsumer.Handler {
           random.nextLong(span), () -> trouble(() -> cluster.failOver(random.nextBoolean())));
     }
     if (scenario.has(Trouble.PROXY)) {
-      // Before its first session, a client takes such a server for a program without sessions.
       time.after(
-          4 * scenario.roundTrip()
-              + (scenario.has(Trouble.FAILOVERS) ? 6 * SECOND : 50 * MILLI)
-              + random.nextLong(span),
-          () -> trouble(cluster::failProxy));
+          random.nextBoolean() ? 0 : random.nextLong(span), () -> trouble(cluster::failProxy));
     }
   }
 
@@ -162,6 +131,41 @@ final class ClientRun implements SimulatedConsumer.Handler {
       if (scenario.has(Trouble.RESTARTS)) {
         restart(place, RESTARTS);
       }
+      if (scenario.has(Trouble.KILLS)) {
+        kill(place, 1 + random.nextInt(KILLS));
+      }
+    }
+  }
+
+  /**
+   * Each kill waits for a busy moment after the leases of the last have ended, to hit them again.
+   */
+  private void kill(int place, int times) {
+    if (times == 0 || !isTroubled) {
+      return;
+    }
+    SimulatedConsumer victim = consumers.get(place);
+    victim.onStart =
+        () -> {
+          victim.onStart = () -> {};
+          time.after(
+              random.nextLong(1 + 2 * scenario.handlerNanos() + scenario.roundTrip()),
+              () ->
+                  trouble(
+                      () -> {
+                        crash(consumers.get(place));
+                        time.after(29 * SECOND, () -> kill(place, times - 1));
+                      }));
+        };
+  }
+
+  private void crash(SimulatedConsumer consumer) {
+    consumer.process.crash();
+    promises.died(consumer.process.announced);
+    SimulatedConsumer next = newConsumer();
+    consumers.set(consumers.indexOf(consumer), next);
+    if (isClosing) {
+      next.close();
     }
   }
 
@@ -227,28 +231,24 @@ final class ClientRun implements SimulatedConsumer.Handler {
         fate.failures++;
         fate.failedAt = time.now();
       }
-      case CRASHES -> {
-        consumer.process.crash();
-        consumers.set(consumers.indexOf(consumer), newConsumer());
-      }
+      case CRASHES -> crash(consumer);
     }
-  }
-
-  private Result.TopicInfo topic(String name) {
-    return (Result.TopicInfo) cluster.queue.query(new Query.ShowTopic(name));
   }
 
   private boolean isDrained() {
     for (SimulatedConsumer each : consumers) {
       Promises.require(restarting > 0 || each.result() == null, "a consumer has ended");
     }
-    return cluster.queue.queues().messageCount() - topic("dead").messages() <= staying;
+    return cluster.queue.queues().messageCount() - cluster.topic("dead").messages() <= staying;
   }
 
   private List<Fate> deadLetters() {
     List<Fate> dead = new ArrayList<>();
     while (cluster.queue.apply(new Command.Get("dead", 256)) instanceof Result.Messages some) {
-      some.messages().forEach(each -> dead.add(fateOf(each.body().text())));
+      for (var each : some.messages()) {
+        dead.add(fateOf(each.body().text()));
+        dead.getLast().id = each.deadLetter().orElseThrow().messageId();
+      }
     }
     return dead;
   }
@@ -261,10 +261,12 @@ final class ClientRun implements SimulatedConsumer.Handler {
   }
 
   private void closeAll() {
+    isClosing = true;
     consumers.forEach(SimulatedConsumer::close);
     producers.forEach(SimulatedProducer::close);
     time.runUntil(() -> false, 35 * SECOND);
     consumers.forEach(promises::checkClosed);
-    promises.checkNothingIsHeld(topic("t").leased(), cluster.queue.queues().memoryUse().sessions());
+    promises.checkNothingIsHeld(
+        cluster.topic("t").leased(), cluster.queue.queues().memoryUse().sessions());
   }
 }

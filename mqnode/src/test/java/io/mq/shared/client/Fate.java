@@ -26,6 +26,10 @@ final class Fate {
   int starts;
   int failures;
   int successes;
+
+  /** Whether the next of its group started before its success. It must then be a dead letter. */
+  boolean wasOvertaken;
+
   long failedAt;
   long succeededAt;
 
@@ -35,14 +39,16 @@ final class Fate {
     this.producer = (scenario.isOrdered() ? group : number) % scenario.producers();
     this.maxDeliveries = scenario.maxDeliveries();
     // Without dead letters, a message that never succeeds rightly blocks its group, or a full
-    // topic.
+    // topic. In an old cluster, one that crashes can also block those that were leased with it.
     boolean mayNeverSucceed =
         maxDeliveries > 0 || !(scenario.isOrdered() || scenario.has(Trouble.FULL_TOPIC));
     boolean fails = scenario.has(Trouble.FAILURES) && number < scenario.messages() * 3 / 4;
     boolean failsAlways = mayNeverSucceed && !scenario.isOrdered() && random.nextInt(8) > 0;
     this.plannedFailures = !fails ? 0 : failsAlways ? ALWAYS : random.nextInt(4);
     this.crashes =
-        scenario.has(Trouble.CRASH) && mayNeverSucceed && number == scenario.messages() / 4;
+        scenario.has(Trouble.CRASH)
+            && (maxDeliveries > 0 || (mayNeverSucceed && !scenario.isOld()))
+            && number == scenario.messages() / 4;
     this.hangs = scenario.has(Trouble.HANG) && number == scenario.messages() / 8;
   }
 

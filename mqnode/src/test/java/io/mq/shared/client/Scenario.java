@@ -47,6 +47,8 @@ record Scenario(
     HANG,
     /** One message crashes its process. */
     CRASH,
+    /** Processes are killed at random moments, through no fault of a message. */
+    KILLS,
     /** Consumers are closed and started again. */
     RESTARTS
   }
@@ -66,14 +68,16 @@ record Scenario(
     for (int left = oneOf(random, 0, 1, 1, 1, 2, 3); left > 0; left--) {
       troubles.add(Trouble.values()[random.nextInt(Trouble.values().length)]);
     }
-    if (!isLive) {
-      troubles.remove(Trouble.FULL_TOPIC);
+    if (random.nextInt(4) == 0) {
+      troubles.add(random.nextBoolean() ? Trouble.KILLS : Trouble.CRASH);
     }
     boolean isOld = random.nextInt(8) == 0;
-    if (isOld) {
-      troubles.remove(Trouble.CRASH); // There, it does take other messages with it.
-    }
-    if (troubles.contains(Trouble.FAILURES) || troubles.contains(Trouble.CRASH)) {
+
+    int maxDeliveries = random.nextInt(6);
+    // Each of these messages costs requests of its own, and so real time.
+    if (troubles.contains(Trouble.FAILURES)
+        || troubles.contains(Trouble.CRASH)
+        || maxDeliveries == 1) {
       messages = Math.min(messages, 200);
     }
     long putsPerSecond = Math.min(oneOf(random, 0, 50, 20_000), carried);
@@ -85,7 +89,7 @@ record Scenario(
         oneOf(random, 1, 1, 4),
         (int) (messages > 30 * putsPerSecond ? 0 : putsPerSecond),
         oneOf(random, 0, 0, 0, 1, 8, 8, 100),
-        oneOf(random, 0, 1, 5),
+        maxDeliveries,
         oneOf(random, 1, 2),
         threads,
         handlerNanos,

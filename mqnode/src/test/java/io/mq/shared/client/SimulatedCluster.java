@@ -3,12 +3,19 @@ package io.mq.shared.client;
 import static io.mq.shared.client.Timeline.MILLI;
 import static io.mq.shared.client.Timeline.SECOND;
 
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Query;
+import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.TopicSettings;
 import io.mq.node.replica.LoneQueue;
 import io.mq.node.server.api.SocketlessApi;
+import io.mq.shared.json.Json;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Formats;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -102,7 +109,11 @@ final class SimulatedCluster {
       client.accept(
           new HttpResponse(404, Optional.empty(), "", Optional.empty(), "<h1>No route</h1>"));
     } else if (request.path().equals("/status")) {
-      client.accept(SocketlessApi.success(leads ? "{\"role\":\"Leader\"}" : "{}"));
+      client.accept(
+          SocketlessApi.success(
+              Json.write(
+                  Json.object(
+                      "role", leads ? "Leader" : "Follower", "membership", "", "applied", 1))));
     } else if (leads) {
       api.serve(request, isGone, client);
     } else if (time.now() < electedAt) {
@@ -111,5 +122,34 @@ final class SimulatedCluster {
       client.accept(
           new HttpResponse(307, Optional.of("NOT_LEADER"), "", Optional.of(leader + "/"), ""));
     }
+  }
+
+  void createTopics(long room) {
+    TreeMap<String, String> ordered = new TreeMap<>(Map.of("ordered", "" + scenario.isOrdered()));
+    TopicSettings plain = TopicSettings.ofTexts(ordered);
+
+    queue.apply(new Command.CreateTopic("dead"));
+    queue.apply(
+        new Command.CreateTopic(
+            "t",
+            new TopicSettings(
+                0,
+                0,
+                plain.leaseMillis(),
+                Optional.of(new TopicSettings.DeadLetters("dead", scenario.maxDeliveries()))
+                    .filter(rule -> rule.afterDeliveries() > 0),
+                new TopicSettings.Limits(room, 0, false),
+                plain.ordered(),
+                plain.deduplication(),
+                false,
+                Optional.empty(),
+                false,
+                false,
+                0,
+                plain.attributes())));
+  }
+
+  Result.TopicInfo topic(String name) {
+    return (Result.TopicInfo) queue.query(new Query.ShowTopic(name));
   }
 }

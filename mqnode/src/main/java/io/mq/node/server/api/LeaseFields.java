@@ -17,7 +17,7 @@ interface LeaseFields {
       Schemas.number(
           1,
           Pipelining.MAX_BYTES,
-          "Leases ahead, up to this many bytes of messages. max may then be "
+          "Prefetches up to this many bytes of messages. max may then be "
               + Pipelining.MAX_MESSAGES
               + ".");
   Map<String, Object> PER_GROUP =
@@ -25,7 +25,7 @@ interface LeaseFields {
           1, Pipelining.MAX_MESSAGES, "With aheadBytes: the most messages of one group.");
   Map<String, Object> HANDLING =
       Schemas.choice(
-          "What has become of messages that were leased ahead.", List.of("started", "failed"));
+          "What has become of messages that were prefetched.", List.of("started", "failed"));
 
   /** Returns the value of a field, or {@code absent} if it is missing. */
   long number(String name, long min, long max, long absent) throws ApiException, JsonException;
