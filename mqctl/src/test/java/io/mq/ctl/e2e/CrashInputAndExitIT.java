@@ -105,6 +105,10 @@ class CrashInputAndExitIT {
     String script = "cat f f > t; mv t pid; echo no such module >&2; exit 1";
 
     assertSays(5, DOUBT, crash(script));
+    assertSays(
+        5,
+        DOUBT,
+        crash(MEND + "; echo KeyError >&2; exit 1", "--check", "cd $MQ_DATA; test -s f -a -s log"));
     assertSays(5, DOUBT, crash(script, "--check", "test -s $MQ_DATA/pid"));
   }
 

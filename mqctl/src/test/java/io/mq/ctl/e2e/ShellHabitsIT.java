@@ -104,15 +104,20 @@ class ShellHabitsIT {
         """
             .replace("\n", "\r\n"));
     await("Put 2 messages.*a command here");
+    paste("ta\tbs\n");
     type("C-d");
     await("Put 1 message.*" + PROMPT);
     paste("echo one\necho tw");
     await("\none\n.*> echo tw");
     type("o", "Enter");
     await("\ntwo\n");
+    paste("echo \"Dear Bob,\n\nhello\"");
+    type("Enter");
+    await("\nDear Bob,\n\nhello\n");
 
     assertEquals(
-        "a\tb\ntwo\nlines\nkill-leader isn't\na command here", mqctl.run("get pasted -n 9").done());
+        "a\tb\ntwo\nlines\nkill-leader isn't\na command here\nta\tbs",
+        mqctl.run("get pasted -n 9").done());
   }
 
   @Test

@@ -30,12 +30,20 @@ public final class UnknownFields {
           "nodes",
           "host",
           "nodes",
+          "servers",
+          "nodes",
+          "services",
+          "nodes",
+          "targets",
+          "nodes",
+          "hosts",
+          "nodes",
           "duration",
           "for");
 
   /** How other tools switch a fault off. */
   private static final Pattern OFF =
-      Pattern.compile("(?i)enabled: (false|no)|(disabled|skip): (true|yes)");
+      Pattern.compile("(?i)enabled: (false|no|off)|(disabled|skip): (true|yes|on)");
 
   private UnknownFields() {}
 
@@ -53,6 +61,8 @@ public final class UnknownFields {
     List<String> misnamed =
         unknown.stream()
             .filter(field -> MISNAMED.containsKey(field) && !common.contains(MISNAMED.get(field)))
+            // Releases have taken a sentence under any name.
+            .filter(field -> !written.get(field).contains(" ") || selects(written.get(field)))
             .toList();
     if (!misnamed.isEmpty()) {
       throw new IllegalArgumentException(

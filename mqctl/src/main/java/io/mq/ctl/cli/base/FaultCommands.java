@@ -26,7 +26,7 @@ final class FaultCommands {
 
   /** By the label of an option, the values that may be meant for it. */
   private static final Map<String, String> UNITS =
-      Map.of("TIME", ".*[smh]", "RATE", "[0-9.]+%?", "BYTES", "[0-9]+", "N", "[0-9]+");
+      Map.of("TIME", ".*[smh]|[0-9]+", "RATE", "[0-9.]+%?", "BYTES", "[0-9]+", "N", "[0-9]+");
 
   /** These commands work where the fault does that they end. */
   private static final Map<String, String> ENDED = Map.of("start", "kill", "resume", "pause");
@@ -140,7 +140,11 @@ final class FaultCommands {
     List<String> values = bareValues();
     // What the fault needs gets the first value, and its lease the next.
     for (OptionSpec option :
-        command.options().stream().sorted(Comparator.comparing(it -> !it.required())).toList()) {
+        command.options().stream()
+            .sorted(
+                Comparator.comparing((OptionSpec it) -> !it.required())
+                    .thenComparing(it -> it.paramLabel().equals("TIME")))
+            .toList()) {
       if (!option.inherited() && !words.contains(option.longestName())) {
         List<String> typed = use(option, arguments);
         if (typed.isEmpty()) {
@@ -157,7 +161,7 @@ final class FaultCommands {
     List<String> values = new ArrayList<>();
     for (int i = 0; i < arguments.size(); i++) {
       if (arguments.get(i).matches(NUMBER)
-          && (i == 0 || !arguments.get(i - 1).matches("--?[a-z-]+"))) {
+          && (i == 0 || !arguments.get(i - 1).matches("(?!--for$)--?[a-z-]+"))) {
         values.add(arguments.get(i));
       }
     }
@@ -171,7 +175,13 @@ final class FaultCommands {
             .filter(it -> it.matches(UNITS.getOrDefault(option.paramLabel(), "")))
             .findFirst();
     value.ifPresent(values::remove);
-    return value.map(it -> List.of(option.longestName(), it)).orElse(List.of());
+    return value
+        .map(
+            it ->
+                List.of(
+                    option.longestName(),
+                    option.paramLabel().equals("TIME") && it.matches("[0-9]+") ? it + "ms" : it))
+        .orElse(List.of());
   }
 
   /** Returns an option with its value, as it is among some words. */

@@ -58,9 +58,13 @@ final class Paste {
     return enterNext();
   }
 
-  /** Terminals send each LF as a CR, so some of them turn CRLF into two. */
+  /**
+   * Terminals send each LF as a CR, so some of them turn CRLF into two. That looks like empty
+   * lines, unless all lines end so.
+   */
   static List<String> split(String text) {
-    String single = text.replace("\r\r", "").contains("\r") ? text : text.replace("\r\r", "\r");
+    boolean isDoubled = text.endsWith("\r\r") && !text.replace("\r\r", "").contains("\r");
+    String single = isDoubled ? text.replace("\r\r", "\r") : text.replace("\\\r\r", "\\\r");
     return List.of(single.replaceAll("\r\n?", "\n").split("(?<=\n)"));
   }
 

@@ -6,58 +6,63 @@ import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import org.jline.reader.EndOfFileException;
-import org.jline.reader.LineReader;
-import org.jline.reader.LineReaderBuilder;
-import org.jline.reader.UserInterruptException;
-import org.jline.reader.impl.LineReaderImpl;
 import org.jline.terminal.Terminal;
+import org.jline.utils.NonBlockingReader;
 
 /**
  * The standard input of the shell's commands, such as {@code put TOPIC -}: first the rest of a
- * paste, then what is typed until Ctrl-D. Unlike a read of the terminal itself, Ctrl-C ends it.
+ * paste, then what is typed until Ctrl-D. The terminal edits those lines, as it does for {@code
+ * cat}.
  */
 final class TerminalInput extends InputStream {
 
-  private final LineReader reader;
-  private final Paste commands;
-  private final Paste own;
+  /** How soon a read notices Ctrl-C. */
+  private static final long POLL_MILLIS = 100;
+
+  private final Terminal terminal;
+  private final Paste paste;
+  private boolean isAtEnd;
   private ByteBuffer line = ByteBuffer.allocate(0);
 
-  TerminalInput(Terminal terminal, Paste commands) {
-    this.commands = commands;
-    // Quotes and backslashes mean nothing here, and the lines are kept in no history.
-    reader =
-        LineReaderBuilder.builder()
-            .terminal(terminal)
-            .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
-            .variable(LineReader.DISABLE_HISTORY, true)
-            .variable(LineReader.DISABLE_COMPLETION, true)
-            .build();
-    own = new Paste((LineReaderImpl) reader);
+  TerminalInput(Terminal terminal, Paste paste) {
+    this.terminal = terminal;
+    this.paste = paste;
   }
 
-  /** Reads a line without its end; empty after Ctrl-D. */
-  Optional<String> readLine(String prompt, Optional<String> pasted) throws InterruptedIOException {
-    String start = pasted.orElse("");
-    if (start.endsWith("\n")) {
-      reader.runMacro("\r");
+  /** Reads a line with its end, if it has one. The terminal limits its length. */
+  String readLine(String prompt, Optional<String> pasted) throws IOException {
+    terminal.writer().print(prompt + pasted.orElse(""));
+    terminal.flush();
+    StringBuilder text = new StringBuilder(pasted.orElse(""));
+    while (pasted.isEmpty() && text.indexOf("\n", text.length() - 1) < 0) {
+      int next = nextCharacter();
+      if (next == NonBlockingReader.EOF) {
+        isAtEnd = !text.isEmpty();
+        break;
+      }
+      text.append((char) next);
     }
+    return text.toString();
+  }
+
+  private int nextCharacter() throws IOException {
     try {
-      return Optional.of(reader.readLine(prompt, null, start.replace("\n", "")));
-    } catch (EndOfFileException e) {
-      return Optional.empty();
-    } catch (UserInterruptException e) {
-      commands.discard();
+      while (!Thread.currentThread().isInterrupted()) {
+        int next = terminal.reader().read(POLL_MILLIS);
+        if (next != NonBlockingReader.READ_EXPIRED) {
+          return next;
+        }
+      }
+    } catch (InterruptedIOException e) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted");
     }
+    throw new InterruptedIOException("interrupted");
   }
 
   /** Drops what was meant for a command that has ended. */
   void discard() {
-    own.discard();
     line = ByteBuffer.allocate(0);
+    isAtEnd = false;
   }
 
   @Override
@@ -69,11 +74,11 @@ final class TerminalInput extends InputStream {
   @Override
   public int read(byte[] bytes, int offset, int length) throws IOException {
     if (!line.hasRemaining() && length > 0) {
-      Optional<String> next = readLine("", commands.take());
-      if (next.isEmpty()) {
+      line = StandardCharsets.UTF_8.encode(isAtEnd ? "" : readLine("", paste.take()));
+      if (!line.hasRemaining()) {
+        isAtEnd = true;
         return -1;
       }
-      line = StandardCharsets.UTF_8.encode(next.get() + "\n");
     }
     int count = Math.min(length, line.remaining());
     line.get(bytes, offset, count);

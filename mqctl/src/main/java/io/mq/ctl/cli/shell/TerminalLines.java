@@ -5,7 +5,6 @@ import io.mq.ctl.cli.complete.Completions.Completion;
 import io.mq.ctl.cluster.script.Keywords;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -205,8 +204,8 @@ public final class TerminalLines implements io.mq.ctl.cluster.script.LineReader 
   /** Asks a question. The answer is not kept in the history. */
   public Optional<String> ask(String question) {
     try {
-      return input.readLine(question, paste.takeAnswer());
-    } catch (InterruptedIOException e) {
+      return Optional.of(input.readLine(question, paste.takeAnswer()));
+    } catch (IOException e) {
       return Optional.empty();
     }
   }

@@ -96,28 +96,41 @@ final class FailedCommand {
     if (stable.isEmpty() || isDone(again)) {
       return stable;
     }
-    // It fails even with nothing left to mend, and a linter then lists what remains. With a check,
-    // the user has said which files matter, so it is enough that it has read and rewritten those.
-    boolean hasOutput = again.orElseThrow().atEnd().said().length > 0;
+    return listsTheRest(again.orElseThrow(), start, stable)
+        ? stable.stream().filter(path -> hasData(clean.last(), path)).toList()
+        : List.of();
+  }
+
+  private boolean listsTheRest(Recorded again, Folder start, List<String> stable)
+      throws IOException, InterruptedException {
+    // It fails even with nothing left to mend, and a linter then lists what remains. If the check
+    // is
+    // only about the files that it has read and rewritten, no save that matters is left untested.
+    boolean hasOutput = again.atEnd().said().length > 0;
     List<String> inputs =
         read.stream()
             .flatMap(inode -> clean.first().paths(inode).stream())
             .filter(path -> isRegular(clean.first(), path))
             .toList();
-    if (plan.criterion().isCheck()
-        && (hasOutput || worker.hasPrintedAnError())
-        && stable.stream().anyMatch(inputs::contains)) {
-      return stable.stream().filter(path -> hasData(clean.last(), path)).toList();
+    boolean lists =
+        plan.criterion().isCheck()
+            ? hasOutput || worker.hasPrintedAnError()
+            : hasOutput && !worker.hasPrintedAnError();
+    List<String> others =
+        Trees.below(new Folder.Entry("", Folder.ROOT, clean.first().inode(Folder.ROOT))).stream()
+            .map(Folder.Entry::path)
+            .filter(path -> isRegular(clean.last(), path) && !stable.contains(path))
+            .toList();
+    if (lists
+        && plan.criterion().isCheck()
+        && stable.stream().anyMatch(inputs::contains)
+        && !isRejected(emptied(clean.last(), others))) {
+      return true;
     }
     // Otherwise it must have nothing to complain of in empty files, unlike one that dies halfway.
-    if (!hasOutput || worker.hasPrintedAnError()) {
-      return List.of();
-    }
-
-    return isDone(experiments.onMadeUp(emptied(start, stable)))
-            || isDone(experiments.onMadeUp(emptied(start, inputs)))
-        ? stable.stream().filter(path -> hasData(clean.last(), path)).toList()
-        : List.of();
+    return lists
+        && (isDone(experiments.onMadeUp(emptied(start, stable)))
+            || isDone(experiments.onMadeUp(emptied(start, inputs))));
   }
 
   /** Returns true if a run succeeds, and changes no file that the first run did not get to. */

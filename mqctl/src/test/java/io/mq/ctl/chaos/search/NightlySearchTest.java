@@ -54,15 +54,13 @@ class NightlySearchTest {
   }
 
   @Test
-  void a_finding_keeps_the_job_red_until_it_is_tried_again_and_is_gone_after_its_fix() {
+  void a_finding_is_tried_again_first_and_is_gone_after_its_fix() {
     Model broken = Stories.shop(Model.Effect.EXITS, (hit, _, _) -> hit.stops());
     Saved found =
         new SimulatedSearch(broken, 1, OPTIONS).withJobs(1).callUntilViolation(HOURS).saved();
 
-    SimulatedSearch tooShort = night(broken, OPTIONS, found, 1);
-    assertEquals(Status.UNDECIDED, tooShort.status());
-    assertFalse(tooShort.result().isOnlyUnfinished());
-    assertEquals(Status.VIOLATION, night(broken, OPTIONS, tooShort.saved(), NIGHT).status());
+    assertEquals(
+        Status.VIOLATION, night(broken, OPTIONS, found, 1).status(), "however short the night is");
     assertEquals(Status.OK, night(Stories.soundShop(), OPTIONS, found, HOURS).status());
   }
 

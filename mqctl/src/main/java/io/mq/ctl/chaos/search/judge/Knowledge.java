@@ -29,6 +29,7 @@ public final class Knowledge {
   public final Oddities oddities;
   public final Findings findings;
   public final Outdated outdated;
+  public final boolean hasChanged;
   private long slowestMillis;
 
   /** Its part of a saved search, under the names that the file has. */
@@ -61,6 +62,7 @@ public final class Knowledge {
     findings = new Findings(saved.findings(), options, ledger);
     slowestMillis = saved.slowestMillis();
     outdated = saved.outdated().orElse(Outdated.NONE);
+    hasChanged = saved.outdated().isPresent();
   }
 
   public long slowestMillis() {

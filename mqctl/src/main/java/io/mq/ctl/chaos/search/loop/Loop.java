@@ -11,7 +11,6 @@ import io.mq.ctl.chaos.search.model.Job;
 import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.search.model.Outcome;
-import io.mq.ctl.chaos.search.model.Outdated;
 import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.search.order.Heuristic;
@@ -81,7 +80,7 @@ public final class Loop {
         plan.fruitful(),
         known.slowestMillis(),
         order.spentMillis(),
-        Optional.of(known.outdated).filter(it -> !it.equals(Outdated.NONE)));
+        Optional.of(known.outdated).filter(_ -> known.hasChanged));
   }
 
   /** See {@link Order#next}. */

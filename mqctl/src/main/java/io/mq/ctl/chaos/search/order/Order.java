@@ -176,7 +176,9 @@ public final class Order {
   private Job begin(Shares.Offer offer, Lanes.Demand demand) {
     // Only now that a round is packed is its length known.
     long millis = demand.task() instanceof Task.Try task ? rounds.millis(task.script().moves()) : 0;
-    hasBegun |= demand.task().run().isPresent();
+    // After each change, the runs without faults come again, so they alone get no further.
+    hasBegun |=
+        !known.hasChanged ? demand.task().run().isPresent() : !demand.task().attempts().isEmpty();
     return lanes.begin(
         new Lanes.Work(demand, offer.share(), Math.max(offer.millis(), millis)),
         plan.prefersSupervisors());
