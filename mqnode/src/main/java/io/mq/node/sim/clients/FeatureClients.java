@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
 /**
  * The clients of a run that do more than put and get, on topics of their own. Half of the runs test
  * leases, a quarter the settings of topics, an eighth limits and purges, and an eighth fan-out.
- * Runs with little memory also test its limit.
+ * Runs with little memory also test its limit, and a quarter of all runs also test prefetching.
  */
 final class FeatureClients {
 
@@ -27,7 +27,8 @@ final class FeatureClients {
   /** The calls of clients that check their own answers. The checkers must not see them. */
   private final List<LeaseChecker.Call> selfCheckedCalls = new ArrayList<>();
 
-  private Runnable drainAndCheck = () -> {};
+  private final List<LeaseChecker.Call> prefetchCalls = new ArrayList<>();
+  private final List<Runnable> drains = new ArrayList<>();
 
   FeatureClients(Clients all, Set<String> knownTopics) {
     this.all = all;
@@ -54,6 +55,10 @@ final class FeatureClients {
     if (sim.settings.maxQueueBytes() < BurstWork.MIN_BYTES) {
       addOnlyClient("m1", new BurstWork(), sim.options.load().thinkNanos());
     }
+    RandomGenerator prefetching = sim.seeds.of("prefetch settings");
+    if (sim.assembly.prefetches(prefetching.nextInt(4) == 0)) {
+      addPrefetchClients(prefetching);
+    }
     return clients;
   }
 
@@ -69,10 +74,11 @@ final class FeatureClients {
       String name = "l" + i;
       add(name, random.nextInt(3) != 0, new LeaseClient.Work(name, sim.seeds.of("work " + name)));
     }
-    drainAndCheck =
+    drains.add(
         () ->
             all.drain(
-                drainer("lend", LeaseClient.TOPIC), drained -> LeaseChecker.check(calls, drained));
+                drainer("lend", calls, LeaseClient.TOPIC),
+                drained -> LeaseChecker.check(calls, drained)));
   }
 
   private void addJobClients(RandomGenerator random) {
@@ -81,11 +87,28 @@ final class FeatureClients {
       String name = "j" + i;
       add(name, random.nextInt(3) != 0, new JobWork(name, topic, sim.seeds.of("work " + name)));
     }
-    drainAndCheck =
+    drains.add(
         () ->
             all.drain(
-                drainer("jend", JobWork.JOBS, JobWork.FAILED, JobWork.COPIES),
-                drained -> JobChecker.check(calls, topic, drained));
+                drainer("jend", calls, JobWork.JOBS, JobWork.FAILED, JobWork.COPIES),
+                drained -> JobChecker.check(calls, topic, drained)));
+  }
+
+  private void addPrefetchClients(RandomGenerator random) {
+    int maxDeliveries = random.nextInt(1, 6);
+    boolean isOrdered = random.nextBoolean();
+    long thinkNanos = sim.options.load().thinkNanos() / 2;
+    for (String name : List.of("p1", "p2")) {
+      PrefetchWork work = new PrefetchWork(maxDeliveries, isOrdered, sim.seeds.of("work " + name));
+      boolean hasSession = random.nextInt(3) != 0;
+      clients.add(
+          new LeaseClient(all, name, hasSession, work, thinkNanos, prefetchCalls, knownTopics));
+    }
+    drains.add(
+        () ->
+            all.drain(
+                drainer("pend", prefetchCalls, PrefetchWork.TOPIC, PrefetchWork.DEAD_LETTERS),
+                drained -> PrefetchChecker.check(prefetchCalls, maxDeliveries, drained)));
   }
 
   private void add(String name, boolean hasSession, LeaseClient.Plan plan) {
@@ -93,9 +116,9 @@ final class FeatureClients {
     clients.add(new LeaseClient(all, name, hasSession, plan, thinkNanos, calls, knownTopics));
   }
 
-  private SimClient drainer(String name, String... topics) {
+  private SimClient drainer(String name, List<LeaseChecker.Call> history, String... topics) {
     LeaseClient.Plan plan = new LeaseDrain(topics);
-    return new LeaseClient(all, name, true, plan, DRAIN_THINK_NANOS, calls, knownTopics);
+    return new LeaseClient(all, name, true, plan, DRAIN_THINK_NANOS, history, knownTopics);
   }
 
   /** Lets each client finish its current request and start no other. */
@@ -105,10 +128,10 @@ final class FeatureClients {
 
   /** Takes the remaining messages and checks the history. */
   void drainAndCheck() {
-    drainAndCheck.run();
+    drains.forEach(Runnable::run);
   }
 
   int operations() {
-    return calls.size() + selfCheckedCalls.size();
+    return calls.size() + prefetchCalls.size() + selfCheckedCalls.size();
   }
 }

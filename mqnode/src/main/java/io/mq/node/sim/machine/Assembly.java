@@ -157,6 +157,15 @@ public class Assembly {
     return isDrawn && this == SOUND;
   }
 
+  /**
+   * Returns true if the run has additional clients that prefetch.
+   *
+   * @param isDrawn true for the seeds that have them without a planted bug
+   */
+  public boolean prefetches(boolean isDrawn) {
+    return isDrawn && this == SOUND;
+  }
+
   /** Returns the answers to the operations of a shared request, as its reply lists them. */
   public List<Answer> answers(List<Answer> answers) {
     return answers;
