@@ -406,12 +406,21 @@ abstract class SimClient {
           Result.Topics _,
           Result.TopicInfo _,
           Result.References _ -> {
-        if (request.orElseThrow() instanceof Request.Write) {
+        if (request.orElseThrow() instanceof Request.Write(TopicCommand command)
+            && !isEmptyPrefetchWait(command, result)) {
           usedLogMillis = sentLogMillis;
         }
         finish(() -> done(result, from.toString()));
       }
     }
+  }
+
+  /** The API keeps such a wait out of the log, so it does not renew its session. */
+  private boolean isEmptyPrefetchWait(TopicCommand command, Result result) {
+    return command instanceof Command.Lease lease
+        && lease.ahead().isPresent()
+        && waitMillis > 0
+        && result.equals(new Result.Refused(Refusal.QUEUE_EMPTY));
   }
 
   private void finish(Runnable told) {
