@@ -19,7 +19,7 @@ class BackupLoaderTest {
   private final PutBodies after = new PutBodies();
 
   @ParameterizedTest
-  @ValueSource(longs = {38, 32, 33, 34, 35, 36, 37})
+  @ValueSource(longs = {31, 32, 33, 34, 35, 36, 37, 38})
   void restored_topics_give_out_what_the_originals_do_once_their_leases_have_ended(long seed) {
     RandomCommands commands = new RandomCommands(new SplittableRandom(seed));
     QueueState original = new QueueState();

@@ -1,6 +1,7 @@
 package io.mq.node.queue;
 
 import io.mq.node.queue.command.Body;
+import io.mq.node.queue.command.ClusterIdentity;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Command.TopicCommand;
 import io.mq.node.queue.command.Fingerprint;
@@ -63,7 +64,11 @@ final class RandomCommands {
   }
 
   private boolean drawsLikeAws() {
-    return !isForReference && format >= Formats.MESSAGE_TIMES && random.nextBoolean();
+    return drawsFrom(Formats.MESSAGE_TIMES);
+  }
+
+  private boolean drawsFrom(int firstFormat) {
+    return !isForReference && format >= firstFormat && random.nextBoolean();
   }
 
   private static TopicSettings settings(
@@ -97,11 +102,13 @@ final class RandomCommands {
   Command next() {
     return switch (random.nextInt(14)) {
       case 13 -> {
-        // Rarely, so that each format gets its share of commands and snapshots.
-        if (format < Formats.NEWEST && random.nextInt(30) == 0) {
+        // Each format gets about 140 commands, so that runs of a few thousand reach the newest.
+        if (format < Formats.NEWEST && random.nextInt(10) == 0) {
           format++;
         }
-        yield new Command.ChangeFormat(format);
+        yield isForReference || format < Formats.IDENTITY
+            ? new Command.ChangeFormat(format)
+            : new Command.ChangeFormat(format, new ClusterIdentity(7, random.nextBoolean()));
       }
       case 12 -> new Command.RemoveExpired();
       case 0 -> new Command.OpenSession(200 + random.nextInt(2000));
@@ -112,6 +119,9 @@ final class RandomCommands {
   }
 
   private Command perhapsOnce(TopicCommand command) {
+    if (command instanceof Command.Put put && drawsFrom(Formats.STRONG_HASHES)) {
+      return new Command.RetriablePut(random.nextInt(10_000), put);
+    }
     boolean canBeOnce =
         command instanceof Command.DeleteTopic
             || command instanceof Command.Purge
@@ -188,7 +198,7 @@ final class RandomCommands {
   }
 
   private boolean drawsAhead() {
-    return !isForReference && format >= Formats.LEASES_AHEAD && random.nextBoolean();
+    return drawsFrom(Formats.LEASES_AHEAD);
   }
 
   private Fingerprint requestKey() {
