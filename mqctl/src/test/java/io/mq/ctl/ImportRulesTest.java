@@ -29,6 +29,7 @@ import io.mq.ctl.os.point.PointPattern;
 import io.mq.ctl.os.point.Points;
 import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.os.point.Trap;
+import io.mq.ctl.support.finding.FindingKey;
 import java.util.List;
 import java.util.Random;
 import java.util.Scanner;
@@ -176,6 +177,7 @@ class ImportRulesTest {
         resideInAnyPackage(
                 "java..",
                 "javax.xml.stream",
+                "io.mq.ctl.support.finding",
                 "io.mq.shared..",
                 "io.mq.ctl.[cluster|support]",
                 "io.mq.ctl.cluster.[admin|config|fault|host|state|trigger]",
@@ -237,6 +239,7 @@ class ImportRulesTest {
                     DiskError.class,
                     Trap.class,
                     StableText.class,
+                    FindingKey.class,
                     Symptom.class)));
   }
 

@@ -187,7 +187,7 @@ class TidyTest {
     for (Source source : sources) {
       String name = source.packageName().replaceFirst("^io.mq.", "");
       boolean isCode = source.isMain() && !source.path().endsWith("package-info.java");
-      if (isCode && !name.matches("ctl\\.(main|support)")) {
+      if (isCode && !name.matches("ctl\\.(main|support.*)")) {
         SortedSet<String> used = uses.computeIfAbsent(name, _ -> new TreeSet<>());
         for (String imported : source.imports()) {
           Matcher own = Pattern.compile("io\\.mq\\.([a-z.]+)\\.[A-Z].*").matcher(imported);

@@ -4,6 +4,9 @@ import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.verdict.DiskFindings;
 import io.mq.ctl.chaos.verdict.Rules;
 import io.mq.ctl.chaos.verdict.RunVerdict;
+import io.mq.ctl.support.finding.Finding;
+import io.mq.ctl.support.finding.FindingKey;
+import io.mq.ctl.support.finding.Status;
 import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,18 +44,50 @@ public record RunResult(
     if (!disks.records().isEmpty()) {
       Files.writeString(folder.syncs(), Json.write(disks.syncs()) + "\n");
     }
-    Map<String, Object> json = asMap();
+    RunResult saved = new RunResult(folder, verdict, figures, arguments);
+    Map<String, Object> json = saved.asMap();
     json.put("run", arguments);
     Files.writeString(folder.verdict(), Json.writePretty(json) + "\n");
-    return new RunResult(folder, verdict, figures, arguments);
+    return saved;
   }
 
   /** Returns everything for programs. The names are stable. */
   public Map<String, Object> asMap() {
     Map<String, Object> map = new LinkedHashMap<>(verdict.asMap());
+    map.put("diagnostics", Finding.asMaps(List.of(finding())));
     figures.map(MaelstromFigures::asMap).ifPresent(map::putAll);
     verdict.facts().plan().version().ifPresent(text -> map.put("system_version", text));
     return map;
+  }
+
+  /** Returns the verdict with its evidence. The calls on files are brief only if they matter. */
+  public Finding finding() {
+    List<String> brief = new ArrayList<>(verdict.evidence());
+    brief.addAll(verdict.hints());
+    List<String> full = new ArrayList<>(brief);
+    verdict
+        .story()
+        .ifPresent(
+            story -> {
+              List<String> more = story.lines().stream().filter(it -> !full.contains(it)).toList();
+              full.addAll(more);
+              brief.addAll(story.isOfDisk() ? more : List.of());
+            });
+    brief.addAll(counts());
+    full.addAll(counts());
+    boolean isViolation = verdict.status() == Status.VIOLATION;
+    List<FindingKey> keys =
+        isViolation && !verdict.kinds().isEmpty()
+            ? List.of(new FindingKey("seed " + seed(), verdict.kinds()))
+            : List.of();
+    String command = isViolation ? arguments.getOrDefault("command", "").toString() : "";
+    return new Finding(
+        verdict.code(),
+        verdict.status(),
+        verdict.reason(),
+        keys,
+        new Finding.Evidence(brief, full, command, ""),
+        Optional.empty());
   }
 
   /** Returns what was counted, in lines for people. */

@@ -1,5 +1,7 @@
 package io.mq.ctl.support;
 
+import java.util.List;
+
 /** Shortens a line of another program's output, so that a sentence can quote it. */
 public final class Excerpt {
 
@@ -12,5 +14,16 @@ public final class Excerpt {
     return line.codePointCount(0, line.length()) <= MAX_CHARACTERS
         ? line
         : line.substring(0, line.offsetByCodePoints(0, MAX_CHARACTERS)) + "...";
+  }
+
+  /** Returns words such as "a, b and 3 more". */
+  public static String some(List<String> names, int limit) {
+    return some(names, limit, names.size());
+  }
+
+  public static String some(List<String> names, int limit, int count) {
+    return String.join(", ", names.subList(0, Math.min(limit, names.size())))
+            .replaceAll("\\p{Cc}", "?")
+        + (count > limit ? " and " + (count - limit) + " more" : "");
   }
 }

@@ -18,7 +18,7 @@ import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.chaos.trial.Trial.Limits;
 import io.mq.ctl.chaos.trial.Trial.Patience;
 import io.mq.ctl.chaos.verdict.RunVerdict;
-import io.mq.ctl.chaos.verdict.RunVerdict.Status;
+import io.mq.ctl.support.finding.Status;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -95,6 +95,11 @@ public record SeenFailure(
     return new SeenFailure(time, names, quote, sign, absence, count + more.count);
   }
 
+  /** Returns the quote with all its values, but without times and ids. */
+  public String exact() {
+    return StableText.ofFailure(quote);
+  }
+
   /** Returns the names of its cases, or one empty name for a command without a report. */
   public List<String> names() {
     return cases.isEmpty() ? List.of("") : cases;

@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.launch;
 
-import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.support.Threads;
+import io.mq.ctl.support.finding.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -3,12 +3,13 @@ package io.mq.ctl.chaos.report;
 import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.crash.model.Call;
-import io.mq.ctl.crash.model.Finding.Line;
-import io.mq.ctl.crash.run.CrashPlan;
-import io.mq.ctl.crash.run.CrashResult;
-import io.mq.ctl.crash.run.CrashResult.Found;
-import io.mq.ctl.crash.run.CrashText;
-import io.mq.ctl.crash.run.SavedStates;
+import io.mq.ctl.crash.model.Explanation.Line;
+import io.mq.ctl.crash.plan.CrashPlan;
+import io.mq.ctl.crash.result.CrashResult;
+import io.mq.ctl.crash.result.CrashResult.Found;
+import io.mq.ctl.crash.result.CrashText;
+import io.mq.ctl.crash.result.SavedStates;
+import io.mq.ctl.support.finding.Status;
 import io.mq.shared.page.PageFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,7 +58,7 @@ public final class CrashPage {
   }
 
   private void addVerdict(CrashResult result) {
-    boolean isViolation = result.verdict() == CrashResult.Verdict.VIOLATION;
+    boolean isViolation = result.verdict() == Status.VIOLATION;
     add("h1", isViolation ? "bad" : "", result.verdict().name());
     add("p", "named", sentence(result.reason()));
     addCode(
@@ -82,7 +83,13 @@ public final class CrashPage {
         .forEach(doubt -> add("p", "", "Also, " + doubt + "."));
     result.warnings().forEach(warning -> add("p", "", "Warning: " + warning + "."));
     if (!result.review().open().isEmpty()) {
-      add("pre", "soft", String.join("\n", result.review().offer()));
+      add(
+          "pre",
+          "soft",
+          "# To accept a finding, add its entry to "
+              + result.review().source().file()
+              + " and give a reason.\n"
+              + result.review().drafts());
     }
   }
 

@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.report;
 
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.finding.Finding;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Writer;
@@ -58,6 +59,23 @@ public final class JunitFile {
    */
   public record Case(
       String name, Outcome outcome, String message, List<String> details, Duration time) {
+
+    /** Returns the case of a finding. */
+    public static Case of(String name, Finding finding, Duration time) {
+      return finding.accepted().isPresent()
+          ? new Case(
+              name, Outcome.ACCEPTED, "Accepted: " + finding.reason(), finding.details(), time)
+          : new Case(
+              name,
+              Outcome.valueOf(finding.status().name()),
+              finding.reason(),
+              finding.details(),
+              time);
+    }
+
+    public Case skipped() {
+      return new Case(name, Outcome.SKIPPED, message, details, time);
+    }
 
     /** Returns a case without a verdict. */
     public static Case error(String name, String message) {

@@ -64,7 +64,7 @@ record ReportData(String journal, String run) {
             ? Json.parse(Files.readString(folder.verdict()))
             : new JsonObject(Map.of());
     List<JsonObject> events = folder.readEvents();
-    List<Finding> findings = Finding.read(verdict, history);
+    List<Highlight> findings = Highlight.read(verdict, history);
     SentMessages messages =
         SentMessages.read(
             folder, SentMessages.started(events), moments(findings, history.faults()));
@@ -90,16 +90,7 @@ record ReportData(String journal, String run) {
                 verdict.text("verdict", "The run did not finish."),
                 "detail",
                 verdict.text("reason", "")));
-    if (verdict.has("run")) {
-      List<String> others = RunSpec.unneeded(verdict.object("run"));
-      String remark =
-          others.isEmpty()
-              ? ""
-              : "\n# Variables that were set, and may matter: " + String.join(", ", others);
-      run.put("command", verdict.object("run").text("command", "") + remark);
-    } else {
-      run.put("command", "");
-    }
+    run.put("command", verdict.has("run") ? command(verdict.object("run")) : "");
     run.put(
         "dataCommand", verdict.has("run") ? verdict.object("run").text("data_command", "") : "");
     run.put("story", story(folder, verdict, names));
@@ -119,11 +110,19 @@ record ReportData(String journal, String run) {
         Files.exists(folder.syncs())
             ? Json.parse(Files.readString(folder.syncs())).fields()
             : Map.of());
-    addOperations(run, history, findings.stream().mapToLong(Finding::atNanos).max().orElse(0));
+    addOperations(run, history, findings.stream().mapToLong(Highlight::atNanos).max().orElse(0));
     String rest = Json.write(run).replace("<", "\\u003c");
     return TestsWorkload.wrote(history) // What tests print stays as it is.
         ? new ReportData(journal, rest)
         : new ReportData(readable(journal), readable(rest));
+  }
+
+  private static String command(JsonObject run) throws IOException {
+    List<String> others = RunSpec.unneeded(run);
+    return run.text("command", "")
+        + (others.isEmpty()
+            ? ""
+            : "\n# Variables that were set, and may matter: " + String.join(", ", others));
   }
 
   /** Returns the story of the fault, with the log of its node around the error. */
@@ -159,9 +158,9 @@ record ReportData(String journal, String run) {
   }
 
   /** Returns when something went wrong, or else when faults began. */
-  private static List<Long> moments(List<Finding> findings, List<FaultEvent> faults) {
+  private static List<Long> moments(List<Highlight> findings, List<FaultEvent> faults) {
     List<Long> moments = new ArrayList<>();
-    for (Finding finding : findings) {
+    for (Highlight finding : findings) {
       moments.add(finding.atNanos());
       finding.operations().forEach(operation -> moments.add(operation.callNanos()));
     }
@@ -175,7 +174,7 @@ record ReportData(String journal, String run) {
     return TOPIC_PREFIX.matcher(text).replaceAll("");
   }
 
-  private static Map<String, Object> asMap(Finding finding) {
+  private static Map<String, Object> asMap(Highlight finding) {
     Map<String, Object> map = new LinkedHashMap<>();
     map.put("kind", finding.kind());
     map.put("topic", finding.topic());

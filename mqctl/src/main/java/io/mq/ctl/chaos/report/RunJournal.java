@@ -42,7 +42,7 @@ final class RunJournal {
       List<JsonObject> recorded,
       List<ExitWatch.Exit> exits,
       List<FaultEvent> faults,
-      List<Finding> findings,
+      List<Highlight> findings,
       SentMessages messages,
       NodeNames names)
       throws IOException {
@@ -187,9 +187,9 @@ final class RunJournal {
     }
   }
 
-  private void addFindings(List<Finding> findings) {
+  private void addFindings(List<Highlight> findings) {
     Set<Long> known = new HashSet<>();
-    for (Finding finding : findings) {
+    for (Highlight finding : findings) {
       long last = 0;
       for (Operation operation : finding.operations()) {
         if (known.add(operation.op())) {

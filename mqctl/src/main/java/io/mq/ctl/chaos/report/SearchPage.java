@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.report;
 
 import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.support.finding.Finding;
 import io.mq.shared.page.PageFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ import java.util.Map;
 public record SearchPage(
     List<List<Cell>> rows,
     List<String> legend,
-    List<Section> sections,
+    List<Finding> sections,
     List<List<List<String>>> tables) {
   /** The class of a cell in the page's style. */
   public enum Look {
@@ -35,13 +36,6 @@ public record SearchPage(
       return new Cell(text, "", Look.PLAIN);
     }
   }
-
-  /**
-   * A verdict with its evidence, and the folder of its trial if it has one.
-   *
-   * @param label the verdict, or a word such as {@code Accepted}
-   */
-  public record Section(String label, String reason, List<String> lines, String folder) {}
 
   /** Writes the page, which works offline. */
   public void write(Path file) throws IOException {
@@ -62,14 +56,16 @@ public record SearchPage(
     html.append("</tr>\n</table>\n");
     legend.forEach(line -> html.append(element("p", line)));
     html.append("</div><div>\n");
-    for (Section section : sections) {
+    for (Finding section : sections) {
       html.append(section.equals(sections.getFirst()) ? "" : heading(section));
-      if (!section.lines().isEmpty()) {
-        html.append(element("pre", String.join("\n", section.lines())));
+      if (!section.details().isEmpty()) {
+        html.append(element("pre", String.join("\n", section.details())));
       }
-      if (!section.folder().isEmpty()) {
+      if (!section.evidence().folder().isEmpty()) {
         html.append(
-            "<p>" + link("The trial, with its timeline and output", section.folder()) + "</p>\n");
+            "<p>"
+                + link("The trial, with its timeline and output", section.evidence().folder())
+                + "</p>\n");
       }
     }
     html.append("</div></div>");
@@ -86,9 +82,11 @@ public record SearchPage(
     RunFolder.write(file, PageFile.of("search.html", Map.of()).replace("<table></table>", html));
   }
 
-  private static String heading(Section section) {
+  private String heading(Finding section) {
     return "<h2><b class=\"%s\">%1$s</b> %s</h2>\n"
-        .formatted(section.label(), Report.html(section.reason()));
+        .formatted(
+            section.label(sections.getFirst().status()).replace(":", ""),
+            Report.html(section.reason()));
   }
 
   private static String link(String text, String folder) {

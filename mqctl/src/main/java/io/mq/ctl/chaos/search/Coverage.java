@@ -115,6 +115,18 @@ final class Coverage {
     return some.stream().filter(row -> row.is(standing)).count();
   }
 
+  long passed() {
+    return rows.stream()
+        .filter(
+            it ->
+                it.place().wasTried()
+                    && it.place().tallies().stream()
+                        .allMatch(
+                            tally ->
+                                tally.state() == State.PASSED || tally.state() == State.MISSED))
+        .count();
+  }
+
   boolean hasTried() {
     return count(rows, Standing.TRIED) > 0;
   }
@@ -160,7 +172,9 @@ final class Coverage {
   Optional<Outcome> cutOff() {
     String reason =
         "There are more than " + Points.MAX_OF_KIND + " points, so some were not tried.";
-    return Optional.of(Outcome.without(Outcome.Kind.DOUBT, "unclear", reason))
+    return Optional.of(
+            Outcome.without(Outcome.Kind.DOUBT, "unclear", reason)
+                .signed(List.of("unclear: TOO_MANY_POINTS")))
         .filter(_ -> progress.catalog().isCutOff());
   }
 

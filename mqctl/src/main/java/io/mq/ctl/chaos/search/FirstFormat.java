@@ -3,11 +3,11 @@ package io.mq.ctl.chaos.search;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.chaos.search.judge.Baseline;
-import io.mq.ctl.chaos.search.judge.Finding;
 import io.mq.ctl.chaos.search.judge.Ledger.State;
 import io.mq.ctl.chaos.search.judge.Ledger.Tally;
 import io.mq.ctl.chaos.search.judge.ParallelSafety;
 import io.mq.ctl.chaos.search.judge.Proof;
+import io.mq.ctl.chaos.search.judge.Suspicion;
 import io.mq.ctl.chaos.search.judge.Trust;
 import io.mq.ctl.chaos.search.loop.Saved;
 import io.mq.ctl.chaos.search.model.Attempt;
@@ -53,7 +53,7 @@ final class FirstFormat {
   private final Optional<JsonObject> points;
   private final Optional<Pace> pace;
   private final List<Tally> tallies = new ArrayList<>();
-  private final List<Finding> findings = new ArrayList<>();
+  private final List<Suspicion> findings = new ArrayList<>();
   private final Map<String, Trust.Runs> trust = new TreeMap<>();
   private long slowestMillis;
 
@@ -222,12 +222,12 @@ final class FirstFormat {
         outcome.shows(Symptom.Kind::isWrongResult)
             || (repeats > 0 && controlledMillis >= old.object("outcome").number("millis"));
     findings.add(
-        new Finding(
+        new Suspicion(
             findings.size() + 1,
             outcome,
             !isProven && outcome.shows(Symptom.Kind.TEST_FAILS::equals) && fragile.isPresent(),
             recipe,
-            new Finding.Sighting(recipe, true, 0, List.of(), Optional.empty()),
+            new Suspicion.Sighting(recipe, true, 0, List.of(), Optional.empty()),
             new Proof(
                 tries,
                 repeats,

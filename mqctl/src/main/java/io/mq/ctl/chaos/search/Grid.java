@@ -137,7 +137,12 @@ record Grid(Layout layout, Traits traits) {
     if (!named.isEmpty()
         && named.stream().allMatch(it -> misfit(it).isPresent())
         && selection.isOnlyOfNamedFaults()) {
-      throw ClusterException.usage(misfit(named.getFirst()).orElseThrow());
+      String hint =
+          nearest(named.getFirst().word()).stream()
+              .findFirst()
+              .map(it -> " Did you mean " + it + "?")
+              .orElse("");
+      throw ClusterException.usage(misfit(named.getFirst()).orElseThrow() + hint);
     }
     boolean hasCell =
         layout.targets().stream()

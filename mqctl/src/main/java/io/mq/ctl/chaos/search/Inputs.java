@@ -10,7 +10,7 @@ import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.cluster.config.Container;
 import io.mq.ctl.cluster.config.Fields;
-import io.mq.ctl.support.AcceptedFindings;
+import io.mq.ctl.support.finding.AcceptedFindings;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.management.ManagementFactory;

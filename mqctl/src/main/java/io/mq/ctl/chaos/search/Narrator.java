@@ -1,9 +1,9 @@
 package io.mq.ctl.chaos.search;
 
 import io.mq.ctl.chaos.evidence.Cued;
-import io.mq.ctl.chaos.search.judge.Finding;
 import io.mq.ctl.chaos.search.judge.Ledger.Tally;
 import io.mq.ctl.chaos.search.judge.Round;
+import io.mq.ctl.chaos.search.judge.Suspicion;
 import io.mq.ctl.chaos.search.loop.Cell;
 import io.mq.ctl.chaos.search.loop.Progress;
 import io.mq.ctl.chaos.search.model.Attempt;
@@ -27,16 +27,18 @@ final class Narrator {
   /** So many trials end between two estimates of the time that is left. */
   private static final int TRIALS_PER_ESTIMATE = 25;
 
+  private final Search.Log log;
   private final Consumer<String> out;
 
   /** One violation of each cause. */
-  private final List<Finding> announced = new ArrayList<>();
+  private final List<Suspicion> announced = new ArrayList<>();
 
   private boolean hasAnswered;
   private int trialsUntilEstimate = TRIALS_PER_ESTIMATE;
 
-  Narrator(Consumer<String> out) {
-    this.out = out;
+  Narrator(Search.Log log) {
+    this.log = log;
+    this.out = log.steps();
   }
 
   Consumer<String> out() {
@@ -46,9 +48,10 @@ final class Narrator {
   /** Gives the everyday answer as soon as it stands, and from then on says what remains. */
   private void lookAhead(Progress progress) {
     Outlook outlook = new Outlook(progress);
+    outlook.remaining().ifPresent(log.status());
     if (!hasAnswered) {
       Optional<String> answer = outlook.everyday();
-      answer.ifPresent(out);
+      answer.ifPresent(log.news());
       hasAnswered = answer.isPresent();
       trialsUntilEstimate = hasAnswered ? 0 : trialsUntilEstimate;
     }
@@ -66,13 +69,13 @@ final class Narrator {
   /** Reports each bug once, as soon as it is confirmed. */
   void announce(Progress progress, boolean failsFast) {
     lookAhead(progress);
-    for (Finding finding : progress.findings()) {
+    for (Suspicion finding : progress.findings()) {
       if (finding.isProven()
           && announced.stream()
               .noneMatch(it -> it.id() == finding.id() || it.hasCauseOf(finding))) {
         announced.add(finding);
-        out.accept("Confirmed VIOLATION: " + finding.reason());
-        out.accept("  repeat it with " + finding.outcome().run().command());
+        log.news().accept("Confirmed VIOLATION: " + finding.reason());
+        log.news().accept("  repeat it with " + finding.outcome().run().command());
         if (announced.size() == 1 && !failsFast) {
           out.accept(
               "  Ctrl-C ends the search with its result so far; --fail-fast does that here.");

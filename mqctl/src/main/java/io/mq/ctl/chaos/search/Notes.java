@@ -7,7 +7,6 @@ import io.mq.ctl.chaos.search.loop.Cell;
 import io.mq.ctl.chaos.search.loop.Progress;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Service;
-import io.mq.ctl.chaos.verdict.ForgottenTerms;
 import io.mq.ctl.chaos.verdict.Symptom;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,8 +72,8 @@ final class Notes {
               + " after its outage.");
     }
     progress.cells().stream()
+        .filter(cell -> cell.is(Outcome.Kind.BACK) && cell.outcome().notes().forgotTerm())
         .map(cell -> cell.outcome().reason())
-        .filter(ForgottenTerms::isIn)
         .findFirst()
         .ifPresent(notes::add);
     if (onlyDeadConnectionsHurt(progress.cells())) {

@@ -9,33 +9,74 @@ import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.cluster.config.Durations;
+import io.mq.ctl.support.finding.ResultText;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The table of a search, with a row for each outage and a column for each service. */
 public record OutageTable(List<Cell> cells, Progress progress, Options options) {
   /** Patterns for the texts of cells, and what they mean. */
-  private static final List<Map.Entry<String, String>> MARKS =
-      List.of(
-          Map.entry(
-              "back in .*", "back in: from the end of the outage until the system worked again"),
-          Map.entry(".*[0-9][)]", "(N): so many test runs or requests failed until then"),
-          Map.entry(".*[A-Z]{4}", "CAPITALS: a violation"),
-          Map.entry(".*[?]", "?: seen, but not confirmed"),
-          Map.entry(".*accepted[)]", "(accepted): it has an entry, and does not fail the job"),
-          Map.entry("as .*", "as NAME: tried on that equal replica"),
-          Map.entry(Outcome.MISFIT, "does not apply: the service got no request in plain HTTP/1"),
-          Map.entry(
-              "no (traffic|data)|done",
-              "no traffic, no data, done: the outage had nothing to act on"),
-          Map.entry("no test", "no test: the service runs again, but no test reaches it"),
-          Map.entry(
-              "no volume", "no volume: it came back without its files, which is no violation"),
-          Map.entry("unclear", "unclear: the trial proved nothing"),
-          Map.entry("-", "-: left out, or it does not fit; many need a service that others call"));
+  private static final int BRIEF_ROWS = 5;
+
+  private static String mark(Cell cell) {
+    if (cell.twin().isPresent() || cell.isAccepted()) {
+      return cell.isAccepted()
+          ? "(accepted): it has an entry, and does not fail the job"
+          : "as NAME: tried on that equal replica";
+    }
+    return switch (cell.outcome().kind()) {
+      case BACK -> "back in: from the end of the outage; (N): test runs or requests that failed";
+      case FAILED -> cell.isViolation() ? "CAPITALS: a violation" : "?: seen, but not confirmed";
+      case DOUBT ->
+          cell.isOdd() ? "?: seen, but not confirmed" : "unclear: the trial proved nothing";
+      case IDLE -> cell.text() + ": " + cell.outcome().reason();
+      case UNTRIED -> "not tried: the same command continues";
+    };
+  }
+
+  /** Returns the table, a wide one in parts; or only its worst rows and columns. */
+  public List<String> lines(boolean isVerbose) {
+    if (isEmpty()) {
+      return List.of();
+    }
+    List<Cell> worst =
+        cells.stream()
+            .sorted(
+                Comparator.comparing((Cell it) -> it.is(Outcome.Kind.UNTRIED) ? 1 : -it.weight())
+                    .thenComparing(Cell::outage))
+            .toList();
+    List<Outage> outages =
+        worst.stream()
+            .map(Cell::outage)
+            .distinct()
+            .limit(isVerbose ? cells.size() : BRIEF_ROWS)
+            .toList();
+    List<Service> left =
+        (isVerbose ? cells : worst).stream().map(Cell::service).distinct().toList();
+    List<String> lines = new ArrayList<>();
+    do {
+      int count = left.size();
+      while (count > 1
+          && ResultText.rows(part(left.subList(0, count), outages)) > outages.size() + 1) {
+        count--;
+      }
+      lines.addAll(part(left.subList(0, count), outages));
+      left = left.subList(count, left.size());
+    } while (isVerbose && !left.isEmpty());
+    lines.addAll(isVerbose ? legend() : List.of());
+    return lines;
+  }
+
+  private List<String> part(List<Service> services, List<Outage> outages) {
+    return ResultText.table(
+        rows(progress.layout().services().stream().filter(services::contains).toList(), outages)
+            .stream()
+            .map(row -> row.stream().map(SearchPage.Cell::text).toList())
+            .toList());
+  }
 
   /** Returns true if the search has ended before its first cell. */
   public boolean isEmpty() {
@@ -44,13 +85,18 @@ public record OutageTable(List<Cell> cells, Progress progress, Options options) 
 
   /** Returns the headings, and then the rows. */
   public List<List<SearchPage.Cell>> rows() {
-    List<Service> services = cells.stream().map(Cell::service).distinct().toList();
+    return rows(
+        cells.stream().map(Cell::service).distinct().toList(),
+        cells.stream().map(Cell::outage).toList());
+  }
+
+  private List<List<SearchPage.Cell>> rows(List<Service> services, List<Outage> outages) {
     List<List<SearchPage.Cell>> rows = new ArrayList<>();
     rows.add(
         Stream.concat(Stream.of("outage"), services.stream().map(Service::name))
             .map(SearchPage.Cell::plain)
             .toList());
-    for (Outage outage : cells.stream().map(Cell::outage).distinct().sorted().toList()) {
+    for (Outage outage : outages.stream().distinct().sorted().toList()) {
       rows.add(
           Stream.concat(
                   Stream.of(SearchPage.Cell.plain(outage.word())),
@@ -85,12 +131,7 @@ public record OutageTable(List<Cell> cells, Progress progress, Options options) 
 
   /** Returns short lines that explain the marks which occur, and the times. */
   public List<String> legend() {
-    List<String> texts =
-        rows().stream().skip(1).flatMap(List::stream).map(SearchPage.Cell::text).toList();
-    List<String> lines = new ArrayList<>();
-    MARKS.stream()
-        .filter(mark -> texts.stream().anyMatch(text -> text.matches(mark.getKey())))
-        .forEach(mark -> lines.add(mark.getValue()));
+    List<String> lines = new ArrayList<>(cells.stream().map(OutageTable::mark).distinct().toList());
     String ofLong =
         has(it -> it.has(Lasts.OVER_A_MINUTE))
             ? ", a long one " + Durations.format(options.longMillis())

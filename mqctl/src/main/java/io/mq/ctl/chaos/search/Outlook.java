@@ -5,7 +5,7 @@ import io.mq.ctl.chaos.search.loop.Cell;
 import io.mq.ctl.chaos.search.loop.Progress;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Outcome;
-import io.mq.ctl.chaos.verdict.SlowComeback;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -52,7 +52,7 @@ record Outlook(Progress progress) {
   /** Returns a text such as {@code within 5 s.}, and what the slowest of some cells waited for. */
   static String within(List<Cell> back) {
     Cell slowest = Collections.max(back, Comparator.comparingLong(it -> it.outcome().backMillis()));
-    String wait = SlowComeback.in(slowest.outcome().reason());
+    String wait = slowest.outcome().notes().slowWait();
     return "within "
         + Math.max(1, Math.ceilDiv(slowest.outcome().backMillis(), 1_000))
         + " s."
@@ -82,10 +82,13 @@ record Outlook(Progress progress) {
   Optional<String> remaining() {
     List<Attempt> open = progress.open();
     long cells = open.stream().filter(Attempt::isCell).count();
-    List<String> parts =
-        Stream.of(count(cells, "outage"), count(open.size() - cells, "trial") + " at points")
-            .filter(it -> !it.startsWith("0 "))
-            .toList();
+    List<String> parts = new ArrayList<>();
+    if (cells > 0) {
+      parts.add(count(cells, "outage"));
+    }
+    if (open.size() > cells) {
+      parts.add(count(open.size() - cells, "trial") + " at points");
+    }
     return time().map(time -> "Left: " + String.join(" and ", parts) + ", " + time + ".");
   }
 

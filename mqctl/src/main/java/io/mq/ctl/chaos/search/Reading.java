@@ -1,7 +1,6 @@
 package io.mq.ctl.chaos.search;
 
 import io.mq.ctl.chaos.RunResult;
-import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.Cued.FaultBegun;
@@ -11,7 +10,6 @@ import io.mq.ctl.chaos.evidence.DiskWitness;
 import io.mq.ctl.chaos.evidence.Evidence;
 import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
-import io.mq.ctl.chaos.evidence.LogLine;
 import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
@@ -21,22 +19,18 @@ import io.mq.ctl.chaos.search.model.Move;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Pace;
 import io.mq.ctl.chaos.search.model.Result;
-import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.verdict.Facts;
 import io.mq.ctl.chaos.verdict.ForgottenTerms;
 import io.mq.ctl.chaos.verdict.Rules;
 import io.mq.ctl.chaos.verdict.RunVerdict;
-import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.chaos.verdict.SlowComeback;
 import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.chaos.workload.TestEnd;
 import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
 import io.mq.ctl.cluster.config.Durations;
-import io.mq.ctl.cluster.state.NodeLog;
-import io.mq.ctl.support.ErrorLine;
-import io.mq.ctl.support.Excerpt;
+import io.mq.ctl.support.finding.Status;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.history.Operation;
 import io.mq.shared.json.JsonObject;
@@ -57,9 +51,6 @@ import java.util.stream.Stream;
  */
 final class Reading {
 
-  private static final int LOG_LINES = 5;
-  private static final int SEARCHED_LINES = 1_000;
-  private static final int MAX_LOGS = 4;
   private static final int MAX_NAMED = 4;
 
   private final RunResult result;
@@ -332,11 +323,7 @@ final class Reading {
   /** Returns true if the rules have voided a violation, because a new container began empty. */
   private boolean hasLostFiles() {
     return moves.getLast().outage().has(Returns.WITH_ONLY_VOLUMES)
-        && facts
-            .evidence()
-            .last(Course.Distortion.class)
-            .filter(it -> facts.named(it.reason()).equals(verdict.reason()))
-            .isPresent();
+        && verdict.code().equals(Rules.DISTORTED);
   }
 
   private Outcome failed(String reason) throws IOException {
@@ -346,7 +333,7 @@ final class Reading {
 
   private Outcome unclear(String reason) throws IOException {
     List<String> signature = new ArrayList<>(Signature.of(verdict, layout));
-    signature.add(Outcome.line("unclear", "", reason));
+    signature.add("unclear: " + verdict.code());
     return outcome(Outcome.Kind.DOUBT, "unclear", sentence(reason), 0).signed(signature);
   }
 
@@ -385,12 +372,7 @@ final class Reading {
     }
     long aimed = begun.stream().filter(fault -> !fault.point().isEmpty()).count();
     return "After %d faults%s"
-            .formatted(begun.size(), aimed == 0 ? "" : ", " + aimed + " of them at points")
-        + verdict
-            .likeliestNanos()
-            .flatMap(nanos -> begun.stream().filter(fault -> fault.time() == nanos).findFirst())
-            .map(fault -> " (the likeliest cause: " + clause(fault) + ")")
-            .orElse("");
+        .formatted(begun.size(), aimed == 0 ? "" : ", " + aimed + " of them at points");
   }
 
   private String clause(FaultBegun fault) {
@@ -400,7 +382,7 @@ final class Reading {
     String phrase =
         fault.point().isEmpty()
             ? outage.phrase(false)
-            : outage.phrase(true) + " before \"" + fault.point() + '"';
+            : outage.phrase(true) + " before \"" + facts.named(fault.point()) + '"';
     return names(fault)
         + " "
         + phrase.replaceFirst("^was", fault.nodes().size() > 1 ? "were" : "was")
@@ -476,26 +458,25 @@ final class Reading {
     List<String> victims = faults.begun().stream().flatMap(it -> victims(it).stream()).toList();
     boolean isGood = kind == Outcome.Kind.BACK || kind == Outcome.Kind.IDLE;
     JsonObject commands = new JsonObject(result.arguments());
-    List<String> details = isGood ? new ArrayList<>() : details();
-    verdict.story().ifPresent(story -> details.addAll(story.lines()));
-    if (!isGood && !RunSpec.unneeded(commands).isEmpty()) {
-      details.add(
-          "variables that were set, and may matter: "
-              + String.join(", ", RunSpec.unneeded(commands)));
-    }
-    if (commands.has("data_command")) {
-      details.add("start on its data: " + commands.text("data_command"));
-    }
-    if (commands.has("data_problem")) {
-      details.add(facts.named(commands.text("data_problem")));
-    }
+    TrialEvidence shown = new TrialEvidence(result, verdict, layout, tests);
+    String slowWait =
+        kind == Outcome.Kind.BACK
+            ? SlowComeback.explain(facts, facts.clearedNanos(), backMillis)
+            : "";
     Outcome.Run run =
         new Outcome.Run(
             result.folder().path().getFileName().toString(),
             commands.text("command"),
-            details,
+            isGood ? List.of() : shown.lines(false),
             victims,
-            leads());
+            leads(),
+            Optional.empty(),
+            Optional.of(
+                new Outcome.Notes(
+                    isGood ? List.of() : shown.lines(true),
+                    slowWait,
+                    ForgottenTerms.describe(facts).isPresent(),
+                    verdict.errors().lasting())));
     return new Outcome(kind, verdict.symptom(), text, reason, run, failures(), backMillis);
   }
 
@@ -512,50 +493,6 @@ final class Reading {
       }
     }
     return leads;
-  }
-
-  /** Returns what the services have logged about a failure, and what the verdict rests on. */
-  private List<String> details() {
-    List<String> lines = new ArrayList<>();
-    Optional<Service> culprit = verdict.symptom().flatMap(Symptom::node).map(layout::service);
-    culprit.ifPresent(service -> lines.addAll(lastLines(service, 3 * LOG_LINES)));
-    if (faults.begun().isEmpty()) {
-      // There is no run without faults to compare with.
-      layout.services().stream()
-          .filter(service -> !culprit.equals(Optional.of(service)))
-          .map(service -> lastLines(service, LOG_LINES))
-          .filter(log -> !log.isEmpty())
-          .limit(MAX_LOGS)
-          .forEach(lines::addAll);
-    }
-    verdict.errors().lines().stream()
-        .filter(line -> culprit.filter(it -> line.startsWith(it.name() + " |")).isEmpty())
-        .forEach(lines::add);
-    List<String> output =
-        tests.stream()
-            .filter(test -> !hasPassed(test) && TestEnd.of(test) != TestEnd.CANCELLED)
-            .reduce((_, later) -> later)
-            .map(test -> String.valueOf(test.error()).lines().skip(1).toList())
-            .orElse(List.of());
-    ErrorLine.aroundTest(output, LOG_LINES)
-        .forEach(line -> lines.add("test | " + Excerpt.of(line)));
-    // The evidence of an exit is the log, which is already here.
-    if (tests.isEmpty()
-        && verdict.symptom().filter(it -> it.kind() == Symptom.Kind.EXIT).isEmpty()) {
-      verdict.evidence().stream().limit(5 * LOG_LINES).map(facts::named).forEach(lines::add);
-      lines.addAll(verdict.hints());
-    }
-    return lines;
-  }
-
-  /** The error of a node may lie far above the end. */
-  private List<String> lastLines(Service service, int count) {
-    List<String> lines =
-        new NodeLog(result.folder().logs().resolve(service.node() + ".log"))
-            .tail(0, SEARCHED_LINES).stream().filter(line -> !LogLine.isHealthCheck(line)).toList();
-    return ErrorLine.around(lines, count).stream()
-        .map(line -> service.name() + " | " + Excerpt.of(line))
-        .toList();
   }
 
   private static String sentence(String text) {

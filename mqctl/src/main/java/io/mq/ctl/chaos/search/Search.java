@@ -2,7 +2,7 @@ package io.mq.ctl.chaos.search;
 
 import io.mq.ctl.chaos.launch.ChaosLauncher;
 import io.mq.ctl.chaos.launch.Choices;
-import io.mq.ctl.chaos.search.judge.Finding;
+import io.mq.ctl.chaos.search.judge.Suspicion;
 import io.mq.ctl.chaos.search.loop.Loop;
 import io.mq.ctl.chaos.search.loop.Progress;
 import io.mq.ctl.chaos.search.model.Job;
@@ -12,8 +12,8 @@ import io.mq.ctl.chaos.search.model.Selection;
 import io.mq.ctl.chaos.search.order.Lanes;
 import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.cluster.config.Durations;
-import io.mq.ctl.support.AcceptedFindings;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.finding.AcceptedFindings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -57,8 +57,17 @@ public final class Search implements AutoCloseable {
       boolean failsFast,
       Path runs) {}
 
-  /** Where a search says what it is doing. */
-  public record Log(Consumer<String> steps, Consumer<String> details) {}
+  /**
+   * Where a search says what it is doing.
+   *
+   * @param news what must stay on a terminal
+   * @param status what is left, after each job
+   */
+  public record Log(
+      Consumer<String> news,
+      Consumer<String> steps,
+      Consumer<String> status,
+      Consumer<String> details) {}
 
   private final Loop loop;
   private final SearchFolder folder;
@@ -77,7 +86,7 @@ public final class Search implements AutoCloseable {
   private Search(Loop loop, Trials trials, int lanes, SearchFolder folder, Log log) {
     this.loop = loop;
     this.folder = folder;
-    narrator = new Narrator(log.steps());
+    narrator = new Narrator(log);
     reports = new ArrayBlockingQueue<>(lanes);
     workers =
         Stream.generate(() -> new Worker(trials, reports::add, log.steps())).limit(lanes).toList();
@@ -99,7 +108,7 @@ public final class Search implements AutoCloseable {
     long endNanos = System.nanoTime() + settings.timeMillis() * 1_000_000;
     Trial trial = choices.trial(settings.runs(), "search");
     Grid grid = Grid.of(trial);
-    Acceptance acceptance = new Acceptance(accepted, grid.layout());
+    TrialKeys acceptance = new TrialKeys(accepted, grid.layout());
     Optional<Long> backWithinMillis = choices.backWithinMillis;
     Options options =
         new Options(
@@ -110,7 +119,7 @@ public final class Search implements AutoCloseable {
             backWithinMillis.orElse(0L),
             backWithinMillis.map(_ -> settings.patientMillis()).orElse(0L),
             settings.isDeep());
-    grid.misfits(options.selection()).forEach(log.steps());
+    grid.misfits(options.selection()).forEach(log.news());
     int most = Nodes.of(trial.system()).areIsolated() ? Machine.mostClusters() : 1;
     Lanes.Capacity capacity =
         new Lanes.Capacity(settings.jobs().orElse(most), settings.jobs().isPresent());
@@ -122,7 +131,7 @@ public final class Search implements AutoCloseable {
             settings,
             new SearchFolder.Call(
                 inputs, grid.layout(), options, acceptance.digest(), acceptance::accepts),
-            log.steps())) {
+            log.news())) {
       Loop loop = new Loop(grid.layout(), options, capacity, folder.saved());
       loop.accept(acceptance::accepts);
       Trials trials = new Trials(launcher, choices, grid, options, folder.path(), log);
@@ -153,7 +162,7 @@ public final class Search implements AutoCloseable {
       Optional<String> failure = Optional.empty();
       while (failure.isEmpty()) {
         narrator.announce(loop.progress(), failsFast);
-        if (failsFast && loop.progress().findings().stream().anyMatch(Finding::isProven)) {
+        if (failsFast && loop.progress().findings().stream().anyMatch(Suspicion::isProven)) {
           return Optional.of("The search has stopped at its first violation");
         }
         loop.next((endNanos - System.nanoTime()) / 1_000_000).forEach(this::begin);

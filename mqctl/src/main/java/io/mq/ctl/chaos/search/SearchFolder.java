@@ -8,6 +8,7 @@ import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.order.Lanes;
+import io.mq.ctl.support.finding.AcceptReview;
 import io.mq.shared.files.AtomicFile;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
@@ -82,7 +83,7 @@ final class SearchFolder implements Closeable {
   /**
    * How a search has ended. Its saved form does not tell, because it depends on what was accepted.
    *
-   * @param accepted see {@link Acceptance#digest}
+   * @param accepted see {@link TrialKeys#digest}
    * @param hasOpenFindings whether further entries would change its result
    */
   public record End(String accepted, boolean hasOpenFindings) {}
@@ -108,7 +109,7 @@ final class SearchFolder implements Closeable {
   /**
    * What this call searches.
    *
-   * @param accepted see {@link Acceptance#digest}
+   * @param accepted see {@link TrialKeys#digest}
    */
   record Call(
       Fingerprint fingerprint,
@@ -354,6 +355,7 @@ final class SearchFolder implements Closeable {
               .map(row -> String.join("\t", row) + "\n")
               .collect(Collectors.joining()));
     }
+    RunFolder.write(path().resolve(AcceptReview.DRAFTS), result.review().drafts());
     result.page().write(new RunFolder(path()).report());
   }
 

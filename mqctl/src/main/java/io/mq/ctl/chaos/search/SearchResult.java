@@ -2,10 +2,10 @@ package io.mq.ctl.chaos.search;
 
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.files.RunFolder;
-import io.mq.ctl.chaos.report.JunitFile;
+import io.mq.ctl.chaos.report.JunitFile.Case;
 import io.mq.ctl.chaos.report.SearchPage;
-import io.mq.ctl.chaos.search.judge.Finding;
 import io.mq.ctl.chaos.search.judge.Proof;
+import io.mq.ctl.chaos.search.judge.Suspicion;
 import io.mq.ctl.chaos.search.loop.Cell;
 import io.mq.ctl.chaos.search.loop.Progress;
 import io.mq.ctl.chaos.search.model.Attempt;
@@ -13,10 +13,12 @@ import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Pace;
 import io.mq.ctl.chaos.search.model.Service;
-import io.mq.ctl.chaos.verdict.RunVerdict.Status;
-import io.mq.ctl.chaos.verdict.Symptom;
-import io.mq.ctl.support.AcceptReview;
-import io.mq.ctl.support.FindingKey;
+import io.mq.ctl.support.Excerpt;
+import io.mq.ctl.support.finding.AcceptReview;
+import io.mq.ctl.support.finding.Finding;
+import io.mq.ctl.support.finding.FindingKey;
+import io.mq.ctl.support.finding.ResultText;
+import io.mq.ctl.support.finding.Status;
 import io.mq.shared.json.Json;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,13 +30,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The verdict and the table of a search, for people, programs and CI servers. */
 public final class SearchResult {
 
   static final String INTERRUPTED = "The search was interrupted";
+
+  static final String UNFINISHED = "UNFINISHED";
 
   private static final int MAX_NAMED = 6;
 
@@ -58,7 +61,7 @@ public final class SearchResult {
       Path folder,
       Progress progress,
       Options options,
-      Acceptance acceptance,
+      TrialKeys acceptance,
       Optional<String> backWithin,
       Optional<String> stop) {
     this.folder = folder;
@@ -72,14 +75,10 @@ public final class SearchResult {
             .filter(it -> it.seeksPoints() && it.pace().isPresent())
             .map(Coverage::new);
     triage =
-        new Triage(
-            acceptance,
-            progress,
-            options.selection(),
-            coverage.flatMap(Coverage::cutOff).stream().toList());
+        new Triage(acceptance, progress, options.selection(), coverage.flatMap(Coverage::cutOff));
     cells =
         progress.cells().stream()
-            .map(cell -> triage.reason(cell).isPresent() ? cell.accepted() : cell)
+            .map(cell -> triage.of(cell.outcome()).accepted().isPresent() ? cell.accepted() : cell)
             .toList();
   }
 
@@ -107,19 +106,14 @@ public final class SearchResult {
   }
 
   /** Returns the verdict of the search first, and then all else that is not well. */
-  public List<Entry> entries() {
-    List<Entry> entries = new ArrayList<>();
-    progress
-        .obstacle()
-        .map(
-            run ->
-                Entry.of(
-                    run.shows(Symptom.Kind::isWrongResult) ? Status.VIOLATION : Status.UNDECIDED,
-                    run))
-        .ifPresent(entries::add);
+  public List<Finding> entries() {
+    List<Finding> entries = new ArrayList<>();
+    progress.obstacle().map(triage::of).ifPresent(entries::add);
     if (!progress.isFinished()) {
       entries.add(
-          Entry.undecided(
+          Finding.of(
+              UNFINISHED,
+              Status.UNDECIDED,
               new Outlook(progress).survived()
                   + stop.orElse("The time has ended")
                   + "; the same command continues"
@@ -129,24 +123,28 @@ public final class SearchResult {
     }
     if (!progress.formerFailures().isEmpty()) {
       entries.add(
-          Entry.undecided(
+          Finding.of(
+              "NOT_RETRIED",
+              Status.UNDECIDED,
               "These failed before the last change, and have not been tried since: "
                   + some(progress.formerFailures().stream().map(Attempt::place).distinct().toList())
                   + "."));
     }
-    entries.addAll(byCause());
-    cells(cell -> cell.finding().isEmpty() && cell.is(Outcome.Kind.DOUBT) && !cell.isAccepted())
-        .map(Entry::of)
-        .distinct()
-        .forEach(entries::add);
-    entries.addAll(doubts());
+    triage.findings().stream().filter(it -> it.accepted().isEmpty()).forEach(entries::add);
+    coverage
+        .flatMap(Coverage::pointless)
+        .filter(
+            _ ->
+                !isPointlessAccepted()
+                    && progress.findings().stream().noneMatch(Suspicion::isProven))
+        .ifPresent(it -> entries.add(untested(it)));
     entries.sort(Comparator.comparing(entry -> entry.status() != Status.VIOLATION));
     return entries.isEmpty() ? List.of(ofGoodTable()) : entries;
   }
 
   /** Returns the findings and doubts that the team has accepted, with its reasons. */
-  public List<Entry> accepted() {
-    return List.copyOf(triage.accepted().values());
+  public List<Finding> accepted() {
+    return triage.findings().stream().filter(it -> it.accepted().isPresent()).toList();
   }
 
   /** Returns the stale entries of the team's file, and those that it could add. */
@@ -156,7 +154,7 @@ public final class SearchResult {
 
   /** Returns a line such as {@code Verdict: VIOLATION (1 confirmed, 2 open, unfinished)}. */
   public String lastWord() {
-    List<Entry> entries = entries();
+    List<Finding> entries = entries();
     long confirmed = entries.stream().filter(it -> it.status() == Status.VIOLATION).count();
     long open = entries.size() - confirmed - (progress.isFinished() ? 0 : 1);
     return Stream.of(
@@ -168,53 +166,6 @@ public final class SearchResult {
         .collect(Collectors.joining(", ", "Verdict: " + entries.getFirst().status() + " (", ")"));
   }
 
-  /** Returns one entry for each cause. Wrong answers and exits come before expired limits. */
-  private List<Entry> byCause() {
-    List<List<Finding>> groups = new ArrayList<>();
-    Stream.concat(cells.stream().flatMap(cell -> cell.finding().stream()), otherFindings())
-        .filter(finding -> !progress.isAccepted(finding))
-        .distinct()
-        .sorted(
-            Comparator.comparing((Finding it) -> !it.isProven())
-                .thenComparing(it -> it.outcome().shows(Symptom.Kind::dependsOnTime)))
-        .forEach(
-            finding ->
-                groups.stream()
-                    .filter(group -> group.stream().anyMatch(finding::hasCauseOf))
-                    .findFirst()
-                    .ifPresentOrElse(
-                        group -> group.add(finding),
-                        () -> groups.add(new ArrayList<>(List.of(finding)))));
-    return groups.stream().map(Entry::ofAlike).toList();
-  }
-
-  /** Returns the doubts that no cell shows. */
-  private List<Entry> doubts() {
-    List<Entry> entries = new ArrayList<>();
-    progress.oddities().stream()
-        .filter(triage::isOpen)
-        .limit(MAX_NAMED)
-        .forEach(it -> entries.add(Entry.of(Status.UNDECIDED, it)));
-    List<Outcome> doubts =
-        progress.doubts().stream()
-            .filter(triage::isOpen)
-            .filter(doubt -> cells(it -> it.outcome().equals(doubt)).findAny().isEmpty())
-            .toList();
-    if (!doubts.isEmpty()) {
-      entries.add(Entry.of(doubts));
-    }
-    coverage.stream()
-        .filter(_ -> progress.findings().stream().noneMatch(Finding::isProven))
-        .flatMap(
-            it ->
-                Stream.concat(
-                    it.cutOff().filter(triage::isOpen).map(Outcome::reason).stream(),
-                    it.pointless().filter(_ -> !isPointlessAccepted()).stream()))
-        .map(Entry::undecided)
-        .forEach(entries::add);
-    return entries;
-  }
-
   /** Returns true if the only outages that were not aimed at points are accepted to fail. */
   private boolean isPointlessAccepted() {
     List<String> places = review().accepted().stream().map(FindingKey::place).toList();
@@ -223,14 +174,14 @@ public final class SearchResult {
             it -> places.stream().anyMatch(place -> place.endsWith(":" + it.unaimed().word())));
   }
 
-  private Stream<Finding> otherFindings() {
+  private Stream<Suspicion> otherFindings() {
     return progress.allFindings().stream()
         .filter(
             finding -> cells(it -> it.finding().equals(Optional.of(finding))).findAny().isEmpty())
         .sorted(Comparator.comparing(finding -> !finding.isAtPoint()));
   }
 
-  private Entry ofGoodTable() {
+  private Finding ofGoodTable() {
     List<Cell> back = cells(cell -> cell.is(Outcome.Kind.BACK) && cell.twin().isEmpty()).toList();
     List<String> idle =
         cells(cell -> cell.is(Outcome.Kind.IDLE) && !progress.unreached().contains(cell.service()))
@@ -250,24 +201,19 @@ public final class SearchResult {
         places.isEmpty() ? "" : " Accepted: " + some(places.stream().distinct().toList()) + ".";
     long failed = cells(cell -> cell.isAccepted() && cell.twin().isEmpty()).count();
     if (back.isEmpty() && failed > 0) {
-      return new Entry(
-          Status.OK,
-          ("Only what is accepted went wrong." + accepted + " " + points).strip(),
-          List.of());
+      return ok(("Only what is accepted went wrong." + accepted + " " + points).strip());
     }
     if (back.isEmpty() && !progress.unreached().isEmpty()) {
-      return Entry.undecided(blindSpots().getFirst());
+      return untested(blindSpots().getFirst());
     }
     if (back.isEmpty() && coverage.isPresent()) {
-      return new Entry(
-          coverage.get().hasTried() ? Status.OK : Status.UNDECIDED, points + accepted, List.of());
+      return coverage.get().hasTried() ? ok(points + accepted) : untested(points + accepted);
     }
     if (back.isEmpty()) {
-      return Entry.undecided("No fault had anything to act on: " + some(idle) + ".");
+      return untested("No fault had anything to act on: " + some(idle) + ".");
     }
 
-    return new Entry(
-        Status.OK,
+    return ok(
         "The system came back from %s, %s%s"
                 .formatted(
                     faults(back.size(), failed),
@@ -275,8 +221,19 @@ public final class SearchResult {
                     idle.isEmpty() ? "" : " These had nothing to act on: " + some(idle) + ".")
             + accepted
             + (progress.unreached().isEmpty() ? "" : " " + blindSpots().getFirst())
-            + (points.isEmpty() ? "" : " " + points),
-        List.of());
+            + (points.isEmpty() ? "" : " " + points));
+  }
+
+  private static Finding ok(String reason) {
+    return Finding.of(Status.OK.name(), Status.OK, reason);
+  }
+
+  private static Finding untested(String reason) {
+    return Finding.of("UNTESTED", Status.UNDECIDED, reason);
+  }
+
+  private List<Finding> all() {
+    return Stream.concat(entries().stream(), accepted().stream()).toList();
   }
 
   private static String faults(int back, long accepted) {
@@ -309,8 +266,7 @@ public final class SearchResult {
   }
 
   static String some(List<String> names) {
-    return String.join(", ", names.subList(0, Math.min(MAX_NAMED, names.size())))
-        + (names.size() > MAX_NAMED ? " and " + (names.size() - MAX_NAMED) + " more" : "");
+    return Excerpt.some(names, MAX_NAMED);
   }
 
   private Map<String, List<String>> untried() {
@@ -373,28 +329,18 @@ public final class SearchResult {
   }
 
   SearchPage page() {
-    List<Entry> entries = entries();
-    Status verdict = entries.getFirst().status();
     return new SearchPage(
         table().rows(),
         Stream.of(table().legend(), List.of(notTried()), notes(), review().staleNotes())
             .flatMap(List::stream)
             .toList(),
-        Stream.concat(
-                entries.stream()
-                    .map(it -> section(it.status() == verdict ? verdict.name() : "Open", it)),
-                accepted().stream().map(it -> section("Accepted", it)))
-            .toList(),
+        all(),
         Stream.of(coverage(), points()).filter(table -> table.size() > 1).toList());
-  }
-
-  private static SearchPage.Section section(String label, Entry entry) {
-    return new SearchPage.Section(label, entry.reason(), entry.details(), entry.folder());
   }
 
   /** Returns everything for programs. The names are stable. */
   public Map<String, Object> asMap() {
-    Entry verdict = entries().getFirst();
+    Finding verdict = entries().getFirst();
     Map<String, Object> map =
         Json.object(
             "folder",
@@ -422,16 +368,12 @@ public final class SearchResult {
             "notes",
             notes());
     map.putAll(review().asMap());
+    map.put("diagnostics", Finding.asMaps(all()));
     return map;
   }
 
-  /** An accepted finding needs no new cluster, so its sentence counts none. */
-  private static Entry entry(Cell cell) {
-    return cell.isAccepted() ? Entry.of(Status.OK, cell.outcome()) : Entry.of(cell);
-  }
-
   private Map<String, Object> asMap(Cell cell) {
-    Entry entry = entry(cell);
+    Finding entry = triage.of(cell.outcome());
     Map<String, Object> map =
         Json.object(
             "service", cell.service().name(),
@@ -442,14 +384,12 @@ public final class SearchResult {
             "same_as", cell.twin().map(Service::name).orElse(null),
             "back_ms", cell.is(Outcome.Kind.BACK) ? cell.outcome().backMillis() : null,
             "failures", cell.outcome().failures());
-    map.putAll(evidence(cell.outcome().run(), cell.finding().map(Finding::proof)));
-    mark(map, triage.reason(cell));
-    return map;
+    map.putAll(evidence(cell.outcome().run(), cell.finding().map(Suspicion::proof)));
+    return marked(map, entry);
   }
 
-  private Map<String, Object> asMap(Finding finding) {
-    Entry entry =
-        progress.isAccepted(finding) ? Entry.of(Status.OK, finding.outcome()) : Entry.of(finding);
+  private Map<String, Object> asMap(Suspicion finding) {
+    Finding entry = triage.of(finding.outcome());
     Map<String, Object> map =
         Json.object(
             "verdict", entry.status().name(),
@@ -458,13 +398,13 @@ public final class SearchResult {
             "shown_by",
                 finding.also().isEmpty() ? List.of(finding.subject().place()) : finding.also());
     map.putAll(evidence(finding.outcome().run(), Optional.of(finding.proof())));
-    mark(map, triage.reason(finding));
-    return map;
+    return marked(map, entry);
   }
 
-  private static void mark(Map<String, Object> map, Optional<String> reason) {
-    reason.ifPresent(_ -> map.put("verdict", "ACCEPTED"));
-    map.put("accepted", reason.orElse(null));
+  private static Map<String, Object> marked(Map<String, Object> map, Finding finding) {
+    finding.accepted().ifPresent(_ -> map.put("verdict", "ACCEPTED"));
+    map.put("accepted", finding.accepted().orElse(null));
+    return map;
   }
 
   private Map<String, Object> evidence(Outcome.Run run, Optional<Proof> proof) {
@@ -487,74 +427,109 @@ public final class SearchResult {
    *
    * @param skipsRest whether what is left counts as skipped, and not as an error
    */
-  public List<JunitFile.Case> cases(boolean skipsRest) {
-    List<JunitFile.Case> cases = new ArrayList<>();
+  public List<Case> cases(boolean skipsRest) {
+    List<Case> cases = new ArrayList<>();
     for (Cell cell : cells) {
-      cases.add(asCase(cell, skipsRest));
-    }
-    triage
-        .accepted()
-        .forEach(
-            (key, entry) -> {
-              if (!triage.isInTable(key, cells)) {
-                cases.add(asAccepted(key.place(), entry, Duration.ZERO));
-              }
-            });
-    if (skipsRest) {
+      Case own =
+          Case.of(cell.name(), triage.of(cell.outcome()), Duration.ofMillis(cell.spentMillis()));
       cases.add(
-          new JunitFile.Case(
-              "search",
-              JunitFile.Outcome.SKIPPED,
-              entries().getFirst().reason(),
-              List.of(),
-              Duration.ZERO));
-      return cases;
+          cell.is(Outcome.Kind.IDLE) || (skipsRest && cell.is(Outcome.Kind.UNTRIED))
+              ? own.skipped()
+              : own);
     }
     coverage
-        .map(
-            it ->
-                new Entry(it.isComplete() ? Status.OK : Status.UNDECIDED, it.sentence(), List.of()))
-        .ifPresent(entry -> cases.add(asCase("points", entry)));
-    List<Entry> others =
-        Stream.concat(
-                otherFindings().filter(it -> !progress.isAccepted(it)).map(Entry::of),
-                doubts().stream())
-            .toList();
-    IntStream.range(0, others.size())
-        .forEach(i -> cases.add(asCase("points:" + (i + 1), others.get(i))));
-    Entry verdict = entries().getFirst();
-    if (progress.obstacle().isPresent()
-        || cases.stream().noneMatch(each -> each.outcome() == outcome(verdict))) {
-      cases.add(asCase("search", verdict));
+        .filter(_ -> !skipsRest)
+        .map(it -> it.isComplete() ? ok(it.sentence()) : untested(it.sentence()))
+        .ifPresent(it -> cases.add(Case.of("points", it, Duration.ZERO)));
+    int open = 0;
+    for (Finding other : triage.apartFrom(cells.stream().map(Cell::outcome).toList())) {
+      cases.add(
+          Case.of(
+              other.accepted().isPresent() ? other.places().getFirst() : "points:" + ++open,
+              other,
+              Duration.ZERO));
+    }
+    Case verdict = Case.of("search", entries().getFirst(), Duration.ZERO);
+    if (skipsRest
+        || progress.obstacle().isPresent()
+        || cases.stream().noneMatch(each -> each.outcome() == verdict.outcome())) {
+      cases.add(skipsRest ? verdict.skipped() : verdict);
     }
     return cases;
   }
 
-  private JunitFile.Case asCase(Cell cell, boolean skipsRest) {
-    Entry entry = entry(cell);
-    Duration time = Duration.ofMillis(cell.spentMillis());
-    if (cell.isAccepted()) {
-      return asAccepted(cell.name(), entry.under(triage.reason(cell).orElseThrow()), time);
+  /** Returns the result for people. What decides the verdict comes last, where a log ends. */
+  public List<String> lines(boolean isVerbose) {
+    List<Finding> entries = entries();
+    Status verdict = entries.getFirst().status();
+    List<Finding> shown = new ArrayList<>(accepted());
+    // Beside a finding, one line is enough for what is left.
+    boolean foldsLeft = !isVerbose && entries.size() > 1 && !progress.isFinished();
+    entries.stream()
+        .filter(it -> !foldsLeft || !it.code().equals(UNFINISHED))
+        .sorted(Comparator.comparing(it -> it.status() == verdict))
+        .forEach(shown::add);
+    List<String> before = new ArrayList<>(table().lines(isVerbose));
+    if (isVerbose) {
+      Stream.of(ResultText.table(coverage()), List.of(notTried()), notes()).forEach(before::addAll);
+    } else {
+      before.addAll(folded(foldsLeft));
+      int room =
+          ResultText.rows(before)
+              + (shown.getLast().evidence().equals(Finding.Evidence.NONE) ? 10 : 3);
+      List<String> notes = notes();
+      while (!notes.isEmpty()
+          && ResultText.rows(before) + ResultText.rows(notes.subList(0, 1)) < room) {
+        before.add(notes.removeFirst());
+      }
+      if (!notes.isEmpty()) {
+        before.add("-v shows " + Outlook.count(notes.size(), "more note") + ".");
+      }
     }
-    boolean isSkipped = cell.is(Outcome.Kind.IDLE) || (skipsRest && cell.is(Outcome.Kind.UNTRIED));
-    return new JunitFile.Case(
-        cell.name(),
-        isSkipped ? JunitFile.Outcome.SKIPPED : outcome(entry),
-        entry.reason(),
-        entry.details(),
-        time);
+    before.addAll(review().staleNotes());
+    before.addAll(before.isEmpty() ? List.of() : List.of(""));
+    List<String> after = new ArrayList<>(review().offer(folder, isVerbose));
+    after.add("report: " + report());
+    if (verdict != Status.OK) {
+      after.add(lastWord());
+    }
+    return new ResultText(verdict, before, shown, after).lines(isVerbose);
   }
 
-  private static JunitFile.Case asAccepted(String name, Entry entry, Duration time) {
-    return new JunitFile.Case(
-        name, JunitFile.Outcome.ACCEPTED, "Accepted: " + entry.reason(), entry.details(), time);
-  }
-
-  private static JunitFile.Case asCase(String name, Entry entry) {
-    return new JunitFile.Case(name, outcome(entry), entry.reason(), entry.details(), Duration.ZERO);
-  }
-
-  private static JunitFile.Outcome outcome(Entry entry) {
-    return JunitFile.Outcome.valueOf(entry.status().name());
+  private List<String> folded(boolean hasLeft) {
+    List<String> lines = new ArrayList<>();
+    long back = cells(it -> it.is(Outcome.Kind.BACK) && it.twin().isEmpty()).count();
+    long points = coverage.map(Coverage::passed).orElse(0L);
+    if (back + points > 0) {
+      lines.add(
+          "Passed: "
+              + Outlook.count(back, "outage")
+              + (points == 0 ? "" : " and " + Outlook.count(points, "point"))
+              + ".");
+    }
+    List<String> idle = cells(it -> it.is(Outcome.Kind.IDLE)).map(Cell::name).toList();
+    if (!idle.isEmpty()) {
+      lines.add(ResultText.oneRow("Nothing to act on: ", idle) + ".");
+    }
+    Map<String, List<String>> untried = untried();
+    List<String> names = new ArrayList<>(untried.get("services"));
+    if (!untried.get("points").isEmpty()) {
+      names.add(
+          coverage.isEmpty() ? "all points" : Outlook.count(untried.get("points").size(), "point"));
+    }
+    names.addAll(untried.get("faults"));
+    if (!names.isEmpty()) {
+      lines.add(ResultText.oneRow("Not tried: ", names) + ".");
+    }
+    if (hasLeft) {
+      lines.add(
+          stop.map(it -> it + ". ").orElse("")
+              + new Outlook(progress)
+                  .remaining()
+                  .filter(_ -> !progress.open().isEmpty())
+                  .orElse("Left: " + Excerpt.some(left(), 2) + ".")
+              + " The same command continues.");
+    }
+    return lines;
   }
 }

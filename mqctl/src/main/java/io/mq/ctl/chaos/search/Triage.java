@@ -1,94 +1,207 @@
 package io.mq.ctl.chaos.search;
 
-import io.mq.ctl.chaos.search.judge.Finding;
 import io.mq.ctl.chaos.search.judge.Ledger.State;
 import io.mq.ctl.chaos.search.judge.Ledger.Tally;
+import io.mq.ctl.chaos.search.judge.Oddities;
+import io.mq.ctl.chaos.search.judge.Proof;
 import io.mq.ctl.chaos.search.judge.Site;
-import io.mq.ctl.chaos.search.loop.Cell;
+import io.mq.ctl.chaos.search.judge.Suspicion;
 import io.mq.ctl.chaos.search.loop.Progress;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Selection;
-import io.mq.ctl.chaos.verdict.RunVerdict.Status;
-import io.mq.ctl.support.AcceptReview;
-import io.mq.ctl.support.FindingKey;
+import io.mq.ctl.chaos.search.model.Service;
+import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.support.Excerpt;
+import io.mq.ctl.support.NodeNames;
+import io.mq.ctl.support.finding.AcceptReview;
+import io.mq.ctl.support.finding.Finding;
+import io.mq.ctl.support.finding.FindingKey;
+import io.mq.ctl.support.finding.Status;
+import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Sorts all findings and doubts of a search into those that are accepted, and the others. */
+/** Turns what the trials of a search have shown into findings: one for each bug, and each entry. */
 final class Triage {
 
-  private final Acceptance acceptance;
-  private final Progress progress;
-  private final List<Tally> tallies;
-  private final Map<FindingKey, Outcome> seen = new LinkedHashMap<>();
+  /** What has gone wrong at one place. */
+  private record Item(FindingKey key, Outcome outcome, Optional<Suspicion> suspicion) {
+
+    boolean covers(Item other) {
+      return suspicion.isPresent() && other.suspicion.isPresent()
+          ? suspicion.get().hasCauseOf(other.suspicion.get())
+          : outcome.covers(other.outcome);
+    }
+  }
+
+  private final TrialKeys keys;
+  private final NodeNames names;
+  private final List<Item> items = new ArrayList<>();
+  private final List<Finding> findings;
   private final AcceptReview review;
 
   /**
    * Takes a search.
    *
-   * @param otherDoubts those that no trial has given
+   * @param cutOff the doubt that there were too many points
    */
-  Triage(Acceptance acceptance, Progress progress, Selection selection, List<Outcome> otherDoubts) {
-    this.acceptance = acceptance;
-    this.progress = progress;
-    tallies = progress.tallies();
+  Triage(TrialKeys keys, Progress progress, Selection selection, Optional<Outcome> cutOff) {
+    this.keys = keys;
+    names =
+        new NodeNames(
+            progress.layout().services().stream()
+                .collect(Collectors.toMap(Service::node, Service::name)));
+    // Wrong answers and exits come before expired limits, and what has shown most before the rest.
     progress.allFindings().stream()
-        .sorted(Comparator.comparing(it -> !it.isProven()))
-        .forEach(it -> seen.putIfAbsent(acceptance.key(it, progress), it.outcome()));
-    // A finding that was joined to another needs its own entry.
-    for (Tally tally : tallies) {
+        .sorted(
+            Comparator.comparing((Suspicion it) -> !it.isProven())
+                .thenComparing(it -> it.outcome().shows(Symptom.Kind::dependsOnTime))
+                .thenComparing(it -> -it.outcome().signature().size())
+                .thenComparing(it -> !it.subject().isCell())
+                .thenComparing(it -> !it.isAtPoint())
+                .thenComparing(it -> it.subject().outage()))
+        .forEach(
+            it ->
+                items.add(
+                    new Item(
+                        keys.key(progress.site(it), it.outcome()), it.outcome(), Optional.of(it))));
+    for (Tally tally : progress.tallies()) {
       tally
           .outcome()
           .filter(it -> tally.state() == State.FAILED && it.kind() == Outcome.Kind.FAILED)
-          .ifPresent(it -> seen.putIfAbsent(acceptance.key(Site.of(tally), it), it));
+          .ifPresent(it -> items.add(new Item(keys.key(Site.of(tally), it), it, Optional.empty())));
     }
-    Stream.of(progress.doubts(), progress.allOddities(), otherDoubts)
-        .flatMap(List::stream)
-        .forEach(it -> seen.putIfAbsent(acceptance.keyOfDoubt(it, tallies), it));
-    review = acceptance.file().review(seen.keySet(), acceptance.wasTried(progress, selection));
+    Stream.concat(
+            progress.doubts().stream(),
+            cutOff.stream().map(it -> new Oddities.Doubt(Optional.empty(), it)))
+        .forEach(it -> items.add(new Item(keys.key(it), it.outcome(), Optional.empty())));
+    List<List<Item>> groups = new ArrayList<>();
+    for (Item item : items) {
+      groups.stream()
+          .filter(
+              group ->
+                  group.getFirst().covers(item)
+                      && keys.reason(group.getFirst().key()).equals(keys.reason(item.key())))
+          .findFirst()
+          .ifPresentOrElse(
+              group -> group.add(item), () -> groups.add(new ArrayList<>(List.of(item))));
+    }
+    findings = groups.stream().map(this::finding).toList();
+    review =
+        keys.file()
+            .review(
+                findings.stream().map(Finding::keys).toList(), keys.wasTried(progress, selection));
   }
 
   AcceptReview review() {
     return review;
   }
 
-  Optional<String> reason(Finding finding) {
-    return acceptance.reason(acceptance.key(finding, progress));
+  List<Finding> findings() {
+    return findings;
   }
 
-  Optional<String> reason(Cell cell) {
-    if (cell.finding().isPresent()) {
-      return reason(cell.finding().get());
+  /** Returns a finding for each place, except for those with these outcomes. */
+  List<Finding> apartFrom(List<Outcome> outcomes) {
+    return items.stream()
+        .filter(
+            it ->
+                !outcomes.contains(it.outcome())
+                    && (it.suspicion().isPresent() || it.outcome().kind() != Outcome.Kind.FAILED))
+        .map(it -> finding(List.of(it)))
+        .toList();
+  }
+
+  /** Returns what one run has shown by itself. */
+  Finding of(Outcome outcome) {
+    Status status =
+        outcome.kind() == Outcome.Kind.BACK
+            ? Status.OK
+            : outcome.shows(Symptom.Kind::isWrongResult) ? Status.VIOLATION : Status.UNDECIDED;
+    return items.stream()
+        .filter(it -> it.outcome().equals(outcome))
+        .findFirst()
+        .map(it -> finding(List.of(it)))
+        .orElseGet(
+            () ->
+                new Finding(
+                    code(outcome),
+                    status,
+                    outcome.reason(),
+                    List.of(),
+                    evidence(outcome, outcome.notes().brief()),
+                    Optional.empty()));
+  }
+
+  private Finding finding(List<Item> alike) {
+    Item first = alike.getFirst();
+    Outcome outcome = first.outcome();
+    List<FindingKey> all = alike.stream().map(Item::key).distinct().toList();
+    Optional<String> accepted = keys.reason(first.key());
+    if (accepted.isPresent()) {
+      String places = SearchResult.some(all.stream().map(FindingKey::place).distinct().toList());
+      return new Finding(
+          code(outcome),
+          Status.OK,
+          places + ": " + accepted.get() + " (" + outcome.reason() + ")",
+          all,
+          evidence(outcome, List.of()),
+          accepted);
     }
-    return cell.is(Outcome.Kind.DOUBT) ? reasonOfDoubt(cell.outcome()) : Optional.empty();
-  }
-
-  boolean isOpen(Outcome doubt) {
-    return reasonOfDoubt(doubt).isEmpty();
-  }
-
-  private Optional<String> reasonOfDoubt(Outcome doubt) {
-    return acceptance.reason(acceptance.keyOfDoubt(doubt, tallies));
-  }
-
-  /** Returns what is accepted, by its key. Each has the team's reason, and then the evidence. */
-  Map<FindingKey, Entry> accepted() {
-    Map<FindingKey, Entry> entries = new LinkedHashMap<>();
-    for (FindingKey key : review.accepted()) {
-      entries.put(
-          key,
-          Entry.of(Status.OK, seen.get(key))
-              .under(key.place() + ": " + acceptance.reason(key).orElseThrow()));
+    List<String> brief = new ArrayList<>(outcome.notes().brief());
+    List<String> failures = FindingKey.failures(List.of(first.key()));
+    if (failures.size() > 1
+        && outcome.symptom().isPresent()
+        && !outcome.shows(Symptom.Kind.WRONG_RESULT::equals)) {
+      brief.addFirst("its failures: " + Excerpt.some(failures, 3)); // The headline quotes only one.
     }
-    return entries;
+    return new Finding(
+        code(outcome),
+        first.suspicion().filter(Suspicion::isProven).isPresent()
+            ? Status.VIOLATION
+            : Status.UNDECIDED,
+        first
+            .suspicion()
+            .map(it -> it.reason() + " " + rate(it))
+            .orElse(names.in(outcome.reason())),
+        all,
+        evidence(outcome, brief),
+        accepted);
   }
 
-  /** Returns true if a cell of the table stands for that finding or doubt. */
-  boolean isInTable(FindingKey key, List<Cell> cells) {
-    return cells.stream().anyMatch(cell -> cell.outcome().equals(seen.get(key)));
+  private static String code(Outcome outcome) {
+    return outcome.symptom().map(Symptom::code).orElse(outcome.kind().name());
+  }
+
+  private static Finding.Evidence evidence(Outcome outcome, List<String> brief) {
+    return new Finding.Evidence(
+        brief, outcome.run().details(), outcome.run().command(), outcome.run().folder());
+  }
+
+  private static String rate(Suspicion finding) {
+    Proof proof = finding.proof();
+    if (proof.tries() == 0) {
+      return "Not yet tried on a new cluster.";
+    }
+    String rate = "%d of %d new clusters".formatted(proof.repeats(), proof.tries());
+    if (finding.isProven()) {
+      return rate + (proof.repeats() == 0 ? ", but one wrong result is proof enough." : ".");
+    }
+    if (proof.repeats() == 0) {
+      return rate
+          + (finding.first().wasAlone()
+              ? "."
+              : ". It failed beside other trials, which --jobs 1 rules out.");
+    }
+    if (proof.isShort() && proof.watchedMillis() == 0) {
+      return rate + ", but none has had the full limit.";
+    }
+    return rate
+        + (proof.controlMillis() > 0 && finding.mayBeChance()
+            ? ", which a flaky test could also give."
+            : ", but no run without faults has passed.");
   }
 }

@@ -212,6 +212,11 @@ record TestResult(
 
   /** A report has the whole assertion, which the summary of a runner cuts to fit a terminal. */
   private static String quote(TestCase failed, List<String> words) {
+    // The TAP of Node.js has the class of an error in a line of its own, behind the message.
+    Optional<String> type = ErrorLine.ofTest(words).filter(line -> line.matches("name: '\\w+'"));
+    if (type.isPresent() && failed.status() != Status.FAILED_CHECK && !failed.message().isBlank()) {
+      return OutputTail.name(type.get().split("'", -1)[1] + ": " + failed.message().strip());
+    }
     return failed.status() == Status.FAILED_CHECK && !failed.message().isBlank()
         ? OutputTail.name(failed.message().strip())
         : ErrorLine.ofTest(words).map(OutputTail::line).orElse("");

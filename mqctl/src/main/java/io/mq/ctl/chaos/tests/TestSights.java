@@ -8,6 +8,7 @@ import io.mq.ctl.chaos.evidence.SeenFailure.Sign;
 import io.mq.ctl.chaos.tests.TestResult.Failure;
 import io.mq.ctl.os.sidecar.Contact;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,8 +82,19 @@ final class TestSights {
       key = List.of(seen.sign());
     }
     List<SeenFailure> variants = failures.computeIfAbsent(key, _ -> new ArrayList<>());
-    int index = variants.stream().map(SeenFailure::numbers).toList().indexOf(seen.numbers());
-    if (index < 0 && variants.size() < SeenFailure.MAX_VARIANTS) {
+    List<List<String>> numbers = variants.stream().map(SeenFailure::numbers).toList();
+    int same =
+        variants.stream()
+            .map(it -> List.of(it.numbers(), it.exact()))
+            .toList()
+            .indexOf(List.of(seen.numbers(), seen.exact()));
+    int index = same < 0 ? numbers.indexOf(seen.numbers()) : same;
+    // Large values have an allowance of their own, since they may be ids.
+    long known =
+        index < 0
+            ? numbers.stream().distinct().count()
+            : Collections.frequency(numbers, seen.numbers());
+    if (same < 0 && known < SeenFailure.MAX_VARIANTS) {
       variants.add(seen);
     } else {
       int into = index < 0 ? variants.size() - 1 : index;

@@ -24,7 +24,23 @@ public record Answer(
     List<String> evidence,
     List<String> hints,
     List<Breach> breaches,
-    Optional<Symptom> symptom) {
+    Optional<Symptom> symptom,
+    String code) {
+
+  public Answer(
+      Weight weight,
+      String reason,
+      Summary summary,
+      List<String> evidence,
+      List<String> hints,
+      List<Breach> breaches,
+      Optional<Symptom> symptom) {
+    this(weight, reason, summary, evidence, hints, breaches, symptom, weight.name());
+  }
+
+  Answer coded(String other) {
+    return new Answer(weight, reason, summary, evidence, hints, breaches, symptom, other);
+  }
 
   /** Checks that a violation has its symptom. */
   public Answer {

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -19,8 +20,9 @@ import java.util.stream.Stream;
  *
  * @param fromNanos when that fault began
  * @param lines the fault, the last calls before it, what it lost, and on which file systems
+ * @param isOfDisk whether the fault has lost data, failed a call, or struck at a call on a file
  */
-public record FaultStory(String node, long fromNanos, List<String> lines) {
+public record FaultStory(String node, long fromNanos, List<String> lines, boolean isOfDisk) {
 
   /** The times of a supervisor are whole milliseconds of another clock. */
   private static final long ROUNDING_NANOS = 5_000_000;
@@ -53,6 +55,9 @@ public record FaultStory(String node, long fromNanos, List<String> lines) {
         suspect.point().isEmpty()
             && !before.point().isEmpty()
             && disks.hasRestarted(before)
+            // A power loss that drops data can do the harm by itself.
+            && (!before.has(Impact.RESTARTS)
+                || disks.losses(suspect).values().stream().allMatch(PowerLoss::droppedNothing))
             && suspect.victims().containsAll(before.victims());
     return isCheck ? before : suspect;
   }
@@ -87,7 +92,13 @@ public record FaultStory(String node, long fromNanos, List<String> lines) {
   private static FaultStory tell(Facts facts, List<FaultSpan> faults, DiskWitness.LastCalls seen) {
     FaultSpan fault = faults.getFirst();
     DiskRecord.Trail trail = seen.trail();
-    List<String> lines = new ArrayList<>(List.of(facts.named("the fault: " + fault.describe())));
+    List<String> lines =
+        new ArrayList<>(
+            List.of(
+                facts.named(
+                    faults.stream()
+                        .map(FaultSpan::describe)
+                        .collect(Collectors.joining(", and then ", "the fault: ", "")))));
     if (!trail.calls().isEmpty()) {
       lines.add(facts.named("the last calls of " + seen.node() + ":"));
       trail.calls().forEach(call -> lines.add("  " + call));
@@ -116,6 +127,12 @@ public record FaultStory(String node, long fromNanos, List<String> lines) {
                   + FileSystemKind.describe(List.of(FileSystemKind.values()))
                   + ".");
     }
-    return new FaultStory(seen.node(), fault.fromNanos(), lines);
+    return new FaultStory(
+        seen.node(),
+        fault.fromNanos(),
+        lines,
+        namesFileSystems
+            || !losses.isEmpty()
+            || Point.Kind.of(trail.point()).equals(Optional.of(Point.Kind.FILE)));
   }
 }

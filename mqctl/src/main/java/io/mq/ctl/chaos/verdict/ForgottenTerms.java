@@ -78,11 +78,6 @@ public final class ForgottenTerms {
                 others.isEmpty() ? "" : " (so did " + String.join(" and ", others) + ")"));
   }
 
-  /** Returns true if a reason has the sentence of {@link #describe}. */
-  public static boolean isIn(String reason) {
-    return reason.contains(FORGOT) || reason.contains(UNREAD);
-  }
-
   private static Optional<Fall> firstFall(
       String node, List<JsonObject> events, List<FaultSpan> spans) {
     List<Report> reports = reports(node, events);

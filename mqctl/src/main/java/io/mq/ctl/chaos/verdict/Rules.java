@@ -6,10 +6,11 @@ import java.util.List;
 public final class Rules {
 
   /** A search asks which of its faults struck, and judges the run by the other rules. */
-  public static final Rule MISSED_FAULT = FaultRules::missedFault;
+  public static final Rule MISSED_FAULT = coded("MISSED_FAULT", FaultRules::missedFault);
 
   /** A search weighs the failures of its tests across all runs, and so leaves this out too. */
-  public static final Rule UNEXPLAINED_FAILURE = TestVerdict::unexplainedFailure;
+  public static final Rule UNEXPLAINED_FAILURE =
+      coded("UNEXPLAINED_FAILURE", TestVerdict::unexplainedFailure);
 
   /**
    * Their order never changes whether a run is OK, a violation or undecided. It chooses the
@@ -17,32 +18,40 @@ public final class Rules {
    */
   public static final List<Rule> ALL =
       List.of(
-          RunRules::unfinished,
-          RunRules::ownFailure,
-          ClockFindings::unfaithfulClock,
-          ExitRules::foreignEnd,
-          ExitRules::stayedDown,
-          TestVerdict::failedTest,
-          BreachRules::failedProgram,
-          HistoryRule::violation,
-          BreachRules::stalled,
-          BreachRules::unrecoverable,
-          BreachRules::brokenInvariant,
-          ComebackRule::notBack,
-          RunRules::interrupted,
-          FaultRules::escapedServer,
-          TestVerdict::endedBeforeFaults,
-          RunRules::refusedStart,
-          FaultRules::incompleteLoss,
-          RunRules::failedRecovery,
-          RunRules::failedDrain,
+          coded("UNFINISHED", RunRules::unfinished),
+          coded("OWN_FAILURE", RunRules::ownFailure),
+          coded("UNFAITHFUL_CLOCK", ClockFindings::unfaithfulClock),
+          coded("FOREIGN_END", ExitRules::foreignEnd),
+          coded("STAYED_DOWN", ExitRules::stayedDown),
+          coded("FAILED_TEST", TestVerdict::failedTest),
+          coded("FAILED_PROGRAM", BreachRules::failedProgram),
+          coded("VIOLATION", HistoryRule::violation),
+          coded("STALLED", BreachRules::stalled),
+          coded("UNRECOVERABLE", BreachRules::unrecoverable),
+          coded("BROKEN_INVARIANT", BreachRules::brokenInvariant),
+          coded("NOT_BACK", ComebackRule::notBack),
+          coded("INTERRUPTED", RunRules::interrupted),
+          coded("ESCAPED_SERVER", FaultRules::escapedServer),
+          coded("ENDED_BEFORE_FAULTS", TestVerdict::endedBeforeFaults),
+          coded("REFUSED_START", RunRules::refusedStart),
+          coded("INCOMPLETE_LOSS", FaultRules::incompleteLoss),
+          coded("FAILED_RECOVERY", RunRules::failedRecovery),
+          coded("FAILED_DRAIN", RunRules::failedDrain),
           MISSED_FAULT,
-          HistoryRule::undecided,
+          coded("UNDECIDED", HistoryRule::undecided),
           UNEXPLAINED_FAILURE,
-          FaultRules::unprovenFault,
-          FaultRules::ineffectiveNetwork,
-          FaultRules::ineffectiveFaults,
-          TestVerdict::unmetFaults);
+          coded("UNPROVEN_FAULT", FaultRules::unprovenFault),
+          coded("INEFFECTIVE_NETWORK", FaultRules::ineffectiveNetwork),
+          coded("INEFFECTIVE_FAULTS", FaultRules::ineffectiveFaults),
+          coded("UNMET_FAULTS", TestVerdict::unmetFaults));
 
   private Rules() {}
+
+  /** The code of a violation that does not count, because mqctl has changed the system. */
+  public static final String DISTORTED = "DISTORTED";
+
+  /** Gives the doubts of a rule their code. Accepted entries have it, so it must not change. */
+  private static Rule coded(String code, Rule rule) {
+    return facts -> rule.judge(facts).map(answer -> answer.coded(code));
+  }
 }

@@ -7,6 +7,8 @@ import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
 import io.mq.ctl.support.NodeNames;
+import io.mq.ctl.support.finding.Finding;
+import io.mq.ctl.support.finding.Status;
 import io.mq.shared.check.Violation;
 import io.mq.shared.json.Json;
 import java.io.IOException;
@@ -17,12 +19,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The verdict on a run.
  *
+ * @param code see {@link Finding#code}
  * @param reason one sentence
  * @param summary the same in parts, for pages
  * @param evidence lines that prove a violation
@@ -32,6 +36,7 @@ import java.util.stream.Stream;
  */
 public record RunVerdict(
     Status status,
+    String code,
     String reason,
     Summary summary,
     List<String> evidence,
@@ -47,15 +52,6 @@ public record RunVerdict(
    * @param detail what stands below it; may be empty
    */
   public record Summary(String title, String detail) {}
-
-  /** The result of a run. */
-  public enum Status {
-    /** No violation, although faults had an effect. */
-    OK,
-    VIOLATION,
-    /** No violation, but too little evidence for OK. */
-    UNDECIDED
-  }
 
   private static final int MAX_FAULT_LINES = 30;
 
@@ -85,7 +81,8 @@ public record RunVerdict(
       facts
           .evidence()
           .last(Course.Distortion.class)
-          .ifPresent(distortion -> answers.add(Answer.voided(distortion.reason())));
+          .ifPresent(
+              distortion -> answers.add(Answer.voided(distortion.reason()).coded(Rules.DISTORTED)));
     }
     List<Breach> breaches = answers.stream().flatMap(each -> each.breaches().stream()).toList();
     Answer worst = Collections.max(answers, Comparator.comparing(Answer::weight));
@@ -101,9 +98,11 @@ public record RunVerdict(
     Status status = isViolation ? Status.VIOLATION : Status.UNDECIDED;
     List<String> hints = new ArrayList<>(worst.hints());
     ForgottenTerms.describe(facts).ifPresent(hints::addFirst);
-    ExitRules.all(facts).stream()
-        .filter(exit -> !worst.reason().contains(exit))
-        .forEach(hints::add);
+    // A single exit that is the reason needs no hint.
+    if (!Set.of("STAYED_DOWN", "FOREIGN_END").contains(worst.code())
+        || ExitRules.asMaps(facts).size() > 1) {
+      hints.addAll(ExitRules.all(facts));
+    }
     Optional<Symptom> symptom =
         answers.stream()
             .filter(_ -> isViolation)
@@ -114,7 +113,15 @@ public record RunVerdict(
         .flatMap(it -> facts.disks().missingSyncs(it.millis()))
         .ifPresent(hints::add);
     return new RunVerdict(
-            status, worst.reason(), worst.summary(), evidence, hints, breaches, symptom, facts)
+            status,
+            symptom.map(Symptom::code).orElse(worst.code()),
+            worst.reason(),
+            worst.summary(),
+            evidence,
+            hints,
+            breaches,
+            symptom,
+            facts)
         .named()
         .withErrors();
   }
@@ -126,6 +133,7 @@ public record RunVerdict(
     }
     return new RunVerdict(
         status,
+        code,
         reason + cause(),
         new Summary(summary.title(), (summary.detail() + cause()).strip()),
         Stream.concat(evidence.stream(), errors().lines().stream()).toList(),
@@ -145,7 +153,7 @@ public record RunVerdict(
     }
     Summary longer = new Summary(summary.title(), summary.detail() + "." + wait);
     return new RunVerdict(
-        status, reason + "." + wait, longer, evidence, hints, breaches, symptom, facts);
+        status, code, reason + "." + wait, longer, evidence, hints, breaches, symptom, facts);
   }
 
   /** An exit has its own last words, and a checker its own evidence. */
@@ -175,6 +183,7 @@ public record RunVerdict(
     NodeNames names = facts.names();
     return new RunVerdict(
         status,
+        code,
         names.in(reason),
         new Summary(names.in(summary.title()), names.in(summary.detail())),
         names.in(evidence),
@@ -190,7 +199,15 @@ public record RunVerdict(
     Summary summary = new Summary("No violation.", checked + remarks(facts));
     String reason = checked + "; " + describeFaults(facts) + remarks(facts);
     return new RunVerdict(
-        Status.OK, reason, summary, List.of(), List.of(), List.of(), Optional.empty(), facts);
+        Status.OK,
+        Status.OK.name(),
+        reason,
+        summary,
+        List.of(),
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        facts);
   }
 
   private static String describeFaults(Facts facts) {
@@ -215,13 +232,6 @@ public record RunVerdict(
 
   private static boolean hasClientsUnderFaults(Facts facts) {
     return !facts.plan().faults().isEmpty() && !facts.isOfTests();
-  }
-
-  /** Returns when the one fault began that is named as the likeliest cause of a violation. */
-  public Optional<Long> likeliestNanos() {
-    return symptom
-        .flatMap(it -> FaultStory.suspects(facts, it).stream().findFirst())
-        .map(suspect -> FaultStory.origin(suspect, facts.spans(), facts.disks()).fromNanos());
   }
 
   /** Returns what a supervisor has seen of that fault. */

@@ -100,6 +100,15 @@ public final class ServiceErrors {
         && error.lastTime() > facts.clearedNanos() + Cause.AFTERMATH_NANOS;
   }
 
+  private boolean hasEnded(NewError error) {
+    return error.lastTime() <= facts.clearedNanos() + Cause.AFTERMATH_NANOS;
+  }
+
+  /** Returns the kinds of errors that went on after the faults. */
+  public List<String> lasting() {
+    return errors.stream().filter(this::isLasting).map(NewError::kind).toList();
+  }
+
   private Optional<NewError> first(Predicate<NewError> test) {
     return errors.stream()
         .filter(test)
@@ -123,7 +132,7 @@ public final class ServiceErrors {
                 "%s logged %s%s."
                     .formatted(
                         facts.named(cause.node()),
-                        quoted(cause),
+                        quoted(cause) + (hasEnded(cause) ? " during or just after the outage" : ""),
                         first(it -> isLasting(it) && !isLasting(cause))
                             .map(
                                 it ->
@@ -153,10 +162,16 @@ public final class ServiceErrors {
 
   /** Returns lines such as {@code app | Error: closed (12 times)}, the likeliest service first. */
   public List<String> lines() {
+    return lines(Optional.empty());
+  }
+
+  /** Returns them without those of one node. */
+  public List<String> lines(Optional<String> without) {
     List<String> lines = new ArrayList<>();
     for (String node :
         Stream.concat(cause().stream(), errors.stream())
             .map(NewError::node)
+            .filter(it -> !without.equals(Optional.of(it)))
             .distinct()
             .limit(MAX_SERVICES)
             .toList()) {

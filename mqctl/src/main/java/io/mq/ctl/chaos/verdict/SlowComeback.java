@@ -49,12 +49,6 @@ public final class SlowComeback {
             .orElse("");
   }
 
-  /** Returns the text of {@link #explain} with which a reason ends, or an empty text. */
-  public static String in(String reason) {
-    int start = reason.indexOf(OPENING);
-    return start < 0 ? "" : reason.substring(start);
-  }
-
   private Optional<String> words() {
     Map<String, Long> ready = readyNanos();
     long lastNanos = ready.values().stream().reduce(fromNanos, Math::max);

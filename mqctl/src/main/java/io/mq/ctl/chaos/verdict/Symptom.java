@@ -72,6 +72,10 @@ public record Symptom(
     return new Symptom(kind, violation, label, clause, Optional.empty(), nanos / 1_000_000);
   }
 
+  public String code() {
+    return kind == Kind.WRONG_RESULT ? cause : kind.name();
+  }
+
   Symptom atStart(boolean is) {
     return new Symptom(kind, cause, label, clause, node, millis, is);
   }

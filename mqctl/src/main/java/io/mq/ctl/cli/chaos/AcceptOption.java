@@ -1,6 +1,6 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.support.AcceptedFindings;
+import io.mq.ctl.support.finding.AcceptedFindings;
 import io.mq.shared.config.ConfigException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

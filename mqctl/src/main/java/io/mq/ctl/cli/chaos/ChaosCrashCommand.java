@@ -9,23 +9,25 @@ import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
-import io.mq.ctl.crash.run.CommandInput;
-import io.mq.ctl.crash.run.CrashPlan;
-import io.mq.ctl.crash.run.CrashPlan.Criterion;
-import io.mq.ctl.crash.run.CrashPlan.Events;
-import io.mq.ctl.crash.run.CrashPlan.Kind;
-import io.mq.ctl.crash.run.CrashResult;
-import io.mq.ctl.crash.run.CrashResult.Found;
-import io.mq.ctl.crash.run.CrashResult.Verdict;
+import io.mq.ctl.crash.plan.CommandInput;
+import io.mq.ctl.crash.plan.CrashPlan;
+import io.mq.ctl.crash.plan.CrashPlan.Criterion;
+import io.mq.ctl.crash.plan.CrashPlan.Events;
+import io.mq.ctl.crash.plan.CrashPlan.Kind;
+import io.mq.ctl.crash.plan.Event;
+import io.mq.ctl.crash.plan.Ignored;
+import io.mq.ctl.crash.plan.Places;
+import io.mq.ctl.crash.result.CrashResult;
+import io.mq.ctl.crash.result.CrashText;
+import io.mq.ctl.crash.result.SavedStates;
 import io.mq.ctl.crash.run.CrashRun;
-import io.mq.ctl.crash.run.CrashText;
-import io.mq.ctl.crash.run.Event;
-import io.mq.ctl.crash.run.Ignored;
-import io.mq.ctl.crash.run.Places;
-import io.mq.ctl.crash.run.SavedStates;
 import io.mq.ctl.os.disk.FileSystemKind;
-import io.mq.ctl.support.AcceptedFindings;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.finding.AcceptReview;
+import io.mq.ctl.support.finding.AcceptedFindings;
+import io.mq.ctl.support.finding.Finding;
+import io.mq.ctl.support.finding.ResultText;
+import io.mq.ctl.support.finding.Status;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.json.Json;
 import java.io.IOException;
@@ -36,7 +38,6 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -46,8 +47,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.PatternSyntaxException;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -77,8 +76,7 @@ final class ChaosCrashCommand extends BaseCommand {
   private static final int MAX_GLOBS = 1_000;
   private static final int MAX_JOBS = 64;
   private static final int MAX_DEFAULT_JOBS = 8;
-  private static final int MAX_DETAILED = 3;
-  private static final int MAX_LISTED = 10;
+
   private static final Duration MAX_TIME = Duration.ofHours(24);
 
   /** The values of {@code --fs}. */
@@ -222,6 +220,7 @@ final class ChaosCrashCommand extends BaseCommand {
           RunFolder.create(parent, "crash", LocalDateTime.now(ZoneId.systemDefault())).path();
       new SavedStates(folder).write(result);
       CrashPage.write(result, folder);
+      RunFolder.write(folder.resolve(AcceptReview.DRAFTS), result.review().drafts());
       print(result, folder);
       addCases(result, folder);
       out().flush();
@@ -421,71 +420,27 @@ final class ChaosCrashCommand extends BaseCommand {
     lines.stream().limit(isQuiet() ? 1 : lines.size()).map(style()::text).forEach(out()::println);
   }
 
-  private static List<String> lines(CrashResult result, Path folder) {
-    List<String> lines = new ArrayList<>();
-    boolean isViolation = result.verdict() == Verdict.VIOLATION;
-    if (!isViolation) {
-      lines.add(result.verdict() + " " + result.reason());
-    }
-    addFindings(lines, result.findings(), folder);
+  private static List<Finding> findings(CrashResult result, Path folder) {
+    return CrashText.findings(result, "mqctl chaos rebuild " + RunSpec.quoted(folder.toString()));
+  }
+
+  private List<String> lines(CrashResult result, Path folder) {
+    List<String> after = new ArrayList<>();
     if (!result.coverage().isEmpty()) {
-      lines.add("");
-      lines.addAll(aligned(CrashText.table(result)));
-      lines.add("");
+      after.add("");
+      after.addAll(ResultText.table(CrashText.table(result)));
     }
-    result.doubts().stream().skip(isViolation ? 0 : 1).forEach(d -> lines.add("Also, " + d + "."));
-    lines.addAll(CrashText.summary(result));
-    lines.addAll(result.review().offer());
-    lines.add("Report: " + folder.resolve("report.html"));
-    return lines;
-  }
-
-  /**
-   * Explains the findings on which the verdict rests, or else the first note, and only names the
-   * others. Advice that several of them share is printed once.
-   */
-  private static void addFindings(List<String> lines, List<Found> findings, Path folder) {
-    long violations = findings.stream().filter(Found::isViolation).count();
-    int detailed = Math.min(findings.size(), Math.clamp(violations, 1, MAX_DETAILED));
-    Set<String> advice = new HashSet<>();
-    for (int i = 0; i < detailed; i++) {
-      Found found = findings.get(i);
-      lines.addAll(lines.isEmpty() ? List.of() : List.of(""));
-      lines.add(found.headline());
-      List<String> details = details(found, i + 1, folder);
-      if (!advice.add(found.finding().advice())) {
-        details.remove(found.finding().advice());
-      }
-      details.forEach(line -> lines.add("  " + line));
+    result.doubts().stream()
+        .skip(result.verdict() == Status.VIOLATION ? 0 : 1)
+        .forEach(it -> after.add("Also, " + it + "."));
+    after.addAll(CrashText.summary(result));
+    after.addAll(result.review().offer(folder, isVerbose()));
+    after.add("Report: " + folder.resolve("report.html"));
+    if (result.verdict() != Status.OK) {
+      after.add("Verdict: " + result.verdict());
     }
-    if (findings.size() > detailed) {
-      lines.addAll(List.of("", "The report also explains:"));
-    }
-    for (int i = detailed; i < Math.min(findings.size(), MAX_LISTED); i++) {
-      lines.add("  " + (i + 1) + ". " + findings.get(i).headline());
-    }
-    if (findings.size() > MAX_LISTED) {
-      lines.add("  and " + (findings.size() - MAX_LISTED) + " more");
-    }
-  }
-
-  private static List<String> aligned(List<List<String>> rows) {
-    String format =
-        IntStream.range(0, rows.getFirst().size())
-            .map(
-                column ->
-                    rows.stream().mapToInt(row -> row.get(column).length()).max().orElseThrow())
-            .mapToObj(width -> "%-" + width + "s")
-            .collect(Collectors.joining("  "));
-    return rows.stream().map(row -> format.formatted(row.toArray()).stripTrailing()).toList();
-  }
-
-  private static List<String> details(Found found, int number, Path folder) {
-    List<String> lines = new ArrayList<>(CrashText.details(found));
-    if (number <= SavedStates.MAX_STATES) {
-      lines.add("Debug: mqctl chaos rebuild " + RunSpec.quoted(folder.toString()) + " " + number);
-    }
-    return lines;
+    return new ResultText(result.verdict(), List.of(), findings(result, folder), after)
+        .lines(isVerbose());
   }
 
   /**
@@ -493,22 +448,20 @@ final class ChaosCrashCommand extends BaseCommand {
    */
   private void addCases(CrashResult result, Path folder) throws IOException {
     String name = String.join(" ", command);
-    if (result.verdict() != Verdict.VIOLATION) {
+    if (result.verdict() != Status.VIOLATION) {
       Outcome outcome = Outcome.valueOf(result.verdict().name());
       junit.add(new Case(name, outcome, result.reason(), lines(result, folder), result.time()));
     }
-    for (int i = 0; i < result.findings().size(); i++) {
-      Found found = result.findings().get(i);
-      if (!found.isViolation() && found.acceptedBecause().isEmpty()) {
-        continue;
+    int number = result.verdict() == Status.VIOLATION ? 1 : 0;
+    for (Finding finding : findings(result, folder)) {
+      if (finding.status() == Status.VIOLATION || finding.accepted().isPresent()) {
+        junit.add(
+            Case.of(
+                name + " [finding " + number + "]",
+                finding,
+                number == 1 && finding.accepted().isEmpty() ? result.time() : Duration.ZERO));
       }
-      junit.add(
-          new Case(
-              name + " [finding " + (i + 1) + "]",
-              found.isViolation() ? Outcome.VIOLATION : Outcome.ACCEPTED,
-              found.isViolation() ? found.title() : found.headline(),
-              details(found, i + 1, folder),
-              i == 0 && found.isViolation() ? result.time() : Duration.ZERO));
+      number++;
     }
   }
 }

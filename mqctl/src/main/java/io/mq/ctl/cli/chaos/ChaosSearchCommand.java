@@ -5,28 +5,24 @@ import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.launch.ChaosLauncher;
 import io.mq.ctl.chaos.launch.Choices;
 import io.mq.ctl.chaos.report.JunitFile;
-import io.mq.ctl.chaos.report.SearchPage;
-import io.mq.ctl.chaos.search.Entry;
 import io.mq.ctl.chaos.search.Search;
 import io.mq.ctl.chaos.search.SearchResult;
 import io.mq.ctl.chaos.search.model.Selection;
 import io.mq.ctl.chaos.trial.Subject;
-import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.FileOptions;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
-import io.mq.ctl.cli.output.Table;
 import io.mq.ctl.cluster.host.SharedImages;
-import io.mq.ctl.support.AcceptedFindings;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.finding.AcceptedFindings;
+import io.mq.ctl.support.finding.Finding;
 import io.mq.shared.config.ConfigException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -58,7 +54,6 @@ final class ChaosSearchCommand extends BaseCommand {
 
   private static final int MAX_CONFIRMATIONS = 100;
   private static final int MAX_JOBS = 64;
-  private static final int WIDTH = 80;
 
   @Mixin FileOptions files = new FileOptions();
 
@@ -184,11 +179,20 @@ final class ChaosSearchCommand extends BaseCommand {
             failsFast,
             runs);
     ChaosLauncher launcher = new ChaosLauncher(context().clusters(), this::cluster);
-    Search.Log log = new Search.Log(this::note, isVerbose() ? this::note : _ -> {});
+
     SearchResult result;
     try (ShutdownGuard _ = new ShutdownGuard();
         SharedImages _ = new SharedImages()) {
-      result = Search.run(launcher, choices, settings, accepted, log);
+      boolean isLive =
+          context().terminals().err()
+              && style().terminal()
+              && !isVerbose()
+              && !isQuiet()
+              && !"dumb".equals(context().environment().get("TERM"));
+      try (LiveLines live =
+          isLive ? new LiveLines(err(), style().columns(), settings.timeMillis()) : null) {
+        result = Search.run(launcher, choices, settings, accepted, log(live));
+      }
       for (JunitFile.Case each : result.cases(allowsUnfinished && result.isOnlyUnfinished())) {
         junit.add(each);
       }
@@ -203,6 +207,12 @@ final class ChaosSearchCommand extends BaseCommand {
       case UNDECIDED ->
           allowsUnfinished && result.isOnlyUnfinished() ? ExitCode.OK : ExitCode.UNDECIDED;
     };
+  }
+
+  private Search.Log log(LiveLines live) {
+    return live == null
+        ? new Search.Log(this::note, this::note, _ -> {}, isVerbose() ? this::note : _ -> {})
+        : new Search.Log(live::print, live::step, live::status, _ -> {});
   }
 
   private Choices choices() throws ConfigException {
@@ -221,74 +231,25 @@ final class ChaosSearchCommand extends BaseCommand {
     return choices;
   }
 
-  /** Prints a wide table in parts, each with the names of the outages. */
-  private void printTable(List<List<SearchPage.Cell>> rows) {
-    int[] widths =
-        IntStream.range(0, rows.getFirst().size())
-            .map(i -> rows.stream().mapToInt(row -> row.get(i).text().length()).max().orElseThrow())
-            .toArray();
-    for (int next = 1; next < widths.length; ) {
-      List<Integer> part = new ArrayList<>(List.of(0));
-      do {
-        part.add(next++);
-      } while (next < widths.length
-          && part.stream().mapToInt(i -> widths[i] + 2).sum() + widths[next] <= WIDTH);
-      Table table =
-          new Table(part.stream().map(i -> rows.getFirst().get(i).text()).toArray(String[]::new));
-      rows.stream()
-          .skip(1)
-          .forEach(row -> table.add(part.stream().map(i -> row.get(i).text()).toArray()));
-      printer().rows(table);
-    }
-  }
-
   private void print(SearchResult result) {
     if (!isTable()) {
       printer().record(result.asMap());
       out().flush();
       return;
     }
-    if (!result.table().isEmpty()) {
-      printTable(result.table().rows());
-      if (!isQuiet()) {
-        result.table().legend().forEach(out()::println);
-      }
-    }
-    if (!result.coverage().isEmpty()) {
-      Table table = new Table(result.coverage().getFirst().toArray(String[]::new));
-      result.coverage().stream().skip(1).forEach(row -> table.add(row.toArray()));
-      printer().rows(table);
-    }
-    out().println(style().text(result.notTried()));
-    (isQuiet() ? result.blindSpots() : result.notes())
-        .forEach(note -> out().println(style().text(note)));
-    result.review().staleNotes().forEach(note -> out().println(style().text(note)));
+    List<String> lines = result.lines(isVerbose());
     if (isQuiet()) {
-      Entry verdict = result.entries().getFirst();
-      out().println(verdict.status() + " " + style().text(verdict.reason()));
-    } else {
-      printEntries(result);
+      Finding verdict = result.entries().getFirst();
+      lines =
+          Stream.of(
+                  result.table().lines(false),
+                  result.blindSpots(),
+                  result.review().staleNotes(),
+                  List.of(verdict.status() + " " + verdict.reason()))
+              .flatMap(List::stream)
+              .toList();
     }
+    lines.forEach(line -> out().println(style().text(line)));
     out().flush();
-  }
-
-  /** Prints what decides the verdict last, so that the end of a log has it. */
-  private void printEntries(SearchResult result) {
-    List<Entry> entries = result.entries();
-    Status verdict = entries.getFirst().status();
-    result.accepted().forEach(entry -> print("Accepted:", entry.withoutLogs()));
-    entries.stream().filter(it -> it.status() != verdict).forEach(it -> print("Open:", it));
-    entries.stream().filter(it -> it.status() == verdict).forEach(it -> print(verdict.name(), it));
-    List<String> offer = result.review().offer();
-    offer.forEach(line -> out().println(style().text(line)));
-    out().println("report: " + result.report());
-    if (!offer.isEmpty()) {
-      out().println(result.lastWord());
-    }
-  }
-
-  private void print(String label, Entry entry) {
-    out().println(label + " " + style().text(entry.reason()));
-    entry.details().forEach(line -> out().println("  " + style().text(line)));
   }
 }

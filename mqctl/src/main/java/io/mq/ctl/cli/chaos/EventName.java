@@ -1,7 +1,7 @@
 package io.mq.ctl.cli.chaos;
 
 import io.mq.ctl.chaos.faults.FaultNames;
-import io.mq.ctl.crash.run.Event;
+import io.mq.ctl.crash.plan.Event;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;

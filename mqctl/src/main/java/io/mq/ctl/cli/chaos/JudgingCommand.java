@@ -3,7 +3,9 @@ package io.mq.ctl.cli.chaos;
 import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.verdict.RunVerdict;
 import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.support.finding.ResultText;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -21,10 +23,15 @@ abstract class JudgingCommand extends BaseCommand {
       records.accept(record);
       return;
     }
-    out().println(folder + ": " + verdict.status() + " " + style().text(verdict.reason()));
-    if (!isQuiet()) {
-      SeedRuns.details(result).forEach(line -> out().println("  " + style().text(line)));
-    }
+    List<String> lines =
+        new ResultText(
+                verdict.status(),
+                List.of(),
+                List.of(result.finding()),
+                List.of("  report: " + result.folder().report()))
+            .lines(isVerbose());
+    out().print(folder + ": ");
+    lines.stream().limit(isQuiet() ? 1 : lines.size()).map(style()::text).forEach(out()::println);
     out().flush();
   }
 }

@@ -6,12 +6,12 @@ import io.mq.ctl.chaos.launch.SeedRunner.Results;
 import io.mq.ctl.chaos.report.JunitFile.Case;
 import io.mq.ctl.chaos.report.JunitFile.Outcome;
 import io.mq.ctl.chaos.verdict.RunVerdict;
-import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ErrorHandler;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.finding.Status;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -140,15 +140,7 @@ final class SeedRuns {
 
   /** Returns the lines that follow the verdict. */
   static List<String> details(RunResult result) {
-    List<String> lines = new ArrayList<>(result.verdict().evidence());
-    lines.addAll(result.verdict().hints());
-    result
-        .verdict()
-        .story()
-        .ifPresent(
-            story ->
-                story.lines().stream().filter(line -> !lines.contains(line)).forEach(lines::add));
-    lines.addAll(result.counts());
+    List<String> lines = result.finding().details();
     lines.add("report: " + result.folder().report());
     return lines;
   }

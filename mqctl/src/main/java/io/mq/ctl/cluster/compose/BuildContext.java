@@ -33,6 +33,8 @@ final class BuildContext {
   /** What pytest writes beside the tests each time that mqctl runs it. */
   private static final List<String> CACHES = List.of("**/__pycache__", "**/.pytest_cache");
 
+  private static final Pattern SPECIAL = Pattern.compile("[\\[\\]\\\\*?+(){}|^]");
+
   private BuildContext() {}
 
   /** Returns the user's rules for what a build ignores, followed by those for mqctl's files. */
@@ -64,12 +66,15 @@ final class BuildContext {
     // Podman enters an ignored folder only if an exception begins with its literal path. Before the
     // first rule, such an exception has no other effect.
     List<String> folders = new ArrayList<>();
+    List<String> spelled = new ArrayList<>();
     if (rules.stream().anyMatch(IgnoreRule::reachesUnnamedFolders)) {
-      var _ = addFoldersToEnter(context.toFile(), "", rules, folders);
+      var _ = addFoldersToEnter(context.toFile(), "", rules, folders, spelled);
     }
-    return Stream.concat(
+    return Stream.of(
             folders.stream().sorted().map(folder -> "!" + folder + "*"),
-            rules.stream().map(IgnoreRule::line))
+            rules.stream().map(IgnoreRule::line),
+            spelled.stream())
+        .flatMap(some -> some)
         .collect(Collectors.joining("\n", "", "\n"));
   }
 
@@ -77,10 +82,13 @@ final class BuildContext {
    * Finds the deepest ignored folders from which an exception takes something back in.
    *
    * @param prefix the path of the folder in the context, with a slash at its end
+   * @param spelled gets the last rules. A path such as {@code [post-id]} is no valid pattern as it
+   *     is, so these take such a folder in whole, and then name what the build must not get of it
    * @return true if the build gets anything in this folder
    */
   private static boolean addFoldersToEnter(
-      File folder, String prefix, List<IgnoreRule> rules, List<String> found) throws IOException {
+      File folder, String prefix, List<IgnoreRule> rules, List<String> found, List<String> spelled)
+      throws IOException {
     boolean isWanted = false;
     for (File entry : entries(folder)) {
       String path = prefix + entry.getName();
@@ -89,17 +97,26 @@ final class BuildContext {
         last--;
       }
       boolean isIgnored = last >= 0 && !rules.get(last).isException();
-      isWanted |= !isIgnored;
       int before = found.size();
-      if (Files.isDirectory(entry.toPath(), LinkOption.NOFOLLOW_LINKS)
-          && (!isIgnored || rules.stream().skip(last).anyMatch(IgnoreRule::isException))
-          && addFoldersToEnter(entry, path + "/", rules, found)) {
-        isWanted = true;
-        if (isIgnored && found.size() == before) {
-          found.add(path + "/");
+      int spelledBefore = spelled.size();
+      boolean hasWanted =
+          Files.isDirectory(entry.toPath(), LinkOption.NOFOLLOW_LINKS)
+              && (!isIgnored || rules.stream().skip(last).anyMatch(IgnoreRule::isException))
+              && addFoldersToEnter(entry, path + "/", rules, found, spelled);
+      isWanted |= hasWanted || !isIgnored;
+      String escaped = SPECIAL.matcher(path).replaceAll("\\\\$0");
+      if (isIgnored && !hasWanted) {
+        spelled.subList(spelledBefore, spelled.size()).clear();
+        if (SPECIAL.matcher(prefix).find()) {
+          spelled.add(
+              escaped.replace('\n', '?').replaceFirst("^[!#]", "\\\\$0").replaceFirst("\\s$", "?"));
         }
+      } else if (isIgnored && !escaped.equals(path)) {
+        spelled.add(spelledBefore, "!" + escaped);
+      } else if (isIgnored && found.size() == before) {
+        found.add(path + "/");
       }
-      if (found.size() > MAX_ENTERED) {
+      if (found.size() + spelled.size() > MAX_ENTERED) {
         throw new IOException(
             "the exceptions in its .dockerignore take files from more than %d ignored folders, such as %s; end the file with rules for those that the image does not need"
                 .formatted(MAX_ENTERED, path));

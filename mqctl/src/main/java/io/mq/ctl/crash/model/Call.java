@@ -15,6 +15,11 @@ public sealed interface Call {
   /** Describes the call, as in "rename a.tmp to a". */
   String text();
 
+  /** Returns the name of the call, with which its line in a log begins. */
+  default String name() {
+    return text().split(" ", 2)[0];
+  }
+
   /** A call that changes the bytes of a file from {@code offset} up to {@code end}. */
   sealed interface OnBytes extends Call {
     int inode();
@@ -128,7 +133,7 @@ public sealed interface Call {
 
     /** Returns true if it makes a new file, and does not just name one, as after O_TMPFILE. */
     boolean createsFile() {
-      return text.startsWith("create ");
+      return name().equals("create");
     }
   }
 

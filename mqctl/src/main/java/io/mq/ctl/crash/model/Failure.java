@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -173,6 +174,14 @@ public record Failure(DiskError error, Kind kind, int call, int earlier, String 
       }
     }
     return List.copyOf(chosen);
+  }
+
+  /**
+   * Returns the same failure on a disk that stays full, unless {@link #choose} has thought of that.
+   */
+  public Optional<Failure> lasting(CallLog log) {
+    return Optional.of(new Failure(DiskError.STAYS_FULL, kind, call, earlier, aim))
+        .filter(_ -> !wouldFailLaterCall(log, this));
   }
 
   private static boolean wouldFailLaterCall(CallLog log, Failure failure) {

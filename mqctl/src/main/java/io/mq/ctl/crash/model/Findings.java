@@ -26,6 +26,13 @@ public final class Findings {
   public interface Check {
     Answer on(CrashState state);
 
+    /**
+     * Returns false if the state of a kill is tested only because a power loss can leave it too.
+     */
+    default boolean hasKills() {
+      return true;
+    }
+
     /** Returns a key that is equal for rejected states with the same kind of damage. */
     default String kind(CrashState state) {
       return "";
@@ -61,7 +68,7 @@ public final class Findings {
   private static final int MAX_ATOMIC_CALLS = 256;
 
   private static final class Group {
-    final Finding finding;
+    final Explanation finding;
     final Optional<Fix> fix;
 
     /** For each loss, whether a folder that the fix leaves with less output passes then. */
@@ -69,7 +76,7 @@ public final class Findings {
 
     final List<CrashState> states = new ArrayList<>();
 
-    Group(Finding finding, Optional<Fix> fix) {
+    Group(Explanation finding, Optional<Fix> fix) {
       this.finding = finding;
       this.fix = fix;
     }
@@ -94,7 +101,7 @@ public final class Findings {
    *
    * @param failed the states of {@link CrashStates#of} for the log that failed, with the reasons
    */
-  public static List<Finding> of(CallLog log, Map<CrashState, String> failed, Check check) {
+  public static List<Explanation> of(CallLog log, Map<CrashState, String> failed, Check check) {
     Findings findings = new Findings(check);
     failed.forEach((state, reason) -> findings.answers.put(state.key(), Answer.failed(reason)));
     Map<CrashState, Boolean> early = new HashMap<>();
@@ -117,7 +124,7 @@ public final class Findings {
           .add(state);
     }
     boolean hasFailedCall = log.calls().stream().anyMatch(Call.Failed.class::isInstance);
-    List<Finding> all = new ArrayList<>();
+    List<Explanation> all = new ArrayList<>();
     byKind.forEach(
         (kind, alike) -> {
           findings.isCurrent =
@@ -126,16 +133,16 @@ public final class Findings {
           all.addAll(
               hasFailedCall
                   ? List.of(
-                      new Wording(alike.getFirst(), failed.get(alike.getFirst()))
+                      new Wording(alike.getFirst(), failed.get(alike.getFirst()), true)
                           .ofFailure()
                           .withStates(alike))
                   : findings.causesOf(alike));
         });
-    all.sort(Comparator.comparing(Finding::state, seriousFirst));
+    all.sort(Comparator.comparing(Explanation::state, seriousFirst));
     return all;
   }
 
-  private List<Finding> causesOf(List<CrashState> states) {
+  private List<Explanation> causesOf(List<CrashState> states) {
     byCause.clear();
     byLikeness.clear();
     states.forEach(state -> groupOf(state).states.add(state));
@@ -179,7 +186,8 @@ public final class Findings {
   private Group explain(CrashState state) {
     isOutOfTime = false;
     CrashState smallest = Shrinker.shrink(state, this::fails);
-    Wording wording = new Wording(smallest, answers.get(smallest.key()).reason().orElseThrow());
+    Wording wording =
+        new Wording(smallest, answers.get(smallest.key()).reason().orElseThrow(), check.hasKills());
     if (smallest.loss() == Loss.KILL) {
       Group known = byCause.get(Causes.ofKill(smallest));
       return known != null ? known : add(wording.ofKill(harmlessPointAfter(smallest)), null);
@@ -219,7 +227,7 @@ public final class Findings {
         null);
   }
 
-  private Group add(Finding finding, Fix fix) {
+  private Group add(Explanation finding, Fix fix) {
     return byCause.computeIfAbsent(
         finding.cause(), _ -> new Group(finding, Optional.ofNullable(fix)));
   }

@@ -100,10 +100,14 @@ final class Fix {
         syncsAfter(call).stream()
             .map(sync -> replay.roles().describe(sync.inode(), sync.path(), call))
             .toList();
-    boolean isFile =
-        replay.disk(call).running.inode(syncsAfter(call).getFirst().inode()) instanceof Inode.File;
-    String noun = isFile ? "the file " : paths.size() == 1 ? "the directory " : "the directories ";
+    String noun =
+        isOfFile() ? "the file " : paths.size() == 1 ? "the directory " : "the directories ";
     return noun + String.join(" and ", paths);
+  }
+
+  boolean isOfFile() {
+    return replay.disk(call).running.inode(syncsAfter(call).getFirst().inode())
+        instanceof Inode.File;
   }
 
   /** Returns a key that is equal for the calls which seem to come from one line of the program. */

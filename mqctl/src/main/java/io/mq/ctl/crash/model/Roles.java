@@ -109,7 +109,7 @@ final class Roles {
   /** Returns what a call has in common with those from the same line of the program. */
   String shape(int index) {
     int inode = inodeOf(index);
-    String verb = replay.call(index).text().split(" ", 2)[0];
+    String verb = replay.call(index).name();
     if (inode == Folder.NONE) {
       return verb;
     }

@@ -1,13 +1,14 @@
 package io.mq.ctl.crash.model;
 
 import io.mq.ctl.crash.model.Crash.Version;
-import io.mq.ctl.crash.model.Finding.Line;
+import io.mq.ctl.crash.model.Explanation.Line;
 import io.mq.ctl.os.disk.FileSystemKind;
 import io.mq.ctl.os.disk.Loss;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Puts the cause of one shrunk state into words. Calls are numbered from 1. */
 final class Wording {
@@ -17,10 +18,12 @@ final class Wording {
   private final CrashState state;
   private final Replay replay;
   private final String reason;
+  private final boolean hasKills;
   private final int last;
   private final SortedMap<Integer, String> remarks = new TreeMap<>();
 
-  Wording(CrashState state, String reason) {
+  Wording(CrashState state, String reason, boolean hasKills) {
+    this.hasKills = hasKills;
     this.state = state;
     this.replay = state.replay();
     this.reason = reason;
@@ -28,7 +31,7 @@ final class Wording {
   }
 
   /** Describes a kill, given the next point at which one does no harm, or -1. */
-  Finding ofKill(int harmless) {
+  Explanation ofKill(int harmless) {
     String advice;
     if (last < 0) {
       advice = "The check already fails before the command's first call.";
@@ -47,10 +50,11 @@ final class Wording {
       missing.add(call);
     }
     remark(missing, "not reached");
-    return finding(Causes.ofKill(state), advice, false);
+    return finding(
+        Causes.ofKill(state), List.of(harmless < 0, harmless == last + 2), advice, false);
   }
 
-  Finding ofFix(Fix fix) {
+  Explanation ofFix(Fix fix) {
     int call = fix.call() + 1;
     String when = call == replay.end() ? "after %d, before the command exits" : "between %d and %d";
     String advice = "Fix: sync " + fix.target() + " " + when.formatted(call, call + 1) + ".";
@@ -58,10 +62,11 @@ final class Wording {
     if (call < replay.end()) {
       remarks.putIfAbsent(call, "");
     }
-    return finding(Causes.ofFix(state, fix), advice, true);
+    return finding(
+        Causes.ofFix(state, fix), List.of(fix.isOfFile(), call == replay.end()), advice, true);
   }
 
-  Finding withoutFix() {
+  Explanation withoutFix() {
     List<Integer> lost = remarkLost();
     int call = lost.isEmpty() ? last : lost.getLast();
     boolean isOverwrite =
@@ -78,19 +83,26 @@ final class Wording {
     } else {
       advice = "No sync helps: recovery must cope with a crash during call %d.";
     }
-    return finding(Causes.withoutFix(state), advice.formatted(call + 1), false);
+    return finding(
+        Causes.withoutFix(state),
+        List.of(
+            state.loss() == Loss.ZEROED_APPEND || state.loss() == Loss.HOLE,
+            call != last,
+            isOverwrite),
+        advice.formatted(call + 1),
+        false);
   }
 
-  Finding outOfTime() {
+  Explanation outOfTime() {
     return unfinished("Time ran out before a fix could be tried.");
   }
 
-  Finding unfinished(String advice) {
+  Explanation unfinished(String advice) {
     remarkLost();
-    return finding(Causes.withoutFix(state), advice, false);
+    return finding(Causes.withoutFix(state), List.of(), advice, false);
   }
 
-  Finding ofFailure() {
+  Explanation ofFailure() {
     int failure = replay.failures().getFirst();
     remarkLost();
     if (state.loss() == Loss.SHORT_WRITE
@@ -108,7 +120,7 @@ final class Wording {
         break;
       }
     }
-    return finding(Causes.ofFailure(state), advice, false);
+    return finding(Causes.ofFailure(state), List.of(), advice, false);
   }
 
   private List<Integer> remarkLost() {
@@ -152,9 +164,12 @@ final class Wording {
     }
   }
 
-  private Finding finding(String cause, String advice, boolean isFixTried) {
+  /** Takes the choices that have led to the advice, which are part of the pattern. */
+  private Explanation finding(
+      String cause, List<Boolean> choices, String advice, boolean isFixTried) {
     boolean isFailure = !replay.failures().isEmpty();
-    String crash = state.isAfterPowerLoss() ? "the power fails" : "the command is killed";
+    String crash =
+        state.isAfterPowerLoss() || !hasKills ? "the power fails" : "the command is killed";
     boolean isDuring =
         state.loss() == Loss.CUT_WRITE
             || state.loss() == Loss.TORN_PAGE
@@ -166,15 +181,32 @@ final class Wording {
     }
     List<Line> lines = new ArrayList<>();
     remarks.forEach((call, remark) -> lines.add(new Line(call, replay.call(call).text(), remark)));
-    return new Finding(
-        state, reason, List.of(state), cause, event(), List.copyOf(lines), advice, isFixTried);
+    List<String> calls =
+        lines.stream()
+            .filter(it -> !it.remark().isEmpty())
+            .map(it -> replay.call(it.call()).name())
+            .distinct()
+            .toList();
+    Object event = state.isAfterPowerLoss() ? new TreeSet<>(state.fileSystems()) : state.loss();
+    String pattern = List.of(event, isFailure, calls, choices, isFixTried).toString();
+    return new Explanation(
+        state,
+        reason,
+        List.of(state),
+        cause,
+        pattern,
+        event(),
+        List.copyOf(lines),
+        advice,
+        isFixTried);
   }
 
   private String event() {
+    String kill = hasKills ? "a kill" : "a power loss";
     String powerLoss = "a power loss on " + FileSystemKind.describe(state.fileSystems());
     return switch (state.loss()) {
-      case KILL -> "a kill";
-      case CUT_WRITE -> "a kill during a write";
+      case KILL -> kill;
+      case CUT_WRITE -> kill + " during a write";
       case SHORT_WRITE -> "a full disk";
       case FAILED_SYNC -> "a failed sync" + (state.isAfterPowerLoss() ? " and " + powerLoss : "");
       case TORN_PAGE -> powerLoss + ", on a disk with sectors of 512 bytes";

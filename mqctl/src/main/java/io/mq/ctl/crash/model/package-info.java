@@ -4,8 +4,8 @@
  *
  * <p>A {@code CallLog} is the folder at the start and every call that changed it. {@code
  * CrashStates} lists what a kill, a power loss or a failed sync can make of it, {@code Failure}
- * chooses the calls that further runs should fail, and {@code Finding}s explain the states that a
- * check rejects.
+ * chooses the calls that further runs should fail, and {@code Explanation}s explain the states that
+ * a check rejects.
  *
  * <p>{@code Disk} has the rules of what a sync makes durable, with {@code Commits} for the journals
  * of ext4 and XFS and {@code UnsyncedNames} for the log of btrfs. {@code RealFileSystemsIT} checks

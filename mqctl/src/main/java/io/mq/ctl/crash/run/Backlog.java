@@ -1,7 +1,7 @@
 package io.mq.ctl.crash.run;
 
 import io.mq.ctl.crash.model.Agenda.Item;
-import io.mq.ctl.crash.run.CrashResult.Count;
+import io.mq.ctl.crash.result.CrashResult.Count;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;

@@ -3,12 +3,20 @@ package io.mq.ctl.crash.run;
 import io.mq.ctl.crash.model.CrashState;
 import io.mq.ctl.crash.model.Findings.Answer;
 import io.mq.ctl.crash.model.Leftovers;
-import io.mq.ctl.crash.run.CrashResult.Harm;
+import io.mq.ctl.crash.rule.Answers;
+import io.mq.ctl.crash.rule.Damage;
+import io.mq.ctl.crash.rule.Harm;
+import io.mq.ctl.crash.rule.OldOrNew;
+import io.mq.ctl.crash.worker.Question;
+import io.mq.ctl.crash.worker.Recorded;
+import io.mq.ctl.crash.worker.Worker;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Excerpt;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -55,8 +63,7 @@ final class Diagnosis {
       boolean isLeftover =
           !leftovers.in(state.folder()).isEmpty()
               && withoutLeftovers(run, state).reason().isEmpty();
-      return List.of(
-          new Damage(isLeftover ? Harm.LEFTOVER : Harm.DAMAGE, "", reason(run, state, reason)));
+      return List.of(said(isLeftover ? Harm.LEFTOVER : Harm.DAMAGE, run, state, reason));
     }
     List<Damage> all = new ArrayList<>(files.damages(run, state.folder()));
     if (answers.mustBeDone(run, run.at(state))) {
@@ -80,15 +87,12 @@ final class Diagnosis {
   }
 
   /** A check that stops at a stale lock does not get to say what else is wrong. */
-  private String reason(Recorded run, CrashState state, String given) {
+  private Damage said(Harm harm, Recorded run, CrashState state, String given) {
     List<String> files = leftovers.in(state.folder());
-    return files.isEmpty()
-        ? given
-        : withoutLeftovers(run, state)
-            .reason()
-            .filter(other -> !other.equals(given))
-            .map(other -> other + " (once " + names(files) + " removed)")
-            .orElse(given);
+    return (files.isEmpty() ? Optional.<String>empty() : withoutLeftovers(run, state).reason())
+        .filter(other -> !other.equals(given))
+        .map(other -> Damage.said(harm, other, " (once " + names(files) + " removed)"))
+        .orElse(Damage.said(harm, given, ""));
   }
 
   private Answer withoutLeftovers(Recorded run, CrashState state) {
@@ -107,7 +111,7 @@ final class Diagnosis {
   }
 
   private static String names(List<String> files) {
-    return CrashText.some(files, MAX_NAMED_FILES) + (files.size() == 1 ? " is" : " are");
+    return Excerpt.some(files, MAX_NAMED_FILES) + (files.size() == 1 ? " is" : " are");
   }
 
   Answer ask(Answers of, Recorded run, Question question) {

@@ -1,14 +1,21 @@
 package io.mq.ctl.crash.run;
 
-import static io.mq.ctl.crash.run.Contents.file;
-import static io.mq.ctl.crash.run.Contents.hasData;
-import static io.mq.ctl.crash.run.Contents.isSame;
-import static io.mq.ctl.crash.run.Experiments.withBytes;
+import static io.mq.ctl.crash.rule.Contents.file;
+import static io.mq.ctl.crash.rule.Contents.hasData;
+import static io.mq.ctl.crash.rule.Contents.isSame;
+import static io.mq.ctl.crash.worker.Experiments.withBytes;
 
 import io.mq.ctl.crash.model.Bytes;
 import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.model.Inode;
 import io.mq.ctl.crash.model.Trees;
+import io.mq.ctl.crash.plan.CrashPlan;
+import io.mq.ctl.crash.rule.Answers;
+import io.mq.ctl.crash.rule.Contents;
+import io.mq.ctl.crash.rule.SameReading;
+import io.mq.ctl.crash.worker.Experiments;
+import io.mq.ctl.crash.worker.Recorded;
+import io.mq.ctl.crash.worker.Worker;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -2,13 +2,24 @@ package io.mq.ctl.crash.run;
 
 import io.mq.ctl.crash.model.Call;
 import io.mq.ctl.crash.model.CrashState;
-import io.mq.ctl.crash.model.Finding;
+import io.mq.ctl.crash.model.Explanation;
 import io.mq.ctl.crash.model.Findings;
 import io.mq.ctl.crash.model.Findings.Answer;
 import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.model.Trees;
-import io.mq.ctl.crash.run.CrashResult.Found;
-import io.mq.ctl.crash.run.CrashResult.Harm;
+import io.mq.ctl.crash.plan.CrashPlan;
+import io.mq.ctl.crash.plan.Event;
+import io.mq.ctl.crash.result.CrashResult.Found;
+import io.mq.ctl.crash.rule.Answers;
+import io.mq.ctl.crash.rule.Contents;
+import io.mq.ctl.crash.rule.Damage;
+import io.mq.ctl.crash.rule.Harm;
+import io.mq.ctl.crash.rule.OldOrNew;
+import io.mq.ctl.crash.rule.SameReading;
+import io.mq.ctl.crash.worker.FileHistory;
+import io.mq.ctl.crash.worker.Recorded;
+import io.mq.ctl.crash.worker.Worker;
+import io.mq.ctl.os.point.StableText;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -45,7 +56,7 @@ final class Grouping {
   private final OldOrNew files;
   private final Recorded clean;
   private final Diagnosis diagnosis;
-  private final Acceptance acceptance;
+  private final DamageKeys acceptance;
   private final long end;
   private final Map<String, Object> treatments = new HashMap<>();
 
@@ -55,7 +66,7 @@ final class Grouping {
       Answers answers,
       OldOrNew files,
       Recorded clean,
-      Acceptance acceptance,
+      DamageKeys acceptance,
       long end) {
     this.plan = plan;
     this.answers = answers;
@@ -110,12 +121,18 @@ final class Grouping {
           : answer.isKnown() ? Answer.PASSED : answer;
     }
 
+    @Override
+    public boolean hasKills() {
+      return run.failure().isPresent() || plan.events().isChosen(Event.KILL);
+    }
+
     /** A process that does not say what is wrong treats a file that is wiped out like a trifle. */
     @Override
     public String kind(CrashState state) {
       String kind = damage(state).kind();
       boolean isVague =
-          !diagnosis.isOfFiles() && (kinds.size() == 1 || kind.startsWith("--read printed"));
+          !diagnosis.isOfFiles()
+              && (kinds.size() == 1 || kind.startsWith(SameReading.OTHER_OUTPUT));
       return kind + (isVague && files.wipedFile(run, state.folder()).isPresent());
     }
   }
@@ -189,7 +206,7 @@ final class Grouping {
   }
 
   /** Below a real loss, one example is enough. */
-  private List<Finding> explain(Inquiry inquiry) {
+  private List<Explanation> explain(Inquiry inquiry) {
     Set<CrashState> states = inquiry.states.keySet();
     if (!isMild(inquiry.subject.harm())) {
       return Findings.of(inquiry.run.log(), inquiry.states, inquiry);
@@ -200,7 +217,7 @@ final class Grouping {
             Comparator.comparing(CrashState::isOnlyPosix)
                 .thenComparing(CrashState::loss)
                 .thenComparingInt(CrashState::point));
-    Finding finding =
+    Explanation finding =
         Findings.of(inquiry.run.log(), Map.of(first, inquiry.states.get(first)), inquiry)
             .getFirst()
             .withStates(
@@ -220,7 +237,7 @@ final class Grouping {
     return harm.compareTo(Harm.LEFTOVER) >= 0;
   }
 
-  private Candidate candidate(Inquiry inquiry, Finding finding, Optional<CrashState> ofClean) {
+  private Candidate candidate(Inquiry inquiry, Explanation finding, Optional<CrashState> ofClean) {
     Recorded run = inquiry.run;
     CrashState state = finding.state();
     Damage damage = inquiry.damage(state);
@@ -231,7 +248,7 @@ final class Grouping {
         damage.harm() == Harm.DAMAGE && diagnosis.passesWithoutPromise(run, state)
             ? Harm.BROKEN_PROMISE
             : damage.harm();
-    Finding counted =
+    Explanation counted =
         finding.withStates(
             finding.states().stream()
                 .filter(it -> isNote || plan.isPosixBinding() || !it.isOnlyPosix())
@@ -256,9 +273,10 @@ final class Grouping {
     String kind =
         diagnosis.isOfFiles()
             ? damage.kind()
-            : new Damage(
-                    harm, "", damage.sentence().replaceAll("\\b" + Pattern.quote(file) + "\\b", ""))
-                .kind();
+            : StableText.of(
+                damage
+                    .kind()
+                    .replaceAll("(?<!\\w)" + Pattern.quote(StableText.of(file)) + "(?!\\w)", ""));
     // Files without an extension that lie apart, as a branch and the index of git do, have other
     // jobs.
     String place =
@@ -340,14 +358,14 @@ final class Grouping {
    * After a failed call, the damage is done by another: one that removes, replaces or cuts the
    * file.
    */
-  private Finding reworded(Recorded run, Finding finding, String file) {
+  private Explanation reworded(Recorded run, Explanation finding, String file) {
     if (run.failure().isEmpty()) {
-      return plan.events().isChosen(Event.KILL) ? finding : finding.asPowerLoss();
+      return finding;
     }
     List<Call> calls = run.log().calls();
     Folder folder = run.first();
     int inode = Trees.find(folder, file).map(Folder.Entry::number).orElse(Folder.NONE);
-    Finding more = finding;
+    Explanation more = finding;
     for (int call = 0; call < finding.state().point(); call++) {
       Folder next = folder.after(calls.get(call));
       if (inode != Folder.NONE
@@ -355,7 +373,7 @@ final class Grouping {
               || Contents.size(next.inode(inode)) < Contents.size(folder.inode(inode)))) {
         more =
             finding.with(
-                new Finding.Line(call, calls.get(call).text(), "gives up the old contents"));
+                new Explanation.Line(call, calls.get(call).text(), "gives up the old contents"));
       }
       if (inode == Folder.NONE || next.paths(inode).isEmpty()) {
         inode = Trees.find(next, file).map(Folder.Entry::number).orElse(Folder.NONE);

@@ -3,9 +3,27 @@ package io.mq.ctl.crash.run;
 import io.mq.ctl.crash.model.Findings.Answer;
 import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.model.Trees;
+import io.mq.ctl.crash.plan.CrashPlan;
+import io.mq.ctl.crash.plan.Event;
 import io.mq.ctl.crash.record.Recording;
-import io.mq.ctl.crash.run.CrashResult.Coverage;
-import io.mq.ctl.crash.run.CrashResult.Found;
+import io.mq.ctl.crash.result.Buffering;
+import io.mq.ctl.crash.result.Checkpoint;
+import io.mq.ctl.crash.result.CrashResult;
+import io.mq.ctl.crash.result.CrashResult.Coverage;
+import io.mq.ctl.crash.result.CrashResult.Found;
+import io.mq.ctl.crash.result.CrashText;
+import io.mq.ctl.crash.rule.Answers;
+import io.mq.ctl.crash.rule.Calibration;
+import io.mq.ctl.crash.rule.Links;
+import io.mq.ctl.crash.rule.OldOrNew;
+import io.mq.ctl.crash.rule.Rule;
+import io.mq.ctl.crash.rule.SameReading;
+import io.mq.ctl.crash.worker.Experiments;
+import io.mq.ctl.crash.worker.Question;
+import io.mq.ctl.crash.worker.Recorded;
+import io.mq.ctl.crash.worker.Untested;
+import io.mq.ctl.crash.worker.Worker;
+import io.mq.ctl.crash.worker.Workers;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import java.io.IOException;
@@ -53,7 +71,7 @@ final class Judge {
   private final long deadline;
   private final List<String> doubts = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
-  private final Acceptance acceptance;
+  private final DamageKeys acceptance;
   private Answers answers;
   private Coverage coverage;
   private List<Found> findings = List.of();
@@ -79,7 +97,7 @@ final class Judge {
             recording.reads(),
             plan.ignored(),
             new Links(plan.places().roots().base().toString()));
-    acceptance = new Acceptance(plan, files, clean);
+    acceptance = new DamageKeys(plan, files, clean);
     coverage = Coverage.none(clean.log());
   }
 

@@ -7,10 +7,17 @@ import io.mq.ctl.crash.model.CrashState;
 import io.mq.ctl.crash.model.CrashStates;
 import io.mq.ctl.crash.model.Failure;
 import io.mq.ctl.crash.model.Findings.Answer;
+import io.mq.ctl.crash.plan.CrashPlan;
+import io.mq.ctl.crash.plan.Event;
 import io.mq.ctl.crash.record.Intervention;
 import io.mq.ctl.crash.record.Recording;
-import io.mq.ctl.crash.run.CrashResult.Coverage;
-import io.mq.ctl.crash.run.CrashResult.Tally;
+import io.mq.ctl.crash.result.CrashResult;
+import io.mq.ctl.crash.result.CrashResult.Coverage;
+import io.mq.ctl.crash.result.CrashResult.Tally;
+import io.mq.ctl.crash.rule.Answers;
+import io.mq.ctl.crash.worker.Experiments;
+import io.mq.ctl.crash.worker.Recorded;
+import io.mq.ctl.crash.worker.Worker;
 import io.mq.ctl.os.point.StableText;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -272,8 +279,9 @@ final class Search {
       if (!run.isHit()) {
         return Optional.empty();
       }
+      Recorded recorded = Recorded.of(run, Optional.of(failure));
       Optional<Answer> answer =
-          checkAfterFailure(worker, Recorded.of(run, Optional.of(failure)))
+          checkAfterFailure(worker, recorded)
               .filter(it -> !it.equals(Answer.PASSED) || hasHit(failure, run, isAlone));
       if (isStuck
           && answer.equals(Optional.of(Answer.PASSED))
@@ -281,7 +289,13 @@ final class Search {
               == 1) {
         hangsAt.add(failure.call());
       }
-      return answer;
+      // Code that handles the error may need space, although the run without failures needed no
+      // more.
+      Optional<Failure> lasting =
+          failure.lasting(clean.log()).filter(_ -> recorded.hasRegainedSpace(Integer.MAX_VALUE));
+      return lasting.isPresent() && answer.equals(Optional.of(Answer.PASSED))
+          ? attempt(worker, lasting.get(), isAlone)
+          : answer;
     } finally {
       turn.unlock();
     }

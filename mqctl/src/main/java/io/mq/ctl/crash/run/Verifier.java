@@ -4,8 +4,15 @@ import io.mq.ctl.crash.model.Call;
 import io.mq.ctl.crash.model.Findings.Answer;
 import io.mq.ctl.crash.record.Intervention;
 import io.mq.ctl.crash.record.Recording;
-import io.mq.ctl.crash.run.CrashResult.Found;
-import io.mq.ctl.crash.run.CrashResult.RealKill;
+import io.mq.ctl.crash.result.CrashResult.Found;
+import io.mq.ctl.crash.result.CrashResult.RealKill;
+import io.mq.ctl.crash.rule.Answers;
+import io.mq.ctl.crash.rule.OldOrNew;
+import io.mq.ctl.crash.worker.Checker;
+import io.mq.ctl.crash.worker.Question;
+import io.mq.ctl.crash.worker.Recorded;
+import io.mq.ctl.crash.worker.Untested;
+import io.mq.ctl.crash.worker.Worker;
 import io.mq.ctl.os.disk.Loss;
 import java.io.IOException;
 import java.time.Duration;
@@ -149,6 +156,9 @@ final class Verifier {
             && Arrays.equals(killed.atEnd().said(), asked.said())
             && asked.exit().isEmpty();
     return Optional.of(new RealKill(calls.size(), after, answer.reason(), isSameState))
+        // Files with a time or an id in them count as new in the run that wrote them, even if torn.
+        .filter(
+            it -> isSameState || it.reason().isPresent() || !(answers.rule() instanceof OldOrNew))
         .filter(_ -> answer.isKnown());
   }
 }

@@ -19,22 +19,18 @@ public final class StableText {
   private static final Pattern COLOUR = Pattern.compile("\u001b\\[[0-9;?]*[A-Za-z]");
   private static final Pattern BLANKS = Pattern.compile("[\\p{C}\\p{Z}\"|]+");
 
-  private static final int MAX_FAILURE_CHARS = 240;
+  private static final int MAX_FAILURE_CHARS = 400;
+  private static final String MONTHS = "jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec";
 
-  /** A short number that is no part of an id, an address, a time or a size. */
-  private static final String SMALL =
-      "(?<![\\w.]|\\w[-:/])[0-9]{1,3}(?!\\w|[-.:,/][0-9]| ?(?i:[mn]?s\\b|milli|sec|bytes))";
-
-  /** Such a number as a status, or as a value that was compared. */
-  private static final Pattern TELLING =
+  /** A number that is no part of an id, an address, a date, a time or a size. */
+  private static final Pattern VALUE =
       Pattern.compile(
-          String.join(
-              "|",
-              "(?<=(?i:expected|got|was|status|code|error|returned|received|want|actual|to be|equal"
-                  + "|http/1[.]1|http|[=!]=)\\W{1,4})"
-                  + SMALL,
-              SMALL + "(?=\\W{1,2}[=!]=| to (be|equal))",
-              "(?=[45][0-9]{2} [A-Z][a-z])" + SMALL));
+          "(?<![\\w.#/]|\\w[-:]|[0-9],|(?i:["
+              + " _]id|\\bid|pid|\\bport|\\bline)\\W{1,3}|\\b(?i:mon|tue|wed|thu|fri|sat|sun|"
+              + MONTHS
+              + ")\\W{1,3}|[0-9]:[0-9]{2} )"
+              + "(?!(19|20)[0-9]{6}\\b)[0-9]{1,8}([.][0-9]{1,2})?"
+              + "(?!\\w|[-.:,/][0-9]|-\\w| ?(?i:[mn]?s\\b|milli|sec|bytes))");
 
   /** The distance to the full-width digits, which {@link #of} does not take for numbers. */
   private static final int WIDE = 0xff10 - '0';
@@ -42,15 +38,15 @@ public final class StableText {
   private StableText() {}
 
   /**
-   * Does what {@link #of} does, but keeps the numbers that tell one failure from another, as in
-   * {@code status 503} or {@code expected 1, got 2}.
+   * Does what {@link #of} does, but keeps plain values, as in {@code status 503} or {@code expected
+   * 1, got 2}.
    */
   public static String ofFailure(String text) {
     String start =
         COLOUR
             .matcher(text.substring(0, Math.min(text.length(), 4 * MAX_FAILURE_CHARS)))
             .replaceAll("");
-    String hidden = TELLING.matcher(start).replaceAll(it -> shifted(it.group(), '0', WIDE));
+    String hidden = VALUE.matcher(start).replaceAll(it -> shifted(it.group(), '0', WIDE));
     return shifted(of(hidden, MAX_FAILURE_CHARS), '0' + WIDE, -WIDE);
   }
 

@@ -4,7 +4,7 @@ import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.trial.Trial;
-import io.mq.ctl.chaos.verdict.RunVerdict.Status;
+import io.mq.ctl.support.finding.Status;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -17,7 +17,7 @@ import io.mq.ctl.chaos.trial.Trial.Patience;
 import io.mq.ctl.chaos.verdict.Rule;
 import io.mq.ctl.chaos.verdict.Rules;
 import io.mq.ctl.chaos.verdict.RunVerdict;
-import io.mq.ctl.chaos.verdict.RunVerdict.Status;
+import io.mq.ctl.support.finding.Status;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.launch.SeedRunner.Results;
-import io.mq.ctl.chaos.verdict.RunVerdict.Status;
+import io.mq.ctl.support.finding.Status;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

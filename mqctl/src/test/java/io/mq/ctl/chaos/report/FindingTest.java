@@ -27,7 +27,7 @@ class FindingTest {
     History history = builder.build();
     HistoryVerdict verdict = HistoryVerdict.check(Path.of("sum"), history, CheckSettings.DEFAULT);
 
-    Finding finding = Finding.read(Json.parse(Json.write(verdict.asMap())), history).getFirst();
+    Highlight finding = Highlight.read(Json.parse(Json.write(verdict.asMap())), history).getFirst();
 
     assertEquals(List.of("final-read"), finding.operations().stream().map(Operation::f).toList());
     assertEquals(

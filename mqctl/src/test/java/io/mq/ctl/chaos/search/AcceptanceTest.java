@@ -19,11 +19,11 @@ import io.mq.ctl.chaos.search.Model.Effect;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.search.model.Task;
-import io.mq.ctl.chaos.verdict.RunVerdict.Status;
-import io.mq.ctl.support.AcceptedEntry;
-import io.mq.ctl.support.AcceptedFindings;
 import io.mq.ctl.support.ClusterException;
-import io.mq.ctl.support.FindingKey;
+import io.mq.ctl.support.finding.AcceptedEntry;
+import io.mq.ctl.support.finding.AcceptedFindings;
+import io.mq.ctl.support.finding.FindingKey;
+import io.mq.ctl.support.finding.Status;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
@@ -90,7 +90,8 @@ class AcceptanceTest {
         search.verdict());
     assertEquals(List.of("db", "BACK", "KEEPS_FAILING (accepted)"), column(search, 0));
     assertTrue(search.jobs.stream().allMatch(it -> it.job().task().findings().isEmpty()));
-    assertEquals("db:failover: It is known.", result.accepted().getFirst().reason());
+    assertEquals(
+        "db:failover: It is known. (KEEPS_FAILING of bug.)", result.accepted().getFirst().reason());
     assertEquals(
         List.of(JunitFile.Outcome.OK, JunitFile.Outcome.ACCEPTED),
         result.cases(false).stream().map(JunitFile.Case::outcome).toList());
@@ -172,7 +173,7 @@ class AcceptanceTest {
                     "mq-accepted.yaml, line 1: " + message,
                     assertThrows(
                             ClusterException.class,
-                            () -> new Acceptance(file(key(place, "x")), soundShop().layout()))
+                            () -> new TrialKeys(file(key(place, "x")), soundShop().layout()))
                         .getMessage()));
   }
 
@@ -191,7 +192,7 @@ class AcceptanceTest {
 
     assertEquals(Status.UNDECIDED, asked.status());
     assertEquals(Status.OK, asked.accepting(answer).status());
-    assertEquals(JunitFile.Outcome.ACCEPTED, asked.result().cases(false).getLast().outcome());
+    assertEquals(JunitFile.Outcome.ACCEPTED, asked.result().cases(false).getFirst().outcome());
     assertEquals(Status.UNDECIDED, other.accepting(answer).call(HOURS).status());
   }
 
@@ -237,6 +238,41 @@ class AcceptanceTest {
       assertFalse(next.jobs.stream().anyMatch(it -> it.job().task() instanceof Task.Repeat));
       assertNotEquals(Status.OK, partly.accepting(file(allButOne)).call(HOURS).status());
       assertEquals(List.of(missing), partly.result().review().open());
+    }
+  }
+
+  private static Result garbled(Result it) {
+    Outcome old = it.outcome();
+    String noise = "VIOLATION OK " + Integer.toHexString(old.reason().hashCode());
+    return new Result(
+        new Outcome(
+            old.kind(),
+            old.symptom(),
+            old.text(),
+            noise,
+            old.run(),
+            old.failures(),
+            old.backMillis()),
+        it.isWell(),
+        it.isStarved(),
+        it.tookMillis(),
+        it.faults(),
+        it.tests(),
+        it.sights());
+  }
+
+  @Test
+  void no_verdict_grouping_or_acceptance_depends_on_the_sentence_about_a_trial() {
+    for (Model model : buggy().subList(0, 3)) {
+      SimulatedSearch plain = search(model, "", "").call(HOURS);
+      SimulatedSearch garbled =
+          search(model, "", "").distorting(AcceptanceTest::garbled).call(HOURS);
+
+      assertNotEquals(plain.verdict(), garbled.verdict());
+      assertEquals(plain.status(), garbled.status());
+      assertEquals(plain.result().review().unaccepted(), garbled.result().review().unaccepted());
+      assertEquals(
+          Status.OK, garbled.accepting(file(plain.result().review().open())).call(HOURS).status());
     }
   }
 }

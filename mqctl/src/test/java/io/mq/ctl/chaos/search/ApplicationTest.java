@@ -18,10 +18,11 @@ import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.search.model.Topology;
-import io.mq.ctl.chaos.verdict.RunVerdict.Status;
+import io.mq.ctl.support.finding.Status;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -226,7 +227,11 @@ class ApplicationTest {
   @Test
   void a_search_that_is_ok_points_out_a_forgotten_term_once() {
     String reason = "The system was back. But n1 forgot its term in a restart: it led term 7.";
-    Outcome back = Outcome.without(Outcome.Kind.BACK, "back", reason);
+    Outcome.Notes notes = new Outcome.Notes(List.of(), "", true, List.of());
+    Outcome.Run run =
+        new Outcome.Run(
+            "", "", List.of(), List.of(), List.of(), Optional.empty(), Optional.of(notes));
+    Outcome back = new Outcome(Outcome.Kind.BACK, Optional.empty(), "back", reason, run, 0, 0);
 
     SimulatedSearch search =
         search(soundShop(), "kill", "points")

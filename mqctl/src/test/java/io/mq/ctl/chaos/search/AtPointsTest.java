@@ -11,13 +11,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.Model.Effect;
-import io.mq.ctl.chaos.search.judge.Finding;
+import io.mq.ctl.chaos.search.judge.Suspicion;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Move;
 import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.search.model.Task;
-import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.os.disk.DiskError;
+import io.mq.ctl.support.finding.Status;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -128,7 +128,7 @@ class AtPointsTest {
 
     assertEquals(
         List.of(List.of("kill before write log after sync", "terminate n1")),
-        search.progress().findings().stream().map(Finding::also).toList());
+        search.progress().findings().stream().map(Suspicion::also).toList());
   }
 
   @Test
@@ -175,7 +175,7 @@ class AtPointsTest {
     Attempt untried = search.progress().open().getLast();
     List<String> lines = new ArrayList<>();
 
-    new Narrator(lines::add)
+    new Narrator(new Search.Log(lines::add, lines::add, _ -> {}, _ -> {}))
         .ended(
             passed.job(),
             passed.result().orElseThrow(),
@@ -256,7 +256,7 @@ class AtPointsTest {
     assertEquals(
         List.of("kill before sync wal/# after write"),
         lucky.progress().findings().stream()
-            .filter(Finding::isProven)
+            .filter(Suspicion::isProven)
             .map(it -> it.subject().place())
             .toList());
   }

@@ -17,10 +17,11 @@ import io.mq.ctl.chaos.shops.ShopTrial;
 import io.mq.ctl.chaos.shops.ShopTrial.Fault;
 import io.mq.ctl.chaos.shops.ShopTrial.Sighting;
 import io.mq.ctl.chaos.tests.Baseline;
-import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.chaos.workload.Availability;
 import io.mq.ctl.chaos.workload.TestsWorkload;
+import io.mq.ctl.support.finding.Finding;
+import io.mq.ctl.support.finding.Status;
 import io.mq.shared.check.Verdict;
 import java.util.Collections;
 import java.util.HashMap;
@@ -98,7 +99,7 @@ final class JudgedShop {
             .withJobs(looks.jobs())
             .rewriting(this::play)
             .callUntilViolation(Stories.HOURS);
-    List<Entry> entries = search.result().entries();
+    List<Finding> entries = search.result().entries();
     status = entries.getFirst().status();
     words = entries + " " + FailureList.asMaps(search.progress());
   }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.Cases;
 import io.mq.ctl.chaos.shops.Shop.Bug;
-import io.mq.ctl.chaos.verdict.RunVerdict.Status;
+import io.mq.ctl.support.finding.Status;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

@@ -17,15 +17,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.report.JunitFile;
 import io.mq.ctl.chaos.search.Model.Effect;
-import io.mq.ctl.chaos.search.judge.Finding;
 import io.mq.ctl.chaos.search.judge.Proof;
+import io.mq.ctl.chaos.search.judge.Suspicion;
 import io.mq.ctl.chaos.search.loop.Cell;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.search.model.Task;
-import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.support.finding.Status;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -394,7 +394,7 @@ class LoopTest {
             aimed.key(), aimed.point(), aimed.share(), aimed.moves(), List.of("n1", "n2"), "");
     List<String> lines = new ArrayList<>();
 
-    new Narrator(lines::add)
+    new Narrator(new Search.Log(lines::add, lines::add, _ -> {}, _ -> {}))
         .ended(trial.job(), trial.result().orElseThrow(), List.of(onAny), search.progress());
 
     assertTrue(
@@ -410,7 +410,7 @@ class LoopTest {
         tasks.reversed().stream().dropWhile(it -> !(it instanceof Task.Try)).toList();
 
     assertEquals(1, untilLastCell.stream().filter(Task.Repeat.class::isInstance).count());
-    assertEquals(14, search.progress().findings().stream().filter(Finding::isProven).count());
+    assertEquals(14, search.progress().findings().stream().filter(Suspicion::isProven).count());
     assertTrue(search.progress().findings().stream().allMatch(it -> it.proof().repeats() == 3));
   }
 
@@ -430,7 +430,7 @@ class LoopTest {
             .call(HOURS);
     SimulatedSearch.Running first = search.jobs.get(1);
     List<String> lines = new ArrayList<>();
-    Narrator narrator = new Narrator(lines::add);
+    Narrator narrator = new Narrator(new Search.Log(lines::add, lines::add, _ -> {}, _ -> {}));
 
     narrator.ended(
         first.job(),

@@ -8,7 +8,7 @@ import io.mq.ctl.chaos.search.judge.Ledger.Tally;
 import io.mq.ctl.chaos.search.loop.Saved;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Options;
-import io.mq.ctl.chaos.verdict.RunVerdict.Status;
+import io.mq.ctl.support.finding.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

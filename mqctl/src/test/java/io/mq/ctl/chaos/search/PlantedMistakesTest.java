@@ -56,7 +56,7 @@ class PlantedMistakesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "Finding, isProven, true",
+    "Suspicion, isProven, true",
     "Ledger, isClosed, true",
     "Judge, accusesWhatWasAsked, false",
     "Knowledge, isHopeless, true",

@@ -3,7 +3,7 @@ package io.mq.ctl.chaos.search;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.search.judge.Finding;
+import io.mq.ctl.chaos.search.judge.Suspicion;
 import io.mq.ctl.chaos.search.loop.Loop;
 import io.mq.ctl.chaos.search.loop.Progress;
 import io.mq.ctl.chaos.search.loop.Saved;
@@ -16,8 +16,8 @@ import io.mq.ctl.chaos.search.model.Selection;
 import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.search.order.Heuristic;
 import io.mq.ctl.chaos.search.order.Lanes;
-import io.mq.ctl.chaos.verdict.RunVerdict.Status;
-import io.mq.ctl.support.AcceptedFindings;
+import io.mq.ctl.support.finding.AcceptedFindings;
+import io.mq.ctl.support.finding.Status;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -60,7 +60,7 @@ final class SimulatedSearch {
   private BiFunction<Task.Script, Result, Result> distortion = (_, result) -> result;
   private final Set<Heuristic> heuristics = EnumSet.allOf(Heuristic.class);
   private Consumer<Progress> watcher = _ -> {};
-  private Acceptance acceptance;
+  private TrialKeys acceptance;
   private Loop loop;
   private long now;
   private int mostAtOnce;
@@ -69,7 +69,7 @@ final class SimulatedSearch {
     this.model = model;
     this.layout = model.layout();
     this.options = options;
-    acceptance = new Acceptance(AcceptedFindings.none("search"), layout);
+    acceptance = new TrialKeys(AcceptedFindings.none("search"), layout);
     // The first numbers of generators with close seeds are close, too.
     random = new Random(new SplittableRandom(seed).nextLong());
     loop = new Loop(layout, options, capacity, Saved.START);
@@ -125,7 +125,7 @@ final class SimulatedSearch {
 
   /** Uses these entries from now on, as a new call would. */
   SimulatedSearch accepting(AcceptedFindings file) {
-    acceptance = new Acceptance(file, layout);
+    acceptance = new TrialKeys(file, layout);
     return from(saved());
   }
 
@@ -136,7 +136,7 @@ final class SimulatedSearch {
 
   /** Makes one call, and leaves it as soon as there is a violation. */
   SimulatedSearch callUntilViolation(long timeMillis) {
-    return call(timeMillis, () -> progress().findings().stream().anyMatch(Finding::isProven));
+    return call(timeMillis, () -> progress().findings().stream().anyMatch(Suspicion::isProven));
   }
 
   private SimulatedSearch call(long timeMillis, Supplier<Boolean> isEnough) {

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.Cases;
-import io.mq.ctl.chaos.search.judge.Finding;
+import io.mq.ctl.chaos.search.judge.Suspicion;
 import io.mq.ctl.chaos.search.order.Heuristic;
-import io.mq.ctl.chaos.verdict.RunVerdict.Status;
+import io.mq.ctl.support.finding.Status;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -50,9 +50,9 @@ class SimulationTest {
           new SimulatedSearch(model, seed, SimulatedSearch.options("", "")).without(without);
       // With a slow suite, the everyday outages of all services take two of these minutes.
       long timeMillis = TIME_MILLIS + (model.suiteMillis >= SLOW_MILLIS ? 120_000 : 0);
-      List<Finding> violations =
+      List<Suspicion> violations =
           search.callUntilViolation(timeMillis).progress().findings().stream()
-              .filter(Finding::isProven)
+              .filter(Suspicion::isProven)
               .toList();
       violations.forEach(
           it -> assertEquals("bug", it.outcome().symptom().orElseThrow().cause(), model.name));

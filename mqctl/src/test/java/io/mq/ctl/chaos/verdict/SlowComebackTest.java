@@ -9,6 +9,7 @@ import io.mq.ctl.chaos.evidence.LogLine.Severity;
 import io.mq.ctl.chaos.evidence.LogWatch.NewError;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.nemesis.Recovery;
+import io.mq.ctl.support.finding.Status;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +75,7 @@ class SlowComebackTest {
       log.add(new Course.End(at(backSeconds + 1), 0));
     }
     RunVerdict verdict = RunVerdict.judge(folder, Rules.ALL);
-    assertEquals(RunVerdict.Status.OK, verdict.status(), verdict.reason());
+    assertEquals(Status.OK, verdict.status(), verdict.reason());
     return verdict.reason().replaceFirst(".*; recovered in " + backSeconds + "000 ms", "");
   }
 

@@ -11,6 +11,7 @@ import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.nemesis.Recovery;
+import io.mq.ctl.support.finding.Status;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,12 +106,11 @@ class SymptomTest {
     Course.Talk call = new Course.Talk("n2", "n1");
     RunVerdict wrong = afterFailure(SeenFailure.Sign.ANSWERED, call);
 
-    assertEquals(RunVerdict.Status.UNDECIDED, wrong.status());
+    assertEquals(Status.UNDECIDED, wrong.status());
     assertTrue(wrong.reason().contains("\"got 2\". May a fault cause that?"), wrong.reason());
-    assertEquals(RunVerdict.Status.OK, afterFailure(SeenFailure.Sign.HTTP_ERROR, call).status());
+    assertEquals(Status.OK, afterFailure(SeenFailure.Sign.HTTP_ERROR, call).status());
     assertEquals(
-        RunVerdict.Status.OK,
-        afterFailure(SeenFailure.Sign.ANSWERED, new Course.Talk("n1", "n2")).status());
+        Status.OK, afterFailure(SeenFailure.Sign.ANSWERED, new Course.Talk("n1", "n2")).status());
   }
 
   @Test

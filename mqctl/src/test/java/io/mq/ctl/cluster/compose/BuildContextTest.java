@@ -62,7 +62,21 @@ class BuildContextTest {
     }
 
     assertEquals(
-        List.of("!db/v1/*", "!shop/[id]/*", "*", "!**/*.py"),
+        List.of("!db/v1/*", "!shop/*", "*", "!**/*.py"),
         BuildContext.ignoreRules(project, project.resolve("Dockerfile")).lines().limit(4).toList());
+  }
+
+  @Test
+  void the_name_of_a_folder_never_becomes_a_pattern() throws IOException {
+    write(".dockerignore", "*\n!**/*.py");
+    write("app/[post-id]/page.py", "");
+    write("app/[post-id]/secret", "");
+
+    assertEquals(
+        List.of("!app/\\[post-id\\]", "app/\\[post-id\\]/secret"),
+        BuildContext.ignoreRules(project, project.resolve("Dockerfile"))
+            .lines()
+            .filter(rule -> rule.contains("post"))
+            .toList());
   }
 }

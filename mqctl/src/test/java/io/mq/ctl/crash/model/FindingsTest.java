@@ -116,7 +116,7 @@ class FindingsTest {
     program.create("t").append("t", "v1").fsync("t").rename("t", "f").unlink("tmp/junk");
     program.append("status", "done").fsync("status");
 
-    List<Finding> findings =
+    List<Explanation> findings =
         findings(
             program,
             (files, _) ->
@@ -195,7 +195,7 @@ class FindingsTest {
   void what_only_posix_allows_stays_a_note() {
     Program program = new Program().create("f").append("f", "v1").fsync("f").print("ok");
 
-    List<Finding> findings =
+    List<Explanation> findings =
         findings(program, (files, said) -> said.isEmpty() || files.containsKey("f"));
 
     assertEquals(1, findings.size());
@@ -207,11 +207,11 @@ class FindingsTest {
   void no_fix_is_claimed_once_the_time_is_up() {
     CallLog log = saves(false, false).log();
 
-    List<Finding> findings =
+    List<Explanation> findings =
         Findings.of(log, failed(log, check(log, FindingsTest::hasVersion)), _ -> Answer.UNKNOWN);
 
     assertFalse(findings.isEmpty());
-    assertTrue(findings.stream().noneMatch(Finding::isFixTried), text(findings));
+    assertTrue(findings.stream().noneMatch(Explanation::isFixTried), text(findings));
   }
 
   @Test
@@ -222,7 +222,7 @@ class FindingsTest {
           state -> state.folder().identity() % 7 == 0 ? Answer.failed("unlucky") : Answer.PASSED;
       Map<CrashState, String> failed = failed(log, check);
 
-      List<Finding> findings = Findings.of(log, failed, check);
+      List<Explanation> findings = Findings.of(log, failed, check);
 
       assertEquals(failed.size(), findings.stream().mapToInt(it -> it.states().size()).sum());
       assertTrue(findings.stream().allMatch(f -> check.on(f.state()).reason().isPresent()));
@@ -250,7 +250,7 @@ class FindingsTest {
     return program;
   }
 
-  private static List<Finding> findings(
+  private static List<Explanation> findings(
       Program program, BiPredicate<Map<String, String>, String> passes) {
     CallLog log = program.log();
     return Findings.of(log, failed(log, check(log, passes)), check(log, passes));
@@ -274,7 +274,7 @@ class FindingsTest {
     return failed;
   }
 
-  private static String text(List<Finding> findings) {
+  private static String text(List<Explanation> findings) {
     return findings.stream()
         .map(
             finding ->

@@ -6,7 +6,7 @@ import io.mq.ctl.crash.record.Recorder;
 import io.mq.ctl.crash.record.Recording;
 import io.mq.ctl.crash.record.Roots;
 import io.mq.ctl.crash.record.Setting;
-import io.mq.ctl.crash.run.StateFolder;
+import io.mq.ctl.crash.worker.StateFolder;
 import io.mq.ctl.os.disk.FileSystemKind;
 import io.mq.ctl.os.linux.MountTable;
 import io.mq.shared.json.Json;

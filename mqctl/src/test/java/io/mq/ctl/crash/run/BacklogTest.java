@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.crash.model.Agenda.Item;
-import io.mq.ctl.crash.run.CrashResult.Count;
+import io.mq.ctl.crash.result.CrashResult.Count;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

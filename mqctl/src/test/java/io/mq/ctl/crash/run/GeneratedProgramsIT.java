@@ -4,9 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.crash.model.Call;
+import io.mq.ctl.crash.plan.CrashPlan;
+import io.mq.ctl.crash.result.CrashResult;
+import io.mq.ctl.crash.result.CrashText;
 import io.mq.ctl.crash.run.Habits.Drawn;
-import io.mq.ctl.support.AcceptedFindings;
 import io.mq.ctl.support.Progress;
+import io.mq.ctl.support.finding.AcceptedFindings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -5,11 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.Cases;
-import io.mq.ctl.crash.run.CrashResult.Verdict;
+import io.mq.ctl.crash.result.CrashResult;
 import io.mq.ctl.crash.run.Habits.Drawn;
-import io.mq.ctl.support.AcceptedEntry;
-import io.mq.ctl.support.AcceptedFindings;
-import io.mq.ctl.support.FindingKey;
+import io.mq.ctl.support.finding.AcceptedEntry;
+import io.mq.ctl.support.finding.AcceptedFindings;
+import io.mq.ctl.support.finding.FindingKey;
+import io.mq.ctl.support.finding.Status;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,9 +32,9 @@ class GeneratedProgramsTest {
       Drawn drawn = Habits.draw(seed, 0);
       CrashResult result = SimulatedWorker.test(drawn.script(), drawn.jobs());
       table.merge((drawn.isSound() ? "sound " : "buggy ") + result.verdict(), 1, Integer::sum);
-      if (result.verdict() == (drawn.isSound() ? Verdict.VIOLATION : Verdict.OK)) {
+      if (result.verdict() == (drawn.isSound() ? Status.VIOLATION : Status.OK)) {
         wrong.add("seed %d, %s: %s %s".formatted(seed, drawn, result.verdict(), result.reason()));
-      } else if (result.verdict() == Verdict.UNDECIDED) {
+      } else if (result.verdict() == Status.UNDECIDED) {
         undecided.merge((drawn.habit() + " " + drawn.bug()).strip(), 1, Integer::sum);
       }
     }
@@ -73,11 +74,11 @@ class GeneratedProgramsTest {
       }
       if (!entries.isEmpty()) {
         CrashResult result = accepting(drawn, entries);
-        assertEquals(Verdict.OK, result.verdict(), drawn + ": " + result.reason());
+        assertEquals(Status.OK, result.verdict(), drawn + ": " + result.reason());
         assertEquals(List.of(), result.review().stale(), drawn::toString);
 
         entries.remove(seed % entries.size());
-        assertNotEquals(Verdict.OK, accepting(drawn, entries).verdict(), drawn::toString);
+        assertNotEquals(Status.OK, accepting(drawn, entries).verdict(), drawn::toString);
       }
     }
   }

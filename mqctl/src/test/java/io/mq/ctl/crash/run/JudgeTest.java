@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.crash.run.CrashResult.Harm;
-import io.mq.ctl.crash.run.CrashResult.Verdict;
-import io.mq.ctl.support.AcceptedEntry;
-import io.mq.ctl.support.AcceptedFindings;
+import io.mq.ctl.crash.result.CrashResult;
+import io.mq.ctl.crash.result.CrashText;
+import io.mq.ctl.crash.rule.Harm;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.finding.AcceptedEntry;
+import io.mq.ctl.support.finding.AcceptedFindings;
+import io.mq.ctl.support.finding.Status;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -84,8 +86,8 @@ class JudgeTest {
             .map(it -> new AcceptedEntry(1, "crash", it.place(), it.failures(), "only b"))
             .toList();
 
-    assertEquals(Verdict.OK, accepting(script(both.formatted("a")), offered).verdict());
-    assertEquals(Verdict.UNDECIDED, accepting(script(both.formatted("b")), offered).verdict());
+    assertEquals(Status.OK, accepting(script(both.formatted("a")), offered).verdict());
+    assertEquals(Status.UNDECIDED, accepting(script(both.formatted("b")), offered).verdict());
   }
 
   @Test

@@ -258,6 +258,9 @@ public final class Baseline {
     String reason = "Faults of the disk were not tried, because they need a supervisor, and: ";
     return Optional.of(supervisorProblem)
         .filter(problem -> !problem.isEmpty())
-        .map(problem -> Outcome.without(Outcome.Kind.DOUBT, "unclear", reason + problem));
+        .map(
+            problem ->
+                Outcome.without(Outcome.Kind.DOUBT, "unclear", reason + problem)
+                    .signed(List.of("unclear: NO_SUPERVISOR")));
   }
 }

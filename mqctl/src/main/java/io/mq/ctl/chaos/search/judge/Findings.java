@@ -32,11 +32,11 @@ public final class Findings {
 
   private final Options options;
   private final Ledger ledger;
-  private final Map<Integer, Finding> all = new LinkedHashMap<>();
+  private final Map<Integer, Suspicion> all = new LinkedHashMap<>();
   private int lastId;
 
   /** These follow from the findings, and are kept because each choice of a trial asks for them. */
-  private final Map<Integer, Finding.Need> needs = new HashMap<>();
+  private final Map<Integer, Suspicion.Need> needs = new HashMap<>();
 
   private final Set<String> suspects = new HashSet<>();
   private final Set<String> blamed = new HashSet<>();
@@ -46,15 +46,15 @@ public final class Findings {
 
   private BiPredicate<Site, Outcome> accepts = (_, _) -> false;
 
-  public Findings(List<Finding> saved, Options options, Ledger ledger) {
+  public Findings(List<Suspicion> saved, Options options, Ledger ledger) {
     this.options = options;
     this.ledger = ledger;
     saved.forEach(finding -> all.put(finding.id(), finding));
-    lastId = saved.stream().mapToInt(Finding::id).max().orElse(0);
+    lastId = saved.stream().mapToInt(Suspicion::id).max().orElse(0);
     index();
   }
 
-  public List<Finding> all() {
+  public List<Suspicion> all() {
     return List.copyOf(all.values());
   }
 
@@ -79,17 +79,21 @@ public final class Findings {
     index();
   }
 
+  public boolean accepts(Site site, Outcome outcome) {
+    return accepts.test(site, outcome);
+  }
+
   /** Returns those that are not accepted. */
-  public List<Finding> open() {
+  public List<Suspicion> open() {
     return all.values().stream().filter(it -> !isAccepted(it)).toList();
   }
 
-  public boolean isAccepted(Finding finding) {
+  public boolean isAccepted(Suspicion finding) {
     return accepted.containsKey(finding.id());
   }
 
   /** Returns the place that an entry for a finding names. */
-  public Site site(Finding finding) {
+  public Site site(Suspicion finding) {
     return site(accepted.getOrDefault(finding.id(), finding.subject()));
   }
 
@@ -101,7 +105,7 @@ public final class Findings {
         .orElseGet(() -> new Site(attempt.key(), attempt.point(), attempt.outage()));
   }
 
-  private void triage(Finding finding) {
+  private void triage(Suspicion finding) {
     accepted.remove(finding.id());
     acceptedStep(finding.recipe(), finding.outcome())
         .ifPresent(step -> accepted.put(finding.id(), step));
@@ -119,18 +123,18 @@ public final class Findings {
   }
 
   /** Returns a finding, unless it has been dropped or joined to another. */
-  public Optional<Finding> get(int id) {
+  public Optional<Suspicion> get(int id) {
     return Optional.ofNullable(all.get(id));
   }
 
   /** Returns the finding that shows after an attempt: a violation first, an accepted one last. */
-  public Optional<Finding> of(Attempt attempt) {
+  public Optional<Suspicion> of(Attempt attempt) {
     return all.values().stream()
         .filter(each -> each.subject().key().equals(attempt.key()))
         .min(Comparator.comparing(this::isAccepted).thenComparing(each -> !each.isProven()));
   }
 
-  public Optional<Finding.Need> need(Finding finding) {
+  public Optional<Suspicion.Need> need(Suspicion finding) {
     return Optional.ofNullable(needs.get(finding.id()));
   }
 
@@ -138,8 +142,8 @@ public final class Findings {
    * Returns those that need more runs. One that looks like an earlier one waits for its verdict,
    * unless it alone has a point.
    */
-  public List<Finding> due() {
-    List<Finding> open = all.values().stream().filter(it -> needs.containsKey(it.id())).toList();
+  public List<Suspicion> due() {
+    List<Suspicion> open = all.values().stream().filter(it -> needs.containsKey(it.id())).toList();
     return open.stream()
         .filter(
             finding ->
@@ -165,19 +169,19 @@ public final class Findings {
   }
 
   public boolean hasViolation() {
-    return open().stream().anyMatch(Finding::isProven);
+    return open().stream().anyMatch(Suspicion::isProven);
   }
 
   /** Adds a finding, which is a violation at once if its result is wrong whatever has caused it. */
-  void add(Outcome outcome, boolean mayBeChance, Recipe recipe, Finding.Sighting first) {
+  void add(Outcome outcome, boolean mayBeChance, Recipe recipe, Suspicion.Sighting first) {
     // An assertion may be about a file that two runs of the tests have shared.
     boolean isWrong =
         outcome.shows(
             kind ->
                 kind == Symptom.Kind.WRONG_RESULT || (kind.isWrongResult() && first.wasAlone()));
     Proof proof = isWrong ? Proof.NONE.proven() : Proof.NONE;
-    Finding finding =
-        new Finding(++lastId, outcome, mayBeChance, recipe, first, proof, 0, List.of());
+    Suspicion finding =
+        new Suspicion(++lastId, outcome, mayBeChance, recipe, first, proof, 0, List.of());
     // Each accepted one closes an attempt, so those are bounded too.
     if (all.size() - accepted.size() < MAX_FINDINGS
         || (isWrong && !hasViolation())
@@ -189,17 +193,17 @@ public final class Findings {
   }
 
   /** Counts a run for a finding on a new cluster. */
-  void repeated(Finding finding, Task.Repeat task, Result result) {
+  void repeated(Suspicion finding, Task.Repeat task, Result result) {
     boolean isAccepted =
         result.accuses() && acceptedStep(task.recipe(), result.outcome()).isPresent();
     put(finding.after(task, result, isAccepted, options));
   }
 
   /** Replaces a finding, and joins those that have turned out to have one cause. */
-  void put(Finding changed) {
+  void put(Suspicion changed) {
     all.put(changed.id(), changed);
     triage(changed);
-    for (Finding finding : open()) {
+    for (Suspicion finding : open()) {
       all.values().stream()
           .filter(best -> best.id() != finding.id() && !isAccepted(best) && explains(best, finding))
           .findFirst()
@@ -209,24 +213,27 @@ public final class Findings {
   }
 
   /** Each cell keeps its own finding, because the table says how often each was repeated. */
-  private static boolean hasOneCause(Finding one, Finding other) {
-    return !one.subject().isCell() && !other.subject().isCell() && one.isLike(other.outcome());
+  private static boolean hasOneCause(Suspicion one, Suspicion other) {
+    return !one.subject().isCell()
+        && !other.subject().isCell()
+        && one.isLike(other.outcome())
+        && one.outcome().covers(other.outcome());
   }
 
   /** A fault at a point says more than a plain outage that has hit the same window by luck. */
-  private static boolean explains(Finding best, Finding other) {
+  private static boolean explains(Suspicion best, Suspicion other) {
     boolean isAsGood = best.isAtPoint() || !other.isAtPoint();
     boolean isBetter =
         !isPinned(other) || best.isAtPoint() != other.isAtPoint() || best.id() < other.id();
     return hasOneCause(best, other) && isPinned(best) && isAsGood && isBetter;
   }
 
-  private static boolean isPinned(Finding finding) {
+  private static boolean isPinned(Suspicion finding) {
     return finding.isProven() && finding.proof().repeats() > 0 && finding.recipe().hasOneAttempt();
   }
 
   /** The attempts of a round run again in smaller ones, which shows those that have failed. */
-  private void join(Finding best, Finding other) {
+  private void join(Suspicion best, Suspicion other) {
     if (other.recipe().hasOneAttempt()) {
       ledger.record(other.subject(), State.FAILED, other.outcome(), true, 0);
       all.put(best.id(), best.joining(other));
@@ -234,7 +241,7 @@ public final class Findings {
   }
 
   /** Forgets the findings that are no violations and have another explanation. */
-  void dismiss(Predicate<Finding> isExplained) {
+  void dismiss(Predicate<Suspicion> isExplained) {
     all.values().removeIf(it -> !it.isProven() && !isAccepted(it) && isExplained.test(it));
     index();
   }
@@ -244,8 +251,8 @@ public final class Findings {
     suspects.clear();
     blamed.clear();
     accepted.values().forEach(step -> blamed.add(step.key()));
-    for (Finding finding : open()) {
-      Optional<Finding.Need> need = finding.need(options);
+    for (Suspicion finding : open()) {
+      Optional<Suspicion.Need> need = finding.need(options);
       need.ifPresent(it -> needs.put(finding.id(), it));
       if (need.isPresent()) {
         finding.recipe().steps().forEach(step -> suspects.add(step.key()));

@@ -152,7 +152,7 @@ public final class Judge {
     }
   }
 
-  private void repeated(Finding finding, Task.Repeat task, Result result) {
+  private void repeated(Suspicion finding, Task.Repeat task, Result result) {
     long limitMillis = finding.first().limitMillis();
     boolean needsLong =
         finding.proof().repeats() > 0
@@ -169,7 +169,7 @@ public final class Judge {
   }
 
   /** A run that has ended early, or was starved, leaves the full limit to a new cluster. */
-  private void watched(Finding finding, Task.Watch task, Result result) {
+  private void watched(Suspicion finding, Task.Watch task, Result result) {
     long millis = task.script().limitMillis();
     if (result.isWell()) {
       known.findings.dismiss(finding::equals);
@@ -341,8 +341,8 @@ public final class Judge {
               "After %s, the system came back, but broke before the next fault: %s"
                   .formatted(all.getLast().place(), outcome.reason()));
     }
-    Finding.Sighting sighting =
-        new Finding.Sighting(
+    Suspicion.Sighting sighting =
+        new Suspicion.Sighting(
             past.isEmpty() ? own : history,
             wasAlone,
             outcome.shows(Symptom.Kind::isLateness) ? known.options.limitMillis(task.script()) : 0,

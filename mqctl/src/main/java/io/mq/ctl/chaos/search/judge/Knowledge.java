@@ -44,7 +44,7 @@ public final class Knowledge {
 
     Oddities.Saved oddities();
 
-    List<Finding> findings();
+    List<Suspicion> findings();
 
     long slowestMillis();
 
@@ -74,8 +74,8 @@ public final class Knowledge {
     Stream<Outcome> lucky =
         findings.all().stream()
             .filter(it -> it.mayBeChance() || it.proof().repeats() < it.proof().tries())
-            .map(Finding::outcome);
-    return Stream.concat(lucky, oddities.all().stream())
+            .map(Suspicion::outcome);
+    return Stream.concat(lucky, oddities.firstTrials())
         .flatMap(it -> it.run().leads().stream())
         .distinct()
         .toList();
@@ -169,7 +169,7 @@ public final class Knowledge {
 
   /** Returns true if the system does not stand a cell, so that aiming its outage shows nothing. */
   public boolean isHopeless(Attempt cell) {
-    return findings.of(cell).filter(Finding::isProven).isPresent()
+    return findings.of(cell).filter(Suspicion::isProven).isPresent()
         || (!trust.hasComeBack(cell) && !isOpen(cell) && !findings.suspects(cell.key()));
   }
 }

@@ -61,9 +61,11 @@ public final class Ledger {
       return new Tally(attempt, point, outage, State.FAILED, runs, true, outcome, spentMillis);
     }
 
-    /** Returns true if it has been given up without showing anything. */
+    /** Returns true if it was given up without a result, or has failed on a busy machine. */
     public boolean isDoubt() {
-      return isFinal && (state == State.UNCLEAR || state == State.STARVED);
+      return isFinal
+          ? state == State.UNCLEAR || state == State.STARVED
+          : state == State.STARVED && outcome.flatMap(Outcome::symptom).isPresent();
     }
   }
 

@@ -11,10 +11,12 @@ import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.search.model.Topology;
 import io.mq.ctl.os.point.StableText;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -25,6 +27,7 @@ import java.util.stream.Stream;
 public final class Oddities {
 
   private static final int MAX_SHAPES = 500;
+  private static final int MAX_SITES = 50;
 
   private static final String LOST_JOB =
       " The worker may have lost its job as it was stopped; if the job was only late, let the test"
@@ -48,9 +51,46 @@ public final class Oddities {
    *
    * @param place of the first trial that showed one; empty for a run without faults
    * @param outcome of that trial, as a doubt; kept only if it may become one
+   * @param doubts the same for each trial that showed one; none up to release 0.8.0
    */
   public record Seen(
-      SeenFailure failure, Standing standing, String place, Optional<Outcome> outcome) {}
+      SeenFailure failure,
+      Standing standing,
+      String place,
+      Optional<Outcome> outcome,
+      List<Doubt> doubts) {
+
+    private Seen plus(Seen other) {
+      Map<Optional<Site>, Outcome> all = new LinkedHashMap<>();
+      Stream.concat(placed().stream(), other.doubts.stream())
+          .forEach(
+              it ->
+                  all.merge(
+                      it.site()
+                          .filter(
+                              site ->
+                                  site.point().isEmpty()
+                                      || all.size() < MAX_SITES
+                                      || all.containsKey(it.site())),
+                      it.outcome(),
+                      Outcome::alsoSigned));
+      return new Seen(
+          failure.plus(other.failure),
+          standing,
+          place,
+          outcome,
+          all.keySet().stream().map(it -> new Doubt(it, all.get(it))).toList());
+    }
+
+    private List<Doubt> placed() {
+      return doubts.isEmpty()
+          ? outcome.stream().map(it -> new Doubt(Optional.empty(), it)).toList()
+          : doubts;
+    }
+  }
+
+  /** An unexplained failure, and where it came, if that is known. */
+  public record Doubt(Optional<Site> site, Outcome outcome) {}
 
   /**
    * A failure that nothing explains.
@@ -91,7 +131,7 @@ public final class Oddities {
   void calm(Result result, boolean wasAlone) {
     for (SeenFailure it : result.tests().failures()) {
       boolean isFlaky = wasAlone && !it.sign().isExcuse();
-      add(new Seen(it, isFlaky ? Standing.FLAKY : Standing.SHOWN, "", Optional.empty()));
+      add(new Seen(it, isFlaky ? Standing.FLAKY : Standing.SHOWN, "", Optional.empty(), List.of()));
     }
   }
 
@@ -122,7 +162,14 @@ public final class Oddities {
                           it.names().stream()
                               .map(name -> Outcome.line("doubt", name, it.quote()))
                               .toList()));
-      add(new Seen(it, standing, last.place(), doubt));
+      Optional<Site> site = Optional.of(new Site(last.key(), last.point(), last.outage()));
+      add(
+          new Seen(
+              it,
+              standing,
+              last.place(),
+              doubt,
+              doubt.stream().map(run -> new Doubt(site, run)).toList()));
     }
   }
 
@@ -175,7 +222,7 @@ public final class Oddities {
     if (byShape.size() >= MAX_SHAPES && !byShape.containsKey(shape) && !shape.isEmpty()) {
       SeenFailure rest =
           new SeenFailure(0, failure.cases(), "", failure.sign(), Absence.NONE, failure.count());
-      add(new Seen(rest, seen.standing(), seen.place(), seen.outcome()));
+      add(new Seen(rest, seen.standing(), seen.place(), seen.outcome(), seen.doubts()));
       return;
     }
     List<Seen> rows = byShape.computeIfAbsent(shape, _ -> new ArrayList<>());
@@ -187,16 +234,7 @@ public final class Oddities {
         .filter(it -> it.failure().numbers().equals(failure.numbers()))
         .findFirst()
         .or(() -> variants.stream().skip(SeenFailure.MAX_VARIANTS - 1).findFirst())
-        .ifPresentOrElse(
-            old ->
-                rows.set(
-                    rows.indexOf(old),
-                    new Seen(
-                        old.failure().plus(failure),
-                        old.standing(),
-                        old.place(),
-                        old.outcome().map(it -> it.alsoSigned(seen.outcome().orElse(it))))),
-            () -> rows.add(seen));
+        .ifPresentOrElse(old -> rows.set(rows.indexOf(old), old.plus(seen)), () -> rows.add(seen));
   }
 
   private Optional<String> excuse(String shape, Seen seen) {
@@ -242,30 +280,23 @@ public final class Oddities {
     return all;
   }
 
-  private List<Oddity> odd() {
-    List<Oddity> odd = new ArrayList<>(earlier.odd());
+  /** Returns the failures that nothing explains, once for each place. */
+  public List<Doubt> doubts() {
+    List<Doubt> all = new ArrayList<>();
+    earlier.odd().forEach(it -> all.add(new Doubt(Optional.empty(), it.outcome())));
     byShape.forEach(
         (shape, rows) ->
             rows.stream()
                 .filter(it -> it.outcome().isPresent() && excuse(shape, it).isEmpty())
-                .forEach(it -> odd.add(new Oddity(shape, it.outcome().orElseThrow()))));
-    return odd;
+                .forEach(it -> all.addAll(it.placed())));
+    return all;
   }
 
-  List<Outcome> all() {
-    return odd().stream().map(Oddity::outcome).toList();
-  }
-
-  /** Returns those whose words no violation quotes. */
-  public List<Outcome> beside(List<Finding> findings) {
-    List<String> quoted =
-        findings.stream()
-            .filter(Finding::isProven)
-            .map(it -> StableText.of(it.outcome().reason()))
-            .toList();
-    return odd().stream()
-        .filter(it -> quoted.stream().noneMatch(reason -> reason.contains(it.cause())))
-        .map(Oddity::outcome)
-        .toList();
+  /** Returns the first trial of each of those failures. */
+  Stream<Outcome> firstTrials() {
+    Set<List<String>> seen = new HashSet<>();
+    return doubts().stream()
+        .map(Doubt::outcome)
+        .filter(it -> seen.add(it.signature().stream().map(StableText::of).distinct().toList()));
   }
 }

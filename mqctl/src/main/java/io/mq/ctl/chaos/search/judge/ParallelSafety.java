@@ -44,7 +44,7 @@ public final class ParallelSafety {
         && findings.open().stream().anyMatch(it -> mayExplain(it) && findings.need(it).isEmpty());
   }
 
-  static boolean mayExplain(Finding finding) {
+  static boolean mayExplain(Suspicion finding) {
     return !finding.first().wasAlone() && finding.needsQuiet() && finding.proof().repeats() == 0;
   }
 

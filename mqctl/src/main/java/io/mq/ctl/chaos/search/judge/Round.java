@@ -84,12 +84,15 @@ public record Round(List<Attempt> attempts, Result result) {
             .filter(_ -> result.isWell())
             .map(missed -> missed.reason() + ".")
             .orElse(result.outcome().reason());
-    return result
-        .outcome()
-        .doubted(
-            attempts.get(attempt).place()
-                + " proves nothing: "
-                + why
-                + (result.isStarved() ? " The machine was too busy to time it." : ""));
+    Outcome doubt =
+        result
+            .outcome()
+            .doubted(
+                attempts.get(attempt).place()
+                    + " proves nothing: "
+                    + why
+                    + (result.isStarved() ? " The machine was too busy to time it." : ""));
+    // What a busy machine could not time stays a suspicion until another run has settled it.
+    return result.isStarved() ? doubt.suspecting(result.outcome()) : doubt;
   }
 }

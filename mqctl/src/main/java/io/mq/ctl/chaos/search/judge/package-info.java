@@ -1,7 +1,7 @@
 /**
- * Job: says what a result proves. Whatever fails becomes a {@code Finding}, which one path repeats
- * on new clusters, compares with a run without faults, and shortens. Others can read the {@code
- * Knowledge}, but change it only through the {@code Judge}.
+ * Job: says what a result proves. Whatever fails becomes a {@code Suspicion}, which one path
+ * repeats on new clusters, compares with a run without faults, and shortens. Others can read the
+ * {@code Knowledge}, but change it only through the {@code Judge}.
  *
  * <p>The cause of a failure is not always the last fault: a service may exit long after its
  * database was cut off, during another trial. So a finding that does not repeat is tried with the

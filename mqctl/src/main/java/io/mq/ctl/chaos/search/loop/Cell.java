@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.search.loop;
 
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.search.judge.Finding;
+import io.mq.ctl.chaos.search.judge.Suspicion;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Service;
 import java.util.Optional;
@@ -18,7 +18,7 @@ public record Cell(
     Service service,
     Outage outage,
     Outcome outcome,
-    Optional<Finding> finding,
+    Optional<Suspicion> finding,
     Optional<Service> twin,
     long spentMillis,
     boolean isAccepted) {
@@ -41,19 +41,21 @@ public record Cell(
     if (isAccepted) {
       return outcome.text() + " (accepted)";
     }
-    return outcome.text() + (is(Outcome.Kind.FAILED) && !isViolation() ? "?" : "");
+    return isOdd()
+        ? "test fails?"
+        : outcome.text() + (is(Outcome.Kind.FAILED) && !isViolation() ? "?" : "");
   }
 
   public boolean hasMetFault() {
-    return is(Outcome.Kind.BACK) || finding.isPresent();
+    return is(Outcome.Kind.BACK) || finding.isPresent() || isOdd();
   }
 
   public boolean isViolation() {
-    return !isAccepted && finding.filter(Finding::isProven).isPresent();
+    return !isAccepted && finding.filter(Suspicion::isProven).isPresent();
   }
 
   /** Of the trials that fill a cell, the one with the highest weight is shown. */
-  int weight() {
+  public int weight() {
     if (isAccepted) {
       return 2;
     }
@@ -66,5 +68,10 @@ public record Cell(
       case BACK -> 1;
       case IDLE -> 0;
     };
+  }
+
+  /** Returns true if the system came back, but a test has failed in a way that nothing explains. */
+  public boolean isOdd() {
+    return is(Outcome.Kind.DOUBT) && outcome.signature().getFirst().startsWith("doubt");
   }
 }

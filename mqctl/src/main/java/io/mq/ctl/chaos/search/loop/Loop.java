@@ -1,11 +1,11 @@
 package io.mq.ctl.chaos.search.loop;
 
-import io.mq.ctl.chaos.search.judge.Finding;
 import io.mq.ctl.chaos.search.judge.Judge;
 import io.mq.ctl.chaos.search.judge.Knowledge;
 import io.mq.ctl.chaos.search.judge.ParallelSafety;
 import io.mq.ctl.chaos.search.judge.Round;
 import io.mq.ctl.chaos.search.judge.Site;
+import io.mq.ctl.chaos.search.judge.Suspicion;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Job;
 import io.mq.ctl.chaos.search.model.Layout;
@@ -175,7 +175,7 @@ public final class Loop {
             && hasPassed
             && result.tests().failedCases().isEmpty()
             && result.sights().ended().isEmpty();
-    List<Integer> earlier = known.findings.all().stream().map(Finding::id).toList();
+    List<Integer> earlier = known.findings.all().stream().map(Suspicion::id).toList();
     judge.take(job, round, past, wasAlone);
     known.findings.open().stream()
         .filter(it -> !earlier.contains(it.id()))

@@ -1,13 +1,14 @@
 package io.mq.ctl.chaos.search.loop;
 
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.search.judge.Finding;
 import io.mq.ctl.chaos.search.judge.Knowledge;
 import io.mq.ctl.chaos.search.judge.Ledger;
 import io.mq.ctl.chaos.search.judge.Ledger.Tally;
 import io.mq.ctl.chaos.search.judge.Oddities;
+import io.mq.ctl.chaos.search.judge.Oddities.Doubt;
 import io.mq.ctl.chaos.search.judge.ParallelSafety;
 import io.mq.ctl.chaos.search.judge.Site;
+import io.mq.ctl.chaos.search.judge.Suspicion;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.KnownPoint;
 import io.mq.ctl.chaos.search.model.Layout;
@@ -29,7 +30,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** A view of what a search has shown, and of what it has left. */
 public final class Progress {
@@ -109,25 +109,25 @@ public final class Progress {
   }
 
   /** Returns the findings that are not accepted. */
-  public List<Finding> findings() {
+  public List<Suspicion> findings() {
     return known.findings.open();
   }
 
-  public List<Finding> allFindings() {
+  public List<Suspicion> allFindings() {
     return known.findings.all();
   }
 
-  public boolean isAccepted(Finding finding) {
+  public boolean isAccepted(Suspicion finding) {
     return known.findings.isAccepted(finding);
   }
 
   /** Returns the place that an entry for a finding names. */
-  public Site site(Finding finding) {
+  public Site site(Suspicion finding) {
     return known.findings.site(finding);
   }
 
   /** Returns the findings that need more runs. */
-  public List<Finding> unsettled() {
+  public List<Suspicion> unsettled() {
     return findings().stream().filter(it -> known.findings.need(it).isPresent()).toList();
   }
 
@@ -148,19 +148,9 @@ public final class Progress {
     return known.baseline.passesOnce();
   }
 
-  /** Returns the failures of the tests that convict no one, and that nothing explains. */
-  public List<Outcome> oddities() {
-    return known.oddities.beside(findings());
-  }
-
   /** Returns every way in which the tests have failed. */
   public List<Oddities.Shown> testFailures() {
     return known.oddities.shown();
-  }
-
-  /** Returns all oddities, also those whose words a violation quotes. */
-  public List<Outcome> allOddities() {
-    return known.oddities.beside(List.of());
   }
 
   /**
@@ -196,14 +186,18 @@ public final class Progress {
     return known.ledger.all().stream().flatMap(it -> tally(it.attempt()).stream()).toList();
   }
 
-  /** Returns the outcomes that prove nothing, and will not be tried again. */
-  public List<Outcome> doubts() {
-    return Stream.concat(
-            tallies().stream()
-                .filter(it -> it.isDoubt() && !known.findings.suspects(it.attempt()))
-                .flatMap(it -> it.outcome().stream()),
-            known.baseline.supervisorDoubt().stream())
-        .toList();
+  /**
+   * Returns the failures that nothing explains, the trials that were given up, and the suspicions
+   * that a busy machine could not time.
+   */
+  public List<Doubt> doubts() {
+    List<Doubt> all = new ArrayList<>(known.oddities.doubts());
+    tallies().stream()
+        .filter(it -> it.isDoubt() && !known.findings.suspects(it.attempt()))
+        .forEach(
+            it -> it.outcome().ifPresent(run -> all.add(new Doubt(Optional.of(Site.of(it)), run))));
+    known.baseline.supervisorDoubt().ifPresent(it -> all.add(new Doubt(Optional.empty(), it)));
+    return all;
   }
 
   /** Returns the cells of the table, row by row. */
@@ -245,16 +239,28 @@ public final class Progress {
   }
 
   private Cell cell(Service service, Outage outage, Attempt attempt) {
-    Optional<Finding> finding = known.findings.of(attempt);
+    Optional<Suspicion> finding = known.findings.of(attempt);
     Optional<Tally> tally = known.ledger.tally(attempt.key());
     Outcome outcome =
         finding
-            .map(Finding::outcome)
-            .or(() -> tally.filter(Tally::isFinal).flatMap(Tally::outcome))
+            .map(Suspicion::outcome)
+            .or(() -> tally.filter(it -> it.isFinal() || it.isDoubt()).flatMap(Tally::outcome))
             .orElse(Outcome.UNTRIED);
     if (outcome.kind() == Outcome.Kind.BACK
         && attempt.nodes().stream().allMatch(topology()::isUnseen)) {
       outcome = outcome.unseen(service.name());
+    }
+    if (outcome.kind() == Outcome.Kind.BACK) {
+      // The system came back, but a cell is no better than its worst trial.
+      outcome =
+          known.oddities.doubts().stream()
+              .filter(
+                  it -> it.site().filter(site -> site.attempt().equals(attempt.key())).isPresent())
+              .min(
+                  Comparator.comparing(
+                      it -> known.findings.accepts(it.site().orElseThrow(), it.outcome())))
+              .map(Doubt::outcome)
+              .orElse(outcome);
     }
     List<String> hit = attempt.nodes().size() == 1 ? attempt.nodes() : outcome.run().victims();
     boolean wasTried = outcome.kind() != Outcome.Kind.UNTRIED;

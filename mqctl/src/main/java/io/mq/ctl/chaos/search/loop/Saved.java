@@ -1,7 +1,6 @@
 package io.mq.ctl.chaos.search.loop;
 
 import io.mq.ctl.chaos.search.judge.Baseline;
-import io.mq.ctl.chaos.search.judge.Finding;
 import io.mq.ctl.chaos.search.judge.Findings;
 import io.mq.ctl.chaos.search.judge.Knowledge;
 import io.mq.ctl.chaos.search.judge.Ledger;
@@ -9,6 +8,7 @@ import io.mq.ctl.chaos.search.judge.Ledger.Tally;
 import io.mq.ctl.chaos.search.judge.Oddities;
 import io.mq.ctl.chaos.search.judge.ParallelSafety;
 import io.mq.ctl.chaos.search.judge.Site;
+import io.mq.ctl.chaos.search.judge.Suspicion;
 import io.mq.ctl.chaos.search.judge.Trust;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.KnownPoint;
@@ -44,7 +44,7 @@ public record Saved(
     List<Tally> tallies,
     Trust.Saved trust,
     Oddities.Saved oddities,
-    List<Finding> findings,
+    List<Suspicion> findings,
     List<Attempt> fruitful,
     long slowestMillis,
     Map<String, Long> spentMillis,

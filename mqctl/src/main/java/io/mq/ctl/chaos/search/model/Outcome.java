@@ -3,6 +3,8 @@ package io.mq.ctl.chaos.search.model;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.os.point.StableText;
+import io.mq.ctl.support.finding.FindingKey;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -54,6 +56,7 @@ public record Outcome(
    * @param victims the ids of the nodes that its faults have hit
    * @param leads for the last of those faults
    * @param signature see {@link Outcome#signature}; absent up to release 0.7
+   * @param notes absent up to release 0.8.0
    */
   public record Run(
       String folder,
@@ -61,7 +64,8 @@ public record Outcome(
       List<String> details,
       List<String> victims,
       List<Lead> leads,
-      Optional<List<String>> signature) {
+      Optional<List<String>> signature,
+      Optional<Notes> notes) {
 
     public Run(
         String folder,
@@ -69,8 +73,57 @@ public record Outcome(
         List<String> details,
         List<String> victims,
         List<Lead> leads) {
-      this(folder, command, details, victims, leads, Optional.empty());
+      this(folder, command, details, victims, leads, Optional.empty(), Optional.empty());
     }
+  }
+
+  /**
+   * What else a run has shown.
+   *
+   * @param brief the few details that prove its failure
+   * @param slowWait a blank and a sentence on what a slow comeback waited for, or empty
+   * @param lastingErrors the kinds of those that services went on logging after the faults
+   */
+  public record Notes(
+      List<String> brief, String slowWait, boolean forgotTerm, List<String> lastingErrors) {}
+
+  public Notes notes() {
+    return run.notes().orElse(new Notes(run.details(), "", false, List.of()));
+  }
+
+  /** Returns true if both have failed in one way, and with some words in common. */
+  public boolean isLike(Outcome other) {
+    if (run.signature().isEmpty()
+        || other.run.signature().isEmpty()
+        || shows(Symptom.Kind.WRONG_RESULT::equals)) {
+      return symptom.filter(own -> other.symptom.filter(own::isLike).isPresent()).isPresent();
+    }
+    return shows(kind -> other.shows(kind::equals))
+        && !Collections.disjoint(
+            signature().stream().map(StableText::of).toList(),
+            other.signature().stream().map(StableText::of).toList());
+  }
+
+  /** Returns true if another run has shown nothing that this one has not. */
+  public boolean covers(Outcome other) {
+    if (shows(Symptom.Kind.WRONG_RESULT::equals)) {
+      return isLike(other);
+    }
+    List<String> errors = other.notes().lastingErrors();
+    List<String> own = FindingKey.failures(List.of(new FindingKey("here", signature())));
+    return (errors.isEmpty()
+            || notes().lastingErrors().isEmpty()
+            || !Collections.disjoint(errors, notes().lastingErrors()))
+        && new FindingKey("there", other.signature())
+            .failures().stream()
+                .allMatch(
+                    line ->
+                        own.stream().anyMatch(it -> FindingKey.matches(words(it), words(line))));
+  }
+
+  /** A test that says the same may be a doubt in one trial, and keep failing in another. */
+  private static String words(String line) {
+    return line.replaceFirst("^(NOT BACK|TEST FAILS|wrong answer|doubt):", "");
   }
 
   /** A point that a node had just reached when an outage at no point struck it. */
@@ -96,7 +149,7 @@ public record Outcome(
   /** Returns a line for each thing that was wrong or in doubt, by which a team can accept it. */
   public List<String> signature() {
     return run.signature()
-        .orElseGet(() -> List.of(line(text, "", symptom.map(Symptom::clause).orElse(reason))));
+        .orElseGet(() -> List.of(symptom.map(it -> line(text, "", it.clause())).orElse("unclear")));
   }
 
   /**
@@ -120,7 +173,8 @@ public record Outcome(
             run.details(),
             run.victims(),
             run.leads(),
-            Optional.of(lines.stream().distinct().sorted().limit(MAX_LINES).toList()));
+            Optional.of(lines.stream().distinct().sorted().limit(MAX_LINES).toList()),
+            run.notes());
     return new Outcome(kind, symptom, text, reason, signed, failures, backMillis);
   }
 
@@ -138,5 +192,10 @@ public record Outcome(
   /** Returns the same run as one that proves nothing. */
   public Outcome doubted(String why) {
     return new Outcome(Kind.DOUBT, Optional.empty(), "unclear", why, run, failures, backMillis);
+  }
+
+  /** Returns the same doubt, with the symptom of a run. */
+  public Outcome suspecting(Outcome other) {
+    return new Outcome(kind, other.symptom, text, reason, run, failures, backMillis);
   }
 }

@@ -2,9 +2,9 @@ package io.mq.ctl.chaos.search.order;
 
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
-import io.mq.ctl.chaos.search.judge.Finding;
 import io.mq.ctl.chaos.search.judge.Findings;
 import io.mq.ctl.chaos.search.judge.Knowledge;
+import io.mq.ctl.chaos.search.judge.Suspicion;
 import io.mq.ctl.chaos.search.model.Attempt.Share;
 import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.model.Move;
@@ -14,7 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Makes the jobs that findings need. See {@link Finding} for the path. */
+/** Makes the jobs that findings need. See {@link Suspicion} for the path. */
 final class Confirmations {
 
   private static final long NEW_CLUSTER_MILLIS = 10_000;
@@ -46,7 +46,7 @@ final class Confirmations {
     List<Integer> running = running();
     if (!running.stream()
         .flatMap(id -> findings.get(id).stream())
-        .allMatch(Finding::isLateByMinutes)) {
+        .allMatch(Suspicion::isLateByMinutes)) {
       return Optional.empty();
     }
     return free().stream()
@@ -62,7 +62,7 @@ final class Confirmations {
         .map(this::offer);
   }
 
-  private boolean isNews(Finding finding) {
+  private boolean isNews(Suspicion finding) {
     return !finding.isProven() && !isOldNews(finding);
   }
 
@@ -70,7 +70,7 @@ final class Confirmations {
    * Returns the rest of the wait for a trial that has just ended at a shortened limit, if a verdict
    * on it is urgent. A repeat then needs only the short limit, and runs meanwhile.
    */
-  Optional<Task.Watch> watch(Finding finding) {
+  Optional<Task.Watch> watch(Suspicion finding) {
     long restMillis =
         known.options.limitMillis(finding.recipe().moves()) - finding.first().limitMillis();
     Outage outage = finding.subject().outage();
@@ -93,7 +93,7 @@ final class Confirmations {
     return free().stream()
         .filter(it -> !areTrialsLeft || !isOldNews(it))
         .min(
-            Comparator.comparing((Finding it) -> it.isProven() && it.proof().repeats() > 0)
+            Comparator.comparing((Suspicion it) -> it.isProven() && it.proof().repeats() > 0)
                 .thenComparingInt(it -> it.proof().tries() - it.proof().repeats()))
         .map(this::offer);
   }
@@ -103,7 +103,7 @@ final class Confirmations {
    * client that waits on a dead connection does not explain a failure after its connections were
    * closed.
    */
-  private boolean isOldNews(Finding finding) {
+  private boolean isOldNews(Suspicion finding) {
     return finding.subject().isCell()
         && finding.recipe().hasOneAttempt()
         && findings.open().stream()
@@ -114,12 +114,12 @@ final class Confirmations {
             .anyMatch(it -> it.isProven() && it.proof().repeats() > 0 && it.hasCauseOf(finding));
   }
 
-  private List<Finding> free() {
+  private List<Suspicion> free() {
     return findings.due().stream().filter(it -> next(it).isPresent()).toList();
   }
 
   /** Returns what can begin now. The waits for a system that stays away overlap. */
-  private Optional<Finding.Need> next(Finding finding) {
+  private Optional<Suspicion.Need> next(Suspicion finding) {
     boolean isRepeated = runs(Task.Repeat.class, finding);
     boolean isControlled = runs(Task.Control.class, finding);
     if (finding.isProven() || !finding.isLateByMinutes()) {
@@ -128,21 +128,21 @@ final class Confirmations {
     boolean waits = isRepeated || (finding.proof().repeats() > 0 && isWatched(finding));
     return findings
         .need(finding)
-        .filter(need -> need instanceof Finding.Need.Run ? !waits : !isControlled)
+        .filter(need -> need instanceof Suspicion.Need.Run ? !waits : !isControlled)
         .or(
             () ->
-                Optional.<Finding.Need>of(new Finding.Need.Control())
+                Optional.<Suspicion.Need>of(new Suspicion.Need.Control())
                     .filter(_ -> isRepeated && !isControlled && isNews(finding))
                     .filter(_ -> finding.proof().controlMillis() < finding.controlMillis()));
   }
 
-  private boolean runs(Class<? extends Task> kind, Finding finding) {
+  private boolean runs(Class<? extends Task> kind, Suspicion finding) {
     return lanes
         .tasks()
         .anyMatch(it -> kind.isInstance(it) && it.findings().contains(finding.id()));
   }
 
-  private boolean isWatched(Finding finding) {
+  private boolean isWatched(Suspicion finding) {
     return lanes
         .tasks()
         .anyMatch(it -> it instanceof Task.Watch watch && watch.finding() == finding.id());
@@ -152,12 +152,12 @@ final class Confirmations {
     return lanes.tasks().flatMap(it -> it.findings().stream()).distinct().toList();
   }
 
-  private Shares.Offer offer(Finding finding) {
+  private Shares.Offer offer(Suspicion finding) {
     Task task =
         switch (next(finding).orElseThrow()) {
-          case Finding.Need.Run(Recipe recipe) ->
+          case Suspicion.Need.Run(Recipe recipe) ->
               new Task.Repeat(finding.id(), recipe, script(finding, recipe));
-          case Finding.Need.Control _ -> control(finding);
+          case Suspicion.Need.Control _ -> control(finding);
         };
     Recipe recipe = task instanceof Task.Repeat repeat ? repeat.recipe() : finding.recipe();
     // The cluster is equipped as the command that repeats the finding would equip it.
@@ -168,7 +168,7 @@ final class Confirmations {
         Share.FINDINGS, NEW_CLUSTER_MILLIS + task.run().orElseThrow().lingerMillis(), () -> demand);
   }
 
-  private Task.Script script(Finding finding, Recipe recipe) {
+  private Task.Script script(Suspicion finding, Recipe recipe) {
     List<Move> moves =
         recipe.moves().stream()
             .map(it -> it.aiming(aim -> aim.onNewCluster(NEW_CLUSTER_MILLIS)))
@@ -190,7 +190,7 @@ final class Confirmations {
   }
 
   /** One run serves all findings that have been repeated by now on that kind of cluster. */
-  private Task control(Finding finding) {
+  private Task control(Suspicion finding) {
     // A repeat that is still running may show the symptom later than the first trial did.
     long marginMillis = finding.proof().repeats() == 0 ? MARGIN_MILLIS + known.aroundMillis() : 0;
     long runMillis = Math.max(TEST_INTERVAL_MILLIS, known.pace().usualMillis());
@@ -204,7 +204,7 @@ final class Confirmations {
             .filter(it -> !it.isProven() && (it.proof().repeats() > 0 || it.equals(finding)))
             .filter(it -> it.recipe().needsDisk() == finding.recipe().needsDisk())
             .filter(it -> finding.needsQuiet() || !it.needsQuiet())
-            .map(Finding::id)
+            .map(Suspicion::id)
             .toList();
     return new Task.Control(served, Task.Script.withoutFaults(millis, 0, false));
   }

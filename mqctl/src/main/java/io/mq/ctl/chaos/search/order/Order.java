@@ -1,8 +1,8 @@
 package io.mq.ctl.chaos.search.order;
 
-import io.mq.ctl.chaos.search.judge.Finding;
 import io.mq.ctl.chaos.search.judge.Knowledge;
 import io.mq.ctl.chaos.search.judge.ParallelSafety;
+import io.mq.ctl.chaos.search.judge.Suspicion;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Attempt.Share;
 import io.mq.ctl.chaos.search.model.Job;
@@ -89,7 +89,7 @@ public final class Order {
   }
 
   /** Takes a finding of the job that has just ended. Its cluster may be kept for the next job. */
-  public void suspected(Job job, Finding finding) {
+  public void suspected(Job job, Suspicion finding) {
     confirmations
         .watch(finding)
         .map(task -> new Lanes.Demand(task, Lanes.Age.ANY, Optional.empty(), false))

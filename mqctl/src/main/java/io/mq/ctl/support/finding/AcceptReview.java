@@ -1,0 +1,106 @@
+package io.mq.ctl.support.finding;
+
+import io.mq.shared.json.Json;
+import io.mq.shared.json.Yaml;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What a result says about {@link AcceptedFindings}, in the same words for each command.
+ *
+ * @param unaccepted the findings that are not accepted, with only the failures that no entry names
+ * @param stale the entries that match nothing, although their place was tried
+ */
+public record AcceptReview(
+    AcceptedFindings source,
+    List<FindingKey> accepted,
+    List<List<FindingKey>> unaccepted,
+    List<AcceptedEntry> stale) {
+
+  public static final String DRAFTS = "to-accept.yaml";
+
+  private static final int MAX_PRINTED = 10;
+
+  public List<FindingKey> open() {
+    return unaccepted.stream().flatMap(List::stream).distinct().toList();
+  }
+
+  /** Returns a sentence for each stale entry, or for the first of very many. */
+  public List<String> staleNotes() {
+    List<String> notes = new ArrayList<>();
+    for (AcceptedEntry entry : stale.stream().limit(MAX_PRINTED).toList()) {
+      boolean failsOtherwise = open().stream().anyMatch(key -> entry.names(key.place()));
+      notes.add(
+          "Stale entry: %s, line %d, matches nothing at %s%s."
+              .formatted(
+                  source.file(),
+                  entry.line(),
+                  entry.place(),
+                  failsOtherwise
+                      ? ", which now fails in another way"
+                      : "; remove it if that is fixed"));
+    }
+    if (stale.size() > MAX_PRINTED) {
+      notes.add(
+          "And " + (stale.size() - MAX_PRINTED) + " more stale entries, which the JSON lists.");
+    }
+    return notes;
+  }
+
+  /** Returns an entry for each finding that is not accepted, as a file. */
+  public String drafts() {
+    return unaccepted.stream().map(this::draft).collect(Collectors.joining("\n"));
+  }
+
+  /** Returns the lines that say how to accept the findings of the result in a folder. */
+  public List<String> offer(Path folder, boolean isVerbose) {
+    String advice =
+        "To accept a finding, copy it from "
+            + folder.resolve(DRAFTS)
+            + " to "
+            + source.file()
+            + ".";
+    return unaccepted.isEmpty()
+        ? List.of()
+        : Stream.concat(Stream.of(advice), drafts().lines().filter(_ -> isVerbose)).toList();
+  }
+
+  private String draft(List<FindingKey> keys) {
+    return Yaml.write(List.of(AcceptedEntry.draft(source.command(), keys)));
+  }
+
+  /** Returns the fields for the JSON of a result. The names are stable. */
+  public Map<String, Object> asMap() {
+    return Json.object(
+        "accepted",
+        accepted.stream()
+            .map(
+                it ->
+                    asMap(
+                        it.place(),
+                        FindingKey.failures(List.of(it)),
+                        "reason",
+                        source.reason(it).orElseThrow()))
+            .toList(),
+        "stale_entries",
+        stale.stream()
+            .map(it -> asMap(it.place(), it.failures(), "line", (long) it.line()))
+            .toList(),
+        "to_accept",
+        open().stream()
+            .map(
+                it ->
+                    asMap(
+                        it.place(), FindingKey.failures(List.of(it)), "entry", draft(List.of(it))))
+            .toList());
+  }
+
+  private static Map<String, Object> asMap(
+      String place, List<String> failures, String name, Object value) {
+    return Json.object("place", place, "finding", failures, name, value);
+  }
+}
