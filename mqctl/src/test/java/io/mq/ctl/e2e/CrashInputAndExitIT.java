@@ -76,7 +76,7 @@ class CrashInputAndExitIT {
               cat; } < list
             """);
 
-    assertSays(0, "^VIOLATION.*write 4 bytes.*Confirmed.*html\nrest\n", ended);
+    assertSays(0, "^VIOLATION.*write 4 bytes.*Confirmed.*Verdict: [^\n]*\nrest\n", ended);
   }
 
   @Test

@@ -129,8 +129,10 @@ class SearchIT {
             + " --back-within 5s --junit junit.xml %s -- sh ./test.sh";
     Ended found = shell(search.formatted(""));
     assertSays(4, "\\nVerdict: VIOLATION \\(1 confirmed\\)\\s*$", found);
-    String entry = found.out().replaceFirst("(?s).*\\n(- search: .*?reason: )\"\".*", "$1");
-    Files.writeString(folder.resolve("mq-accepted.yaml"), entry + "Redis is only a cache.\n");
+    String entry = Files.readString(folder.resolve("runs/latest/to-accept.yaml"));
+    Files.writeString(
+        folder.resolve("mq-accepted.yaml"),
+        entry.replace("reason: \"\"", "reason: Redis is only a cache."));
 
     assertSays(
         0,
@@ -146,7 +148,7 @@ class SearchIT {
         "\\n- search: n1:kill\\n  finding: \"NOT BACK: users[^\\n]*\\n  reason",
         shell(
             "mkdir other && cp cluster.yaml test.sh other && cd other && BROKEN=yes "
-                + search.formatted("--accept ../mq-accepted.yaml")));
+                + search.formatted("-v --accept ../mq-accepted.yaml")));
   }
 
   @Test

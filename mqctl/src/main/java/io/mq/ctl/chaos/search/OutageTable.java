@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 
 /** The table of a search, with a row for each outage and a column for each service. */
 public record OutageTable(List<Cell> cells, Progress progress, Options options) {
-  /** Patterns for the texts of cells, and what they mean. */
   private static final int BRIEF_ROWS = 5;
 
   private static String mark(Cell cell) {
