@@ -13,8 +13,8 @@ SENTENCES = set(
 )
 # What depends on the machine, the moment or the version, even if two recordings agree on it.
 VOLATILE = set("at created_at millis pid remaining_ms url version".split())
-# Only root has these in the environment of a node.
-OF_ROOT = {"HOME", "LOGNAME", "USER"}
+# Whether these are in the environment of a node depends on the user and the machine.
+OF_MACHINE = {"HOME", "JAVA_HOME", "LOGNAME", "USER"}
 ANY = "<any>"
 TYPES = {dict: "<object>", list: "<list>", str: "<text>", bool: "<boolean>", int: "<number>", float: "<number>"}
 VERDICT = re.compile(r"\b(?:OK|VIOLATION|UNDECIDED)\b")
@@ -70,7 +70,7 @@ def add_fields(facts: Facts, path: str, value: Any, is_exact: bool, exact: list[
     if isinstance(value, dict):
         for name, inner in value.items():
             is_verdict = name == "verdict" and VERDICT.fullmatch(str(inner)) is not None
-            if name in OF_ROOT:
+            if name in OF_MACHINE:
                 continue
             if name in exact or is_verdict:
                 add_fields(facts, f"{path}.{name}", inner, True, exact, vague)
