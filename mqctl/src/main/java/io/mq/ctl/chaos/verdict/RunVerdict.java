@@ -19,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -98,11 +97,9 @@ public record RunVerdict(
     Status status = isViolation ? Status.VIOLATION : Status.UNDECIDED;
     List<String> hints = new ArrayList<>(worst.hints());
     ForgottenTerms.describe(facts).ifPresent(hints::addFirst);
-    // A single exit that is the reason needs no hint.
-    if (!Set.of("STAYED_DOWN", "FOREIGN_END").contains(worst.code())
-        || ExitRules.asMaps(facts).size() > 1) {
-      hints.addAll(ExitRules.all(facts));
-    }
+    ExitRules.all(facts).stream()
+        .filter(exit -> !worst.reason().contains(exit))
+        .forEach(hints::add);
     Optional<Symptom> symptom =
         answers.stream()
             .filter(_ -> isViolation)

@@ -111,8 +111,7 @@ final class FailedCommand {
   private boolean listsTheRest(Recorded again, Folder start, List<String> stable)
       throws IOException, InterruptedException {
     // It fails even with nothing left to mend, and a linter then lists what remains. If the check
-    // is
-    // only about the files that it has read and rewritten, no save that matters is left untested.
+    // is only about the files that it has read and rewritten, no save that matters is untested.
     boolean hasOutput = again.atEnd().said().length > 0;
     List<String> inputs =
         read.stream()
@@ -125,7 +124,8 @@ final class FailedCommand {
             : hasOutput && !worker.hasPrintedAnError();
     List<String> others =
         Trees.below(new Folder.Entry("", Folder.ROOT, clean.first().inode(Folder.ROOT))).stream()
-            .map(Folder.Entry::path)
+            .skip(1)
+            .map(entry -> entry.path().substring(1))
             .filter(path -> isRegular(clean.last(), path) && !stable.contains(path))
             .toList();
     if (lists
