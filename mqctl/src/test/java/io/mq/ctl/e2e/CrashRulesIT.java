@@ -203,10 +203,14 @@ class CrashRulesIT {
     assertSays(0, "^OK", crash("gzip --synchronous f"));
   }
 
+  private static String entries(Tool.Ended result) throws IOException {
+    return Files.readString(Path.of(result.out().replaceFirst("(?s).*it from (\\S+) to .*", "$1")));
+  }
+
   @Test
   void an_accepted_finding_is_shown_and_hides_no_other() throws IOException {
     String unsynced = "echo new > t && mv t f";
-    String offer = crash(unsynced).out().replaceFirst("(?s).*give a reason:\n(.*)Report.*", "$1");
+    String offer = entries(crash(unsynced));
     Path file = Files.writeString(folder.resolve("a.yaml"), offer.replace("\"\"", "It is a cache"));
     Path xml = folder.resolve("junit.xml");
 
@@ -228,16 +232,13 @@ class CrashRulesIT {
   void an_entry_for_what_a_check_says_of_one_file_hides_no_other_file() throws IOException {
     Files.writeString(data.resolve("g"), "old");
     String check = "--check=test -s $MQ_DATA/f && test -s $MQ_DATA/g";
-    String offer =
-        crash("echo new > f", check, "--only=kill")
-            .out()
-            .replaceFirst("(?s).*give a reason:\n(.*)Report.*", "$1");
+    String offer = entries(crash("echo new > f", check, "--only=kill"));
     Path file = Files.writeString(folder.resolve("a.yaml"), offer.replace("\"\"", "It is a cache"));
 
     assertSays(
         4,
         "^VIOLATION after a kill.*Accepted: after a kill.*- crash: g",
-        crash("echo new > f; echo new > g", check, "--only=kill", "--accept=" + file));
+        crash("echo new > f; echo new > g", check, "-v", "--only=kill", "--accept=" + file));
   }
 
   @Test

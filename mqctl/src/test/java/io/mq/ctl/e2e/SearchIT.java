@@ -152,7 +152,7 @@ class SearchIT {
   }
 
   @Test
-  void a_nightly_job_stays_green_and_continues_in_a_new_checkout_unless_a_file_differs()
+  void a_nightly_job_stays_green_and_continues_in_a_new_checkout_even_if_a_file_differs()
       throws Exception {
     writeTest("redis ping");
     String night =
@@ -162,7 +162,7 @@ class SearchIT {
 
     assertSays(0, "UNDECIDED .* Left: n1:kill, n1:pause", shell(night.formatted("mon", "old")));
     assertSays(0, "Continuing.* Left: n1:pause", shell(night.formatted("tue", "old")));
-    assertSays(0, "UNDECIDED .* Left: n1:kill, n1:pause", shell(night.formatted("wed", "new")));
+    assertSays(0, "no longer count.* Left: n1:kill[.]", shell(night.formatted("wed", "new")));
   }
 
   @Test
