@@ -207,7 +207,7 @@ class DiskErrorsIT {
     Ended search =
         shell(
             "MISTAKE=indexes-unsaved mqctl chaos search -f cluster.yaml --only 'disk-fail before"
-                + " sync #.segment after write' --confirm 1 --jobs 1"
+                + " sync #.segment after write' --confirm 1 --jobs 1 -v"
                 + TEST);
 
     // The headline quotes why the new start failed, and not what the one before it complained of.
