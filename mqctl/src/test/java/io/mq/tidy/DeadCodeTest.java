@@ -47,7 +47,8 @@ class DeadCodeTest {
       programs.addAll(read(module, "classes"));
       read(module, "test-classes");
     }
-    read("client", "test-classes"); assertTrue(programs.size() > 1000, "the classes were not found: " + programs.size());
+    read("client", "test-classes");
+    assertTrue(programs.size() > 1000, "the classes were not found: " + programs.size());
     classes.values().forEach(this::addReferences);
 
     List<String> dead = new ArrayList<>();
