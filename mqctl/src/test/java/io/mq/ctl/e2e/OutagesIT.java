@@ -183,7 +183,7 @@ class OutagesIT {
             "none",
             "search --only"
                 + " vanish,new-address,late-start,long-stop,long-cut,long-reset,reboot,hang,late-boot,reschedule,overloaded,maintenance,warming-up"
-                + " --skip shop,points --for 1s --long 2s --jobs 1");
+                + " --skip shop,points --for 1s --long 2s --jobs 1 -v");
 
     assertSays(0, "a long one 2s.*OK The system came back from all 13 faults", run);
   }
