@@ -42,10 +42,6 @@ final class UsedVariables {
   /** An installed binary, such as an interpreter, has nearly every such word in it by chance. */
   private static final Pattern COMMON_WORD = Pattern.compile("[^_]{1,5}");
 
-  private static final String EXPANDED = "(?<![$\\\\])\\$(%1$s\\b|\\{%1$s(}|:?\\?))";
-  private static final String ASSIGNED =
-      "\\b%1$s=(?!\"?\\$\\{?%1$s\\b)|\\b(for|read( -r)?) %1$s\\b";
-
   private UsedVariables() {}
 
   /**
@@ -93,8 +89,17 @@ final class UsedVariables {
             .collect(Collectors.joining("\n"))
             .replaceAll("(?m)^\\s*#.*", "");
     return variables.stream()
-        .filter(name -> Pattern.compile(EXPANDED.formatted(name)).matcher(all).find())
-        .filter(name -> !Pattern.compile(ASSIGNED.formatted(name)).matcher(all).find())
+        .filter(
+            name ->
+                Pattern.compile("(?<![$\\\\])\\$(%1$s\\b|\\{%1$s(}|:?\\?))".formatted(name))
+                    .matcher(all)
+                    .find())
+        .filter(
+            name ->
+                !Pattern.compile(
+                        "\\b%1$s=(?!\"?\\$\\{?%1$s\\b)|\\b(for|read( -r)?) %1$s\\b".formatted(name))
+                    .matcher(all)
+                    .find())
         .toList();
   }
 

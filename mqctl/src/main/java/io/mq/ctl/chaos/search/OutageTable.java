@@ -44,7 +44,7 @@ public record OutageTable(List<Cell> cells, Progress progress, Options options) 
     List<Cell> worst =
         cells.stream()
             .sorted(
-                Comparator.comparing((Cell it) -> it.is(Outcome.Kind.UNTRIED) ? 1 : -it.weight())
+                Comparator.comparingInt((Cell it) -> it.is(Outcome.Kind.UNTRIED) ? 1 : -it.weight())
                     .thenComparing(Cell::outage))
             .toList();
     List<Outage> outages =

@@ -53,9 +53,6 @@ final class SearchFolder implements Closeable {
   private static final String REOPENED =
       ", since only the accepted findings have changed; --fresh starts a new one.";
 
-  private static final String CHANGED =
-      ", but %s. Its results no longer count: it tries what has failed, then what it has never"
-          + " tried, and then the oldest.";
   private static final String RESULT = "search.json";
   private static final String BEFORE_CHANGE = "before-change-";
 
@@ -238,7 +235,11 @@ final class SearchFolder implements Closeable {
         "Continuing the search in "
             + latest.path()
             + same.map(it -> it.end().map(_ -> REOPENED).orElse("."))
-                .orElseGet(() -> CHANGED.formatted(call.changeSince(latest))));
+                .orElseGet(
+                    () ->
+                        (", but %s. Its results no longer count: it tries what has failed, then"
+                                + " what it has never tried, and then the oldest.")
+                            .formatted(call.changeSince(latest))));
     if (!same.equals(Optional.of(latest))) {
       Path copy = Files.createDirectory(latest.path().resolve(BEFORE_CHANGE + (changes + 1)));
       for (String name : List.of(STATE, InputList.FILE, RESULT)) {

@@ -31,7 +31,7 @@ final class Triage {
   private record Item(FindingKey key, Outcome outcome, Optional<Suspicion> suspicion) {
 
     boolean covers(Item other) {
-      return suspicion.isPresent() && other.suspicion.isPresent()
+      return (suspicion.isPresent() && other.suspicion.isPresent())
           ? suspicion.get().hasCauseOf(other.suspicion.get())
           : outcome.covers(other.outcome);
     }
@@ -59,7 +59,7 @@ final class Triage {
         .sorted(
             Comparator.comparing((Suspicion it) -> !it.isProven())
                 .thenComparing(it -> it.outcome().shows(Symptom.Kind::dependsOnTime))
-                .thenComparing(it -> -it.outcome().signature().size())
+                .thenComparingInt(it -> -it.outcome().signature().size())
                 .thenComparing(it -> !it.subject().isCell())
                 .thenComparing(it -> !it.isAtPoint())
                 .thenComparing(it -> it.subject().outage()))

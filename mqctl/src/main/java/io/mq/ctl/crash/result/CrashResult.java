@@ -1,6 +1,5 @@
 package io.mq.ctl.crash.result;
 
-import io.mq.ctl.chaos.search.judge.Ledger.Tally;
 import io.mq.ctl.crash.model.CallLog;
 import io.mq.ctl.crash.model.CrashState;
 import io.mq.ctl.crash.model.Explanation;

@@ -4,7 +4,6 @@ import static io.mq.ctl.crash.rule.Contents.isSame;
 import static io.mq.ctl.crash.rule.Contents.size;
 import static io.mq.ctl.crash.rule.Contents.startsWith;
 
-import io.mq.ctl.cli.watch.Probe;
 import io.mq.ctl.crash.model.Call;
 import io.mq.ctl.crash.model.CallLog;
 import io.mq.ctl.crash.model.Failure;
