@@ -40,6 +40,7 @@ class OutputFormatsIT {
   private static final List<String> OTHERS =
       List.of(
           "bench",
+          "block",
           "chaos",
           "maelstrom",
           "clean-up",
@@ -94,6 +95,7 @@ class OutputFormatsIT {
           "topic set",
           "transfer-leader",
           "ui",
+          "unblock",
           "user",
           "wait",
           "when",

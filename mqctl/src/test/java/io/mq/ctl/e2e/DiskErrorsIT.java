@@ -224,8 +224,8 @@ class DiskErrorsIT {
     assertTrue(page.contains("n1 exited with 1."));
     assertFalse(Files.exists(data.resolveSibling("data-drafts")));
 
-    // The command names the variable, and leaves its value to the user.
-    assertTrue(shell(command).err().contains("MISTAKE"), command);
+    // The result names the variable, and leaves its value to the user.
+    assertTrue(search.out().matches("(?s).*may matter: [^\n]*MISTAKE.*"), search.out());
     String withValue = "export MISTAKE=indexes-unsaved; " + command;
     assertSays(1, "has no header", shell(withValue));
     assertSays(2, "cluster finding exists", shell(withValue));
