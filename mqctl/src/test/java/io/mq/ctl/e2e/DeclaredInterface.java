@@ -176,7 +176,7 @@ final class DeclaredInterface implements AutoCloseable {
         entries.add("input " + part.toLowerCase(Locale.ROOT) + ": " + field.getName());
       }
     }
-    names("accepted findings", "ctl.support.AcceptedEntry", "FIELDS");
+    names("accepted findings", "ctl.support.finding.AcceptedEntry", "FIELDS");
     names("schedule", "ctl.chaos.schedule.ScheduleFile", "KNOWN");
     names("schedule faults", "ctl.chaos.faults.PlannedFault", "FIELDS");
     names("node configuration", "shared.config.NodeConfigReader", "FIELDS");
