@@ -279,12 +279,10 @@ public final class ChaosRun {
               2 * patience.idleMillis(),
               this::isHopeless);
       evidence.add(new Recovery.Healed(healedNanos, recovery));
-      // Only the history tells whether some kinds of requests are still acknowledged.
-      String problem =
-          recovery.problem().replace(Recovery.NOT_SERVING, "it does not serve the workload");
+
       String success =
           run.trial().driver().tests().isPresent() ? "all nodes are ready" : "recovered";
-      run.log().accept(recovery.succeeded() ? success : "did not recover: " + problem);
+      run.log().accept(recovery.succeeded() ? success : "did not recover: " + recovery.problem());
       driver.finish(recovery);
     } catch (InterruptedException e) {
       noteInterrupt("interrupted after the faults were cleared");

@@ -16,6 +16,7 @@ public final class ClusterException extends RuntimeException {
   }
 
   private final Kind kind;
+  private boolean hasProcessExited;
 
   private ClusterException(Kind kind, String message) {
     super(message);
@@ -42,8 +43,20 @@ public final class ClusterException extends RuntimeException {
     return new ClusterException(Kind.UNKNOWN, message);
   }
 
+  /** A program was started, and has ended at once. */
+  public static ClusterException exited(String message) {
+    ClusterException failure = failed(message);
+    failure.hasProcessExited = true;
+    return failure;
+  }
+
+  public boolean hasProcessExited() {
+    return hasProcessExited;
+  }
+
   ClusterException withMessage(String message) {
     ClusterException reworded = new ClusterException(kind, message);
+    reworded.hasProcessExited = hasProcessExited;
     reworded.setStackTrace(getStackTrace());
     return reworded;
   }

@@ -274,7 +274,7 @@ class ComposeIT {
             + "power-loss +worker EXITS +-.*VIOLATION After redis lost power, worker exited with 1"
             + " and stayed down: [^\n"
             + "]* 1 of 1 new clusters.\n"
-            + "  worker \\| ",
+            + "(  its failures: [^\n]*\n)?  worker \\| (?!.*the last calls of)",
         run);
   }
 

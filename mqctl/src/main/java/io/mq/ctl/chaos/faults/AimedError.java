@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.faults;
 
 import io.mq.ctl.cluster.fault.NodePoints;
+import io.mq.ctl.os.point.Point;
 import io.mq.ctl.os.point.Trap;
 import io.mq.shared.id.NodeId;
 import java.util.List;
@@ -35,7 +36,7 @@ final class AimedError {
     node = List.of(NodeId.parse(strike.node()).orElseThrow());
     endsEarly = plan.cue().aim().orElseThrow().endsWhenRepeated();
     // The previous call on that kind of file may be another one by then.
-    String step = strike.point().replaceFirst(" after \\w+$", " after");
+    String step = Point.named(strike.point()).afterAnyCall();
     Trap.Spec again = new Trap.Spec(List.of(strike.node()), step, 1, 0, fit, Optional.empty());
     retry = target.system().points().filter(_ -> endsEarly).map(points -> points.arm(again));
     long calls = plan.settings().has(DiskFaults.CALLS) ? plan.settings().get(DiskFaults.CALLS) : 1;

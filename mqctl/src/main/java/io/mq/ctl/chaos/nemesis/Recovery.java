@@ -31,9 +31,6 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
   /** The evidence that all faults were cleared at that time, and of what followed. */
   public record Healed(long time, Recovery recovery) implements Observation {}
 
-  /** The problem of a system that does nothing although all its nodes are up. */
-  public static final String NOT_SERVING = "nothing is acknowledged";
-
   private static final long POLL_MILLIS = 10;
   private static final long SETTLE_MILLIS = 15_000;
 
@@ -135,7 +132,11 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
         lostBefore = lostMillis;
       }
       Optional<String> problem =
-          down.or(system::settle).or(isServing ? Optional::empty : () -> Optional.of(NOT_SERVING));
+          down.or(system::settle)
+              .or(
+                  isServing
+                      ? Optional::empty
+                      : () -> Optional.of("it does not serve the workload"));
       long millis = millisSince(startNanos);
       // However late it is, each node is asked once.
       boolean askedAll = isServing || i + 1 >= nodes;
@@ -184,9 +185,7 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
         system.start(List.of(node));
       } catch (ClusterException e) {
         // A node is unreachable if it was started and did not answer.
-        haveAllRun &=
-            e.kind() == ClusterException.Kind.UNREACHABLE
-                || e.getMessage().startsWith(node + " exited immediately");
+        haveAllRun &= e.kind() == ClusterException.Kind.UNREACHABLE || e.hasProcessExited();
       }
     }
     return haveAllRun;

@@ -8,7 +8,7 @@ import io.mq.ctl.crash.plan.CrashPlan;
 import io.mq.ctl.crash.result.CrashResult;
 import io.mq.ctl.crash.result.CrashResult.Found;
 import io.mq.ctl.crash.result.CrashText;
-import io.mq.ctl.crash.result.SavedStates;
+import io.mq.ctl.support.finding.Finding;
 import io.mq.ctl.support.finding.Status;
 import io.mq.shared.page.PageFile;
 import java.io.IOException;
@@ -45,8 +45,10 @@ public final class CrashPage {
     CrashPage page = new CrashPage();
     page.addVerdict(result);
     List<Found> findings = result.findings();
+    List<Finding> shown =
+        CrashText.ofStates(result, "mqctl chaos rebuild " + RunSpec.quoted(folder.toString()));
     for (int i = 0; i < Math.min(findings.size(), MAX_FINDINGS); i++) {
-      page.addFinding(findings.get(i), i + 1, folder);
+      page.addFinding(shown.get(i), findings.get(i), i + 1);
     }
     if (findings.size() > MAX_FINDINGS) {
       page.add("p", "soft", "verdict.json has all " + findings.size() + " findings.");
@@ -93,11 +95,15 @@ public final class CrashPage {
     }
   }
 
-  private void addFinding(Found found, int number, Path folder) {
+  private void addFinding(Finding finding, Found found, int number) {
     add(
         "h2",
         "",
-        number + ". " + (found.isViolation() ? sentence(found.title()) : found.headline()));
+        number
+            + ". "
+            + (found.isViolation()
+                ? sentence(finding.reason())
+                : finding.label(Status.VIOLATION) + " " + finding.reason()));
     List<Call> calls = found.log().calls();
     int point = found.finding().state().point();
     Set<Integer> lost = new HashSet<>(found.finding().state().lost());
@@ -116,8 +122,8 @@ public final class CrashPage {
     addCalls(calls, listed, remarks, lost, point);
     add("p", "named", found.finding().advice());
     CrashText.remarks(found).forEach(sentence -> add("p", "", sentence));
-    if (number <= SavedStates.MAX_STATES) {
-      addCode("Debug", "mqctl chaos rebuild " + RunSpec.quoted(folder.toString()) + " " + number);
+    if (!finding.evidence().command().isEmpty()) {
+      addCode("Debug", finding.evidence().command());
     }
   }
 

@@ -139,6 +139,7 @@ record Grid(Layout layout, Traits traits) {
         && selection.isOnlyOfNamedFaults()) {
       String hint =
           nearest(named.getFirst().word()).stream()
+              .filter(it -> !selection.skip().contains(it))
               .findFirst()
               .map(it -> " Did you mean " + it + "?")
               .orElse("");

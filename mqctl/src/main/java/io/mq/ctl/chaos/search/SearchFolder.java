@@ -201,7 +201,7 @@ final class SearchFolder implements Closeable {
     return new SearchFolder(call.head(path, salt), lock(path).orElseThrow(), Saved.START);
   }
 
-  /** Returns the state with which a search goes on; empty if it does not. */
+  /** Returns the state with which a search continues; empty if it does not. */
   private static Optional<Saved> resume(Head latest, Call call, Consumer<String> log)
       throws IOException {
     int changes = 0;

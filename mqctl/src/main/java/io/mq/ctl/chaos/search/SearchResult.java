@@ -158,11 +158,11 @@ public final class SearchResult {
     long confirmed = entries.stream().filter(it -> it.status() == Status.VIOLATION).count();
     long open = entries.size() - confirmed - (progress.isFinished() ? 0 : 1);
     return Stream.of(
-            confirmed + " confirmed",
-            open + " open",
-            accepted().size() + " accepted",
+            confirmed == 0 ? "" : confirmed + " confirmed",
+            open == 0 ? "" : open + " open",
+            accepted().isEmpty() ? "" : accepted().size() + " accepted",
             progress.isFinished() ? "" : "unfinished")
-        .filter(part -> !part.isEmpty() && !part.startsWith("0 "))
+        .filter(part -> !part.isEmpty())
         .collect(Collectors.joining(", ", "Verdict: " + entries.getFirst().status() + " (", ")"));
   }
 
@@ -185,7 +185,7 @@ public final class SearchResult {
     List<Cell> back = cells(cell -> cell.is(Outcome.Kind.BACK) && cell.twin().isEmpty()).toList();
     List<String> idle =
         cells(cell -> cell.is(Outcome.Kind.IDLE) && !progress.unreached().contains(cell.service()))
-            .filter(cell -> back.isEmpty() || !cell.text().equals(Outcome.MISFIT))
+            .filter(cell -> back.isEmpty() || cell.outage().status().isEmpty())
             .map(Cell::name)
             .toList();
     boolean lacksPoints = options.selection().hasPoints() && !progress.seeksPoints();

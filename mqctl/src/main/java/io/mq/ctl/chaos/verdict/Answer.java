@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.verdict;
 
+import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
 import io.mq.ctl.chaos.verdict.RunVerdict.Summary;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Optional;
  * @param breaches the violations that are not in the history, which the verdict lists even if
  *     another answer wins. The reason is about the first
  * @param symptom present for a violation, and only then
+ * @param exit the one that the reason tells of, which needs no hint
  */
 public record Answer(
     Weight weight,
@@ -25,7 +27,8 @@ public record Answer(
     List<String> hints,
     List<Breach> breaches,
     Optional<Symptom> symptom,
-    String code) {
+    String code,
+    Optional<Exit> exit) {
 
   public Answer(
       Weight weight,
@@ -35,11 +38,24 @@ public record Answer(
       List<String> hints,
       List<Breach> breaches,
       Optional<Symptom> symptom) {
-    this(weight, reason, summary, evidence, hints, breaches, symptom, weight.name());
+    this(
+        weight,
+        reason,
+        summary,
+        evidence,
+        hints,
+        breaches,
+        symptom,
+        weight.name(),
+        Optional.empty());
   }
 
   Answer coded(String other) {
-    return new Answer(weight, reason, summary, evidence, hints, breaches, symptom, other);
+    return new Answer(weight, reason, summary, evidence, hints, breaches, symptom, other, exit);
+  }
+
+  Answer about(Optional<Exit> told) {
+    return new Answer(weight, reason, summary, evidence, hints, breaches, symptom, code, told);
   }
 
   /** Checks that a violation has its symptom. */

@@ -58,7 +58,7 @@ final class BreachRules {
                     .orElse("nothing was acknowledged after that")
                 + ", "
                 + cause
-                + (problem.equals(Recovery.NOT_SERVING) ? "" : "; " + problem),
+                + (facts.areAllUp() ? "" : "; " + problem),
             partial.isPresent() ? healed.get().time() : lastServed(facts));
     return Optional.of(Answer.breached(List.of(breach), leaders(facts, breach)));
   }

@@ -29,7 +29,10 @@ final class ComebackRule {
     return facts
         .recovery()
         .filter(recovery -> isFair && !recovery.succeeded() && !recovery.isExcused())
-        .map(recovery -> violation(recovery, symptom(facts, recovery.problem())));
+        .map(
+            recovery ->
+                violation(recovery, symptom(facts, recovery.problem()))
+                    .about(ExitRules.first(facts)));
   }
 
   /** The last line of a node that has exited is often the end of a stack trace, not its error. */

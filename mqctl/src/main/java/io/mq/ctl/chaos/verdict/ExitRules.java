@@ -46,6 +46,7 @@ final class ExitRules {
             exit ->
                 "%s, in which the tests run, exited with %d; give it a command that does not end"
                     .formatted(exit.node(), exit.code()))
+        .map(Answer::voided)
         .or(
             () ->
                 lasting(facts).stream()
@@ -53,10 +54,10 @@ final class ExitRules {
                     .findFirst()
                     .map(
                         exit ->
-                            describe(exit)
-                                + "; that is signal %d, which no fault has sent"
-                                    .formatted(exit.code() - 128)))
-        .map(Answer::voided);
+                            Answer.voided(
+                                    "%s; that is signal %d, which no fault has sent"
+                                        .formatted(describe(exit), exit.code() - 128))
+                                .about(Optional.of(exit))));
   }
 
   /**
@@ -65,7 +66,7 @@ final class ExitRules {
   static Optional<Answer> stayedDown(Facts facts) {
     return lasting(facts).stream()
         .filter(exit -> !facts.disks().refusing().containsKey(exit.node()))
-        .map(exit -> answer(facts, exit))
+        .map(exit -> answer(facts, exit).about(Optional.of(exit)))
         .max(Comparator.comparing(Answer::weight));
   }
 
@@ -103,10 +104,14 @@ final class ExitRules {
   }
 
   /** Returns the first exit after which a node stayed down, which may have caused the others. */
-  static Optional<Symptom> symptom(Facts facts) {
+  static Optional<Exit> first(Facts facts) {
     return facts.evidence().all(Exit.class).stream()
         .filter(exit -> !exit.isRestarted())
-        .min(Comparator.comparingLong(Exit::time))
+        .min(Comparator.comparingLong(Exit::time));
+  }
+
+  static Optional<Symptom> symptom(Facts facts) {
+    return first(facts)
         .map(
             exit ->
                 Symptom.of(
@@ -139,8 +144,11 @@ final class ExitRules {
             : " and stayed down");
   }
 
-  /** Returns a sentence for each way in which a node has ended. */
-  static List<String> all(Facts facts) {
+  /**
+   * Returns a sentence for each way in which a node has ended, unless that is only the exit that
+   * was told.
+   */
+  static List<String> all(Facts facts, Optional<Exit> told) {
     List<Exit> lasting = lasting(facts);
     Map<String, Integer> counts = new LinkedHashMap<>();
     for (Exit exit : facts.evidence().all(Exit.class)) {
@@ -150,6 +158,7 @@ final class ExitRules {
           1,
           Integer::sum);
     }
+    told.ifPresent(exit -> counts.remove(describe(exit), 1));
     return counts.entrySet().stream()
         .map(
             each -> each.getKey() + (each.getValue() > 1 ? " (" + each.getValue() + " times)" : ""))

@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.Evidence;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
+import io.mq.ctl.chaos.evidence.NodeWitness.MissingNode;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.verdict.Timeline.Leader;
@@ -85,12 +86,8 @@ public record Facts(
         .map(
             known ->
                 partialService()
-                    .filter(_ -> known.problem().startsWith(Recovery.NOT_SERVING))
-                    .map(words -> known.problem().replace(Recovery.NOT_SERVING, words))
-                    .map(
-                        words ->
-                            new Recovery(
-                                known.millis(), known.isServing(), words, known.isExcused()))
+                    .filter(_ -> known.hasStalled() && areAllUp())
+                    .map(words -> new Recovery(known.millis(), false, words))
                     .orElse(known));
   }
 
@@ -210,5 +207,10 @@ public record Facts(
       lines.add("and " + (all.size() - MAX_LEADERS) + " more leaders");
     }
     return lines;
+  }
+
+  /** Returns true if each node answered at the end of the run. */
+  boolean areAllUp() {
+    return evidence.all(MissingNode.class).isEmpty();
   }
 }

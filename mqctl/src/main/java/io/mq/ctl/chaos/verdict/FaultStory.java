@@ -20,7 +20,8 @@ import java.util.stream.Stream;
  *
  * @param fromNanos when that fault began
  * @param lines the fault, the last calls before it, what it lost, and on which file systems
- * @param isOfDisk whether the fault has lost data, failed a call, or struck at a call on a file
+ * @param isOfDisk whether the fault has lost data, failed a call, or struck at a call on a file;
+ *     false if another node has exited, which cannot read those files
  */
 public record FaultStory(String node, long fromNanos, List<String> lines, boolean isOfDisk) {
 
@@ -70,7 +71,13 @@ public record FaultStory(String node, long fromNanos, List<String> lines, boolea
             suspect -> {
               FaultSpan fault = origin(suspect, facts.spans(), facts.disks());
               return trail(facts, fault)
-                  .map(calls -> tell(facts, Stream.of(fault, suspect).distinct().toList(), calls));
+                  .map(
+                      calls ->
+                          tell(
+                              facts,
+                              Stream.of(fault, suspect).distinct().toList(),
+                              calls,
+                              symptom));
             });
   }
 
@@ -89,9 +96,11 @@ public record FaultStory(String node, long fromNanos, List<String> lines, boolea
         : own.stream().min(Comparator.comparingLong(it -> Math.abs(it.time() - fault.fromNanos())));
   }
 
-  private static FaultStory tell(Facts facts, List<FaultSpan> faults, DiskWitness.LastCalls seen) {
+  private static FaultStory tell(
+      Facts facts, List<FaultSpan> faults, DiskWitness.LastCalls seen, Symptom symptom) {
     FaultSpan fault = faults.getFirst();
     DiskRecord.Trail trail = seen.trail();
+    boolean isAtFile = Point.Kind.of(trail.point()).equals(Optional.of(Point.Kind.FILE));
     List<String> lines =
         new ArrayList<>(
             List.of(
@@ -102,8 +111,7 @@ public record FaultStory(String node, long fromNanos, List<String> lines, boolea
     if (!trail.calls().isEmpty()) {
       lines.add(facts.named("the last calls of " + seen.node() + ":"));
       trail.calls().forEach(call -> lines.add("  " + call));
-      if (trail.error().isPresent()
-          || Point.Kind.of(trail.point()).equals(Optional.of(Point.Kind.FILE))) {
+      if (trail.error().isPresent() || isAtFile) {
         lines.add(
             lines.removeLast()
                 + (trail.error().isPresent() ? "  <- failed" : "  <- the fault came before this"));
@@ -127,12 +135,13 @@ public record FaultStory(String node, long fromNanos, List<String> lines, boolea
                   + FileSystemKind.describe(List.of(FileSystemKind.values()))
                   + ".");
     }
+    boolean hasHitOther =
+        symptom.kind() == Symptom.Kind.EXIT
+            && symptom.node().filter(fault.victims()::contains).isEmpty();
     return new FaultStory(
         seen.node(),
         fault.fromNanos(),
         lines,
-        namesFileSystems
-            || !losses.isEmpty()
-            || Point.Kind.of(trail.point()).equals(Optional.of(Point.Kind.FILE)));
+        !hasHitOther && (namesFileSystems || !losses.isEmpty() || isAtFile));
   }
 }

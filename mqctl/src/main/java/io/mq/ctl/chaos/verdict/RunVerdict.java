@@ -74,7 +74,7 @@ public record RunVerdict(
       rule.judge(facts).ifPresent(answers::add);
     }
     if (answers.isEmpty()) {
-      return ok(facts).named().withWait();
+      return ok(facts);
     }
     if (answers.stream().anyMatch(answer -> answer.weight() == Answer.Weight.VIOLATION)) {
       facts
@@ -97,9 +97,7 @@ public record RunVerdict(
     Status status = isViolation ? Status.VIOLATION : Status.UNDECIDED;
     List<String> hints = new ArrayList<>(worst.hints());
     ForgottenTerms.describe(facts).ifPresent(hints::addFirst);
-    ExitRules.all(facts).stream()
-        .filter(exit -> !worst.reason().contains(exit))
-        .forEach(hints::add);
+    hints.addAll(ExitRules.all(facts, worst.exit()));
     Optional<Symptom> symptom =
         answers.stream()
             .filter(_ -> isViolation)
@@ -109,52 +107,27 @@ public record RunVerdict(
         .filter(it -> it.kind() == Symptom.Kind.WRONG_RESULT)
         .flatMap(it -> facts.disks().missingSyncs(it.millis()))
         .ifPresent(hints::add);
-    return new RunVerdict(
-            status,
-            symptom.map(Symptom::code).orElse(worst.code()),
-            worst.reason(),
-            worst.summary(),
-            evidence,
-            hints,
-            breaches,
-            symptom,
-            facts)
-        .named()
-        .withErrors();
-  }
-
-  /** What a service has logged stays as it is, so this comes after the naming of the nodes. */
-  private RunVerdict withErrors() {
-    if (!needsErrors()) {
-      return this;
-    }
+    // What a service has logged stays as it is, so it is added after the nodes have their names.
+    NodeNames names = facts.names();
+    String cause = cause(facts, symptom);
+    List<String> shown = new ArrayList<>(names.in(evidence));
+    shown.addAll(needsErrors(facts, symptom) ? new ServiceErrors(facts).lines() : List.of());
     return new RunVerdict(
         status,
-        code,
-        reason + cause(),
-        new Summary(summary.title(), (summary.detail() + cause()).strip()),
-        Stream.concat(evidence.stream(), errors().lines().stream()).toList(),
-        hints,
+        symptom.map(Symptom::code).orElse(worst.code()),
+        names.in(worst.reason()) + cause,
+        new Summary(
+            names.in(worst.summary().title()),
+            (names.in(worst.summary().detail()) + cause).strip()),
+        shown,
+        names.in(hints),
         breaches,
         symptom,
         facts);
   }
 
-  /** This may also quote a service. */
-  private RunVerdict withWait() {
-    long healedNanos =
-        facts.evidence().last(Recovery.Healed.class).map(Recovery.Healed::time).orElse(0L);
-    String wait = SlowComeback.explain(facts, healedNanos, facts.recoveryMillis().orElse(0L));
-    if (wait.isEmpty()) {
-      return this;
-    }
-    Summary longer = new Summary(summary.title(), summary.detail() + "." + wait);
-    return new RunVerdict(
-        status, code, reason + "." + wait, longer, evidence, hints, breaches, symptom, facts);
-  }
-
   /** An exit has its own last words, and a checker its own evidence. */
-  private boolean needsErrors() {
+  private static boolean needsErrors(Facts facts, Optional<Symptom> symptom) {
     return facts.isOfTests() && symptom.filter(it -> it.kind() != Symptom.Kind.EXIT).isPresent();
   }
 
@@ -163,10 +136,14 @@ public record RunVerdict(
    * and a wait for a dead connection. May be empty.
    */
   public String cause() {
-    if (!needsErrors()) {
+    return cause(facts, symptom);
+  }
+
+  private static String cause(Facts facts, Optional<Symptom> symptom) {
+    if (!needsErrors(facts, symptom)) {
       return "";
     }
-    return Stream.of(errors().sentence(), ComebackRule.deadConnections(facts))
+    return Stream.of(new ServiceErrors(facts).sentence(), ComebackRule.deadConnections(facts))
         .flatMap(Optional::stream)
         .map(sentence -> " " + sentence)
         .collect(Collectors.joining());
@@ -176,25 +153,15 @@ public record RunVerdict(
     return new ServiceErrors(facts);
   }
 
-  private RunVerdict named() {
-    NodeNames names = facts.names();
-    return new RunVerdict(
-        status,
-        code,
-        names.in(reason),
-        new Summary(names.in(summary.title()), names.in(summary.detail())),
-        names.in(evidence),
-        names.in(hints),
-        breaches,
-        symptom,
-        facts);
-  }
-
   private static RunVerdict ok(Facts facts) {
-    String checked = facts.history().report().verdict().reason();
+    String checked = facts.named(facts.history().report().verdict().reason());
+    long healedNanos =
+        facts.evidence().last(Recovery.Healed.class).map(Recovery.Healed::time).orElse(0L);
+    String wait = SlowComeback.explain(facts, healedNanos, facts.recoveryMillis().orElse(0L));
+    String end = facts.named(remarks(facts)) + (wait.isEmpty() ? "" : "." + wait);
     // A page has the numbers of the faults in a table.
-    Summary summary = new Summary("No violation.", checked + remarks(facts));
-    String reason = checked + "; " + describeFaults(facts) + remarks(facts);
+    Summary summary = new Summary("No violation.", checked + end);
+    String reason = checked + "; " + describeFaults(facts) + end;
     return new RunVerdict(
         Status.OK,
         Status.OK.name(),
@@ -218,7 +185,9 @@ public record RunVerdict(
 
   private static String remarks(Facts facts) {
     return facts.disks().summary().map(text -> "; " + text).orElse("")
-        + ExitRules.all(facts).stream().map(exit -> "; " + exit).collect(Collectors.joining())
+        + ExitRules.all(facts, Optional.empty()).stream()
+            .map(exit -> "; " + exit)
+            .collect(Collectors.joining())
         + (hasClientsUnderFaults(facts) && facts.history().history().doneDuringFaults() == 0
             ? "; nothing was acknowledged while a fault was active"
             : "")

@@ -89,7 +89,7 @@ final class DetachedProcess {
           .flatMap(LocalProcess::of)
           .orElseThrow(
               () ->
-                  ClusterException.failed(
+                  ClusterException.exited(
                       name + " exited immediately; its output is in " + log + "."));
     } catch (IOException e) {
       throw ClusterException.failed("cannot start " + command.getFirst() + ": " + e.getMessage());

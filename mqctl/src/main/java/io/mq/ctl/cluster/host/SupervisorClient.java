@@ -76,7 +76,7 @@ public final class SupervisorClient {
           .map(LocalProcess::identity)
           .orElseThrow(
               () ->
-                  ClusterException.failed(
+                  ClusterException.exited(
                       node.id()
                           + " exited immediately. The end of "
                           + log

@@ -15,9 +15,18 @@ public sealed interface Call {
   /** Describes the call, as in "rename a.tmp to a". */
   String text();
 
-  /** Returns the name of the call, with which its line in a log begins. */
+  /** Returns the kind of call, such as "rename". */
   default String name() {
-    return text().split(" ", 2)[0];
+    return switch (this) {
+      case Write write -> write.isStore() ? "store" : "write";
+      case Resize _ -> "truncate";
+      case Remap remap -> remap.verb();
+      case Chmod _ -> "chmod";
+      case Names names -> names.verb();
+      case Sync sync -> sync.verb();
+      case Print _ -> "print";
+      case Failed failed -> failed.verb();
+    };
   }
 
   /** A call that changes the bytes of a file from {@code offset} up to {@code end}. */
@@ -126,7 +135,7 @@ public sealed interface Call {
    *
    * @param needsSpace whether it adds a name to a directory, and does not just replace one
    */
-  record Names(String text, List<Name> changes, boolean needsSpace) implements Call {
+  record Names(String verb, String text, List<Name> changes, boolean needsSpace) implements Call {
     public Names {
       changes = List.copyOf(changes);
     }
@@ -180,7 +189,8 @@ public sealed interface Call {
    * @param inode the file, or the directory that was to get a name
    * @param attempt words such as "write to f" or "mkdir old"
    */
-  record Failed(Failure.Errno errno, int inode, String path, String attempt) implements Call {
+  record Failed(String verb, Failure.Errno errno, int inode, String path, String attempt)
+      implements Call {
     @Override
     public String text() {
       return attempt + " fails with " + errno;

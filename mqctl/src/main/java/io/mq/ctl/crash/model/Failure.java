@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +33,10 @@ public record Failure(DiskError error, Kind kind, int call, int earlier, String 
     /** A new file, folder or link, or a rename to a name that is free. */
     NAME,
     SYNC;
+
+    public String verb() {
+      return name().toLowerCase(Locale.ROOT);
+    }
 
     /** Returns words such as "write to f", given the path, or the text of a change of names. */
     public String attempt(String subject) {
@@ -118,14 +123,14 @@ public record Failure(DiskError error, Kind kind, int call, int earlier, String 
    * Returns true if a later call fails too, as long as the disk stays full. A directory mostly has
    * room for one more name, unless that is what has failed. A new directory always needs a block.
    */
-  public boolean alsoStops(Kind other, String attempt) {
+  public boolean alsoStops(Kind other, String verb) {
     return other == Kind.NAME
-        ? kind == Kind.NAME || attempt.startsWith("mkdir ")
+        ? kind == Kind.NAME || verb.equals("mkdir")
         : other == Kind.WRITE || other == Kind.ALLOCATION;
   }
 
   public boolean alsoStops(Call other) {
-    return kindOf(other) != null && alsoStops(kindOf(other), attemptOf(other));
+    return kindOf(other) != null && alsoStops(kindOf(other), other.name());
   }
 
   /**

@@ -456,7 +456,7 @@ final class CallFollower {
             .collect(Collectors.joining(" to ", verb + " ", ""));
     boolean needsSpace =
         mayAdd && isFree(names.getLast()) && (names.size() == 1 || !isFree(names.getFirst()));
-    if (needsSpace && failing.refusesName(names.getLast().directory(), text)) {
+    if (needsSpace && failing.refusesName(names.getLast().directory(), verb, text)) {
       return new Answer.Fail(Linux.ENOSPC);
     }
     return then(
@@ -469,7 +469,7 @@ final class CallFollower {
             }
           }
           if (!changes.isEmpty()) {
-            folder.changed(new Call.Names(text, changes, needsSpace));
+            folder.changed(new Call.Names(verb, text, changes, needsSpace));
           }
         });
   }

@@ -58,36 +58,36 @@ final class FailingCalls {
 
   /** Returns true if a disk that is full already refuses a call that needs space for a file. */
   boolean refuses(Kind kind, Node file) throws IOException {
-    return refuses(file, kind.attempt(folder.path(file)));
+    return refuses(file, kind.verb(), kind.attempt(folder.path(file)));
   }
 
   /** Each file is logged once. */
-  private boolean refuses(Node node, String attempt) throws IOException {
+  private boolean refuses(Node node, String verb, String attempt) throws IOException {
     if (full == null) {
       return false;
     }
     boolean isLogged = hasFailed && full.hasHit(node.number);
     boolean isRefused = full.refuses(node.number, System.nanoTime());
     if (isRefused && !isLogged) {
-      log(node, attempt);
+      log(node, verb, attempt);
     }
     return isRefused;
   }
 
   /** Returns true if there is no space for the name that a call would add to a directory. */
-  boolean refusesName(Node directory, String text) throws IOException {
+  boolean refusesName(Node directory, String verb, String text) throws IOException {
     return (begins(Kind.NAME, directory, text)
-            || (full != null && failure.orElseThrow().alsoStops(Kind.NAME, text)))
-        && refuses(directory, text);
+            || (full != null && failure.orElseThrow().alsoStops(Kind.NAME, verb)))
+        && refuses(directory, verb, text);
   }
 
   void log(Kind kind, Node file) throws IOException {
-    log(file, kind.attempt(folder.path(file)));
+    log(file, kind.verb(), kind.attempt(folder.path(file)));
   }
 
-  private void log(Node node, String attempt) throws IOException {
+  private void log(Node node, String verb, String attempt) throws IOException {
     hasFailed = true;
     Failure.Errno errno = failure.orElseThrow().errno();
-    folder.add(new Call.Failed(errno, node.number, folder.path(node), attempt));
+    folder.add(new Call.Failed(verb, errno, node.number, folder.path(node), attempt));
   }
 }

@@ -241,12 +241,6 @@ public record CrashResult(
       acceptedBecause = Optional.of(reason);
     }
 
-    /** Returns the title behind a word such as "VIOLATION". */
-    public String headline() {
-      return (isViolation() ? "VIOLATION " : acceptedBecause.isPresent() ? "Accepted: " : "Note: ")
-          + title();
-    }
-
     public boolean needsSpaceBack() {
       return run.hasRegainedSpace(finding.state().point());
     }

@@ -50,6 +50,13 @@ public final class CrashText {
     if (result.verdict() != Status.VIOLATION) {
       all.add(Finding.of(result.verdict().name(), result.verdict(), result.reason()));
     }
+    all.addAll(ofStates(result, rebuild));
+    return all;
+  }
+
+  /** Returns the findings without the verdict. */
+  public static List<Finding> ofStates(CrashResult result, String rebuild) {
+    List<Finding> all = new ArrayList<>();
     for (int number = 1; number <= result.findings().size(); number++) {
       Found found = result.findings().get(number - 1);
       List<FindingKey> keys =

@@ -7,7 +7,8 @@ import java.util.Optional;
 /**
  * Something that a node is about to do.
  *
- * @param name begins with one of the verbs of its {@link Kind}
+ * @param name begins with one of the verbs of its {@link Kind}. Schedules and accepted entries have
+ *     it, so its form is fixed
  * @param syncs whether the call syncs a file, and so can fail as a sync does
  * @param grows whether it needs space on the disk
  * @param unsyncedBytes roughly what a power loss would drop now; a changed name counts as one
@@ -67,6 +68,20 @@ public record Point(
         grows || other.grows,
         Math.max(unsyncedBytes, other.unsyncedBytes),
         Math.max(syncedBytes, other.syncedBytes));
+  }
+
+  /** Returns true for the first call on a kind of file, which comes once for each start. */
+  public boolean isOfStart() {
+    return name.endsWith(" after start");
+  }
+
+  public boolean isToClient() {
+    return name.endsWith(" to client");
+  }
+
+  /** Returns the pattern for the same call, whichever call on that file came before it. */
+  public String afterAnyCall() {
+    return name.replaceFirst(" after \\w+$", " after");
   }
 
   public Point renamed(String other) {

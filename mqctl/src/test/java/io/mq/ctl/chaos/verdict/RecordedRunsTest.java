@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.files.RunFolder;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -98,6 +99,31 @@ class RecordedRunsTest {
     String said =
         verdict.status() + " " + verdict.reason() + "\n" + verdict.asMap() + verdict.counts();
     assertTrue(Pattern.compile(words.pattern(), Pattern.DOTALL).matcher(said).find(), said);
+  }
+
+  @ParameterizedTest
+  @FieldSource("WORDS")
+  void garbled_sentences_in_its_evidence_change_no_verdict(Words words, @TempDir Path folder)
+      throws IOException {
+    RecordedRuns.unpack(words.run(), folder);
+    RunFolder run = new RunFolder(folder);
+    List<Object> plain = decisions(run);
+
+    for (Path file : List.of(run.evidence(), run.events())) {
+      Files.writeString(
+          file,
+          Files.readString(file)
+              .replaceAll(
+                  "\"(reason|problem|explanation|escape|detail|text)\":\"([^\"\\\\]++|\\\\.)++\"",
+                  "\"$1\":\"garbled\""));
+    }
+
+    assertEquals(plain, decisions(run));
+  }
+
+  private static List<Object> decisions(RunFolder run) throws IOException {
+    RunVerdict verdict = RunVerdict.judge(run, Rules.ALL);
+    return List.of(verdict.status(), verdict.code(), verdict.kinds(), verdict.hints().size());
   }
 
   @Test

@@ -157,7 +157,7 @@ public final class Program {
 
   public Program fail(Failure.Errno errno, String path) {
     Failure.Kind kind = errno == Failure.Errno.EIO ? Failure.Kind.SYNC : Failure.Kind.WRITE;
-    return call(new Call.Failed(errno, inodeAt(path), path, kind.attempt(path)), null);
+    return call(new Call.Failed(kind.verb(), errno, inodeAt(path), path, kind.attempt(path)), null);
   }
 
   public Program print(String line) {
@@ -214,7 +214,7 @@ public final class Program {
   private Program names(String text, String code, Call.Name... changes) {
     Call.Name last = changes[changes.length - 1];
     boolean isNew = now.lookUp(last.directory(), last.name()) == Folder.NONE;
-    return call(new Call.Names(text, List.of(changes), isNew), code);
+    return call(new Call.Names(text.split(" ", 2)[0], text, List.of(changes), isNew), code);
   }
 
   private Program call(Call call, String code) {

@@ -14,7 +14,8 @@ class SeparateJournalsTest {
   private static final int SECOND = 2;
 
   private static Call createIn(int directory) {
-    return new Call.Names("create f", List.of(new Call.Name(directory, "f", 10 + directory)), true);
+    return new Call.Names(
+        "create", "create f", List.of(new Call.Name(directory, "f", 10 + directory)), true);
   }
 
   private static boolean overlap(Call... calls) {

@@ -157,7 +157,8 @@ final class SimulatedKernel {
 
   private void change(String text, Call.Name... names) throws IOException {
     Call.Name last = names[names.length - 1];
-    Call change = new Call.Names(text, List.of(names), lookUp(last) == Folder.NONE);
+    Call change =
+        new Call.Names(text.split(" ", 2)[0], text, List.of(names), lookUp(last) == Folder.NONE);
     if (fails(change)) {
       fail(change, last.directory());
     }
@@ -209,7 +210,7 @@ final class SimulatedKernel {
 
   private void fail(Call call, int inode) throws IOException {
     Errno errno = failure.orElseThrow().errno();
-    log(new Call.Failed(errno, inode, pathOf(inode), Failure.attemptOf(call)));
+    log(new Call.Failed(call.name(), errno, inode, pathOf(inode), Failure.attemptOf(call)));
     filledBy = errno == Errno.ENOSPC && !hasFailed ? inode : filledBy;
     hasFailed = true;
     throw new IOException(call.text());

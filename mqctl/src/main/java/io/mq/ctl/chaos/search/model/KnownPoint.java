@@ -76,14 +76,14 @@ public record KnownPoint(
     String key = service + ":" + point.name();
     return switch (occasion) {
       case WORK -> key;
-      case STARTING, RECOVERING -> isOfStart(point) ? key : key + "|start";
+      case STARTING, RECOVERING -> point.isOfStart() ? key : key + "|start";
       case CATCHING_UP -> key + "|long";
     };
   }
 
   /** Returns true if a fault cannot wait for a later occurrence. */
   public boolean comesOnce() {
-    return isOfStart(point) || occasion.isOfStart() || origin == Origin.NEW_CLUSTER;
+    return point.isOfStart() || occasion.isOfStart() || origin == Origin.NEW_CLUSTER;
   }
 
   public boolean hasWay() {
@@ -106,13 +106,8 @@ public record KnownPoint(
         : 0;
   }
 
-  /** Returns true for the first call on a kind of file, which comes once for each start. */
-  public static boolean isOfStart(Point point) {
-    return point.name().endsWith(" after start");
-  }
-
   public boolean isRequest() {
-    return point.name().startsWith("request ");
+    return point.verb().equals("request");
   }
 
   /**

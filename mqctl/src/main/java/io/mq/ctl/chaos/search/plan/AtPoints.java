@@ -131,14 +131,14 @@ record AtPoints(Knowledge known, Plan plan) {
     // A pause lets others act in between. A single node has only its clients for that.
     boolean mayPause =
         point.origin() == Origin.WORK
-            && (known.layout.services().size() > 1 || point.point().name().startsWith("reply"));
+            && (known.layout.services().size() > 1 || point.point().verb().equals("reply"));
     // A deployment must not lose the work that the user's own code has in its hands.
     boolean mayDeploy =
         known.layout.hasTests()
             && point.origin() == Origin.WORK
             && !plan.isOfDependency(point)
             && point.point().kind() == Point.Kind.MESSAGE
-            && (point.isRequest() || point.point().name().endsWith(" to client"));
+            && (point.isRequest() || point.point().isToClient());
     Stream<Outage> deployment = Stream.of(Outage.plainest(Open.DRAINED)).filter(_ -> mayDeploy);
     return Stream.concat(Outage.at(point.point()).stream(), deployment)
         .filter(outage -> point.hasWay() && (mayPause || !outage.has(Open.FROZEN)))

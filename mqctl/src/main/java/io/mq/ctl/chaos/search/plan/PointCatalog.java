@@ -128,7 +128,7 @@ public final class PointCatalog {
   public void addBaseline(Result run, Consumer<String> misjudged) {
     Set<String> recurring = new HashSet<>();
     for (PointReached each : reached(run)) {
-      if (KnownPoint.isOfStart(each.point())) {
+      if (each.point().isOfStart()) {
         continue; // A restart has to bring it.
       }
       KnownPoint point = atWork(each, waitMillisAtWork(each, run));
