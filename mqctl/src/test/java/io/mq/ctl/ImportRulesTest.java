@@ -17,6 +17,7 @@ import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.faults.Cue;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart;
+import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.search.judge.Judge;
 import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.cluster.Cluster;
@@ -234,6 +235,7 @@ class ImportRulesTest {
                     Cue.class,
                     Outage.class,
                     OutagePart.class,
+                    Situation.class,
                     Cued.class,
                     SeenFailure.class,
                     DiskError.class,

@@ -10,10 +10,12 @@ import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.Target;
 import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.load.Load;
 import io.mq.ctl.chaos.load.RunClock;
 import io.mq.ctl.chaos.load.WorkloadPlan;
 import io.mq.ctl.chaos.nemesis.Nemesis;
 import io.mq.ctl.chaos.nemesis.Recovery;
+import io.mq.ctl.chaos.nemesis.Replicas;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.schedule.ScheduleFile;
 import io.mq.ctl.chaos.system.Need;
@@ -25,12 +27,14 @@ import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.chaos.trial.Trial.Patience;
 import io.mq.ctl.chaos.verdict.DiskFindings;
 import io.mq.ctl.chaos.workload.Availability;
+import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.cluster.fault.Disks;
 import io.mq.ctl.support.NodeNames;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryRecorder;
 import io.mq.shared.history.HistoryWriter;
+import io.mq.shared.id.NodeId;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,6 +47,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -61,6 +66,7 @@ public final class ChaosRun {
   private final Driver driver;
   private final ExitWatch exits;
   private final Nemesis nemesis;
+  private final Replicas replicas;
   private boolean wasInterrupted;
 
   private ChaosRun(Driver.Context run, Schedule schedule, Driver driver, Monitor monitor) {
@@ -69,6 +75,7 @@ public final class ChaosRun {
     this.clock = run.clock();
     this.evidence = run.evidence();
     this.driver = driver;
+    this.replicas = monitor.replicas;
     this.exits = new ExitWatch(system, clock, evidence, run.log());
     Target target = new Target(system, driver.load(), new Random(run.seed()), monitor::changeLinks);
     if (run.site().keepsData() && system.disks().isPresent()) {
@@ -275,6 +282,7 @@ public final class ChaosRun {
           Recovery.await(
               system,
               driver.probe(),
+              this::straggler,
               patience.recoveryMillis(),
               2 * patience.idleMillis(),
               this::isHopeless);
@@ -287,6 +295,41 @@ public final class ChaosRun {
     } catch (InterruptedException e) {
       noteInterrupt("interrupted after the faults were cleared");
     }
+  }
+
+  /**
+   * Returns a clause about a replica that kept up or answered before the faults, and does not now.
+   */
+  private Optional<String> straggler() {
+    List<Nemesis.Span> faults = nemesis.spans();
+    // A node with damaged files may rightly wait for an operator. mqnode has a check of its own.
+    if (driver.load().isEmpty()
+        || faults.isEmpty()
+        || faults.stream().anyMatch(it -> it.kind().has(Impact.DAMAGES))
+        || system.traits().messages() != SystemUnderTest.Selectable.NONE) {
+      return Optional.empty();
+    }
+    Load load = driver.load().get();
+    List<NodeId> nodes = system.targets();
+    SystemStatus status = system.status();
+    Optional<String> behind = replicas.behind(status);
+    if (behind.isPresent()) {
+      status.leader().ifPresent(it -> load.operateAt(Math.max(0, nodes.indexOf(it.id()))));
+      return behind;
+    }
+    long first = faults.stream().mapToLong(Nemesis.Span::fromNanos).min().orElseThrow();
+    long last = faults.stream().mapToLong(Nemesis.Span::toNanos).max().orElseThrow();
+    // Unless all have answered, only a leader may be meant to, and that can be another node now.
+    if (nodes.size() < 3
+        || !nodes.stream().allMatch(it -> load.counts().hasServedBefore(it.toString(), first))) {
+      return Optional.empty();
+    }
+    Predicate<NodeId> isSilent = it -> !load.counts().hasServedSince(it.toString(), last);
+    nodes.stream().filter(isSilent).forEach(it -> load.operateAt(nodes.indexOf(it)));
+    return nodes.stream()
+        .filter(isSilent)
+        .findFirst()
+        .map(it -> it + " acknowledged requests before the faults, but none since");
   }
 
   private void noteInterrupt(String reason) {

@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos;
 
 import io.mq.ctl.chaos.load.RunClock;
+import io.mq.ctl.chaos.nemesis.Replicas;
 import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.chaos.verdict.InvariantChecker;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
@@ -38,6 +39,7 @@ final class Monitor implements AutoCloseable {
   private final InvariantChecker invariants = new InvariantChecker();
   private final AtomicReference<SystemStatus> last =
       new AtomicReference<>(new SystemStatus(List.of()));
+  final Replicas replicas = new Replicas();
   private final Thread poller;
   private int initialTerms = -1;
   private Runnable stopFollowing = () -> {};
@@ -104,6 +106,7 @@ final class Monitor implements AutoCloseable {
         initialTerms = invariants.terms();
       }
     }
+    replicas.see(status);
     last.set(status);
   }
 

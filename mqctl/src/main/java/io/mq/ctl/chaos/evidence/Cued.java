@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.evidence;
 
+import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.load.RunClock;
 import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.os.point.Point;
@@ -50,6 +51,20 @@ public final class Cued {
       long gapMillis,
       boolean isStarting)
       implements Observation {}
+
+  /**
+   * What a storm has brought about.
+   *
+   * @param reached in how many of its tries each step of the situation was observed
+   * @param elections how often it saw a new leader or a new term of one
+   */
+  public record Stormed(long time, Situation situation, int tries, int reached, int elections)
+      implements Observation {
+    public String describe() {
+      return "storm %s: reached in %d of %d tries, with %d elections"
+          .formatted(situation, reached, tries, elections);
+    }
+  }
 
   /** The nodes have reached more points than can be counted. */
   public record PointsCutOff(long time) implements Observation {}

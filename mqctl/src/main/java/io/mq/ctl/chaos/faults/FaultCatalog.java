@@ -50,6 +50,7 @@ public final class FaultCatalog {
               ElectionFaults.ELECTION,
               ElectionFaults.STALE_LEADER,
               ElectionFaults.STALE_CANDIDATE,
+              StormFault.KIND,
               ClientFaults.LOAD,
               ClientFaults.PAUSE,
               ClientFaults.TIMEOUT));

@@ -90,7 +90,9 @@ public record PlannedFault(
 
   /** Returns true if its kind or its point needs that from a cluster. */
   public boolean needs(Need need) {
-    return kind.needs().contains(need) || cue.aim().filter(aim -> aim.need() == need).isPresent();
+    return kind.needs().contains(need)
+        || StormFault.of(this).filter(it -> StormFault.needs(it, need)).isPresent()
+        || cue.aim().filter(aim -> aim.need() == need).isPresent();
   }
 
   /** Injects the fault; see {@link FaultKind.Injector}. */

@@ -72,6 +72,11 @@ public record SupportedFaults(Traits traits) {
   public void require(List<PlannedFault> faults) {
     for (PlannedFault fault : faults) {
       var _ = named(fault.name());
+      Optional<String> misfit = StormFault.of(fault).flatMap(it -> StormFault.misfit(it, traits));
+      if (misfit.isPresent()) {
+        throw ClusterException.usage(
+            fault.describe() + " does not work on this cluster: " + misfit.get() + ".");
+      }
       fault.cue().aim().ifPresent(aim -> requirePoint(fault, aim));
       if (Effects.needsSandbox(fault) && traits.offers().lacking().containsKey(Need.SANDBOX)) {
         throw ClusterException.usage(

@@ -87,8 +87,12 @@ public final class Target {
   }
 
   /** Returns the built-in clients. Runs without them refuse the faults that call this. */
-  Load load() {
+  public Load load() {
     return load.orElseThrow();
+  }
+
+  public boolean hasLoad() {
+    return load.isPresent();
   }
 
   /** Returns the random numbers of the run. */

@@ -8,7 +8,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.concurrent.Callable;
@@ -16,6 +18,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -52,6 +55,9 @@ public final class Load implements AutoCloseable {
   private final List<RecordedClient> pausable = new ArrayList<>();
   private int extraWorkers;
   private volatile boolean stopping;
+  private volatile boolean isHeld;
+  private AimedClients aimed;
+  private final Map<Integer, RecordedClient> lateClients = new HashMap<>();
   private volatile double share;
   private long adaptedNanos;
   private long adaptedAnswers;
@@ -180,6 +186,34 @@ public final class Load implements AutoCloseable {
     return () -> stopped.set(true);
   }
 
+  /** Keeps the usual clients from beginning further operations, or lets them continue. */
+  public void hold(boolean holds) {
+    isHeld = holds;
+  }
+
+  /** Performs one more operation at a node, after the load has stopped. For one thread. */
+  public void operateAt(int node) {
+    generator.operate(
+        lateClients.computeIfAbsent(node, _ -> client("recovery0" + node, true, node)),
+        ThreadLocalRandom.current());
+  }
+
+  /** Returns the clients that work only on request. */
+  public synchronized AimedClients aimed() {
+    if (aimed == null) {
+      aimed = new AimedClients(this::connectExtra, generator, threads, new Random(seed));
+    }
+    return aimed;
+  }
+
+  private RecordedClient connectExtra(int node) {
+    int number;
+    synchronized (this) {
+      number = ++extraWorkers;
+    }
+    return client("x" + number, plan.sessions() == WorkloadPlan.Sessions.ALL, node);
+  }
+
   private Worker extraWorker() {
     extraWorkers++;
     return new Worker("x" + extraWorkers, plan.clients() + extraWorkers);
@@ -228,7 +262,11 @@ public final class Load implements AutoCloseable {
           long interval = intervalNanos(limited);
           next = Math.max(next + interval, System.nanoTime() - interval);
           client.setTimeoutMillis(timeoutMillis(withSession));
-          generator.operate(client, random);
+          if (isHeld) {
+            TimeUnit.MILLISECONDS.sleep(LOOK_INTERVAL_MILLIS);
+          } else {
+            generator.operate(client, random);
+          }
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();

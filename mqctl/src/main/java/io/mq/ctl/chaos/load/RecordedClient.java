@@ -7,6 +7,8 @@ import io.mq.ctl.chaos.workload.Request;
 import io.mq.ctl.chaos.workload.Session;
 import io.mq.shared.history.HistoryRecorder;
 import io.mq.shared.history.Operation;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,6 +28,8 @@ public final class RecordedClient implements Session {
     private final AtomicLong unknown = new AtomicLong();
     private final AtomicLong slow = new AtomicLong();
     private final AtomicLong lastDoneNanos = new AtomicLong();
+    private final Map<String, Long> firstDoneNanos = new ConcurrentHashMap<>();
+    private final Map<String, Long> lastAskedNanos = new ConcurrentHashMap<>();
     private final long slowNanos;
 
     /** Counts operations as slow after that time. */
@@ -39,6 +43,10 @@ public final class RecordedClient implements Session {
           boolean foundNothing = kind == Operation.Kind.DEQUEUE && reply.value() == null;
           (foundNothing ? empty : done).incrementAndGet();
           lastDoneNanos.accumulateAndGet(nowNanos, Math::max);
+          if (reply.node() != null) {
+            firstDoneNanos.putIfAbsent(reply.node(), nowNanos);
+            lastAskedNanos.merge(reply.node(), calledNanos, Math::max);
+          }
         }
         case FAIL -> refused.incrementAndGet();
         case UNKNOWN -> unknown.incrementAndGet();
@@ -51,6 +59,14 @@ public final class RecordedClient implements Session {
     /** Returns when the last operation was acknowledged, since the start of the run. */
     public long lastDoneNanos() {
       return lastDoneNanos.get();
+    }
+
+    public boolean hasServedBefore(String node, long nanos) {
+      return firstDoneNanos.getOrDefault(node, Long.MAX_VALUE) < nanos;
+    }
+
+    public boolean hasServedSince(String node, long nanos) {
+      return lastAskedNanos.getOrDefault(node, -1L) >= nanos;
     }
 
     /** Returns how many slow operations have ended since the last call. */
@@ -87,6 +103,7 @@ public final class RecordedClient implements Session {
   private int unknownOutcomes;
   private long values;
   private String lastError = "";
+  private boolean wasOk;
   private volatile CountDownLatch resumed = new CountDownLatch(0);
 
   RecordedClient(
@@ -102,6 +119,10 @@ public final class RecordedClient implements Session {
     this.clock = clock;
     this.recorder = recorder;
     this.counts = counts;
+  }
+
+  int timeoutMillis() {
+    return timeoutMillis;
   }
 
   /** Sets the timeout of the following operations. */
@@ -160,6 +181,11 @@ public final class RecordedClient implements Session {
     recordEnd(recordCall(exchange.request(), exchange.calledNanos()), exchange);
   }
 
+  /** Returns true if its last operation was acknowledged. */
+  boolean wasOk() {
+    return wasOk;
+  }
+
   String name() {
     return name;
   }
@@ -185,6 +211,7 @@ public final class RecordedClient implements Session {
         unknownOutcomes++;
       }
     }
+    wasOk = reply.isOk();
     lastError = reply.isOk() ? lastError : reply.error();
     counts.add(exchange.request().kind(), reply, exchange.calledNanos(), nowNanos);
   }

@@ -28,10 +28,16 @@ final class Agenda {
     final int index;
     final PlannedFault plan;
     State state = State.WAITING;
+    boolean isCalledOff;
     List<NodeId> victims = List.of();
 
     /** When the system was first seen to serve after the faults above it. */
     private OptionalLong servedMillis = OptionalLong.empty();
+
+    /** A fault of a storm is in no schedule, and lasts until the storm calls it off. */
+    static Item ofStorm(PlannedFault plan) {
+      return new Item(-1, plan.lasting(Integer.MAX_VALUE));
+    }
 
     private Item(int index, PlannedFault plan) {
       this.index = index;

@@ -9,6 +9,7 @@ import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.Injected;
 import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.chaos.faults.Target;
 import io.mq.ctl.chaos.load.RunClock;
 import io.mq.ctl.chaos.nemesis.Agenda.Item;
@@ -256,7 +257,10 @@ public final class Nemesis {
         each ->
             clock.millis() < each.endMillis()
                 && (each.isRetry()
-                    || each.aimed().filter(it -> it.hasRunItsCourse(clock.millis())).isEmpty()));
+                    || (!each.item().isCalledOff
+                        && each.aimed()
+                            .filter(it -> it.hasRunItsCourse(clock.millis()))
+                            .isEmpty())));
     expired.sort(QUORUM_LAST);
     for (Active each : expired) {
       if (each.aimed().isPresent()) {
@@ -321,10 +325,54 @@ public final class Nemesis {
     return areUp;
   }
 
-  private void begin(Item item) {
+  /** Begins a fault of a storm. */
+  Item beginStep(PlannedFault plan) {
+    Item item = Item.ofStorm(plan);
+    inject(item, Optional.empty(), "", () -> plan.inject(target));
+    return item;
+  }
+
+  /** Ends the faults that are due while a storm waits. Returns false if the run is decided. */
+  boolean attend() {
+    exits.pollIfDue(this::mayEnd);
+    clearExpired();
+    return exits.down().isEmpty() && !hasEscape();
+  }
+
+  private void playStorm(Item item) throws InterruptedException {
+    long nanos = clock.nanos();
+    List<String> nodes = words(target.all());
+    agenda.begun(item, target.all(), clock.millis());
+    evidence.add(
+        new Cued.FaultBegun(
+            nanos, nanos, item.index, item.plan.name(), nodes, "", Optional.empty()));
+    Cued.Stormed storm =
+        Storm.play(
+            item.plan.lasting(Math.min(item.plan.forMillis(), schedule.durationMillis())),
+            this,
+            target,
+            clock);
+    evidence.add(storm);
+    log.accept(storm.describe());
+    add(
+        new FaultOutcome(
+            nanos,
+            item.plan.name(),
+            -1,
+            storm.reached() > 0 ? nodes : List.of(),
+            "",
+            Optional.empty(),
+            List.of(),
+            ""));
+    agenda.ended(item, clock.millis());
+  }
+
+  private void begin(Item item) throws InterruptedException {
     Optional<PlannedFault> plan = agenda.resolve(item, target.all());
     if (plan.isEmpty()) {
       miss(item, false, "never began, because the faults above it left it no node");
+    } else if (StormFault.of(item.plan).isPresent() && target.hasLoad()) {
+      playStorm(item);
     } else if (item.plan.cue().aim().isEmpty()) {
       inject(item, Optional.empty(), "", () -> plan.get().inject(target));
     } else {

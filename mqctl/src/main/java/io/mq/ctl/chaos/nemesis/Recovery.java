@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Whether a system recovered after all faults were cleared: it acknowledges changes and returns
@@ -90,18 +91,21 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
    * operation, because a client may stay with a node that is still starting.
    *
    * @param isServed tries an operation on the node with that index
+   * @param straggler tells of a node that is up, but does not do its part
    * @param stallMillis after which to give up if all nodes are up and nothing is acknowledged
    * @param isHopeless whether some node will never be back, so that waiting for all is pointless
    */
   public static Recovery await(
       SystemUnderTest system,
       IntPredicate isServed,
+      Supplier<Optional<String>> straggler,
       long timeoutMillis,
       long stallMillis,
       BooleanSupplier isHopeless)
       throws InterruptedException {
     try (StarvationMeter meter = StarvationMeter.start()) {
-      return await(system, isServed, timeoutMillis, stallMillis, isHopeless, meter::lostMillis);
+      return await(
+          system, isServed, straggler, timeoutMillis, stallMillis, isHopeless, meter::lostMillis);
     }
   }
 
@@ -109,6 +113,7 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
   static Recovery await(
       SystemUnderTest system,
       IntPredicate isServed,
+      Supplier<Optional<String>> straggler,
       long timeoutMillis,
       long stallMillis,
       BooleanSupplier isHopeless,
@@ -133,10 +138,7 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
       }
       Optional<String> problem =
           down.or(system::settle)
-              .or(
-                  isServing
-                      ? Optional::empty
-                      : () -> Optional.of("it does not serve the workload"));
+              .or(isServing ? straggler : () -> Optional.of("it does not serve the workload"));
       long millis = millisSince(startNanos);
       // However late it is, each node is asked once.
       boolean askedAll = isServing || i + 1 >= nodes;

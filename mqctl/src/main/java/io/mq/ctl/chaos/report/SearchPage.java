@@ -11,11 +11,13 @@ import java.util.Map;
 /**
  * The report of a search: its verdict, its table, and then the evidence of each finding.
  *
+ * @param storms a table that comes first; empty unless the system elects a leader
  * @param rows the headings first
  * @param sections the verdict first
  * @param tables further ones, each with its headings first
  */
 public record SearchPage(
+    List<List<String>> storms,
     List<List<Cell>> rows,
     List<String> legend,
     List<Finding> sections,
@@ -39,7 +41,7 @@ public record SearchPage(
 
   /** Writes the page, which works offline. */
   public void write(Path file) throws IOException {
-    StringBuilder html = new StringBuilder(heading(sections.getFirst()));
+    StringBuilder html = new StringBuilder(heading(sections.getFirst()) + table(storms));
     html.append("<div class=\"sides\"><div><table>\n<tr>");
     rows.getFirst().forEach(cell -> html.append(element("th", cell.text())));
     for (List<Cell> row : rows.subList(1, rows.size())) {
@@ -69,17 +71,19 @@ public record SearchPage(
       }
     }
     html.append("</div></div>");
-    for (List<List<String>> table : tables) {
-      html.append("\n<table>");
-      for (int i = 0; i < table.size(); i++) {
-        String tag = i == 0 ? "th" : "td";
-        html.append("\n<tr>");
-        table.get(i).forEach(text -> html.append(element(tag, text)));
-        html.append("</tr>");
-      }
-      html.append("\n</table>");
-    }
+    tables.forEach(table -> html.append(table(table)));
     RunFolder.write(file, PageFile.of("search.html", Map.of()).replace("<table></table>", html));
+  }
+
+  private static String table(List<List<String>> table) {
+    StringBuilder html = new StringBuilder();
+    for (List<String> row : table) {
+      String tag = html.isEmpty() ? "th" : "td";
+      html.append("\n<tr>");
+      row.forEach(text -> html.append(element(tag, text)));
+      html.append("</tr>");
+    }
+    return table.isEmpty() ? "" : "\n<table>" + html + "\n</table>";
   }
 
   private String heading(Finding section) {

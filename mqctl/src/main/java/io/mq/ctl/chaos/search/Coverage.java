@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.judge.Ledger.State;
 import io.mq.ctl.chaos.search.judge.Ledger.Tally;
 import io.mq.ctl.chaos.search.loop.Progress;
+import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.KnownPoint;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.os.point.Points;
@@ -102,8 +103,13 @@ final class Coverage {
                         Collections.frequency(loops, place.point().key())))
             .sorted(Comparator.comparing(Row::nodes).thenComparing(Row::name))
             .toList();
-    left = progress.open().stream().filter(it -> !it.isCell()).count();
-    trials = progress.tallies().stream().filter(it -> !it.isCell()).mapToLong(Tally::runs).sum();
+    left = progress.open().stream().filter(it -> !it.isCell() && !it.isStorm()).count();
+    List<String> storms = progress.storms().stream().map(Attempt::key).toList();
+    trials =
+        progress.tallies().stream()
+            .filter(it -> !it.isCell() && !storms.contains(it.attempt()))
+            .mapToLong(Tally::runs)
+            .sum();
   }
 
   private String names(List<String> nodes) {

@@ -9,6 +9,8 @@ import io.mq.ctl.chaos.faults.FaultWords;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.chaos.faults.Situation;
+import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.launch.ChaosLauncher;
 import io.mq.ctl.chaos.schedule.Schedule;
@@ -19,6 +21,7 @@ import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.system.Need;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.trial.Trial;
+import io.mq.ctl.chaos.workload.Availability;
 import io.mq.ctl.os.point.PointPattern;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Suggestions;
@@ -57,10 +60,15 @@ record Grid(Layout layout, Traits traits) {
             .tests()
             .map(plan -> plan.template().isPresent() ? Layout.Load.TEMPLATE : Layout.Load.TESTS)
             .orElse(Layout.Load.WORKLOAD);
-    return of(Nodes.of(trial.system()), ChaosLauncher.traitsForAimedFaults(trial), load);
+    // A storm leaves no majority for much of its time, so no system could meet a demand to answer.
+    boolean allowsStorms =
+        load == Layout.Load.WORKLOAD
+            && !trial.driver().workload().optionsByName().containsKey(Availability.OPTION);
+    return of(
+        Nodes.of(trial.system()), ChaosLauncher.traitsForAimedFaults(trial), load, allowsStorms);
   }
 
-  static Grid of(Nodes nodes, Traits traits, Layout.Load load) {
+  static Grid of(Nodes nodes, Traits traits, Layout.Load load, boolean allowsStorms) {
     List<Service> services = new ArrayList<>();
     for (Service node : nodes.all()) {
       boolean isSpared = services.size() >= traits.nodes();
@@ -74,7 +82,15 @@ record Grid(Layout layout, Traits traits) {
                 || services.stream().anyMatch(Service::hasDisk));
     return new Grid(
         new Layout(
-            services, traits.nodes(), load, traits.keepsData(), hasPoints, nodes.hasOneProgram()),
+            services,
+            traits.nodes(),
+            load,
+            traits.keepsData(),
+            hasPoints,
+            nodes.hasOneProgram(),
+            Stream.of(Situation.values())
+                .filter(it -> allowsStorms && StormFault.misfit(it, traits).isEmpty())
+                .toList()),
         traits);
   }
 
@@ -151,7 +167,9 @@ record Grid(Layout layout, Traits traits) {
                 each ->
                     Outage.ofTable().stream()
                         .anyMatch(it -> each.fits().contains(it) && selection.includes(each, it)));
-    if (!hasCell && !(selection.hasPoints() && layout.hasPoints())) {
+    if (!hasCell
+        && layout.situations().stream().noneMatch(selection::includes)
+        && !(selection.hasPoints() && layout.hasPoints())) {
       throw ClusterException.usage(
           "no fault that fits a service is left; change --only or --skip"
               + (traits.keepsData() ? "." : ", or write keeps_data: true in the cluster file."));
@@ -282,10 +300,18 @@ record Grid(Layout layout, Traits traits) {
         move.aim(),
         move.forMillis(),
         move.form(),
-        Optional.empty());
+        Optional.empty(),
+        move.storm());
   }
 
   private List<PlannedFault> planned(Move move) {
+    if (move.storm().isPresent()) {
+      Move.Storm storm = move.storm().get();
+      return List.of(
+          planned(move, new Outage.Fault(StormFault.KIND.name(), Map.of()), true)
+              .with(StormFault.SITUATION, storm.situation())
+              .with(StormFault.VARIANT, storm.variant()));
+    }
     if (move.aim().isPresent()) {
       return List.of(
           planned(
@@ -320,7 +346,7 @@ record Grid(Layout layout, Traits traits) {
                             it.manner().runsOn())));
     boolean isNamed = layout.services().stream().anyMatch(it -> it.selector().equals(move.nodes()));
     Map<String, String> settings = new TreeMap<>(fault.settings());
-    if (!move.isWhole() && move.outage().has(Returns.WITH_ONLY_SYNCED)) {
+    if (move.storm().isEmpty() && !move.isWhole() && move.outage().has(Returns.WITH_ONLY_SYNCED)) {
       // These losses are about the files. Dead connections would only make each of them slow.
       settings.put("tells", "all");
     }

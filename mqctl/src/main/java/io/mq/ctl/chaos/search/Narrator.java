@@ -14,6 +14,7 @@ import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.cluster.config.Durations;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +34,8 @@ final class Narrator {
   /** One violation of each cause. */
   private final List<Suspicion> announced = new ArrayList<>();
 
+  private final long startNanos = System.nanoTime();
+  private boolean hasToldOfStorms;
   private boolean hasAnswered;
   private int trialsUntilEstimate = TRIALS_PER_ESTIMATE;
 
@@ -49,6 +52,13 @@ final class Narrator {
   private void lookAhead(Progress progress) {
     Outlook outlook = new Outlook(progress);
     outlook.remaining().ifPresent(log.status());
+    boolean isDue =
+        Duration.ofNanos(System.nanoTime() - startNanos).toMinutes() > 0
+            || progress.open().stream().noneMatch(it -> it.isStorm() && it.follows().isEmpty());
+    if (!hasToldOfStorms && isDue && !progress.passedStorms().isEmpty()) {
+      hasToldOfStorms = true;
+      new StormReport(progress).sentence().ifPresent(log.news());
+    }
     if (!hasAnswered) {
       Optional<String> answer = outlook.everyday();
       answer.ifPresent(log.news());
@@ -130,7 +140,9 @@ final class Narrator {
         if (it.attempts().size() > 1) {
           yield "round";
         }
-        yield first.isCell() ? first.place().replace(':', '-') : first.outage().word();
+        yield first.isCell() || first.isStorm()
+            ? first.place().replaceAll("[: ]", "-")
+            : first.outage().word();
       }
     };
   }
@@ -189,6 +201,18 @@ final class Narrator {
           outcome.kind() == Outcome.Kind.BACK
               && tried.getFirst().nodes().stream().allMatch(progress.topology()::isUnseen);
       out.accept(count + key + ": " + (isUnseen ? "no test" : suspected(outcome, progress)));
+    } else if (tried.size() == 1 && tried.getFirst().isStorm()) {
+      outcome
+          .notes()
+          .storms()
+          .forEach(
+              it ->
+                  out.accept(
+                      it.describe()
+                          + ": "
+                          + (outcome.kind() == Outcome.Kind.BACK
+                              ? "ok"
+                              : suspected(outcome, progress))));
     } else if (tried.size() > 1 && outcome.symptom().isPresent()) {
       out.accept("A round of " + tried.size() + " trials: " + suspected(outcome, progress));
     } else if (!tried.isEmpty()) {
@@ -197,7 +221,8 @@ final class Narrator {
               .formatted(
                   Outlook.count(progress.catalog().points().size(), "point"),
                   Outlook.count(
-                      progress.open().stream().filter(it -> !it.isCell()).count(), "trial"));
+                      progress.open().stream().filter(it -> !it.isCell() && !it.isStorm()).count(),
+                      "trial"));
       // What a chain of faults did not get to has no tally, and is simply tried later.
       for (int i = 0; i < tried.size(); i++) {
         String line = count + place(round, i, progress.layout()) + ": ";

@@ -83,13 +83,17 @@ record Outlook(Progress progress) {
     List<Attempt> open = progress.open();
     long cells = open.stream().filter(Attempt::isCell).count();
     List<String> parts = new ArrayList<>();
+    long storms = open.stream().filter(Attempt::isStorm).count();
+    if (storms > 0) {
+      parts.add(count(storms, "storm"));
+    }
     if (cells > 0) {
       parts.add(count(cells, "outage"));
     }
-    if (open.size() > cells) {
-      parts.add(count(open.size() - cells, "trial") + " at points");
+    if (open.size() > cells + storms) {
+      parts.add(count(open.size() - cells - storms, "trial") + " at points");
     }
-    return time().map(time -> "Left: " + String.join(" and ", parts) + ", " + time + ".");
+    return time().map(time -> "Left: " + String.join(parts.size() > 2 ? ", " : " and ", parts) + ", " + time + ".");
   }
 
   /** Returns a text such as {@code about 5 minutes}. */

@@ -365,6 +365,10 @@ final class Reading {
     if (begun.isEmpty()) {
       return "Before a fault";
     }
+    Optional<Move.Storm> storm = moves.get(begun.getLast().index()).storm();
+    if (storm.isPresent()) {
+      return "In the storm %s (%s)".formatted(storm.get().situation(), storm.get().situation().aim);
+    }
     List<String> clauses = begun.stream().map(this::clause).toList();
 
     if (begun.size() <= MAX_NAMED) {
@@ -476,7 +480,8 @@ final class Reading {
                     isGood ? List.of() : shown.lines(true),
                     slowWait,
                     ForgottenTerms.describe(facts).isPresent(),
-                    verdict.errors().lasting())));
+                    verdict.errors().lasting(),
+                    facts.evidence().all(Cued.Stormed.class))));
     return new Outcome(kind, verdict.symptom(), text, reason, run, failures(), backMillis);
   }
 

@@ -1,6 +1,5 @@
 package io.mq.ctl.chaos.search;
 
-import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.report.JunitFile.Case;
 import io.mq.ctl.chaos.report.SearchPage;
@@ -24,7 +23,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +47,7 @@ public final class SearchResult {
   private final Optional<String> backWithin;
   private final Optional<String> stop;
   private final Triage triage;
+  private final StormReport storms;
   private final String acceptedDigest;
 
   /**
@@ -70,6 +69,7 @@ public final class SearchResult {
     this.backWithin = backWithin;
     this.stop = stop;
     acceptedDigest = acceptance.digest();
+    storms = new StormReport(progress);
     coverage =
         Optional.of(progress)
             .filter(it -> it.seeksPoints() && it.pace().isPresent())
@@ -200,17 +200,23 @@ public final class SearchResult {
     String accepted =
         places.isEmpty() ? "" : " Accepted: " + some(places.stream().distinct().toList()) + ".";
     long failed = cells(cell -> cell.isAccepted() && cell.twin().isEmpty()).count();
+    points = (storms.sentence().orElse("") + " " + points).strip();
     if (back.isEmpty() && failed > 0) {
       return ok(("Only what is accepted went wrong." + accepted + " " + points).strip());
     }
     if (back.isEmpty() && !progress.unreached().isEmpty()) {
       return untested(blindSpots().getFirst());
     }
-    if (back.isEmpty() && coverage.isPresent()) {
-      return coverage.get().hasTried() ? ok(points + accepted) : untested(points + accepted);
+    if (back.isEmpty() && (coverage.isPresent() || !storms.isEmpty())) {
+      return storms.hasReachedAny() || coverage.filter(Coverage::hasTried).isPresent()
+          ? ok(points + accepted)
+          : untested(points + accepted);
     }
     if (back.isEmpty()) {
-      return untested("No fault had anything to act on: " + some(idle) + ".");
+      return untested(
+          cells.isEmpty()
+              ? "Storms need nodes that report one leader."
+              : "No fault had anything to act on: " + some(idle) + ".");
     }
 
     return ok(
@@ -252,7 +258,10 @@ public final class SearchResult {
     Stream<String> untried =
         progress.pace().isEmpty()
             ? cells.stream().map(Cell::name)
-            : progress.open().stream().filter(Attempt::isCell).map(it -> it.place() + it.manner());
+            : progress.open().stream()
+                .filter(it -> it.isCell() || it.isStorm())
+                .map(it -> it.place() + it.manner())
+                .distinct();
     List<String> points =
         coverage
             .map(Coverage::left)
@@ -269,36 +278,8 @@ public final class SearchResult {
     return Excerpt.some(names, MAX_NAMED);
   }
 
-  private Map<String, List<String>> untried() {
-    Map<String, List<String>> untried = new LinkedHashMap<>();
-    untried.put("services", progress.untriedServices().stream().map(Service::name).toList());
-    untried.put("faults", progress.untriedOutages().stream().map(Outage::word).toList());
-    untried.put("points", coverage.map(Coverage::untried).orElse(List.of("all")));
-    return untried;
-  }
-
-  /** Returns a line with the services, faults and points that no trial has covered. */
   public String notTried() {
-    Map<String, List<String>> untried = untried();
-    List<String> parts = new ArrayList<>();
-    for (String kind : List.of("service", "fault")) {
-      List<String> names = untried.get(kind + "s");
-      if (!names.isEmpty()) {
-        parts.add("the " + kind + (names.size() == 1 ? " " : "s ") + String.join(", ", names));
-      }
-    }
-    int points = untried.get("points").size();
-    if (coverage.isEmpty()) {
-      parts.add("all points");
-    } else if (points > 0) {
-      parts.add(
-          points == 1
-              ? "the point \"" + untried.get("points").getFirst() + '"'
-              : points + " points, which points.tsv lists");
-    }
-    return parts.isEmpty()
-        ? "Each service, each kind of fault and each point was tried."
-        : "Not tried: " + String.join("; ", parts) + ".";
+    return new Untried(progress, coverage).sentence();
   }
 
   /** Returns what the tests say nothing about, the services first. */
@@ -325,11 +306,17 @@ public final class SearchResult {
   }
 
   public OutageTable table() {
-    return new OutageTable(cells, progress, options);
+    // Answers in HTTP say nothing about consensus.
+    return new OutageTable(
+        cells(it -> storms.isEmpty() || it.outage().status().isEmpty() || it.finding().isPresent())
+            .toList(),
+        progress,
+        options);
   }
 
   SearchPage page() {
     return new SearchPage(
+        storms.table(),
         table().rows(),
         Stream.of(table().legend(), List.of(notTried()), notes(), review().staleNotes())
             .flatMap(List::stream)
@@ -364,10 +351,11 @@ public final class SearchResult {
             "left_ms",
             progress.leftMillis().stream().boxed().findFirst().orElse(null),
             "not_tried",
-            untried(),
+            new Untried(progress, coverage).byKind(),
             "notes",
             notes());
     map.putAll(review().asMap());
+    map.put("storms", storms.asMaps());
     map.put("diagnostics", Finding.asMaps(all()));
     return map;
   }
@@ -471,8 +459,14 @@ public final class SearchResult {
         .forEach(shown::add);
     List<String> before = new ArrayList<>(table().lines(isVerbose));
     if (isVerbose) {
-      Stream.of(ResultText.table(coverage()), List.of(notTried()), notes()).forEach(before::addAll);
+      Stream.of(
+              ResultText.table(storms.table()),
+              ResultText.table(coverage()),
+              List.of(notTried()),
+              notes())
+          .forEach(before::addAll);
     } else {
+      storms.sentence().filter(_ -> verdict != Status.OK).ifPresent(before::add);
       before.addAll(folded(foldsLeft));
       int room =
           ResultText.rows(before)
@@ -507,20 +501,12 @@ public final class SearchResult {
               + (points == 0 ? "" : " and " + Outlook.count(points, "point"))
               + ".");
     }
-    List<String> idle = cells(it -> it.is(Outcome.Kind.IDLE)).map(Cell::name).toList();
+    List<String> idle =
+        table().cells().stream().filter(it -> it.is(Outcome.Kind.IDLE)).map(Cell::name).toList();
     if (!idle.isEmpty()) {
       lines.add(ResultText.oneRow("Nothing to act on: ", idle) + ".");
     }
-    Map<String, List<String>> untried = untried();
-    List<String> names = new ArrayList<>(untried.get("services"));
-    if (!untried.get("points").isEmpty()) {
-      names.add(
-          coverage.isEmpty() ? "all points" : Outlook.count(untried.get("points").size(), "point"));
-    }
-    names.addAll(untried.get("faults"));
-    if (!names.isEmpty()) {
-      lines.add(ResultText.oneRow("Not tried: ", names) + ".");
-    }
+    new Untried(progress, coverage).row().ifPresent(lines::add);
     if (hasLeft) {
       lines.add(
           stop.map(it -> it + ". ").orElse("")

@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.files.RunFolder;
@@ -220,6 +221,9 @@ public record RunVerdict(
     lines.add(history().counts());
     lines.addAll(testFailures());
     lines.add(describeFaults(facts));
+    facts.evidence().all(Cued.Stormed.class).stream()
+        .limit(MAX_FAULT_LINES)
+        .forEach(it -> lines.add(it.describe()));
     List<FaultOutcome> network = facts.counted();
     network.stream()
         .limit(MAX_FAULT_LINES)

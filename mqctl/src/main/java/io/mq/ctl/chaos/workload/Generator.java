@@ -23,6 +23,16 @@ public interface Generator {
   /** Performs the next operation of a client. */
   void operate(Session client, RandomGenerator random);
 
+  /** Performs a write, or any operation if the workload does not tell them apart. */
+  default void write(Session client, RandomGenerator random) {
+    operate(client, random);
+  }
+
+  /** The same for a read, which a leader without a majority might answer by itself. */
+  default void read(Session client, RandomGenerator random) {
+    operate(client, random);
+  }
+
   /** Performs the next operation of a client that takes nothing. */
   default void look(Session reader) {}
 

@@ -4,12 +4,14 @@ import io.mq.ctl.chaos.workload.Call.Shape;
 import io.mq.ctl.chaos.workload.Call.Trait;
 import io.mq.shared.check.Findings;
 import io.mq.shared.history.History;
+import io.mq.shared.history.Operation;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /** Clients read, write and compare-and-set keys. Each key must be a linearizable register. */
 final class RegisterWorkload implements Workload {
@@ -50,7 +52,7 @@ final class RegisterWorkload implements Workload {
 
   @Override
   public Generator generator(Setup setup) {
-    return new Clients(setup.numberedKeys(), setup.nodes());
+    return new Clients(setup);
   }
 
   /** Writes each value only once, so that a read shows which write it saw. */
@@ -63,9 +65,14 @@ final class RegisterWorkload implements Workload {
     /** The last known value of each register, which a compare-and-set expects. */
     private final Map<String, Object> lastSeen = new ConcurrentHashMap<>();
 
-    Clients(List<String> keys, int nodes) {
-      this.keys = keys;
-      this.nodes = nodes;
+    private final WriteOnceKeys once;
+    private volatile String lastWritten;
+
+    Clients(Setup setup) {
+      keys = setup.numberedKeys();
+      nodes = setup.nodes();
+      once = new WriteOnceKeys(setup);
+      lastWritten = keys.getFirst();
     }
 
     @Override
@@ -77,47 +84,80 @@ final class RegisterWorkload implements Workload {
     public void operate(Session client, RandomGenerator random) {
       String key = keys.get(random.nextInt(keys.size()));
       Object expected = lastSeen.get(key);
-      int choice = random.nextInt(4);
+      int choice = random.nextInt(once.areUsed() ? 5 : 4);
       if (choice < 2) {
-        read(client, key);
+        if (choice == 0 || !once.readBack(client, random, this::get)) {
+          get(client, key);
+        }
+      } else if (choice == 4 || once.isWanted(client)) {
+        putOnce(client, false);
       } else if (choice == 2 || expected == null) {
-        write(client, key);
+        once.answered(client, put(client, key).isOk());
       } else {
         long next = values.incrementAndGet();
-        if (client.perform(CAS, key, List.of(expected, next)).isOk()) {
-          lastSeen.put(key, next);
+        Reply reply = client.perform(CAS, key, List.of(expected, next));
+        once.answered(client, reply.outcome() != Operation.Outcome.UNKNOWN);
+        if (reply.isOk()) {
+          lastWritten = key;
+          remember(key, next);
         } else {
-          read(client, key);
+          get(client, key);
         }
       }
     }
 
-    private boolean write(Session client, String key) {
-      long value = values.incrementAndGet();
-      boolean isOk = client.perform(WRITE, key, value).isOk();
-      if (isOk) {
-        lastSeen.put(key, value);
-      }
-      return isOk;
+    @Override
+    public void write(Session client, RandomGenerator random) {
+      putOnce(client, true);
     }
 
-    private boolean read(Session client, String key) {
-      Reply reply = client.perform(READ, key, null);
-      if (reply.value() != null) {
-        lastSeen.put(key, reply.value());
+    @Override
+    public void read(Session client, RandomGenerator random) {
+      if (random.nextBoolean() || !once.readBack(client, random, this::get)) {
+        get(client, lastWritten);
       }
+    }
+
+    private void putOnce(Session client, boolean isAimed) {
+      once.next()
+          .ifPresentOrElse(
+              key -> once.written(client, key, put(client, key), isAimed),
+              () -> put(client, keys.getFirst()));
+    }
+
+    private void remember(String key, Object value) {
+      if (value != null && keys.contains(key)) {
+        lastSeen.put(key, value);
+      }
+    }
+
+    private Reply put(Session client, String key) {
+      long value = values.incrementAndGet();
+      Reply reply = client.perform(WRITE, key, value);
+      if (reply.isOk()) {
+        lastWritten = key;
+        remember(key, value);
+      }
+      return reply;
+    }
+
+    private boolean get(Session client, String key) {
+      Reply reply = client.perform(READ, key, null);
+      remember(key, reply.value());
       return reply.isOk();
     }
 
     @Override
     public boolean isServed(Session client) {
-      return write(client, keys.getFirst()) && read(client, keys.getFirst());
+      return put(client, keys.getFirst()).isOk() && get(client, keys.getFirst());
     }
 
     @Override
     public Drained drain(IntFunction<Session> clients, long idleMillis)
         throws InterruptedException {
-      return FinalReads.now(READ, keys, nodes, clients, idleMillis);
+      Drained drained = FinalReads.now(READ, keys, nodes, clients, idleMillis);
+      once.readAll(IntStream.range(0, nodes).mapToObj(clients).toList(), this::get);
+      return drained;
     }
   }
 }

@@ -12,6 +12,7 @@ import io.mq.ctl.chaos.load.WorkloadPlan;
 import io.mq.ctl.chaos.workload.Generator;
 import io.mq.ctl.chaos.workload.QueueWorkload;
 import io.mq.shared.history.HistoryRecorder;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -34,6 +35,7 @@ class RecoveryTest {
       return Recovery.await(
           system,
           i -> workload.isServed(load.client("r" + i, true, i)),
+          Optional::empty,
           timeoutMillis,
           50,
           () -> false,

@@ -227,7 +227,7 @@ class ApplicationTest {
   @Test
   void a_search_that_is_ok_points_out_a_forgotten_term_once() {
     String reason = "The system was back. But n1 forgot its term in a restart: it led term 7.";
-    Outcome.Notes notes = new Outcome.Notes(List.of(), "", true, List.of());
+    Outcome.Notes notes = new Outcome.Notes(List.of(), "", true, List.of(), List.of());
     Outcome.Run run =
         new Outcome.Run(
             "", "", List.of(), List.of(), List.of(), Optional.empty(), Optional.of(notes));

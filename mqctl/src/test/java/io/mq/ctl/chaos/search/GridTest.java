@@ -47,7 +47,8 @@ class GridTest {
     return Grid.of(
         new Nodes(NODES.subList(0, nodes), false, true),
         new Traits(nodes, offers, keepsData),
-        Layout.Load.TESTS);
+        Layout.Load.TESTS,
+        false);
   }
 
   private static String cells(Grid grid, String only, String skip) {
@@ -168,13 +169,22 @@ class GridTest {
             Optional.of(aim),
             50,
             Move.Form.PLAIN,
+            Optional.empty(),
             Optional.empty());
     return faults(grid(1, SANDBOX, true), move).getFirst();
   }
 
   private static Move cell(Outage outage, String nodes) {
     return new Move(
-        outage, nodes, false, 100, Optional.empty(), 3_000, Move.Form.WHOLE, Optional.empty());
+        outage,
+        nodes,
+        false,
+        100,
+        Optional.empty(),
+        3_000,
+        Move.Form.WHOLE,
+        Optional.empty(),
+        Optional.empty());
   }
 
   private static List<String> faults(Grid grid, Move move) {

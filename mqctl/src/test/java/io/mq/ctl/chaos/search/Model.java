@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.search;
 
 import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.search.model.FaultVariant;
 import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.model.Move;
@@ -123,6 +124,7 @@ final class Model {
 
   Topology topology = Topology.UNKNOWN;
   boolean elects;
+  boolean failsOver = true;
   Trigger trigger = (_, _, _) -> false;
   Effect effect = Effect.DAMAGE;
   long effectMillis;
@@ -197,6 +199,7 @@ final class Model {
         suiteMillis == 0 ? Layout.Load.WORKLOAD : Layout.Load.TESTS,
         true,
         true,
-        !services.getFirst().isContainer());
+        !services.getFirst().isContainer(),
+        suiteMillis == 0 ? List.of(Situation.values()) : List.of());
   }
 }

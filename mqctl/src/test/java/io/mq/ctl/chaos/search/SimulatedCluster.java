@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.search;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.Cued.FaultBegun;
 import io.mq.ctl.chaos.evidence.Cued.FaultMissed;
 import io.mq.ctl.chaos.evidence.Cued.PointReached;
@@ -82,6 +83,7 @@ final class SimulatedCluster {
     private final List<FaultMissed> missed = new ArrayList<>();
     private final Map<String, PointReached> points = new LinkedHashMap<>();
     private final Map<String, Integer> failedCases = new TreeMap<>();
+    private final List<Cued.Stormed> storms = new ArrayList<>();
     private List<String> same = List.of();
     private Optional<Hit> previous = Optional.empty();
     private Optional<String> wrongAnswer = Optional.empty();
@@ -163,6 +165,19 @@ final class SimulatedCluster {
       }
       if (nodes.isEmpty()) {
         missed.add(new FaultMissed(nanos(), index, false, "it had no node"));
+        return;
+      }
+      if (move.storm().isPresent()) {
+        // The models know nothing of consensus, so here a storm only takes time from other trials.
+        begun.add(new FaultBegun(nanos(), nanos(), index, "storm", nodes, "", Optional.empty()));
+        work(move.forMillis());
+        storms.add(
+            new Cued.Stormed(
+                nanos(),
+                move.storm().get().situation(),
+                1,
+                model.failsOver ? 1 : 0,
+                model.failsOver ? 2 : 0));
         return;
       }
       int misses = missed.size();
@@ -449,7 +464,15 @@ final class SimulatedCluster {
       List<String> victims = begun.stream().flatMap(it -> it.nodes().stream()).toList();
       String text = symptom.map(Symptom::label).orElse(kind.name());
       long failures = failedCases.values().stream().mapToLong(runs -> runs).sum();
-      Outcome.Run evidence = new Outcome.Run("run", "repeat", List.of(), victims, leads());
+      Outcome.Run evidence =
+          new Outcome.Run(
+              "run",
+              "repeat",
+              List.of(),
+              victims,
+              leads(),
+              Optional.empty(),
+              Optional.of(new Outcome.Notes(List.of(), "", false, List.of(), storms)));
       return new Result(
           new Outcome(
               kind,

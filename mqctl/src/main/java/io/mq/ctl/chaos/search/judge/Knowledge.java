@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.search.judge;
 
+import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.search.judge.Ledger.State;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Layout;
@@ -84,6 +85,14 @@ public final class Knowledge {
   /** Returns true if the question is about the user's own code, and about nothing deeper. */
   public boolean isOfApplication() {
     return layout.hasTests() && !options.isDeep();
+  }
+
+  /** Returns what the storms that passed have brought about. */
+  public Stream<Cued.Stormed> storms() {
+    return ledger.all().stream()
+        .filter(it -> it.state() == State.PASSED)
+        .flatMap(it -> it.outcome().stream())
+        .flatMap(it -> it.notes().storms().stream());
   }
 
   public Pace pace() {

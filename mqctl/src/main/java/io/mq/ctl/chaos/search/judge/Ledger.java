@@ -39,7 +39,7 @@ public final class Ledger {
    * The runs of one attempt.
    *
    * @param isFinal whether it needs no further run
-   * @param outcome kept for a cell, a doubt and a failure
+   * @param outcome kept for a cell, a storm, a doubt and a failure
    * @param spentMillis its part in the time of its runs
    */
   public record Tally(
@@ -111,7 +111,12 @@ public final class Ledger {
             kept.map(Tally::outcome)
                 .orElse(
                     Optional.of(outcome)
-                        .filter(_ -> attempt.isCell() || isDoubt || state == State.FAILED)),
+                        .filter(
+                            _ ->
+                                attempt.isCell()
+                                    || attempt.isStorm()
+                                    || isDoubt
+                                    || state == State.FAILED)),
             old.map(Tally::spentMillis).orElse(0L) + millis),
         1);
   }

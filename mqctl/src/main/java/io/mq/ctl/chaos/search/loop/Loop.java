@@ -171,6 +171,7 @@ public final class Loop {
     boolean isRoutine =
         job.task() instanceof Task.Try task
             && !task.attempts().getFirst().isCell()
+            && !task.attempts().getFirst().isStorm()
             && !plan.learn(round)
             && hasPassed
             && result.tests().failedCases().isEmpty()

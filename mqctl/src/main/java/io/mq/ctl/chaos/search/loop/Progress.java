@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.search.loop;
 
+import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.judge.Knowledge;
 import io.mq.ctl.chaos.search.judge.Ledger;
@@ -91,6 +92,15 @@ public final class Progress {
   /** Returns the attempts that failed before the inputs changed, and have not run since. */
   public List<Attempt> formerFailures() {
     return open().stream().filter(known.outdated::hasFailed).toList();
+  }
+
+  /** Returns the storms of the plan, also those that have run. */
+  public List<Attempt> storms() {
+    return plan.attempts().filter(Attempt::isStorm).toList();
+  }
+
+  public List<Cued.Stormed> passedStorms() {
+    return known.storms().toList();
   }
 
   /** See {@link Forecast#leftMillis}. */
@@ -321,7 +331,7 @@ public final class Progress {
     Set<String> tried = new HashSet<>();
     cells().stream().filter(Cell::hasMetFault).forEach(cell -> tried.add(cell.service().node()));
     places().stream().filter(Place::wasTried).forEach(it -> tried.addAll(it.point().nodes()));
-    return known.layout.services().stream().filter(it -> !tried.contains(it.node())).toList();
+    storms().stream().filter(it -> tally(it.key()).filter(run -> run.state().hasStruck()).isPresent()).forEach(it -> tried.addAll(it.nodes())); return known.layout.services().stream().filter(it -> !tried.contains(it.node())).toList();
   }
 
   /** Returns the outages that have struck nowhere. */

@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.search.model;
 
 import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.search.model.KnownPoint.Origin;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -26,6 +27,10 @@ public record Attempt(
    * has met plain outages all its life, so there the points get more of the time.
    */
   public enum Share {
+    /** The storms of a system that elects a leader. */
+    STORMS(96),
+    /** Their last pass, which must leave time for the points. */
+    LONG_STORMS(16),
     /** The cells of the everyday answer. The rest of the table does not pay for them. */
     EVERYDAY(48),
     TABLE(32, 8),
@@ -78,6 +83,15 @@ public record Attempt(
     }
   }
 
+  public boolean isStorm() {
+    return share == Share.STORMS || share == Share.LONG_STORMS;
+  }
+
+  /** Returns the situation of a storm. */
+  public Situation situation() {
+    return moves.getFirst().storm().orElseThrow().situation();
+  }
+
   public boolean isCell() {
     return share.isOfCells();
   }
@@ -102,7 +116,7 @@ public record Attempt(
 
   /** Returns the key of an attempt without the mark of a second form. */
   public static String firstKey(String key) {
-    return key.endsWith(SECOND) ? key.substring(0, key.length() - SECOND.length()) : key;
+    return key.endsWith(SECOND) ? firstKey(key.substring(0, key.length() - SECOND.length())) : key;
   }
 
   /** Returns a suffix for its name, such as " 6 times" or " for 65s"; empty for a first form. */

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.search.model;
 
+import io.mq.ctl.chaos.faults.Situation;
 import java.util.List;
 
 /**
@@ -10,6 +11,7 @@ import java.util.List;
  * @param keepsData whether a node that is started again still has its data
  * @param hasPoints whether a supervisor or a packet switch can see points
  * @param hasOneProgram whether all nodes are started with the same command
+ * @param situations those that storms can try, should the nodes turn out to elect a leader
  */
 public record Layout(
     List<Service> services,
@@ -17,7 +19,8 @@ public record Layout(
     Load load,
     boolean keepsData,
     boolean hasPoints,
-    boolean hasOneProgram) {
+    boolean hasOneProgram,
+    List<Situation> situations) {
 
   /** What uses the system while it is broken. */
   public enum Load {

@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.search.model;
 
 import io.mq.ctl.chaos.faults.Cue;
 import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.os.point.Point;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.function.UnaryOperator;
  * @param delayMillis how long it waits after that
  * @param aim empty for a move that does not wait for a point
  * @param count see {@link #times}; absent for once
+ * @param storm present if it is a series of faults, of which its outage is the harshest
  */
 public record Move(
     Outage outage,
@@ -26,7 +28,8 @@ public record Move(
     Optional<Aim> aim,
     long forMillis,
     Form form,
-    Optional<Integer> count) {
+    Optional<Integer> count,
+    Optional<Storm> storm) {
 
   public static final String SAME = Cue.SAME;
   public static final String OTHERS = Cue.OTHERS;
@@ -78,6 +81,7 @@ public record Move(
         Optional.empty(),
         forMillis,
         Form.PLAIN,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -91,24 +95,42 @@ public record Move(
         Optional.empty(),
         forMillis,
         Form.PLAIN,
+        Optional.empty(),
         Optional.empty());
+  }
+
+  /** The settings of a storm. */
+  public record Storm(Situation situation, long variant) {}
+
+  public static Move of(Storm storm, long forMillis) {
+    return new Move(
+        storm.situation().outages().getFirst(),
+        "all",
+        false,
+        Pace.SETTLE_MILLIS,
+        Optional.empty(),
+        forMillis,
+        Form.PLAIN,
+        Optional.empty(),
+        Optional.of(storm));
   }
 
   public Move before(Aim other) {
     return new Move(
-        outage, nodes, overlaps, delayMillis, Optional.of(other), forMillis, form, count);
+        outage, nodes, overlaps, delayMillis, Optional.of(other), forMillis, form, count, storm);
   }
 
   public Move in(Form other) {
-    return new Move(outage, nodes, overlaps, delayMillis, aim, forMillis, other, count);
+    return new Move(outage, nodes, overlaps, delayMillis, aim, forMillis, other, count, storm);
   }
 
   public Move on(String other) {
-    return new Move(outage, other, overlaps, delayMillis, aim, forMillis, form, count);
+    return new Move(outage, other, overlaps, delayMillis, aim, forMillis, form, count, storm);
   }
 
   public Move times(int other) {
-    return new Move(outage, nodes, overlaps, delayMillis, aim, forMillis, form, Optional.of(other));
+    return new Move(
+        outage, nodes, overlaps, delayMillis, aim, forMillis, form, Optional.of(other), storm);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.search.model;
 
+import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.os.point.StableText;
@@ -85,10 +86,14 @@ public record Outcome(
    * @param lastingErrors the kinds of those that services went on logging after the faults
    */
   public record Notes(
-      List<String> brief, String slowWait, boolean forgotTerm, List<String> lastingErrors) {}
+      List<String> brief,
+      String slowWait,
+      boolean forgotTerm,
+      List<String> lastingErrors,
+      List<Cued.Stormed> storms) {}
 
   public Notes notes() {
-    return run.notes().orElse(new Notes(run.details(), "", false, List.of()));
+    return run.notes().orElse(new Notes(run.details(), "", false, List.of(), List.of()));
   }
 
   /** Returns true if both have failed in one way, and with some words in common. */

@@ -1,8 +1,10 @@
 package io.mq.ctl.chaos.search.model;
 
 import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.os.point.Point;
 import io.mq.ctl.os.point.PointPattern;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -18,6 +20,7 @@ import java.util.stream.Stream;
 public record Selection(List<String> only, List<String> skip) {
 
   private static final String POINTS = "points";
+  private static final String STORM = "storm";
   private static final String BEFORE = " before ";
   private static final List<String> FAULTS = Stream.of(Outage.values()).map(Outage::word).toList();
 
@@ -38,7 +41,10 @@ public record Selection(List<String> only, List<String> skip) {
 
   /** Returns true if a cell is chosen. */
   public boolean includes(Service service, Outage outage) {
-    return !choosesPoints() && !skips(service, outage) && wants(service, outage.word());
+    return !choosesPoints()
+        && !isOnlyOfStorms()
+        && !skips(service, outage)
+        && wants(service, outage.word());
   }
 
   /** Returns true if a fault at a point of a service is chosen. */
@@ -53,6 +59,24 @@ public record Selection(List<String> only, List<String> skip) {
         && places(skip).stream().noneMatch(it -> it.matches(outage.word(), point));
   }
 
+  /**
+   * Returns true if the storms of a situation are chosen. Like points, they lie beyond the table.
+   */
+  public boolean includes(Situation situation) {
+    List<String> names = List.of(STORM, STORM + " " + situation);
+    return Collections.disjoint(skip, names)
+        && (only.isEmpty() ? !skip.contains(POINTS) : !Collections.disjoint(only, names));
+  }
+
+  private boolean isOnlyOfStorms() {
+    return !only.isEmpty() && only.stream().allMatch(Selection::isStorm);
+  }
+
+  private static boolean isStorm(String word) {
+    return word.equals(STORM)
+        || Stream.of(Situation.values()).anyMatch(it -> word.equals(STORM + " " + it));
+  }
+
   /** Returns true unless a value singles a node out, which then cannot stand for its replicas. */
   public boolean isLikeOthers(Service service, Outage outage) {
     return Stream.concat(terms(only).stream(), terms(skip).stream())
@@ -63,6 +87,7 @@ public record Selection(List<String> only, List<String> skip) {
   /** Returns true if the search also tries points. A value like {@code db:kill} names one cell. */
   public boolean hasPoints() {
     return !skip.contains(POINTS)
+        && !isOnlyOfStorms()
         && (choosesPoints()
             || terms(only).stream()
                 .allMatch(term -> term.service().isEmpty() || term.fault().isEmpty()));
@@ -130,7 +155,11 @@ public record Selection(List<String> only, List<String> skip) {
     UnaryOperator<List<String>> marked =
         words ->
             words.stream()
-                .map(word -> names(all).contains(word) && FAULTS.contains(word) ? word + ":" : word)
+                .map(
+                    word ->
+                        names(all).contains(word) && (FAULTS.contains(word) || isStorm(word))
+                            ? word + ":"
+                            : word)
                 .map(word -> names(all).contains(word) ? word : translated(word, outage))
                 .toList();
     return new Selection(marked.apply(only), marked.apply(skip));
@@ -151,7 +180,7 @@ public record Selection(List<String> only, List<String> skip) {
 
   private static List<Term> terms(List<String> words) {
     return words.stream()
-        .filter(word -> !word.equals(POINTS) && !word.contains(" "))
+        .filter(word -> !word.equals(POINTS) && !isStorm(word) && !word.contains(" "))
         .map(Selection::term)
         .toList();
   }
@@ -165,7 +194,10 @@ public record Selection(List<String> only, List<String> skip) {
   }
 
   private static List<Place> places(List<String> words) {
-    return words.stream().filter(word -> word.contains(" ")).map(Selection::place).toList();
+    return words.stream()
+        .filter(word -> word.contains(" ") && !isStorm(word))
+        .map(Selection::place)
+        .toList();
   }
 
   private static Place place(String word) {

@@ -21,6 +21,9 @@ final class Confirmations {
   private static final long MAX_CONTROL_MILLIS = 60_000;
   private static final long MARGIN_MILLIS = 15_000;
 
+  /** A short storm may have been lucky, and the user needs one that usually shows the bug. */
+  private static final long STORM_MILLIS = 30_000;
+
   /** Each move may cost a copy of the data, and a longer recipe is about to be shortened. */
   private static final int MAX_KEPT_MOVES = 6;
 
@@ -172,6 +175,7 @@ final class Confirmations {
     List<Move> moves =
         recipe.moves().stream()
             .map(it -> it.aiming(aim -> aim.onNewCluster(NEW_CLUSTER_MILLIS)))
+            .map(it -> it.storm().map(storm -> Move.of(storm, STORM_MILLIS)).orElse(it))
             .toList();
     // A mere confirmation does not become the run that the finding shows.
     boolean keepsData =

@@ -134,7 +134,8 @@ final class Rounds {
 
   /** The everyday answer for a small system comes soon enough beside other trials. */
   private boolean holdsUpOthers(Attempt attempt) {
-    return attempt.share() == Share.EVERYDAY && everydayMillis > QUICK_ANSWER_MILLIS;
+    return (attempt.share() == Share.EVERYDAY && everydayMillis > QUICK_ANSWER_MILLIS)
+        || (attempt.isStorm() && attempt.follows().isEmpty());
   }
 
   /**
@@ -167,7 +168,7 @@ final class Rounds {
   }
 
   private boolean isForRounds(Attempt attempt) {
-    return !attempt.isCell() && !known.layout.hasTests();
+    return !attempt.isCell() && !attempt.isStorm() && !known.layout.hasTests();
   }
 
   private boolean needsNewCluster(Attempt attempt) {
@@ -291,7 +292,10 @@ final class Rounds {
     List<Move> moves = Attempt.moves(round);
     boolean needsDisk = moves.stream().anyMatch(Move::needsDisk);
     Optional<Boolean> isSupervised =
-        Optional.of(true).filter(_ -> needsDisk || (!first.isCell() && plan.prefersSupervisors()));
+        first.isStorm()
+            ? Optional.of(needsDisk)
+            : Optional.of(true)
+                .filter(_ -> needsDisk || (!first.isCell() && plan.prefersSupervisors()));
     int runs = known.ledger.runs(first.key());
     Task.Script script =
         new Task.Script(
@@ -303,7 +307,7 @@ final class Rounds {
             runs == 0 && known.options.limitMillis(moves) > known.options.backWithinMillis()
                 ? known.options.backWithinMillis()
                 : 0,
-            known.baseline.seeksPoints(),
+            known.baseline.seeksPoints() && !first.isStorm(),
             false);
     return new Lanes.Demand(
         new Task.Try(round, script),

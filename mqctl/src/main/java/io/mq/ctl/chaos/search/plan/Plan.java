@@ -55,6 +55,7 @@ public final class Plan implements Judge.Intent {
     samples = new Samples(known, catalog.all());
     if (known.baseline.pace().isPresent()) {
       Stream.of(
+              new Storms(known).attempts(),
               new WholeServices(known, this).attempts(),
               new Sequences(known, this).attempts(),
               new AtPoints(known, this).attempts())

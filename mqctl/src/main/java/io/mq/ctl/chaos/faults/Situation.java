@@ -1,0 +1,61 @@
+package io.mq.ctl.chaos.faults;
+
+import io.mq.ctl.chaos.faults.OutagePart.Open;
+import io.mq.ctl.chaos.faults.OutagePart.Returns;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/**
+ * What a storm tries to bring about in a system that elects a leader. The likeliest to show a bug
+ * come first.
+ */
+public enum Situation {
+  CUT_LEADER("a leader is cut from its peers, but not from its clients"),
+  QUICK_LEADERS("leaders follow each other quickly, on slow links"),
+  STALE_LOG("a deposed leader with uncommitted writes takes part in an election"),
+  BLACKOUT("all nodes lose power at once"),
+  SHORT_LOG("a node that has missed writes takes part in an election"),
+  VOTER_RESTART("voters restart within an election"),
+  PARTIAL_CUT("links fail in one direction, or between some nodes only"),
+  STAGGERED_STOPS("all nodes stop one by one, and the first of them return first"),
+  OLD_ENTRIES("a leader returns, and falls again while it replicates entries of its old term"),
+  LATE_MESSAGES("messages of a leader arrive after its term"),
+  FAR_BEHIND("a node falls far behind, and restarts as it catches up"),
+  MEMBER_CHANGE("a member is replaced while links fail");
+
+  /** For people. A bug may show before a storm has got that far. */
+  public final String aim;
+
+  Situation(String aim) {
+    this.aim = aim;
+  }
+
+  /** Returns the outages of which it consists, the harshest first. */
+  public List<Outage> outages() {
+    Outage cut = Outage.plainest(Open.SILENT);
+    Outage kill = Outage.plainest(Open.CLOSED);
+    Outage slow = Outage.plainest(Open.SLOW);
+    return switch (this) {
+      case CUT_LEADER, STALE_LOG, SHORT_LOG, PARTIAL_CUT -> List.of(cut);
+      case QUICK_LEADERS, LATE_MESSAGES -> List.of(cut, slow);
+      case BLACKOUT -> List.of(Outage.plainest(Returns.WITH_ONLY_SYNCED));
+      case VOTER_RESTART -> List.of(kill, cut, slow, Outage.plainest(Open.FROZEN));
+      case OLD_ENTRIES -> List.of(kill, cut, slow);
+      case STAGGERED_STOPS -> List.of(kill);
+      case FAR_BEHIND, MEMBER_CHANGE -> List.of(kill, cut);
+    };
+  }
+
+  /** Returns the kinds of its faults. */
+  Stream<String> kinds() {
+    return Stream.concat(
+        outages().stream().map(it -> it.faults().getFirst().kind()),
+        Stream.of("membership").filter(_ -> this == MEMBER_CHANGE));
+  }
+
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

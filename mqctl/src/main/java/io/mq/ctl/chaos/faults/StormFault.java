@@ -1,0 +1,73 @@
+package io.mq.ctl.chaos.faults;
+
+import io.mq.ctl.chaos.system.Need;
+import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
+import io.mq.ctl.support.ClusterException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The entry of a schedule that stands for a series of faults which follow the leader. The nemesis
+ * plays it.
+ */
+public final class StormFault {
+
+  public static final Setting<Situation> SITUATION =
+      Setting.choice("situation", List.of(Situation.values()));
+
+  /** Seeds its choices. */
+  public static final Setting<Long> VARIANT = Setting.number("variant").orElse(1L);
+
+  public static final FaultKind KIND =
+      FaultKind.named("storm", "Bring about a hard situation for consensus, again and again")
+          .settings(SITUATION, VARIANT)
+          .needs(Need.NETWORK)
+          .planner(
+              random ->
+                  random
+                      .lasting("all")
+                      .with(
+                          SITUATION,
+                          random.oneOf(
+                              Stream.of(Situation.values())
+                                  .filter(it -> !it.outages().getFirst().stopsNodes())
+                                  .toList()))
+                      .with(VARIANT, random.generator().nextLong(1_000)))
+          .injector(
+              (_, _) -> {
+                throw ClusterException.usage("a storm needs a schedule and a built-in workload.");
+              })
+          .build();
+
+  private StormFault() {}
+
+  /** Returns the situation of a fault that is a storm. */
+  public static Optional<Situation> of(PlannedFault fault) {
+    return Optional.of(fault)
+        .filter(it -> it.kind().equals(KIND))
+        .map(it -> it.settings().get(SITUATION));
+  }
+
+  static boolean needs(Situation situation, Need need) {
+    return situation
+        .kinds()
+        .anyMatch(it -> FaultCatalog.find(it).orElseThrow().needs().contains(need));
+  }
+
+  /** Returns why a system cannot get into a situation, if so. */
+  public static Optional<String> misfit(Situation situation, Traits system) {
+    if (system.nodes() < 3) {
+      return Optional.of("it needs at least three nodes");
+    }
+    // A node that forgets its log and its vote breaks any Raft.
+    if (!system.keepsData() && situation.outages().getFirst().stopsNodes()) {
+      return Optional.of("it needs keeps_data: true in the cluster file");
+    }
+    List<String> supported = new SupportedFaults(system).names();
+    return Stream.concat(Stream.of("isolate"), situation.kinds())
+        .filter(it -> !supported.contains(it))
+        .findFirst()
+        .map(it -> "it needs the fault " + it);
+  }
+}

@@ -1,0 +1,241 @@
+package io.mq.ctl.chaos.nemesis;
+
+import io.mq.ctl.chaos.faults.FaultCatalog;
+import io.mq.ctl.chaos.faults.FaultKind;
+import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.chaos.faults.Target;
+import io.mq.ctl.chaos.load.AimedClients;
+import io.mq.ctl.chaos.load.RunClock;
+import io.mq.ctl.chaos.nemesis.Agenda.Item;
+import io.mq.ctl.cluster.admin.NodeStatus;
+import io.mq.ctl.cluster.admin.SystemStatus;
+import io.mq.shared.id.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * The steps of which a {@link Storm} consists: faults, requests, and waits for what the nodes
+ * report. Clients read at each node during every wait.
+ */
+final class StormSteps {
+
+  /** The system has not done what a step waited for. That ends one try, and is no finding. */
+  static final class Missed extends Exception {}
+
+  /** Failure detectors take up to a minute by default. */
+  private static final long MAX_WAIT_MILLIS = 70_000;
+
+  private static final long MIN_WAIT_MILLIS = 4_000;
+  private static final long START_MILLIS = 30_000;
+  private static final long POLL_MILLIS = 10;
+  private static final int PILE = 100;
+
+  private final Nemesis nemesis;
+  private final Target target;
+  private final RunClock clock;
+  private final AimedClients clients;
+  private final List<Item> active = new ArrayList<>();
+  private Optional<NodeStatus> leader = Optional.empty();
+  private int elections;
+
+  /** The shortest time from cutting a leader off until another was seen; 0 until that is known. */
+  private long electionMillis;
+
+  StormSteps(Nemesis nemesis, Target target, RunClock clock) {
+    this.nemesis = nemesis;
+    this.target = target;
+    this.clock = clock;
+    clients = target.load().aimed();
+  }
+
+  int elections() {
+    return elections;
+  }
+
+  long electionMillis() {
+    return electionMillis;
+  }
+
+  /** Returns the term of the latest leader; 0 if the system has none. */
+  long term() {
+    return leader.orElseThrow().term();
+  }
+
+  Item begin(String kind, List<NodeId> nodes) throws Missed {
+    return begin(kind, nodes, Map.of());
+  }
+
+  Item begin(String kind, List<NodeId> nodes, Map<String, String> settings) throws Missed {
+    String names = String.join(" ", nodes.stream().map(NodeId::toString).toList());
+    FaultKind known = FaultCatalog.find(kind).orElseThrow();
+    Item item =
+        nemesis.beginStep(
+            new PlannedFault(
+                0,
+                Optional.empty(),
+                known,
+                kind,
+                kind.equals("partition") ? names + " | rest" : names,
+                known.read(settings),
+                0));
+    require(item.state == Agenda.State.ACTIVE);
+    active.add(item);
+    return item;
+  }
+
+  void end(Item fault) {
+    fault.isCalledOff = true;
+    var _ = nemesis.attend();
+  }
+
+  void endAllBut(Item... kept) {
+    active.forEach(it -> it.isCalledOff |= !List.of(kept).contains(it));
+    var _ = nemesis.attend();
+  }
+
+  private static void require(boolean holds) throws Missed {
+    if (!holds) {
+      throw new Missed();
+    }
+  }
+
+  void sleep(long millis) throws Missed, InterruptedException {
+    var _ = within(millis, () -> false);
+  }
+
+  /** Waits for a condition, and returns whether it came in time. */
+  boolean within(long millis, BooleanSupplier condition) throws Missed, InterruptedException {
+    long start = clock.millis();
+    while (!condition.getAsBoolean()) {
+      if (clock.millis() - start >= millis) {
+        return false;
+      }
+      require(nemesis.attend());
+      target.load().adapt(false);
+      clients.read(target.all().size());
+      // A slow system needs no quick reaction, and each look costs it a request.
+      Thread.sleep(Math.clamp((clock.millis() - start) / 200, POLL_MILLIS, 10 * POLL_MILLIS));
+    }
+    return true;
+  }
+
+  private long patience() {
+    return electionMillis == 0
+        ? MAX_WAIT_MILLIS
+        : Math.clamp(6 * electionMillis, MIN_WAIT_MILLIS, MAX_WAIT_MILLIS);
+  }
+
+  Stream<NodeStatus> status(List<NodeId> nodes) {
+    return target.system().status().nodes().stream().filter(it -> nodes.contains(it.id()));
+  }
+
+  private boolean sees(Stream<NodeStatus> nodes) {
+    Optional<NodeStatus> now = new SystemStatus(nodes.toList()).leader();
+    if (now.isPresent()
+        && leader
+            .filter(old -> !old.id().equals(now.get().id()) || old.term() != now.get().term())
+            .isPresent()) {
+      elections++;
+    }
+    leader = now.or(() -> leader);
+    return now.isPresent();
+  }
+
+  /** Waits until one of some nodes leads a later term than the latest leader. */
+  NodeId successor(List<NodeId> among) throws Missed, InterruptedException {
+    long term = term();
+    require(
+        within(
+            patience(),
+            () -> sees(status(among).filter(it -> it.term() == 0 || it.term() > term))));
+    return leader.orElseThrow().id();
+  }
+
+  /** The same just after a settled leader was cut off, which shows how long an election takes. */
+  NodeId timedSuccessor(List<NodeId> among) throws Missed, InterruptedException {
+    long start = clock.millis();
+    NodeId next = successor(among);
+    long millis = Math.max(10 * POLL_MILLIS, clock.millis() - start);
+    electionMillis = electionMillis == 0 ? millis : Math.min(electionMillis, millis);
+    return next;
+  }
+
+  /** Waits for a leader of any term, because restarted nodes may have forgotten theirs. */
+  NodeId anyLeader(List<NodeId> among) throws Missed, InterruptedException {
+    require(within(START_MILLIS, () -> sees(status(among))));
+    return leader.orElseThrow().id();
+  }
+
+  void awaitUp(List<NodeId> nodes) throws Missed, InterruptedException {
+    require(within(START_MILLIS, () -> status(nodes).allMatch(it -> it.state().isPresent())));
+  }
+
+  /** Waits until all faults are over, and all nodes are in the term of one leader. Returns that. */
+  NodeId settle() throws Missed, InterruptedException {
+    require(
+        within(
+            Math.max(START_MILLIS, patience()),
+            () -> {
+              active.removeIf(it -> it.state == Agenda.State.OVER);
+              List<NodeStatus> all = status(target.all()).toList();
+              return active.isEmpty()
+                  && all.stream().filter(NodeStatus::claimsToLead).count() == 1
+                  && sees(all.stream())
+                  && all.stream().allMatch(it -> it.term() == 0 || it.term() == term());
+            }));
+    return leader.orElseThrow().id();
+  }
+
+  /** Writes at a node until that is acknowledged. */
+  void commit(NodeId node) throws Missed, InterruptedException {
+    long end = clock.millis() + patience();
+    while (clock.millis() < end) {
+      Optional<Future<Boolean>> write = clients.write(index(node));
+      if (write.isPresent() && within(patience(), write.get()::isDone) && write.get().resultNow()) {
+        return;
+      }
+      sleep(5 * POLL_MILLIS);
+    }
+    throw new Missed();
+  }
+
+  /** Sends several writes to a node, without waiting for them. */
+  void flood(NodeId node) {
+    clients.writeMany(index(node));
+  }
+
+  /** Sends more writes to a node than most programs replicate in one message. */
+  void pileUp(NodeId node) throws Missed, InterruptedException {
+    AtomicInteger sent = new AtomicInteger();
+    var _ =
+        within(
+            MIN_WAIT_MILLIS,
+            () -> clients.writeAndLeave(index(node)) && sent.incrementAndGet() == PILE);
+  }
+
+  /** Returns how much a node has applied; negative if it does not tell. */
+  long applied(NodeId node) {
+    return status(List.of(node))
+        .flatMap(it -> it.state().stream())
+        .mapToLong(NodeStatus.State::appliedIndex)
+        .max()
+        .orElse(-1);
+  }
+
+  /** Stops the usual load for the rest of the try, and gets the writers of the leader ready. */
+  void quiet(NodeId node) throws Missed, InterruptedException {
+    target.load().hold(true);
+    flood(node);
+    require(within(START_MILLIS, () -> clients.isIdle(index(node))));
+  }
+
+  private int index(NodeId node) {
+    return Math.max(0, target.all().indexOf(node));
+  }
+}

@@ -1,0 +1,84 @@
+package io.mq.ctl.e2e;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.chaos.faults.Situation;
+import io.mq.ctl.e2e.Tool.Ended;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Storms on real nodes, and replicas that do not come back. */
+class StormIT {
+
+  @TempDir Path folder;
+
+  private static void assertSays(int status, String pattern, Ended run) {
+    assertEquals(status, run.status(), run.toString());
+    assertTrue(
+        Pattern.compile(pattern, Pattern.DOTALL).matcher(run.toString()).find(), run.toString());
+  }
+
+  @Test
+  void a_search_finds_the_leader_that_answers_without_a_majority() throws Exception {
+    try (Tool mqctl = new Tool(MutantProgram.environment(folder, "answers-before-commit"))) {
+      assertSays(
+          4,
+          "failed: cut-leader.*VIOLATION In the storm cut-leader",
+          mqctl.shell(
+              folder, "mqctl chaos search -n 3 --only 'storm cut-leader' --fail-fast --rate 50"));
+    }
+  }
+
+  @Test
+  void mqnode_survives_each_situation() throws Exception {
+    Path schedule =
+        Files.writeString(
+            folder.resolve("storms.yaml"),
+            Stream.of(Situation.values())
+                .map(it -> "- {kind: storm, situation: " + it + "}\n")
+                .collect(Collectors.joining("", "duration: 30m\nlinger: 0s\nfaults:\n", "")));
+    try (Tool mqctl = new Tool()) {
+      assertSays(
+          0,
+          "storm cut-leader: reached in 1 of 1 tries.*storm member-change",
+          mqctl.run("chaos run -n 3 -c 3 --rate 30 --schedule " + schedule + " --runs " + folder));
+    }
+  }
+
+  @Test
+  void a_replica_that_refuses_everything_after_its_restart_has_not_come_back() throws Exception {
+    Path example = Tool.root().resolve("examples/registers");
+    for (String file : List.of("cluster.yaml", "client.py", "server.py")) {
+      Files.writeString(
+          folder.resolve(file),
+          Files.readString(example.resolve(file))
+              .replace("log = open(", "is_stuck = os.path.exists('log')\nlog = open(")
+              .replace(
+                  "else self.forward(",
+                  "else {'type': 'error', 'code': 11} if is_stuck else self.forward("));
+    }
+    Files.writeString(
+        folder.resolve("kill.yaml"),
+        "{duration: 2m, linger: 3s, faults: [{at: 5s, kind: kill, nodes: n3}]}");
+    try (Tool mqctl = new Tool()) {
+      Ended run =
+          mqctl.shell(
+              folder,
+              "NO_CACHE=1 mqctl chaos run -f cluster.yaml --schedule kill.yaml -c 3 --rate 40"
+                  + " --back-within 10s");
+
+      // If the machine has starved mqctl, the same observation leaves the run undecided.
+      assertSays(
+          run.status() == 5 ? 5 : 4,
+          "n3 acknowledged requests before the faults, but none since",
+          run);
+    }
+  }
+}
