@@ -5,6 +5,7 @@ import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.chaos.load.WorkloadPlan;
 import io.mq.ctl.chaos.nemesis.Nemesis;
 import io.mq.ctl.chaos.nemesis.Recovery;
@@ -44,7 +45,7 @@ public final class CommandDriver implements Driver {
     @Override
     public void require(Schedule schedule) {
       for (PlannedFault fault : schedule.faults()) {
-        if (fault.kind().has(Impact.CLIENTS)) {
+        if (fault.kind().has(Impact.CLIENTS) || StormFault.of(fault).isPresent()) {
           throw ClusterException.usage(
               "the fault "
                   + fault.name()

@@ -176,18 +176,26 @@ final class StormSteps {
     require(within(START_MILLIS, () -> status(nodes).allMatch(it -> it.state().isPresent())));
   }
 
-  /** Waits until all faults are over, and all nodes are in the term of one leader. Returns that. */
+  /** Waits until all faults are over, and all nodes are up under one leader. Returns that. */
   NodeId settle() throws Missed, InterruptedException {
+    long start = clock.millis();
     require(
         within(
             Math.max(START_MILLIS, patience()),
             () -> {
               active.removeIf(it -> it.state == Agenda.State.OVER);
               List<NodeStatus> all = status(target.all()).toList();
+              // A node in another term tends to cause an election. But some programs never agree on
+              // one.
+              boolean wantsOneTerm = clock.millis() - start < 2 * MIN_WAIT_MILLIS;
               return active.isEmpty()
                   && all.stream().filter(NodeStatus::claimsToLead).count() == 1
                   && sees(all.stream())
-                  && all.stream().allMatch(it -> it.term() == 0 || it.term() == term());
+                  && all.stream()
+                      .allMatch(
+                          it ->
+                              it.state().isPresent()
+                                  && (!wantsOneTerm || it.term() == 0 || it.term() == term()));
             }));
     return leader.orElseThrow().id();
   }

@@ -165,7 +165,8 @@ class AtPointsTest {
   @Test
   void trials_that_a_run_did_not_get_to_are_not_said_to_have_missed_their_points() {
     SimulatedSearch search =
-        search(Models.named("crash while installing a snapshot").fixed(), "", "").call(120_000);
+        search(Models.named("crash while installing a snapshot").fixed(), "", "storm")
+            .call(120_000);
     SimulatedSearch.Running passed =
         search.jobs.stream()
             .filter(it -> it.job().task() instanceof Task.Try task && task.attempts().size() > 1)
