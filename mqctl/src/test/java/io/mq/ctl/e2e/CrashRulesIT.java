@@ -287,6 +287,14 @@ class CrashRulesIT {
   }
 
   @Test
+  void code_that_runs_only_after_the_last_write_has_failed_finds_the_disk_still_full() {
+    assertSays(
+        4,
+        "f is empty.*stayed full",
+        crash("echo new > t && mv t f || { rm -f t; echo old > f; }", "--only=full-disk"));
+  }
+
+  @Test
   void a_finding_about_a_full_disk_says_how_to_repeat_it() {
     assertSays(
         4,

@@ -30,7 +30,10 @@ final class Storm {
 
   private static final long AWAY_MILLIS = 6_000;
   private static final long READ_MILLIS = 250;
-  private static final long MAX_LINK_MILLIS = 300;
+
+  /** On slower links, the leases of many leaders expire. */
+  private static final long MAX_LINK_MILLIS = 120;
+
   private static final int LEADERS_IN_A_ROW = 4;
 
   private final StormSteps steps;

@@ -84,4 +84,13 @@ class StormPlanTest {
             .map(Move::forMillis)
             .toList());
   }
+
+  @Test
+  void a_cluster_whose_members_have_changed_serves_no_further_trial() {
+    SimulatedSearch search = search(raft, "storm member-change", "").withJobs(1).call(HOURS);
+
+    assertEquals(
+        List.of(true, true), search.jobs.stream().skip(2).map(it -> it.job().isFresh()).toList());
+    assertEquals("n4", raft.layout().service("n4").name());
+  }
 }

@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.search.judge;
 
 import io.mq.ctl.chaos.evidence.Cued;
+import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.search.judge.Ledger.State;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Layout;
@@ -161,7 +162,14 @@ public final class Knowledge {
     // A node that has lost its data may not have caught up, and the next kill would take the rest.
     boolean losesData =
         !layout.keepsData() && moves.stream().anyMatch(it -> it.outage().stopsNodes());
-    return !losesData && !baseline.passesOnce() && layout.load() != Layout.Load.TEMPLATE;
+    boolean renamesNodes =
+        moves.stream()
+            .flatMap(it -> it.storm().stream())
+            .anyMatch(it -> it.situation() == Situation.MEMBER_CHANGE);
+    return !losesData
+        && !renamesNodes
+        && !baseline.passesOnce()
+        && layout.load() != Layout.Load.TEMPLATE;
   }
 
   /** Returns the ids of the nodes on which faults act. */

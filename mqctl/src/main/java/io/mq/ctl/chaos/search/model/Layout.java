@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.search.model;
 
 import io.mq.ctl.chaos.faults.Situation;
 import java.util.List;
+import java.util.Set;
 
 /**
  * What is known about a system before it has run.
@@ -37,9 +38,12 @@ public record Layout(
     return services.subList(0, targetCount);
   }
 
-  /** Returns the service of a node, such as n2. */
+  /** Returns the service of a node, such as n2. A node that a storm has added is in no table. */
   public Service service(String node) {
-    return services.stream().filter(each -> each.node().equals(node)).findFirst().orElseThrow();
+    return services.stream()
+        .filter(each -> each.node().equals(node))
+        .findFirst()
+        .orElseGet(() -> new Service(node, node, node, node, false, Set.of(), false));
   }
 
   /** Returns true if the user's own commands run, which share one working directory. */

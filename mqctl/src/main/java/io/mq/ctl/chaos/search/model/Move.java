@@ -185,7 +185,8 @@ public record Move(
 
   /** Returns true if the system gets the longer limit for coming back from it. */
   public boolean isSlowToEnd() {
-    return form == Form.LONG || (form == Form.WHOLE && outage.isSlowToEnd());
+    // A storm cuts links until a leader is replaced, which can take as long as a long outage.
+    return storm.isPresent() || form == Form.LONG || (form == Form.WHOLE && outage.isSlowToEnd());
   }
 
   boolean isRelative() {

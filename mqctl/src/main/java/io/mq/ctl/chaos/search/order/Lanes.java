@@ -4,7 +4,6 @@ import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Attempt.Share;
 import io.mq.ctl.chaos.search.model.Job;
 import io.mq.ctl.chaos.search.model.Job.Step;
-import io.mq.ctl.chaos.search.model.Move;
 import io.mq.ctl.chaos.search.model.Task;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +60,8 @@ public final class Lanes {
     /** Such a job takes memory, but must not keep a busy machine from all other trials. */
     boolean mostlyWaits() {
       return demand.task() instanceof Task.Repeat repeat
-          ? repeat.script().moves().stream().anyMatch(Move::isSlowToEnd)
+          ? repeat.script().moves().stream()
+              .anyMatch(it -> it.isSlowToEnd() && it.storm().isEmpty())
           : share == Share.LONG_CELLS || demand.task() instanceof Task.Watch;
     }
   }
