@@ -317,9 +317,12 @@ public final class ChaosRun {
       status.leader().ifPresent(it -> load.operateAt(Math.max(0, nodes.indexOf(it.id()))));
       return behind;
     }
-    long first = faults.stream().mapToLong(Nemesis.Span::fromNanos).min().orElseThrow();
+    long first =
+        faults.stream()
+            .mapToLong(Nemesis.Span::fromNanos)
+            .reduce(replicas.firstChangeNanos(), Math::min);
     long last = faults.stream().mapToLong(Nemesis.Span::toNanos).max().orElseThrow();
-    // Unless all have answered, only a leader may be meant to, and that can be another node now.
+    // Unless all have answered under one leader, only a leader may be meant to answer.
     if (nodes.size() < 3
         || !nodes.stream().allMatch(it -> load.counts().hasServedBefore(it.toString(), first))) {
       return Optional.empty();

@@ -106,7 +106,7 @@ final class Monitor implements AutoCloseable {
         initialTerms = invariants.terms();
       }
     }
-    replicas.see(status);
+    replicas.see(status, nanos);
     last.set(status);
   }
 

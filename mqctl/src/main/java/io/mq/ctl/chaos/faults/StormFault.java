@@ -55,8 +55,13 @@ public final class StormFault {
         .anyMatch(it -> FaultCatalog.find(it).orElseThrow().needs().contains(need));
   }
 
-  /** Returns why a system cannot get into a situation, if so. */
+  /** Returns a sentence if a system cannot get into a situation. */
   public static Optional<String> misfit(Situation situation, Traits system) {
+    return lack(situation, system)
+        .map(it -> "storm " + situation + " does not work on this cluster: " + it + ".");
+  }
+
+  private static Optional<String> lack(Situation situation, Traits system) {
     if (system.nodes() < 3) {
       return Optional.of("it needs at least three nodes");
     }
@@ -68,6 +73,10 @@ public final class StormFault {
     return Stream.concat(Stream.of("isolate"), situation.kinds())
         .filter(it -> !supported.contains(it))
         .findFirst()
-        .map(it -> "it needs the fault " + it);
+        .map(
+            it ->
+                it.equals("membership")
+                    ? "it needs members in the cluster file"
+                    : "it needs the fault " + it);
   }
 }

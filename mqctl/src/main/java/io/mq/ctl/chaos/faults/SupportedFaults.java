@@ -74,8 +74,7 @@ public record SupportedFaults(Traits traits) {
       var _ = named(fault.name());
       Optional<String> misfit = StormFault.of(fault).flatMap(it -> StormFault.misfit(it, traits));
       if (misfit.isPresent()) {
-        throw ClusterException.usage(
-            fault.describe() + " does not work on this cluster: " + misfit.get() + ".");
+        throw ClusterException.usage(misfit.get());
       }
       fault.cue().aim().ifPresent(aim -> requirePoint(fault, aim));
       if (Effects.needsSandbox(fault) && traits.offers().lacking().containsKey(Need.SANDBOX)) {

@@ -53,11 +53,13 @@ public final class Load implements AutoCloseable {
   private final Deque<Worker> idleWorkers = new ArrayDeque<>();
   private final List<Client> clients = new ArrayList<>();
   private final List<RecordedClient> pausable = new ArrayList<>();
+  private final Collection<RecordedClient> extras = new ConcurrentLinkedQueue<>();
   private int extraWorkers;
   private volatile boolean stopping;
   private volatile boolean isHeld;
   private AimedClients aimed;
   private final Map<Integer, RecordedClient> lateClients = new HashMap<>();
+  private int lateNames;
   private volatile double share;
   private long adaptedNanos;
   private long adaptedAnswers;
@@ -193,9 +195,12 @@ public final class Load implements AutoCloseable {
 
   /** Performs one more operation at a node, after the load has stopped. For one thread. */
   public void operateAt(int node) {
-    generator.operate(
-        lateClients.computeIfAbsent(node, _ -> client("recovery0" + node, true, node)),
-        ThreadLocalRandom.current());
+    RecordedClient late =
+        lateClients.computeIfAbsent(node, _ -> client("recovery0" + ++lateNames, true, node));
+    generator.operate(late, ThreadLocalRandom.current());
+    if (late.wasOk()) {
+      disconnect(lateClients.remove(node));
+    }
   }
 
   /** Returns the clients that work only on request. */
@@ -211,12 +216,16 @@ public final class Load implements AutoCloseable {
     synchronized (this) {
       number = ++extraWorkers;
     }
-    return client("x" + number, plan.sessions() == WorkloadPlan.Sessions.ALL, node);
+    RecordedClient extra = client("x" + number, plan.sessions() == WorkloadPlan.Sessions.ALL, node);
+    extras.add(extra);
+    return extra;
   }
 
   private Worker extraWorker() {
     extraWorkers++;
-    return new Worker("x" + extraWorkers, plan.clients() + extraWorkers);
+    Worker extra = new Worker("x" + extraWorkers, plan.clients() + extraWorkers);
+    extras.add(extra.client);
+    return extra;
   }
 
   /**
@@ -304,6 +313,14 @@ public final class Load implements AutoCloseable {
     }
     threads.shutdown();
     var _ = threads.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+    extras.forEach(this::disconnect);
+  }
+
+  /** A server may limit its connections, and the final reads need some. */
+  private synchronized void disconnect(RecordedClient client) {
+    if (clients.remove(client.connection())) {
+      client.connection().close();
+    }
   }
 
   /** Interrupts the clients and waits until all operations have been recorded. */

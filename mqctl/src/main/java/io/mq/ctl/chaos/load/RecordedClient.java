@@ -169,6 +169,15 @@ public final class RecordedClient implements Session {
     return reply;
   }
 
+  @Override
+  public Reply tryOut(Call call, String key, Object argument) {
+    return send(new Request(call, key, argument)).reply();
+  }
+
+  Client connection() {
+    return client;
+  }
+
   /** Sends a request without recording it yet. Only while no other client is active. */
   Exchange send(Request request) {
     long calledNanos = clock.nanos();

@@ -5,6 +5,7 @@ import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.shared.id.NodeId;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,11 +26,29 @@ public final class Replicas {
   private final Set<NodeId> keptUp = new HashSet<>();
   private final Map<NodeId, Integer> rises = new HashMap<>();
 
+  private List<NodeId> firstLeaders = List.of();
+  private long firstChangeNanos = Long.MAX_VALUE;
+
   /** What the leader had applied when the wait began; negative before that. */
   private long goal = -1;
 
   /** Takes a status at any time of the run. */
-  public synchronized void see(SystemStatus status) {
+  public synchronized void see(SystemStatus status, long nanos) {
+    List<NodeId> leaders =
+        status.nodes().stream().filter(NodeStatus::claimsToLead).map(NodeStatus::id).toList();
+    firstLeaders = firstLeaders.isEmpty() ? leaders : firstLeaders;
+    if (!firstLeaders.containsAll(leaders)) {
+      firstChangeNanos = Math.min(firstChangeNanos, nanos);
+    }
+    see(status);
+  }
+
+  /** Returns when another node was first seen to lead; {@link Long#MAX_VALUE} if none was. */
+  public synchronized long firstChangeNanos() {
+    return firstChangeNanos;
+  }
+
+  private void see(SystemStatus status) {
     long ofLeader = status.leader().map(Replicas::applied).orElse(-1L);
     for (NodeStatus node : status.nodes()) {
       long now = applied(node);

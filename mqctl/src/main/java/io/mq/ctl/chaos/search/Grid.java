@@ -145,7 +145,15 @@ record Grid(Layout layout, Traits traits) {
    */
   Selection check(Selection typed) {
     Selection selection = typed.among(layout.targets(), Grid::outageWith);
-    Optional<String> mistake = selection.mistake(layout.targets(), this::advice);
+    Optional<String> mistake =
+        selection
+            .mistake(layout.targets(), this::advice)
+            .or(
+                () ->
+                    Stream.of(Situation.values())
+                        .filter(it -> selection.only().contains("storm " + it))
+                        .flatMap(it -> StormFault.misfit(it, traits).stream())
+                        .findFirst());
     if (mistake.isPresent()) {
       throw ClusterException.usage(mistake.get());
     }

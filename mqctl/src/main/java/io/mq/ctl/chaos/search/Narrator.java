@@ -202,17 +202,7 @@ final class Narrator {
               && tried.getFirst().nodes().stream().allMatch(progress.topology()::isUnseen);
       out.accept(count + key + ": " + (isUnseen ? "no test" : suspected(outcome, progress)));
     } else if (tried.size() == 1 && tried.getFirst().isStorm()) {
-      outcome
-          .notes()
-          .storms()
-          .forEach(
-              it ->
-                  out.accept(
-                      it.describe()
-                          + ": "
-                          + (outcome.kind() == Outcome.Kind.BACK
-                              ? "ok"
-                              : suspected(outcome, progress))));
+      outcome.notes().storms().forEach(it -> out.accept(text(it, outcome, progress)));
     } else if (tried.size() > 1 && outcome.symptom().isPresent()) {
       out.accept("A round of " + tried.size() + " trials: " + suspected(outcome, progress));
     } else if (!tried.isEmpty()) {
@@ -240,5 +230,11 @@ final class Narrator {
       case FAILED, UNCLEAR, STARVED ->
           outcome.symptom().isPresent() ? suspected(outcome, progress) : "unclear";
     };
+  }
+
+  private static String text(Cued.Stormed storm, Outcome outcome, Progress progress) {
+    return storm.describe()
+        + ": "
+        + (outcome.kind() == Outcome.Kind.BACK ? "ok" : suspected(outcome, progress));
   }
 }

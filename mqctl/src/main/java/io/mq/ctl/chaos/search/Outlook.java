@@ -93,7 +93,14 @@ record Outlook(Progress progress) {
     if (open.size() > cells + storms) {
       parts.add(count(open.size() - cells - storms, "trial") + " at points");
     }
-    return time().map(time -> "Left: " + String.join(parts.size() > 2 ? ", " : " and ", parts) + ", " + time + ".");
+    return time()
+        .map(
+            time ->
+                "Left: "
+                    + String.join(parts.size() > 2 ? ", " : " and ", parts)
+                    + ", "
+                    + time
+                    + ".");
   }
 
   /** Returns a text such as {@code about 5 minutes}. */

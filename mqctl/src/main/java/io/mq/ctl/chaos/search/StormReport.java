@@ -24,7 +24,8 @@ record StormReport(Progress progress) {
     REACHED,
     FAILED,
     NOT_REACHED,
-    NOT_TRIED;
+    NOT_TRIED,
+    NOT_POSSIBLE;
 
     String words() {
       return name().toLowerCase(Locale.ROOT).replace('_', ' ');
@@ -52,7 +53,11 @@ record StormReport(Progress progress) {
             .flatMap(it -> progress.tally(it.key()).stream())
             .anyMatch(it -> it.state() == Ledger.State.FAILED);
     long reached = passed.stream().mapToLong(Cued.Stormed::reached).sum();
-    Standing otherwise = passed.isEmpty() ? Standing.NOT_TRIED : Standing.NOT_REACHED;
+    Standing untried =
+        progress.layout().situations().contains(situation)
+            ? Standing.NOT_TRIED
+            : Standing.NOT_POSSIBLE;
+    Standing otherwise = passed.isEmpty() ? untried : Standing.NOT_REACHED;
     return new Row(
         situation,
         hasFailed ? Standing.FAILED : reached > 0 ? Standing.REACHED : otherwise,
@@ -68,7 +73,7 @@ record StormReport(Progress progress) {
     }
     StringBuilder text =
         new StringBuilder(
-            "Consensus: %s passed, with %s"
+            "Consensus: %2$s in the %1$s without a finding"
                 .formatted(
                     Outlook.count(progress.passedStorms().size(), "storm"),
                     Outlook.count(rows().mapToLong(Row::elections).sum(), "election")));

@@ -7,6 +7,7 @@ import io.mq.shared.history.History;
 import io.mq.shared.history.Operation;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
@@ -149,7 +150,15 @@ final class RegisterWorkload implements Workload {
 
     @Override
     public boolean isServed(Session client) {
-      return put(client, keys.getFirst()).isOk() && get(client, keys.getFirst());
+      boolean isServed = put(client, keys.getFirst()).isOk() && get(client, keys.getFirst());
+      if (isServed) {
+        once.enableIf(
+            key ->
+                client.tryOut(READ, key, null).value() == null
+                    && client.tryOut(WRITE, key, 1L).isOk()
+                    && Objects.equals(client.tryOut(READ, key, null).value(), 1L));
+      }
+      return isServed;
     }
 
     @Override

@@ -10,6 +10,11 @@ public interface Session {
    */
   Reply perform(Call call, String key, Object argument);
 
+  /** Performs an operation that need not enter the history, on a key that nothing else uses. */
+  default Reply tryOut(Call call, String key, Object argument) {
+    return perform(call, key, argument);
+  }
+
   /** Returns a text that no client of the run has used. */
   String uniqueValue();
 }

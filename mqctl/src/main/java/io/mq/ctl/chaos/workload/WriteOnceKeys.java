@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -39,6 +40,7 @@ final class WriteOnceKeys {
   /** How many of the watched keys each client has read. */
   private final Map<Session, Integer> cursors = new HashMap<>();
 
+  private volatile boolean areUsed;
   private long named;
   private int stored;
   private int wanted;
@@ -47,16 +49,27 @@ final class WriteOnceKeys {
     this.setup = setup;
   }
 
-  /** A client that is given one key may ignore its name, and Maelstrom's load stays as it is. */
+  /**
+   * A client that is given one key may ignore its name, and Maelstrom's load stays as it is. Some
+   * stores know only keys that were prepared, so the first call tries a new one.
+   */
+  synchronized void enableIf(Predicate<String> isStored) {
+    if (named == 0 && setup.keys() > 1 && setup.nodes() >= 3 && setup.hasSeveralSets()) {
+      areUsed = isStored.test(newKey());
+    }
+  }
+
   boolean areUsed() {
-    return setup.keys() > 1 && setup.nodes() >= 3 && setup.hasSeveralSets();
+    return areUsed;
+  }
+
+  private String newKey() {
+    return setup.prefix() + "k" + (setup.keys() + ++named);
   }
 
   /** Returns an unused key; empty once there are too many. */
   synchronized Optional<String> next() {
-    return areUsed() && stored < MAX_KEYS
-        ? Optional.of(setup.prefix() + "k" + (setup.keys() + ++named))
-        : Optional.empty();
+    return areUsed() && stored < MAX_KEYS ? Optional.of(newKey()) : Optional.empty();
   }
 
   /** Returns true if the next write of a client may be among the first of a new leader. */

@@ -74,7 +74,7 @@ final class ChaosSearchCommand extends BaseCommand {
       paramLabel = "WHAT",
       split = ",",
       description =
-          "Services, faults, SERVICE:FAULT, points, or names of points to try. Faults:"
+          "Services, faults, SERVICE:FAULT, storm, points, or names of points to try. Faults:"
               + " ${COMPLETION-CANDIDATES}",
       completionCandidates = Outages.class)
   List<String> only = new ArrayList<>();

@@ -8,6 +8,8 @@ import io.mq.ctl.chaos.FakeSystem;
 import io.mq.ctl.chaos.load.WorkloadPlan.Sessions;
 import io.mq.ctl.chaos.workload.Generator;
 import io.mq.ctl.chaos.workload.QueueWorkload;
+import io.mq.ctl.chaos.workload.Reply;
+import io.mq.ctl.chaos.workload.Request;
 import io.mq.shared.history.HistoryEvent;
 import io.mq.shared.history.HistoryEvent.OperationEvent;
 import io.mq.shared.history.HistoryRecorder;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -136,5 +139,41 @@ class LoadTest {
           load.adapt(true);
           return load.chokedAt().isPresent();
         });
+  }
+
+  @Test
+  void the_clients_of_a_storm_disconnect_before_the_final_reads() throws Exception {
+    AtomicInteger open = new AtomicInteger();
+    Connector counting =
+        (name, node, withSession) -> {
+          Connector.Client real = system.connect(name, node, withSession);
+          open.incrementAndGet();
+          return new Connector.Client() {
+            @Override
+            public Reply invoke(Request request, int timeoutMillis) {
+              return real.invoke(request, timeoutMillis);
+            }
+
+            @Override
+            public void close() {
+              open.decrementAndGet();
+            }
+          };
+        };
+    try (Load storm =
+        new Load(
+            WorkloadPlan.DEFAULT,
+            counting,
+            workload,
+            1,
+            RunClock.startNow(),
+            new HistoryRecorder(_ -> {}))) {
+      storm.aimed().writeMany(0);
+      await(() -> open.get() == 5);
+
+      storm.stop();
+
+      assertEquals(0, open.get());
+    }
   }
 }

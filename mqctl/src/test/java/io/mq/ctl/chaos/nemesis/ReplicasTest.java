@@ -38,7 +38,7 @@ class ReplicasTest {
 
   @Test
   void a_follower_that_kept_up_must_reach_what_the_leader_had_after_the_faults() {
-    replicas.see(applied(5, 5, 5));
+    replicas.see(applied(5, 5, 5), 0);
 
     assertEquals(
         Optional.of("n3 does not catch up: it has applied 5, and the leader 90"),
@@ -48,14 +48,14 @@ class ReplicasTest {
 
   @Test
   void a_witness_and_a_node_that_tells_nothing_are_never_behind() {
-    replicas.see(applied(5, 0, -1));
+    replicas.see(applied(5, 0, -1), 0);
 
     assertEquals(Optional.empty(), replicas.behind(applied(90, 0, -1)));
   }
 
   @Test
   void a_node_that_counts_from_its_start_only_has_to_keep_counting() {
-    replicas.see(applied(50, 50, 50));
+    replicas.see(applied(50, 50, 50), 0);
 
     assertEquals(
         List.of(true, true, true, false),

@@ -40,7 +40,8 @@ class StormPlanTest {
     assertTrue(
         search
             .verdict()
-            .matches("OK .*36 storms passed, with 72 elections; reached: cut-leader, .*"),
+            .matches(
+                "OK .*72 elections in the 36 storms without a finding; reached: cut-leader, .*"),
         search.verdict());
     assertFalse(search.result().table().lines(true).toString().contains("overloaded"));
   }
@@ -55,8 +56,8 @@ class StormPlanTest {
         search
             .verdict()
             .matches(
-                "UNDECIDED .* 0 elections; not reached: cut-leader, blackout, staggered-stops; not"
-                    + " tried: quick-leaders, .*"),
+                "UNDECIDED .* 0 elections .*; not reached: cut-leader, blackout, staggered-stops;"
+                    + " not tried: quick-leaders, .*"),
         search.verdict());
   }
 

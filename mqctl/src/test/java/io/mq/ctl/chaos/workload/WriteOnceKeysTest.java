@@ -19,6 +19,7 @@ class WriteOnceKeysTest {
   private final Map<String, Object> values = new ConcurrentHashMap<>();
   private final Set<String> lacking = ConcurrentHashMap.newKeySet();
   private boolean isDown;
+  private boolean hasOnlyThreeKeys;
   private boolean missesNext;
   private volatile boolean hasReadStale;
 
@@ -36,7 +37,12 @@ class WriteOnceKeysTest {
         } else if (number == 2 && lacking.contains(key)) {
           hasReadStale = true;
         }
-        return new Reply(Operation.Outcome.OK, values.get(key), null, 0, null);
+        return new Reply(
+            Operation.Outcome.OK,
+            hasOnlyThreeKeys && !key.matches("k[123]") ? null : values.get(key),
+            null,
+            0,
+            null);
       }
 
       @Override
@@ -50,6 +56,7 @@ class WriteOnceKeysTest {
     Generator clients = new RegisterWorkload().generator(new Workload.Setup("", keys, 3, true));
     Session client = replica(0);
     Random random = new Random(1);
+    assertTrue(clients.isServed(client));
     for (int i = 0; i < 5_000; i++) {
       isDown = i / 20 == 5;
       missesNext |= isDown;
@@ -70,5 +77,14 @@ class WriteOnceKeysTest {
     run(1);
 
     assertEquals(Set.of("k1"), values.keySet());
+  }
+
+  @Test
+  void a_store_that_ignores_other_keys_is_asked_for_only_one_of_them() throws InterruptedException {
+    hasOnlyThreeKeys = true;
+
+    run(3);
+
+    assertEquals(Set.of("k1", "k2", "k3", "k4"), values.keySet());
   }
 }

@@ -331,7 +331,10 @@ public final class Progress {
     Set<String> tried = new HashSet<>();
     cells().stream().filter(Cell::hasMetFault).forEach(cell -> tried.add(cell.service().node()));
     places().stream().filter(Place::wasTried).forEach(it -> tried.addAll(it.point().nodes()));
-    storms().stream().filter(it -> tally(it.key()).filter(run -> run.state().hasStruck()).isPresent()).forEach(it -> tried.addAll(it.nodes())); return known.layout.services().stream().filter(it -> !tried.contains(it.node())).toList();
+    storms().stream()
+        .filter(it -> tally(it.key()).filter(run -> run.state().hasStruck()).isPresent())
+        .forEach(it -> tried.addAll(it.nodes()));
+    return known.layout.services().stream().filter(it -> !tried.contains(it.node())).toList();
   }
 
   /** Returns the outages that have struck nowhere. */

@@ -222,6 +222,13 @@ public record Selection(List<String> only, List<String> skip) {
       List<String> words,
       List<Service> all,
       BiFunction<String, List<String>, String> ending) {
+    for (String word : words) {
+      if (word.startsWith(STORM + " ") && !isStorm(word)) {
+        return Optional.of(
+            "%s: there is no \"%s\"; choose from %s."
+                .formatted(option, word, List.of(Situation.values())));
+      }
+    }
     try {
       var _ = places(words);
     } catch (IllegalArgumentException e) {
