@@ -41,12 +41,11 @@ public final class CrashPage {
   private CrashPage() {}
 
   /** Writes {@code report.html}, which works offline, into the folder of the results. */
-  public static void write(CrashResult result, Path folder) throws IOException {
+  public static void write(CrashResult result, Path folder, String rebuild) throws IOException {
     CrashPage page = new CrashPage();
     page.addVerdict(result);
     List<Found> findings = result.findings();
-    List<Finding> shown =
-        CrashText.ofStates(result, "mqctl chaos rebuild " + RunSpec.quoted(folder.toString()));
+    List<Finding> shown = CrashText.ofStates(result, rebuild);
     for (int i = 0; i < Math.min(findings.size(), MAX_FINDINGS); i++) {
       page.addFinding(shown.get(i), findings.get(i), i + 1);
     }

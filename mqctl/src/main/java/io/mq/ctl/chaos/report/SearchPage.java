@@ -72,7 +72,12 @@ public record SearchPage(
     }
     html.append("</div></div>");
     tables.forEach(table -> html.append(table(table)));
-    RunFolder.write(file, PageFile.of("search.html", Map.of()).replace("<table></table>", html));
+    RunFolder.write(
+        file,
+        PageFile.of("search.html", Map.of())
+            .replace(
+                "{question}", storms.isEmpty() ? "Does it come back?" : "Do the replicas agree?")
+            .replace("<table></table>", html));
   }
 
   private static String table(List<List<String>> table) {

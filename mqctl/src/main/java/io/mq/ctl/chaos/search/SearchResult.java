@@ -499,7 +499,10 @@ public final class SearchResult {
           "Passed: "
               + Outlook.count(back, "outage")
               + (points == 0 ? "" : " and " + Outlook.count(points, "point"))
-              + ".");
+              + "."
+              + (cells(it -> it.is(Outcome.Kind.BACK)).anyMatch(it -> it.outcome().failures() > 0)
+                  ? " (N) counts the test runs or requests that failed."
+                  : ""));
     }
     List<String> idle =
         table().cells().stream().filter(it -> it.is(Outcome.Kind.IDLE)).map(Cell::name).toList();

@@ -156,7 +156,11 @@ final class Triage {
     if (failures.size() > 1
         && outcome.symptom().isPresent()
         && !outcome.shows(Symptom.Kind.WRONG_RESULT::equals)) {
-      brief.addFirst("its failures: " + Excerpt.some(failures, 3)); // The headline quotes only one.
+      brief.addFirst(
+          "its failures: "
+              + Excerpt.some(
+                  failures.stream().map(it -> '"' + it + '"').toList(),
+                  3)); // The headline quotes only one.
     }
     return new Finding(
         code(outcome),

@@ -218,8 +218,8 @@ final class ChaosCrashCommand extends BaseCommand {
       result = runWithInput(places, parent, accepted);
       Path folder =
           RunFolder.create(parent, "crash", LocalDateTime.now(ZoneId.systemDefault())).path();
-      new SavedStates(folder).write(result);
-      CrashPage.write(result, folder);
+      new SavedStates(folder).write(result, rebuild(folder));
+      CrashPage.write(result, folder, rebuild(folder));
       RunFolder.write(folder.resolve(AcceptReview.DRAFTS), result.review().drafts());
       print(result, folder);
       addCases(result, folder);
@@ -412,7 +412,7 @@ final class ChaosCrashCommand extends BaseCommand {
     result.warnings().forEach(warning -> warn("warning: " + warning + "."));
     if (!isTable()) {
       Map<String, Object> record = Json.object("folder", folder.toString());
-      record.putAll(CrashText.fields(result));
+      record.putAll(CrashText.fields(result, rebuild(folder)));
       printer().record(record);
       return;
     }
@@ -421,7 +421,11 @@ final class ChaosCrashCommand extends BaseCommand {
   }
 
   private static List<Finding> findings(CrashResult result, Path folder) {
-    return CrashText.findings(result, "mqctl chaos rebuild " + RunSpec.quoted(folder.toString()));
+    return CrashText.findings(result, rebuild(folder));
+  }
+
+  private static String rebuild(Path folder) {
+    return "mqctl chaos rebuild " + RunSpec.quoted(folder.toString());
   }
 
   private List<String> lines(CrashResult result, Path folder) {

@@ -167,6 +167,7 @@ public record CrashResult(
     private final boolean isNote;
     private final Set<Event> events = EnumSet.noneOf(Event.class);
     private final SortedSet<String> otherFiles = new TreeSet<>();
+    private final Set<FindingKey> keys = new LinkedHashSet<>();
     private final Set<String> otherReasons = new LinkedHashSet<>();
 
     /** By their events, the rejected states, or the runs with a failed call. */
@@ -222,6 +223,10 @@ public record CrashResult(
     /** Returns what else the user's process has said of states with this cause. */
     public Set<String> otherReasons() {
       return otherReasons;
+    }
+
+    public Set<FindingKey> keys() {
+      return keys;
     }
 
     public boolean isDoubt() {
@@ -295,6 +300,7 @@ public record CrashResult(
       other.evidence.forEach(
           (event, more) -> evidence.computeIfAbsent(event, _ -> new HashSet<>()).addAll(more));
       events.addAll(other.events);
+      keys.addAll(other.keys);
       if (other.event() == event() && Trees.find(other.run.first(), other.file).isPresent()) {
         otherFiles.add(other.file);
         otherFiles.addAll(other.otherFiles);

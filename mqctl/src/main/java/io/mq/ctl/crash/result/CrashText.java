@@ -17,7 +17,6 @@ import io.mq.ctl.crash.rule.Harm;
 import io.mq.ctl.os.disk.FileSystemKind;
 import io.mq.ctl.support.Excerpt;
 import io.mq.ctl.support.finding.Finding;
-import io.mq.ctl.support.finding.FindingKey;
 import io.mq.ctl.support.finding.Status;
 import io.mq.shared.json.Json;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +42,7 @@ public final class CrashText {
   /**
    * Returns the verdict, unless it is a violation, and then each finding in its order.
    *
-   * @param rebuild begins the command that rebuilds a state; empty if the folder is not known
+   * @param rebuild begins the command that rebuilds a state
    */
   public static List<Finding> findings(CrashResult result, String rebuild) {
     List<Finding> all = new ArrayList<>();
@@ -59,30 +58,20 @@ public final class CrashText {
     List<Finding> all = new ArrayList<>();
     for (int number = 1; number <= result.findings().size(); number++) {
       Found found = result.findings().get(number - 1);
-      List<FindingKey> keys =
-          (found.acceptedBecause().isPresent()
-                  ? result.review().accepted()
-                  : result.review().open())
-              .stream()
-                  .filter(
-                      it ->
-                          it.place().equals(found.file())
-                              || found.otherFiles().contains(it.place()))
-                  .toList();
+
       List<String> full = details(found);
       // A further one ends with its advice.
       List<String> brief =
           number == 1
               ? full
               : full.subList(0, found.isViolation() ? found.finding().lines().size() + 1 : 0);
-      String command =
-          rebuild.isEmpty() || number > SavedStates.MAX_STATES ? "" : rebuild + " " + number;
+      String command = number > SavedStates.MAX_STATES ? "" : rebuild + " " + number;
       all.add(
           new Finding(
               found.harm().name(),
               found.isViolation() ? Status.VIOLATION : Status.OK,
               found.title(),
-              keys,
+              List.copyOf(found.keys()),
               new Finding.Evidence(brief, full, command, ""),
               found.acceptedBecause()));
     }
@@ -299,7 +288,7 @@ public final class CrashText {
   }
 
   /** Returns the fields of {@code verdict.json}. */
-  public static Map<String, Object> fields(CrashResult result) {
+  public static Map<String, Object> fields(CrashResult result, String rebuild) {
     CrashPlan plan = result.plan();
     Coverage coverage = result.coverage();
     List<Map<String, Object>> findings = new ArrayList<>();
@@ -344,7 +333,7 @@ public final class CrashText {
             result.time().toMillis());
     fields.putAll(fieldsOfScope(result));
     fields.putAll(result.review().asMap());
-    fields.put("diagnostics", Finding.asMaps(findings(result, "")));
+    fields.put("diagnostics", Finding.asMaps(findings(result, rebuild)));
     return fields;
   }
 

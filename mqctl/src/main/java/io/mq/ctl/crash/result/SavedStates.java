@@ -31,7 +31,7 @@ public record SavedStates(Path path) {
   public static final int MAX_STATES = 10;
 
   /** Writes the verdict, the calls, and the states of the first findings. */
-  public void write(CrashResult result) throws IOException {
+  public void write(CrashResult result, String rebuild) throws IOException {
     Files.writeString(path.resolve("calls.txt"), calls(result.log()));
     for (int number = 1; number <= Math.min(result.findings().size(), MAX_STATES); number++) {
       Found found = result.findings().get(number - 1);
@@ -48,7 +48,7 @@ public record SavedStates(Path path) {
     if (result.checkpoint().isPresent()) {
       result.checkpoint().get().write(path);
     }
-    Files.writeString(verdict(), Json.writePretty(CrashText.fields(result)) + "\n");
+    Files.writeString(verdict(), Json.writePretty(CrashText.fields(result, rebuild)) + "\n");
   }
 
   private static void write(Folder state, Places places, Path folder) throws IOException {

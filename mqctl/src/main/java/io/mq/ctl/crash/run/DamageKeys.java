@@ -69,11 +69,13 @@ final class DamageKeys {
     return Optional.of(String.join(" ", reasons));
   }
 
-  /** Takes a damage of a rejected state. */
-  void note(Recorded run, CrashState state, Damage damage) {
-    for (FindingKey key : keys(run, state, damage)) {
+  /** Takes a damage of a rejected state, and returns its keys. */
+  List<FindingKey> note(Recorded run, CrashState state, Damage damage) {
+    List<FindingKey> keys = keys(run, state, damage);
+    for (FindingKey key : keys) {
       (note(key).isPresent() ? accepted : open).add(Event.of(state, run.failure()));
     }
+    return keys;
   }
 
   /** Takes the doubt about a command that fails, and returns the team's reason for accepting it. */

@@ -20,6 +20,7 @@ import io.mq.ctl.crash.worker.FileHistory;
 import io.mq.ctl.crash.worker.Recorded;
 import io.mq.ctl.crash.worker.Worker;
 import io.mq.ctl.os.point.StableText;
+import io.mq.ctl.support.finding.FindingKey;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -88,6 +89,7 @@ final class Grouping {
 
     private final Map<CrashState.Key, Damage> damages = new HashMap<>();
 
+    private final Map<List<Object>, Set<FindingKey>> keys = new HashMap<>();
     private final Set<String> kinds = new HashSet<>();
 
     Inquiry(Recorded run, Subject subject) {
@@ -102,6 +104,19 @@ final class Grouping {
       damages.putIfAbsent(state.key(), damage);
       hit.computeIfAbsent(List.of(Event.of(state, run.failure()), kind), _ -> new HashSet<>())
           .add(damage.file());
+      if (!isNote(state)) {
+        keys.computeIfAbsent(
+                List.of(Event.of(state, run.failure()), kind), _ -> new LinkedHashSet<>())
+            .addAll(acceptance.note(run, state, damage));
+      }
+    }
+
+    Stream<FindingKey> keysOf(List<CrashState> some) {
+      return some.stream()
+          .filter(it -> damage(it) != null)
+          .map(it -> List.<Object>of(Event.of(it, run.failure()), damage(it).kind()))
+          .distinct()
+          .flatMap(it -> keys.getOrDefault(it, Set.of()).stream());
     }
 
     Damage damage(CrashState state) {
@@ -193,9 +208,7 @@ final class Grouping {
         .forEach(
             (state, reason) -> {
               for (Damage damage : diagnosis.of(rejected.run(), state, reason)) {
-                if (!isNote(state)) {
-                  acceptance.note(rejected.run(), state, damage);
-                }
+
                 all.computeIfAbsent(
                         subjectOf(rejected.run(), state, damage),
                         it -> new Inquiry(rejected.run(), it))
@@ -264,6 +277,7 @@ final class Grouping {
     found
         .otherFiles()
         .addAll(inquiry.hit.getOrDefault(List.of(found.event(), damage.kind()), Set.of()));
+    inquiry.keysOf(counted.states()).forEach(found.keys()::add);
     found.otherFiles().removeAll(List.of("", file));
     String scope = isNote + " " + inquiry.subject.isAccepted() + " " + damage.harm();
     String cause =

@@ -29,8 +29,8 @@ public final class StableText {
               + " _]id|\\bid|pid|\\bport|\\bline)\\W{1,3}|\\b(?i:mon|tue|wed|thu|fri|sat|sun|"
               + MONTHS
               + ")\\W{1,3}|[0-9]:[0-9]{2} )"
-              + "(?!(19|20)[0-9]{6}\\b)[0-9]{1,8}([.][0-9]{1,2})?"
-              + "(?!\\w|[-.:,/][0-9]|-\\w| ?(?i:[mn]?s\\b|milli|sec|bytes))");
+              + "(?!(19|20)[0-9]{6}\\b)[0-9]{1,8}(,[0-9]{3})*([.][0-9]{1,2}|/[0-9]{1,8})?"
+              + "(?!\\w|[-.:,/][0-9]|-\\w|]:| ?(?i:[mn]?s\\b|millis|sec(ond)?s?\\b|bytes))");
 
   /** The distance to the full-width digits, which {@link #of} does not take for numbers. */
   private static final int WIDE = 0xff10 - '0';

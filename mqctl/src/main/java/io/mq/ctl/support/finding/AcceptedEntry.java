@@ -139,7 +139,11 @@ public record AcceptedEntry(
   boolean covers(String otherPlace, String failure) {
     return (names(otherPlace) || (place.equals(ANY_TRIAL) && failure.startsWith("doubt")))
         && failures.stream()
-            .anyMatch(it -> FindingKey.matches(it, failure) || isOlderFormOf(it, failure));
+            .anyMatch(
+                it ->
+                    FindingKey.matches(it, failure)
+                        || isOlderFormOf(it, failure)
+                        || isSameAnswer(it, failure));
   }
 
   /**
@@ -173,5 +177,11 @@ public record AcceptedEntry(
         written.replaceFirst("name: '(\\w+)'$", "$1: ").replaceFirst("^(unclear): .* .*", "$1");
     return (!start.equals(written) || written.length() >= OLD_MAX_CHARS)
         && failure.matches(FindingKey.pattern(start, "\\S*") + ".*");
+  }
+
+  /** A test that keeps failing with some words may already have said them during the outage. */
+  private static boolean isSameAnswer(String written, String failure) {
+    return FindingKey.matches(
+        written.replaceFirst("^(NOT BACK|TEST FAILS):", "wrong answer:"), failure);
   }
 }

@@ -10,9 +10,11 @@ import io.mq.ctl.crash.rule.Harm;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.finding.AcceptedEntry;
 import io.mq.ctl.support.finding.AcceptedFindings;
+import io.mq.ctl.support.finding.Finding;
 import io.mq.ctl.support.finding.Status;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What the verdict says of single programs. Each starts on a folder with the files f and g. */
@@ -178,5 +180,16 @@ class JudgeTest {
     assertEquals(
         List.of("VERDICT", "OK", "VIOLATION", "OK", "-"),
         CrashText.table(result).stream().map(row -> row.get(1)).toList());
+  }
+
+  @Test
+  void each_finding_of_a_reader_has_its_own_places_and_its_command() throws Exception {
+    Script script = script("let x copy new; write f x");
+    script.reader = Optional.of(new Script.Reader("f", "none"));
+
+    Finding first = CrashText.findings(SimulatedWorker.test(script, 1), "rebuild").getFirst();
+
+    assertEquals(List.of("f"), first.places());
+    assertEquals("rebuild 1", first.evidence().command());
   }
 }
