@@ -302,7 +302,8 @@ public final class ChaosRun {
    */
   private Optional<String> straggler() {
     List<Nemesis.Span> faults = nemesis.spans();
-    // A node with damaged files may rightly wait for an operator. mqnode has a check of its own.
+    // A node with damaged files may rightly wait for an operator. mqnode has a check of its own,
+    // and Maelstrom's nodes keep Maelstrom's rules.
     if (driver.load().isEmpty()
         || faults.isEmpty()
         || faults.stream().anyMatch(it -> it.kind().has(Impact.DAMAGES))

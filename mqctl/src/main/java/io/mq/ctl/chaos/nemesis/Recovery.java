@@ -91,7 +91,7 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
    * operation, because a client may stay with a node that is still starting.
    *
    * @param isServed tries an operation on the node with that index
-   * @param straggler tells of a node that is up, but does not do its part
+   * @param straggler describes a node that is up, but lags behind or answers no request
    * @param stallMillis after which to give up if all nodes are up and nothing is acknowledged
    * @param isHopeless whether some node will never be back, so that waiting for all is pointless
    */

@@ -35,7 +35,7 @@ final class Narrator {
   private final List<Suspicion> announced = new ArrayList<>();
 
   private final long startNanos = System.nanoTime();
-  private boolean hasToldOfStorms;
+  private boolean hasReportedStorms;
   private boolean hasAnswered;
   private int trialsUntilEstimate = TRIALS_PER_ESTIMATE;
 
@@ -52,11 +52,8 @@ final class Narrator {
   private void lookAhead(Progress progress) {
     Outlook outlook = new Outlook(progress);
     outlook.remaining().ifPresent(log.status());
-    boolean isDue =
-        Duration.ofNanos(System.nanoTime() - startNanos).toMinutes() > 0
-            || progress.open().stream().noneMatch(it -> it.isStorm() && it.follows().isEmpty());
-    if (!hasToldOfStorms && isDue && !progress.passedStorms().isEmpty()) {
-      hasToldOfStorms = true;
+    if (!hasReportedStorms && !progress.passedStorms().isEmpty() && isStormSummaryDue(progress)) {
+      hasReportedStorms = true;
       new StormReport(progress).sentence().ifPresent(log.news());
     }
     if (!hasAnswered) {
@@ -74,6 +71,11 @@ final class Narrator {
                 trialsUntilEstimate = TRIALS_PER_ESTIMATE;
               });
     }
+  }
+
+  private boolean isStormSummaryDue(Progress progress) {
+    return Duration.ofNanos(System.nanoTime() - startNanos).toMinutes() > 0
+        || progress.open().stream().noneMatch(it -> it.isStorm() && it.follows().isEmpty());
   }
 
   /** Reports each bug once, as soon as it is confirmed. */

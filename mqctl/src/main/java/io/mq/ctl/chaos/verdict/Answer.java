@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param breaches the violations that are not in the history, which the verdict lists even if
  *     another answer wins. The reason is about the first
  * @param symptom present for a violation, and only then
- * @param exit the one that the reason tells of, which needs no hint
+ * @param exit the exit that the reason describes, so that no hint repeats it
  */
 public record Answer(
     Weight weight,

@@ -145,8 +145,8 @@ final class ExitRules {
   }
 
   /**
-   * Returns a sentence for each way in which a node has ended, unless that is only the exit that
-   * was told.
+   * Returns a sentence for each way in which a node has ended. Leaves out the exit in the headline,
+   * unless it happened more than once.
    */
   static List<String> all(Facts facts, Optional<Exit> told) {
     List<Exit> lasting = lasting(facts);
