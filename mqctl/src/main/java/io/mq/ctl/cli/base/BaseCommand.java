@@ -337,6 +337,7 @@ public abstract class BaseCommand implements Callable<Integer> {
             () -> SystemStatus.of(cluster.health()),
             () -> cluster.leader().id(),
             RandomGenerator.getDefault())
+        .withLiveFollower(this instanceof ActsOn command && !command.actsOn(RunState.DOWN))
         .withNames(name -> nodesNamed(cluster.state(), name));
   }
 

@@ -1,5 +1,6 @@
 package io.mq.ctl.cli.complete;
 
+import io.mq.ctl.cli.base.ActsOn;
 import io.mq.ctl.cluster.admin.NodeSelector;
 import io.mq.ctl.cluster.host.Host.RunState;
 import java.io.IOException;
@@ -51,11 +52,6 @@ public final class Completions {
     default List<Completion> files(String start) {
       return Completions.files(start);
     }
-  }
-
-  /** A command that is of use only for nodes in some states. */
-  public interface ActsOn {
-    boolean actsOn(RunState state);
   }
 
   /**

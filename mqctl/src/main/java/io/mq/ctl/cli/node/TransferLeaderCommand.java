@@ -1,9 +1,9 @@
 package io.mq.ctl.cli.node;
 
+import io.mq.ctl.cli.base.ActsOn;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.TimeSpan;
-import io.mq.ctl.cli.complete.Completions.ActsOn;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.host.Host.RunState;

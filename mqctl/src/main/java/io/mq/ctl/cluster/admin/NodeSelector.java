@@ -6,6 +6,7 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -31,6 +32,7 @@ public final class NodeSelector {
   private final RandomGenerator random;
   private UnaryOperator<String> names = UnaryOperator.identity();
   private SystemStatus status;
+  private boolean wantsLiveFollower;
 
   /**
    * Creates a selector.
@@ -47,6 +49,14 @@ public final class NodeSelector {
     this.look = look;
     this.awaitLeader = awaitLeader;
     this.random = random;
+  }
+
+  /**
+   * Makes {@code follower} pass over nodes that are down, such as a leader that was just killed.
+   */
+  public NodeSelector withLiveFollower(boolean wants) {
+    wantsLiveFollower = wants;
+    return this;
   }
 
   /** Makes this selector accept the names that a function turns into nodes, such as n1,n2. */
@@ -95,7 +105,18 @@ public final class NodeSelector {
   }
 
   private List<NodeId> follower() {
-    return resolve("followers").reversed().stream().limit(1).toList();
+    return resolve("followers").reversed().stream()
+        .sorted(Comparator.comparing(id -> wantsLiveFollower && !alive().contains(id)))
+        .limit(1)
+        .toList();
+  }
+
+  private List<NodeId> alive() {
+    return status().nodes().stream()
+        .filter(node -> node.condition() != Condition.DOWN)
+        .map(NodeStatus::id)
+        .filter(all::contains)
+        .toList();
   }
 
   private NodeId node(String word) {
@@ -118,13 +139,7 @@ public final class NodeSelector {
   }
 
   private NodeId any() {
-    List<NodeId> alive =
-        status().nodes().stream()
-            .filter(node -> node.condition() != Condition.DOWN)
-            .map(NodeStatus::id)
-            .filter(all::contains)
-            .toList();
-    List<NodeId> candidates = alive.isEmpty() ? all : alive;
+    List<NodeId> candidates = alive().isEmpty() ? all : alive();
     return candidates.get(random.nextInt(candidates.size()));
   }
 

@@ -145,4 +145,18 @@ class NodeSelectorTest {
     assertEquals("there is no leader; 3 of 3 nodes answer.", none.getMessage());
     assertEquals(ClusterException.Kind.UNREACHABLE, none.kind());
   }
+
+  @Test
+  void a_command_that_needs_a_process_does_not_take_a_killed_leader_for_the_follower() {
+    ClusterState cluster = cluster(3);
+    List<NodeHealth> nodes = new ArrayList<>(health(cluster, 1).nodes());
+    nodes.set(2, new NodeHealth(cluster.nodes().getLast(), Condition.DOWN, Optional.empty(), ""));
+    NodeSelector selector =
+        new NodeSelector(
+            cluster.nodeIds(), () -> SystemStatus.of(new ClusterHealth(nodes)), null, RANDOM);
+
+    assertEquals(List.of(new NodeId(3)), selector.resolve(List.of("follower")));
+    assertEquals(
+        List.of(new NodeId(2)), selector.withLiveFollower(true).resolve(List.of("follower")));
+  }
 }
