@@ -173,7 +173,7 @@ final class Storm {
     Item first = cut(List.of(leader));
     Item apart = steps.begin("isolate", others);
     steps.pileUp(leader);
-    long delay = linkMillis(random.nextInt(4, 8));
+    long delay = linkMillis(random.nextInt(3, 6));
     delay(target.all(), "out", delay);
     steps.end(apart);
     NodeId rival = steps.successor(others);
@@ -230,7 +230,7 @@ final class Storm {
         delay(
             awake.stream().filter(it -> !it.equals(leader)).toList(),
             "out",
-            linkMillis(random.nextInt(3, 7)));
+            linkMillis(random.nextInt(2, 6)));
     Item cut = cut(sleepers);
     Item sleep = steps.begin("pause", sleepers);
     Item silence = steps.begin("pause", List.of(leader));
@@ -248,10 +248,14 @@ final class Storm {
     Item kill = steps.begin("kill", voters);
     cut(List.of(winner));
     steps.end(slow);
-    steps.end(cut);
-    steps.sleep(random.nextLong(steps.electionMillis()));
+    if (random.nextInt(3) == 0) {
+      // The sleepers then learn that their connections are dead, but also get old heartbeats.
+      steps.end(cut);
+      steps.sleep(random.nextLong(steps.electionMillis()));
+    }
     steps.end(kill);
     steps.awaitUp(voters);
+    steps.end(cut);
     steps.end(sleep);
     serve(steps.anyLeader(without(List.of(winner))));
   }

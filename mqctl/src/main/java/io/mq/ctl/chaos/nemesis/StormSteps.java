@@ -43,6 +43,7 @@ final class StormSteps {
   private final List<Item> active = new ArrayList<>();
   private Optional<NodeStatus> leader = Optional.empty();
   private int elections;
+  private long latestFaultMillis;
 
   /** The shortest time from cutting a leader off until another was seen; 0 until that is known. */
   private long electionMillis;
@@ -74,6 +75,7 @@ final class StormSteps {
   Item begin(String kind, List<NodeId> nodes, Map<String, String> settings) throws Missed {
     String names = String.join(" ", nodes.stream().map(NodeId::toString).toList());
     FaultKind known = FaultCatalog.find(kind).orElseThrow();
+    latestFaultMillis = clock.millis();
     Item item =
         nemesis.beginStep(
             new PlannedFault(
@@ -159,9 +161,8 @@ final class StormSteps {
 
   /** The same just after a settled leader was cut off, which shows how long an election takes. */
   NodeId timedSuccessor(List<NodeId> among) throws Missed, InterruptedException {
-    long start = clock.millis();
     NodeId next = successor(among);
-    long millis = Math.max(10 * POLL_MILLIS, clock.millis() - start);
+    long millis = Math.max(10 * POLL_MILLIS, clock.millis() - latestFaultMillis);
     electionMillis = electionMillis == 0 ? millis : Math.min(electionMillis, millis);
     return next;
   }
@@ -221,10 +222,10 @@ final class StormSteps {
   /** Sends more writes to a node than most programs replicate in one message. */
   void pileUp(NodeId node) throws Missed, InterruptedException {
     AtomicInteger sent = new AtomicInteger();
-    var _ =
+    require(
         within(
-            MIN_WAIT_MILLIS,
-            () -> clients.writeAndLeave(index(node)) && sent.incrementAndGet() == PILE);
+            START_MILLIS,
+            () -> clients.writeAndLeave(index(node)) && sent.incrementAndGet() == PILE));
   }
 
   /** Returns how much a node has applied; negative if it does not tell. */
