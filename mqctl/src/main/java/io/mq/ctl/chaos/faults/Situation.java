@@ -47,6 +47,16 @@ public enum Situation {
     };
   }
 
+  /** Returns true if one of its faults must strike while a message is under way. */
+  public boolean isRace() {
+    return this == VOTER_RESTART || this == OLD_ENTRIES;
+  }
+
+  /** Returns the name of its storm, as {@code --only} takes it. */
+  public String storm() {
+    return "storm " + this;
+  }
+
   /** Returns the kinds of its faults. */
   Stream<String> kinds() {
     return Stream.concat(

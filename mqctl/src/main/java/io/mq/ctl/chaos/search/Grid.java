@@ -151,7 +151,7 @@ record Grid(Layout layout, Traits traits) {
             .or(
                 () ->
                     Stream.of(Situation.values())
-                        .filter(it -> selection.only().contains("storm " + it))
+                        .filter(it -> selection.only().contains(it.storm()))
                         .flatMap(it -> StormFault.misfit(it, traits).stream())
                         .findFirst());
     if (mistake.isPresent()) {

@@ -63,7 +63,7 @@ public record Selection(List<String> only, List<String> skip) {
    * Returns true if the storms of a situation are chosen. Like points, they lie beyond the table.
    */
   public boolean includes(Situation situation) {
-    List<String> names = List.of(STORM, STORM + " " + situation);
+    List<String> names = List.of(STORM, situation.storm());
     return Collections.disjoint(skip, names)
         && (only.isEmpty() ? !skip.contains(POINTS) : !Collections.disjoint(only, names));
   }
@@ -74,7 +74,7 @@ public record Selection(List<String> only, List<String> skip) {
 
   private static boolean isStorm(String word) {
     return word.equals(STORM)
-        || Stream.of(Situation.values()).anyMatch(it -> word.equals(STORM + " " + it));
+        || Stream.of(Situation.values()).anyMatch(it -> word.equals(it.storm()));
   }
 
   /** Returns true unless a value singles a node out, which then cannot stand for its replicas. */

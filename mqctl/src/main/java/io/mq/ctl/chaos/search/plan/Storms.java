@@ -16,18 +16,24 @@ record Storms(Knowledge known) {
 
   private static final List<Long> PASS_MILLIS = List.of(6_000L, 15_000L, 30_000L);
 
+  /** Only some tries win a race, and each takes several elections. */
+  private static final long RACE_MILLIS = 24_000;
+
   List<Attempt> attempts() {
     List<Attempt> attempts = new ArrayList<>();
     for (int pass = 0; pass < PASS_MILLIS.size() && known.baseline.hasRoles(); pass++) {
       for (Situation situation : known.layout.situations()) {
-        String name = "storm " + situation;
+        String name = situation.storm();
         if (isWanted(situation)) {
           attempts.add(
               new Attempt(
                   name + Attempt.SECOND.repeat(pass),
                   "",
                   pass < PASS_MILLIS.size() - 1 ? Attempt.Share.STORMS : Attempt.Share.LONG_STORMS,
-                  List.of(Move.of(new Move.Storm(situation, pass + 1L), PASS_MILLIS.get(pass))),
+                  List.of(
+                      Move.of(
+                          new Move.Storm(situation, pass + 1L),
+                          Math.max(PASS_MILLIS.get(pass), situation.isRace() ? RACE_MILLIS : 0))),
                   known.targets(),
                   pass == 0 ? "" : name));
         }
