@@ -86,6 +86,32 @@ public final class Course {
   public record CaseQuote(long time, String command, boolean isLatest, String name, String quote)
       implements Observation {}
 
+  /**
+   * The latest runs of the tests that failed in a row.
+   *
+   * @param places where those before the last one met their errors
+   * @param manner the messages and statuses of the last one
+   */
+  public record FailedRuns(long time, List<Place> places, List<String> manner)
+      implements Observation {
+    /** Lies after so many requests of a run. */
+    public record Place(int requests) {}
+
+    public static final FailedRuns NONE = new FailedRuns(0, List.of(), List.of());
+  }
+
+  /**
+   * Whether mqctl could tell wrong answers from errors, and whether it has asked again for work
+   * that the tests gave up.
+   */
+  public record Asked(long time, boolean wrongAnswers, boolean lostWork) implements Observation {
+    public static final Asked NONE = new Asked(0, false, false);
+
+    public Asked plus(Asked other) {
+      return new Asked(0, wrongAnswers || other.wrongAnswers, lostWork || other.lostWork);
+    }
+  }
+
   /** A test has waited for a node from one time until another, whether or not an answer came. */
   public record TestWait(long time, long endTime, String node) implements Observation {}
 

@@ -38,17 +38,15 @@ public record SeenFailure(
     BEFORE_FAULTS("that was before the faults"),
     PASSED_LATER("it passed when its runner repeated it"),
     HUNG("it did not end in time"),
-    NO_ANSWER("it got no answer"),
-    HTTP_ERROR("it got an HTTP error that it does not get without faults"),
-    GAVE_UP("it stopped waiting before the system had to be back"),
-    DISTURBED("the fault hit a node that it was using, or held up an answer"),
-    UNCLEAR("it met an error, which may or may not be the reason"),
+    NO_ANSWER("its run lost a connection"),
+    HTTP_ERROR("its run got an HTTP error"),
+    GAVE_UP("its run gave up polling"),
+    DISTURBED("the fault hit a node whose answers mqctl cannot follow"),
+    UNCLEAR("its run met an error that it may have expected or retried"),
     CUT_OFF("it made more requests than mqctl can follow"),
     UNREAD("it got answers that mqctl cannot read"),
-    UNUSUAL(
-        "an answer had a status or words that it never has without faults, and may report an"
-            + " error"),
-    WAITED("it waited in vain for long after the fault"),
+    UNUSUAL("an answer was late, or had a status or words that it never has without faults"),
+    WAITED("its run slept, or got an answer late"),
     ANSWERED("each request got a good answer");
 
     public final String clause;
@@ -57,7 +55,7 @@ public record SeenFailure(
       this.clause = clause;
     }
 
-    /** Returns true if the failure is explained, whenever it came. */
+    /** Returns true if the failure can never count as a wrong answer. */
     public boolean isExcuse() {
       return compareTo(HTTP_ERROR) <= 0;
     }
@@ -68,13 +66,15 @@ public record SeenFailure(
     }
   }
 
-  /** For how much of the run a fault kept away a node that the test does not use itself. */
+  /** How the run has met the fault. Saved searches have these names. */
   public enum Absence {
+    /** It talks to the victim itself. */
     NONE,
-    /** The test ended during the fault, or before the node had to be back. */
+    /** It does not. */
     PARTLY,
-    /** The same, but the test was waiting for an answer when the fault began, and got it. */
+    /** A fault of the network began while it waited for an answer, which then came. */
     AWAITED,
+    /** An answer may only say that the victim is away. */
     THROUGHOUT
   }
 
@@ -124,7 +124,7 @@ public record SeenFailure(
     return subject() + " failed " + (count == 1 ? "once" : count + " times");
   }
 
-  /** Returns the question that only the user can answer, if nothing explains it. */
+  /** Returns the question that only the user can answer. */
   public String question() {
     return "%s failed, and %s: %s. May a fault cause that? If so, name it with --tolerate."
         .formatted(subject(), sign.clause, quoted());

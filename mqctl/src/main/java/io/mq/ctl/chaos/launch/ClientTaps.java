@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** The ports through which tests reach nodes that have no sandbox: one for each client and node. */
 final class ClientTaps implements AutoCloseable {
@@ -87,6 +88,10 @@ final class ClientTaps implements AutoCloseable {
           .flatMap(client -> client.taps().getOrDefault(node.id(), Optional.empty()).stream())
           .forEach(tap -> tap.follow(isRunning));
     }
+  }
+
+  Stream<ContactLog> logs() {
+    return clients.values().stream().map(Client::log);
   }
 
   /** One of several nodes may send a client on to another, at its real address. */

@@ -13,9 +13,12 @@ import io.mq.ctl.cluster.state.AssertionFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.os.sidecar.ContactLog;
+import io.mq.ctl.os.sidecar.KeptRequests;
 import io.mq.ctl.os.sidecar.SidecarConfig;
 import io.mq.ctl.os.sidecar.Sockets;
 import io.mq.shared.id.NodeId;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -109,6 +112,32 @@ final class ClusterTests implements TestHost, AutoCloseable {
                     report.isComplete() ? Traffic.View.EXACT : Traffic.View.CUT_OFF,
                     report.usesOlder()))
         .orElse(Traffic.UNKNOWN);
+  }
+
+  @Override
+  public KeptRequests.Reply repeat(String node, int request) {
+    ClusterState state = cluster.layout();
+    return state.isSandboxed()
+        ? SupervisorClient.repeat(state, node, request)
+        : taps.stream()
+            .flatMap(ClientTaps::logs)
+            .map(
+                log ->
+                    log.requests.repeat(
+                        NodeId.parse(node).orElseThrow(),
+                        request,
+                        (id, port) -> new InetSocketAddress(state.node(id).host(), port)))
+            .filter(it -> !it.equals(KeptRequests.Reply.NONE))
+            .findFirst()
+            .orElse(KeptRequests.Reply.NONE);
+  }
+
+  @Override
+  public void cutAfter(int requests) throws IOException {
+    if (cluster.layout().isSandboxed()) {
+      SupervisorClient.cutTestsAfter(cluster.layout(), requests);
+    }
+    taps.stream().flatMap(ClientTaps::logs).forEach(log -> log.cutAfter(requests));
   }
 
   @Override

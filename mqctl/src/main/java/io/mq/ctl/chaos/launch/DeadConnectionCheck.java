@@ -73,6 +73,7 @@ record DeadConnectionCheck(Trial trial, Site site, RunVerdict verdict) {
     return waitedMillis >= trial.limits().patience().recoveryMillis()
         && verdict
             .symptom()
+            .filter(it -> it.kind() != Symptom.Kind.LOST_WORK)
             .filter(it -> it.kind().isLateness() || it.kind() == Symptom.Kind.HANG)
             .isPresent();
   }

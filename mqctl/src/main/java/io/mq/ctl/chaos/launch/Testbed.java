@@ -13,6 +13,7 @@ import io.mq.ctl.chaos.report.Report;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.tests.Retest;
 import io.mq.ctl.chaos.tests.TestHost;
 import io.mq.ctl.chaos.tests.TestPlan;
 import io.mq.ctl.chaos.trial.Site;
@@ -168,6 +169,15 @@ public final class Testbed implements AutoCloseable {
             && !from.file().description().get(Fields.CONTAINERS).isEmpty()
         ? from.source().files()
         : List.of();
+  }
+
+  /** Returns a way to run the tests of a trial here, without recording a run. */
+  public Retest retest(Trial trial) {
+    return new Retest(
+        trial.driver().tests().orElseThrow(),
+        trial.driver().workload().optionsByName(),
+        tests.orElseThrow(),
+        1);
   }
 
   /** Returns true if a trial has run here. */

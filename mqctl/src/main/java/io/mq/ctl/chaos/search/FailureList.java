@@ -4,24 +4,66 @@ import io.mq.ctl.chaos.search.judge.Oddities.Shown;
 import io.mq.ctl.chaos.search.loop.Progress;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /** Lists every way in which the user's tests have failed in a search, whatever its verdict. */
-final class FailureList {
+record FailureList(Progress progress) {
 
   private static final int MAX_LINES = 12;
 
-  private FailureList() {}
+  /**
+   * Returns those that are neither a question nor part of a finding. The least like an outage come
+   * first, and then the rarest.
+   */
+  private List<Shown> notJudged() {
+    List<String> found =
+        progress.allFindings().stream().flatMap(it -> it.outcome().signature().stream()).toList();
+    Map<List<Object>, Shown> alike = new LinkedHashMap<>();
+    progress.testFailures().stream()
+        .filter(
+            it ->
+                !it.isQuestion()
+                    && found.stream().noneMatch(line -> line.endsWith(": " + it.failure().exact())))
+        .sorted(
+            Comparator.comparing((Shown it) -> it.failure().sign())
+                .reversed()
+                .thenComparing(
+                    it ->
+                        it.failure().numbers().stream()
+                            .anyMatch(number -> number.matches("429|5..")))
+                .thenComparingInt(it -> it.failure().count()))
+        .forEach(
+            it ->
+                alike.merge(
+                    List.of(it.failure().shape(), it.failure().numbers()),
+                    it,
+                    (a, b) -> new Shown(a.failure().plus(b.failure()), a.place(), false)));
+    return List.copyOf(alike.values());
+  }
 
-  /** Returns a sentence for each. The less an outage explains one, the earlier it comes. */
-  static List<String> lines(Progress progress) {
-    List<Shown> all =
-        progress.testFailures().stream()
-            .sorted(
-                Comparator.comparing((Shown it) -> it.excuse().isPresent())
-                    .thenComparing(it -> it.failure().sign(), Comparator.reverseOrder()))
-            .toList();
+  /** Returns a heading, and a row for each of the first few. */
+  List<String> rows(int most) {
+    List<Shown> all = notJudged();
+    List<String> rows = new ArrayList<>();
+    all.stream()
+        .limit(most)
+        .map(Shown::failure)
+        .forEach(it -> rows.add("  " + it.counted() + ": " + it.quoted()));
+    if (!all.isEmpty()) {
+      rows.addFirst(
+          "Not judged: "
+              + Outlook.count(all.size(), "kind")
+              + " of test failures"
+              + (all.size() > most ? "; -v shows more." : "."));
+    }
+    return rows;
+  }
+
+  /** Returns a sentence for each. */
+  List<String> lines() {
+    List<Shown> all = notJudged();
     List<String> lines = new ArrayList<>();
     all.stream().limit(MAX_LINES).map(FailureList::sentence).forEach(lines::add);
     if (all.size() > MAX_LINES) {
@@ -31,21 +73,32 @@ final class FailureList {
   }
 
   private static String sentence(Shown it) {
-    return "Seen: %s, %s: %s; %s."
+    return "Not judged: %s, %s: %s; %s."
         .formatted(
             it.failure().counted(),
             it.place().isEmpty() ? "without a fault" : "first in " + it.place(),
             it.failure().quoted(),
-            it.excuse().orElse("no observation explains that"));
+            it.failure().sign().clause);
+  }
+
+  /** Returns a sentence about the questions that an OK answers. */
+  String questions() {
+    List<String> asked = new ArrayList<>(List.of("Asked: Does it come back?"));
+    List<String> others = new ArrayList<>();
+    (progress.asked().wrongAnswers() && !progress.passesOnce() ? asked : others)
+        .add("Does it answer wrongly?");
+    (progress.asked().lostWork() ? asked : others).add("Does it lose work?");
+    return String.join(" ", asked)
+        + (others.isEmpty() ? "" : " Not asked: " + String.join(" ", others));
   }
 
   /** Returns them all for programs. The names are stable. */
-  static List<Map<String, Object>> asMaps(Progress progress) {
+  List<Map<String, Object>> asMaps() {
     List<Map<String, Object>> maps = new ArrayList<>();
     for (Shown it : progress.testFailures()) {
       Map<String, Object> map = it.failure().asMap();
       map.put("trial", it.place().isEmpty() ? null : it.place());
-      map.put("excuse", it.excuse().orElse(null));
+      map.put("excuse", it.isQuestion() ? null : "not judged");
       maps.add(map);
     }
     return maps;

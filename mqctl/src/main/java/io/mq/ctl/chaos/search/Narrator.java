@@ -227,7 +227,7 @@ final class Narrator {
 
   private static String text(Tally tally, Outcome outcome, Progress progress) {
     return switch (tally.state()) {
-      case PASSED -> "ok";
+      case PASSED -> outcome.kind() == Outcome.Kind.BACK ? "ok" : outcome.text();
       case MISSED -> "the point did not come";
       case FAILED, UNCLEAR, STARVED ->
           outcome.symptom().isPresent() ? suspected(outcome, progress) : "unclear";

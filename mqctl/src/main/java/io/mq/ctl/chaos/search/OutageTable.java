@@ -31,7 +31,7 @@ public record OutageTable(List<Cell> cells, Progress progress, Options options) 
       case FAILED -> cell.isViolation() ? "CAPITALS: a violation" : "?: seen, but not confirmed";
       case DOUBT ->
           cell.isOdd() ? "?: seen, but not confirmed" : "unclear: the trial proved nothing";
-      case IDLE -> cell.text() + ": " + cell.outcome().reason();
+      case IDLE, BLOCKED -> cell.text() + ": " + cell.outcome().reason();
       case UNTRIED -> "not tried: the same command continues";
     };
   }

@@ -134,7 +134,9 @@ final class Reading {
                     Collectors.toMap(Course.FailedCase::name, Course.FailedCase::runs, Math::max)),
             evidence.all(SeenFailure.class),
             keepFailing,
-            evidence.last(Course.SharedReports.class).isPresent()),
+            evidence.last(Course.SharedReports.class).isPresent(),
+            evidence.last(Course.FailedRuns.class).orElse(Course.FailedRuns.NONE),
+            evidence.last(Course.Asked.class).orElse(Course.Asked.NONE)),
         new Result.Sights(
             evidence.all(PointReached.class),
             evidence.last(Cued.PointsCutOff.class).isPresent(),
@@ -374,9 +376,13 @@ final class Reading {
     if (begun.size() <= MAX_NAMED) {
       return "After " + String.join(", and then ", clauses);
     }
-    long aimed = begun.stream().filter(fault -> !fault.point().isEmpty()).count();
-    return "After %d faults%s"
-        .formatted(begun.size(), aimed == 0 ? "" : ", " + aimed + " of them at points");
+    return "After %d faults in which a node %s"
+        .formatted(
+            begun.size(),
+            begun.stream()
+                .map(it -> moves.get(it.index()).outage().phrase(!it.point().isEmpty()))
+                .distinct()
+                .collect(Collectors.joining(" or ")));
   }
 
   private String clause(FaultBegun fault) {

@@ -8,6 +8,7 @@ import io.mq.ctl.chaos.search.judge.Suspicion;
 import io.mq.ctl.chaos.search.loop.Cell;
 import io.mq.ctl.chaos.search.loop.Progress;
 import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Pace;
@@ -139,7 +140,14 @@ public final class SearchResult {
                     && progress.findings().stream().noneMatch(Suspicion::isProven))
         .ifPresent(it -> entries.add(untested(it)));
     entries.sort(Comparator.comparing(entry -> entry.status() != Status.VIOLATION));
-    return entries.isEmpty() ? List.of(ofGoodTable()) : entries;
+    if (!entries.isEmpty()) {
+      return entries;
+    }
+    Finding good = ofGoodTable();
+    return List.of(
+        good.status() == Status.OK && progress.layout().load() == Layout.Load.TESTS
+            ? ok(good.reason() + " " + new FailureList(progress).questions())
+            : good);
   }
 
   /** Returns the findings and doubts that the team has accepted, with its reasons. */
@@ -204,6 +212,9 @@ public final class SearchResult {
     if (back.isEmpty() && failed > 0) {
       return ok(("Only what is accepted went wrong." + accepted + " " + points).strip());
     }
+    if (back.isEmpty() && Notes.blocked(progress).isPresent()) {
+      return untested(Outcome.BLOCKED);
+    }
     if (back.isEmpty() && !progress.unreached().isEmpty()) {
       return untested(blindSpots().getFirst());
     }
@@ -222,7 +233,7 @@ public final class SearchResult {
     return ok(
         "The system came back from %s, %s%s"
                 .formatted(
-                    faults(back.size(), failed),
+                    faults(back.size(), failed + cells(it -> it.is(Outcome.Kind.BLOCKED)).count()),
                     Outlook.within(back),
                     idle.isEmpty() ? "" : " These had nothing to act on: " + some(idle) + ".")
             + accepted
@@ -289,9 +300,12 @@ public final class SearchResult {
 
   /** Returns what the user should know about how the tests were run and judged. */
   public List<String> notes() {
+    return Stream.concat(remarks().stream(), new FailureList(progress).lines().stream()).toList();
+  }
+
+  private List<String> remarks() {
     List<String> notes = new ArrayList<>(Notes.all(progress));
     coverage.flatMap(Coverage::pointless).filter(_ -> isPointlessAccepted()).ifPresent(notes::add);
-    notes.addAll(FailureList.lines(progress));
     return notes;
   }
 
@@ -345,7 +359,7 @@ public final class SearchResult {
             "points",
             coverage.map(it -> it.asMap(otherFindings().map(this::asMap).toList())).orElse(null),
             "test_failures",
-            FailureList.asMaps(progress),
+            new FailureList(progress).asMaps(),
             "left",
             left(),
             "left_ms",
@@ -366,7 +380,7 @@ public final class SearchResult {
         Json.object(
             "service", cell.service().name(),
             "fault", cell.outage().word(),
-            "verdict", cell.is(Outcome.Kind.IDLE) ? "SKIPPED" : entry.status().name(),
+            "verdict", cell.isSkipped() ? "SKIPPED" : entry.status().name(),
             "result", cell.text(),
             "reason", entry.reason(),
             "same_as", cell.twin().map(Service::name).orElse(null),
@@ -421,9 +435,7 @@ public final class SearchResult {
       Case own =
           Case.of(cell.name(), triage.of(cell.outcome()), Duration.ofMillis(cell.spentMillis()));
       cases.add(
-          cell.is(Outcome.Kind.IDLE) || (skipsRest && cell.is(Outcome.Kind.UNTRIED))
-              ? own.skipped()
-              : own);
+          cell.isSkipped() || (skipsRest && cell.is(Outcome.Kind.UNTRIED)) ? own.skipped() : own);
     }
     coverage
         .filter(_ -> !skipsRest)
@@ -468,10 +480,10 @@ public final class SearchResult {
     } else {
       storms.sentence().filter(_ -> verdict != Status.OK).ifPresent(before::add);
       before.addAll(folded(foldsLeft));
-      int room =
-          ResultText.rows(before)
-              + (shown.getLast().evidence().equals(Finding.Evidence.NONE) ? 10 : 3);
-      List<String> notes = notes();
+      boolean hasRoom = shown.getLast().evidence().equals(Finding.Evidence.NONE);
+      int room = ResultText.rows(before) + (hasRoom ? 12 : 3);
+      before.addAll(new FailureList(progress).rows(hasRoom ? 6 : 2));
+      List<String> notes = remarks();
       while (!notes.isEmpty()
           && ResultText.rows(before) + ResultText.rows(notes.subList(0, 1)) < room) {
         before.add(notes.removeFirst());

@@ -100,7 +100,10 @@ final class Signature {
   }
 
   private void addTests(Symptom symptom) {
-    boolean isAnswer = symptom.kind() == Symptom.Kind.TEST_FAILS || symptom.kind().isWrongResult();
+    boolean isAnswer =
+        symptom.kind() == Symptom.Kind.TEST_FAILS
+            || symptom.kind() == Symptom.Kind.LOST_WORK
+            || symptom.kind().isWrongResult();
     // It is also chance which run is the first to miss a share of availability.
     facts.history().report().violations().stream()
         .filter(_ -> symptom.kind() != Symptom.Kind.UNAVAILABLE)

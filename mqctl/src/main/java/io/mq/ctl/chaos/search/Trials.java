@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.search;
 
 import io.mq.ctl.chaos.RunResult;
+import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.UsualErrors;
 import io.mq.ctl.chaos.launch.ChaosLauncher;
 import io.mq.ctl.chaos.launch.Choices;
@@ -24,7 +25,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -56,6 +60,10 @@ final class Trials {
   record Habits(Optional<Pace> pace, boolean passesOnce) {}
 
   private final AtomicInteger keptData = new AtomicInteger();
+
+  /** The results of {@link #checkTests}. There is at most one for each trial. */
+  private final Map<List<Object>, Boolean> blocks = new ConcurrentHashMap<>();
+
   private final UsualErrors usualErrors = new UsualErrors();
   private final ChaosLauncher launcher;
   private final Choices choices;
@@ -148,6 +156,41 @@ final class Trials {
         && habits.pace().filter(Pace::outlastsOutage).isEmpty()) {
       var _ = read(testbed, Task.Script.withoutFaults(0, 0, false), true, "first", habits);
     }
+  }
+
+  /** Gives a lane a new cluster in the place of its old one. */
+  interface Renewal {
+    Testbed open() throws IOException, InterruptedException;
+  }
+
+  /**
+   * Returns a result without its accusation if the tests do the same to themselves on a sound
+   * cluster.
+   */
+  Result checkTests(Result result, Task task, Habits habits, Renewal cluster)
+      throws IOException, InterruptedException {
+    Task.Script script = task.run().orElseThrow();
+    Course.FailedRuns failed = result.tests().failedRuns();
+    if (script.moves().isEmpty()
+        || failed.places().isEmpty()
+        || !result
+            .outcome()
+            .shows(Set.of(Symptom.Kind.KEEPS_FAILING, Symptom.Kind.TEST_FAILS)::contains)) {
+      return result;
+    }
+    int times = result.mayBeChance() ? 1 : 2;
+    List<Object> key = List.of(failed, times);
+    // The cluster of a first trial with a shortened limit is still needed, and a repeat follows.
+    if (!blocks.containsKey(key) && (script.limitMillis() == 0 || task instanceof Task.Repeat)) {
+      log.steps().accept("Cutting off only the tests, to see whether they block themselves.");
+      blocks.put(
+          key,
+          cluster
+              .open()
+              .retest(trial(grid.equipment(false), "search", script, habits))
+              .blocksItself(failed, times, habits.pace().orElseThrow().usualMillis()));
+    }
+    return blocks.getOrDefault(key, false) ? result.with(result.outcome().blocked()) : result;
   }
 
   private List<String> nodes(Predicate<NodeId> test) {

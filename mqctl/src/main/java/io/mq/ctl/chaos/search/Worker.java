@@ -83,13 +83,24 @@ final class Worker implements AutoCloseable {
         trials.warmUp(testbed.orElseThrow(), habits);
         return new End.Started();
       }
-      return trials
-          .run(testbed.orElseThrow(), job.task(), name, habits)
-          .<End>map(End.Ran::new)
-          .orElseGet(End.Spoilt::new);
+      Optional<Result> result = trials.run(testbed.orElseThrow(), job.task(), name, habits);
+      return result.isEmpty()
+          ? new End.Spoilt()
+          : new End.Ran(trials.checkTests(result.get(), job.task(), habits, this::renew));
     } finally {
       setWorking(false);
     }
+  }
+
+  private Testbed renew() throws IOException, InterruptedException {
+    setWorking(false);
+    discard();
+    setWorking(true);
+    if (isStopping) {
+      throw new InterruptedException();
+    }
+    testbed = Optional.of(trials.open(false));
+    return testbed.get();
   }
 
   /** The removal of a cluster is never interrupted, or its processes would stay. */

@@ -33,6 +33,7 @@ public final class Baseline {
 
   private final Set<Integer> emptyRoutes;
   private final boolean isCutOff;
+  private final boolean isReadable;
   private final List<HttpAnswers.Step> steps;
   private final List<List<Object>> losses;
 
@@ -48,6 +49,10 @@ public final class Baseline {
     httpNodes = nodes(traffic, it -> it.route() != 0);
     closing = nodes(traffic, Contact::isEndedByNode);
     isCutOff = traffic.view() == Traffic.View.CUT_OFF;
+    isReadable =
+        !isCutOff
+            && !httpNodes.isEmpty()
+            && nodes(traffic, it -> it.route() == 0 && it.answers() > 0).isEmpty();
     steps =
         HttpAnswers.steps(traffic, List.of(), httpNodes, closing, Set.of()).stream()
             .filter(it -> it.status() != HttpAnswers.LOST)
@@ -74,6 +79,11 @@ public final class Baseline {
 
   long slowestMillis() {
     return slowestMillis;
+  }
+
+  /** Returns true if all its answers were plain HTTP. */
+  boolean isReadable() {
+    return isReadable;
   }
 
   boolean isCutOff() {

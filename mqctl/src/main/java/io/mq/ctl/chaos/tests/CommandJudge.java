@@ -1,11 +1,15 @@
 package io.mq.ctl.chaos.tests;
 
+import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.EvidenceLog;
 import io.mq.ctl.chaos.evidence.SeenFailure.Absence;
 import io.mq.ctl.chaos.evidence.SeenFailure.Sign;
 import io.mq.ctl.chaos.tests.TestResult.Failure;
 import io.mq.ctl.chaos.workload.TestEnd;
 import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
+import io.mq.ctl.os.point.StableText;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,11 +24,11 @@ import java.util.stream.Stream;
  */
 final class CommandJudge {
 
-  /** A pass that has polled for so much longer than usual began before the system was back. */
-  private static final long LATE_MILLIS = 1_000;
+  private static final int MAX_PLACES = 3;
 
   final TestSights sights = new TestSights();
   final FailedCases failedCases = new FailedCases();
+  private final LostWork lostWork = new LostWork();
   final TestResult.Leniency leniency;
 
   private final Map<String, Baseline> baselines;
@@ -32,6 +36,11 @@ final class CommandJudge {
 
   /** The cases that needed a rerun before the faults, so that another one says nothing. */
   private final Set<List<Object>> flaky = ConcurrentHashMap.newKeySet();
+
+  /** See {@link Course.FailedRuns}. Guarded by this object. */
+  private final Set<Integer> places = new LinkedHashSet<>();
+
+  private Course.FailedRuns failedRuns = Course.FailedRuns.NONE;
 
   /**
    * Creates a judge.
@@ -99,17 +108,14 @@ final class CommandJudge {
     }
     failedCases.add(command, ended, phase == Phase.BEFORE ? TestEnd.PASSED : result.end());
     sights.ran(ended);
-    boolean isLate =
-        sights.hasOpenWaits()
-            && (result.end() != TestEnd.PASSED
-                || baseline(command).compare(ended.traffic(), ended.outages(), false).delayMillis()
-                    >= LATE_MILLIS);
+    if (leniency.allowsOutages() && isRepeatable) {
+      remember(ended, result, baseline(command));
+    }
     sights.judged(
         failures.stream()
             .map(it -> phase == Phase.BEFORE ? it.as(Sign.BEFORE_FAULTS) : it)
             .toList(),
-        ended.cases().size() < baseline(command).passedCases().size(),
-        isLate);
+        ended.cases().size() < baseline(command).passedCases().size());
     // Nodes that are ready may still answer that they have no leader, so this is tried again.
     boolean mayBeEarly =
         phase != Phase.DURING
@@ -122,6 +128,69 @@ final class CommandJudge {
         ? new TestResult(
             TestEnd.UNCONFIRMED, result.detail(), result.output(), failures, result.quote())
         : result;
+  }
+
+  /** Keeps what the experiments after the faults need. */
+  private synchronized void remember(TestResult.Ended run, TestResult result, Baseline baseline) {
+    if (result.end() == TestEnd.PASSED) {
+      places.clear();
+      if (!lostWork.runs().isEmpty()) {
+        lostWork.passed(baseline.compare(run.traffic(), run.outages(), false));
+      }
+      return;
+    }
+    FailureSigns signs = new FailureSigns(run, run.cases(), baseline);
+    if (result.end() != TestEnd.TOLERATED && !signs.repeatableWaits().isEmpty()) {
+      lostWork.add(new LostWork.GivenUp(run, result, signs));
+    }
+    Stream<String> statuses =
+        run.traffic().contacts().stream()
+            .flatMap(it -> it.exchanges().stream())
+            .map(it -> Integer.toString(it.status()));
+    failedRuns =
+        new Course.FailedRuns(
+            0,
+            places.stream().map(Course.FailedRuns.Place::new).toList(),
+            Stream.concat(
+                    statuses,
+                    result.failures().stream()
+                        .map(it -> it.name() + " " + StableText.of(it.quote())))
+                .distinct()
+                .sorted()
+                .toList());
+    if (places.size() < MAX_PLACES) {
+      places.add(signs.place());
+    }
+  }
+
+  synchronized Course.FailedRuns failedRuns() {
+    return failedRuns;
+  }
+
+  /**
+   * Returns the result of an earlier run of a command that has just passed, if the work of that run
+   * is lost.
+   */
+  Optional<TestResult> findLostWork(String command, LostWork.Recovered system)
+      throws InterruptedException {
+    Optional<LostWork.GivenUp> lost = lostWork.find(system);
+    lost.ifPresent(it -> failedCases.add(command, it.run(), TestEnd.LOST));
+    return lost.map(LostWork.GivenUp::result)
+        .map(it -> new TestResult(TestEnd.LOST, it.detail(), it.output(), List.of(), it.quote()));
+  }
+
+  /** Adds what the runs have shown besides their results to the evidence. */
+  void report(long nanos, EvidenceLog log) {
+    sights.report(nanos, log);
+    failedCases.report(nanos, log);
+    if (leniency.allowsOutages()) {
+      log.add(failedRuns());
+      log.add(
+          new Course.Asked(
+              nanos,
+              baselines.values().stream().anyMatch(Baseline::isReadable),
+              lostWork.wasAsked()));
+    }
   }
 
   /** A pass counts only if the command has done what it does without faults. */

@@ -10,60 +10,49 @@ import io.mq.ctl.chaos.tests.Traffic.View;
 import io.mq.ctl.chaos.workload.TestEnd;
 import io.mq.ctl.os.sidecar.Contact;
 import java.net.HttpURLConnection;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** Says what the traffic of one run of a command shows about each of its failed cases. */
+/**
+ * What the traffic shows about a failed run of a command. Traffic cannot tell which request has
+ * failed which case, so all cases of a run share its errors and its waits.
+ */
 final class FailureSigns {
-
-  /** After a fault, a system gets so long to catch up before a wait for it counts. */
-  private static final long GRACE_MILLIS = 5_000;
 
   /** An answer that takes so much longer than usual may come after its case has timed out. */
   private static final long LATE_MILLIS = 500;
+
+  final HttpAnswers http;
+
+  /** Whether all that the command got is plain HTTP. */
+  final boolean isReadable;
 
   private final List<TestCase> cases;
   private final Traffic traffic;
   private final List<Outage> outages;
   private final Baseline baseline;
   private final TestResult.Ended run;
-  private final HttpAnswers http;
   private final FailureJudge connections;
   private final List<Wait> waits;
+  private final List<Step> unusual;
   private final boolean isCutOff;
-
-  /** Whether all that the command got is plain HTTP. */
-  private final boolean isReadable;
-
-  /** The setback that each case names by its status. */
-  private final Map<Integer, Step> named = new HashMap<>();
-
-  /** Whether there is a setback or a wait for each of the other failures. */
-  private final boolean areAllExplained;
-
-  private final boolean mayReportError;
 
   /**
    * Takes a run.
    *
    * @param cases those that ran, in their order; a command without a report is one case
-   * @param quotes by the position of each failed case
    */
-  FailureSigns(
-      TestResult.Ended run, List<TestCase> cases, Map<Integer, String> quotes, Baseline baseline) {
+  FailureSigns(TestResult.Ended run, List<TestCase> cases, Baseline baseline) {
     this.run = run;
     this.cases = cases;
     this.baseline = baseline;
     outages = run.outages();
     traffic = baseline.withoutUsualLosses(run.traffic(), outages);
-    http = baseline.compare(traffic, outages, cases.size() == 1);
+    http = baseline.compare(traffic, outages, cases.size() <= 1);
     waits = http.waits();
+    unusual = http.awaited(0, Long.MAX_VALUE).stream().filter(http::isUnusual).toList();
     isCutOff = traffic.view() == View.CUT_OFF || baseline.isCutOff();
     isReadable =
         !http.isEmpty()
@@ -77,30 +66,6 @@ final class FailureSigns {
     connections =
         new FailureJudge(
             cases, traffic, outages, run.fromMillis(), run.toMillis(), hasAllAnswers());
-    areAllExplained = match(quotes);
-    mayReportError = outages.stream().anyMatch(this::hasUnusualAnswer);
-  }
-
-  /** One error fails one case, unless several fail with it in a shared fixture. */
-  private boolean match(Map<Integer, String> quotes) {
-    List<Step> free = new ArrayList<>(http.setbacks);
-    Set<Object> others = new HashSet<>();
-    quotes.forEach(
-        (index, quote) -> {
-          List<Step> own =
-              http.setbacks.stream()
-                  .filter(it -> it.status() >= HttpURLConnection.HTTP_BAD_REQUEST)
-                  .filter(it -> Pattern.compile("\\b" + it.status() + "\\b").matcher(quote).find())
-                  .limit(cases.size())
-                  .toList();
-          if (own.isEmpty()) {
-            others.add(cases.get(index).status() == Status.FAILED_CHECK ? index : quote);
-          } else {
-            named.put(index, own.getFirst());
-            own.stream().filter(free::contains).findFirst().ifPresent(free::remove);
-          }
-        });
-    return others.size() <= free.size() + waits.size();
   }
 
   /** Returns true if the command has got the answers of a pass, so that no loss has cost it one. */
@@ -123,24 +88,27 @@ final class FailureSigns {
         && traffic.contacts().stream().noneMatch(it -> it.end() == Contact.End.UNSEEN);
   }
 
-  /** Returns true if a case says that it got no answer, which fits what is known. */
-  private boolean mayHaveTimedOut(int index, List<String> words) {
-    boolean isLate =
-        isReadable
-            ? !outages.isEmpty()
-                && traffic.slowestMillis() >= baseline.slowestMillis() + LATE_MILLIS
-            : connections.hasLoss(index);
-    // A loss that looks usual may have been a real one.
-    return (isLate || !traffic.equals(run.traffic()))
-        && cases.get(index).status() != Status.FAILED_CHECK
-        && Clue.last(words) == Clue.NO_ANSWER;
+  private boolean isLate() {
+    return isReadable
+        && !outages.isEmpty()
+        && traffic.slowestMillis() >= baseline.slowestMillis() + LATE_MILLIS;
   }
 
-  /** Returns what the connections alone say of a case. */
+  private boolean mayHaveTimedOut(int index, List<String> words) {
+    // A loss that looks usual may have been a real one.
+    boolean mayLackAnswer =
+        (isReadable ? isLate() : connections.hasLoss(index)) || !traffic.equals(run.traffic());
+    return cases.get(index).status() != Status.FAILED_CHECK
+        && ((mayLackAnswer && Clue.last(words) == Clue.NO_ANSWER)
+            || (isLate() && http.isAsUsual()));
+  }
+
+  /** Returns how a case has ended in a run that does not allow for outages. */
   TestEnd end(int index, List<String> words) {
     TestEnd end = connections.judge(index, words);
-    boolean hasWaited = waitOf(index).isPresent() && connections.endsWithAnswer(index);
-    if (end != TestEnd.FAILED && hasWaited && setbackOf(index).isEmpty()) {
+    boolean hasWaited =
+        waits.stream().anyMatch(it -> isOwn(it.last(), index)) && connections.endsWithAnswer(index);
+    if (end != TestEnd.FAILED && hasWaited && setbacks(index).findAny().isEmpty()) {
       return TestEnd.UNCONFIRMED;
     }
     boolean isLost =
@@ -157,138 +125,173 @@ final class FailureSigns {
         : end;
   }
 
-  /**
-   * Returns what was observed about a case.
-   *
-   * @param end as {@link #end} has returned it
-   */
-  Sign sign(int index, TestEnd end, List<String> words) {
-    if (isCutOff) {
-      return end == TestEnd.UNREACHABLE ? Sign.NO_ANSWER : Sign.CUT_OFF;
+  /** Returns what becomes of such an end where outages are allowed. */
+  TestEnd inOutage(TestEnd end) {
+    if (!http.setbacks.isEmpty()) {
+      return http.setbacks.getFirst().status() == HttpAnswers.LOST
+          ? TestEnd.UNREACHABLE
+          : TestEnd.REJECTED;
     }
-    Optional<Step> setback = setbackOf(index);
-    Optional<Wait> wait = waitOf(index);
-    if (named.containsKey(index) || (areAllExplained && setback.isPresent())) {
-      return setback.orElseThrow().status() == HttpAnswers.LOST ? Sign.NO_ANSWER : Sign.HTTP_ERROR;
+    // Asking again is better evidence than the patience of the test.
+    boolean isOpen =
+        waits.isEmpty()
+            ? isCutOff || !http.doubtful.isEmpty()
+            : !isWorkAccepted() || !repeatableWaits().isEmpty() || endsInFault();
+    return isOpen && end == TestEnd.FAILED ? TestEnd.UNCONFIRMED : end;
+  }
+
+  /** Returns true if the test has waited less after a fault than the fault itself has lasted. */
+  private boolean endsInFault() {
+    return outages.stream()
+        .anyMatch(
+            it ->
+                waits.getLast().last().millis() - it.toMillis() < it.toMillis() - it.fromMillis());
+  }
+
+  /** Returns what was observed, given the result of {@link #end}. */
+  Sign sign(int index, TestEnd end) {
+    if (!http.setbacks.isEmpty()) {
+      return http.setbacks.getFirst().status() == HttpAnswers.LOST
+          ? Sign.NO_ANSWER
+          : Sign.HTTP_ERROR;
     }
-    boolean isOnlyCause = areAllExplained || http.setbacks.isEmpty();
-    if (wait.isPresent() && isOnlyCause && (isReadable || end != TestEnd.UNREACHABLE)) {
-      return isHasty(wait.get().fromMillis(), wait.get().toMillis()) ? Sign.GAVE_UP : Sign.WAITED;
-    }
-    if (end == TestEnd.UNREACHABLE && !isAllSeen()) {
+    if (!isAllSeen()
+        && (end == TestEnd.UNREACHABLE
+            || (end == TestEnd.UNCLEAR && traffic.contacts().stream().anyMatch(Contact::isLost)))) {
       return Sign.NO_ANSWER;
     }
-    if (!http.setbacks.isEmpty() || !http.doubtful.isEmpty()) {
+    if (isCutOff) {
+      return Sign.CUT_OFF;
+    }
+    if (!waits.isEmpty()) {
+      return Sign.GAVE_UP;
+    }
+    if (!http.doubtful.isEmpty()
+        || unusual.stream()
+            .anyMatch(
+                it ->
+                    it.status() >= HttpURLConnection.HTTP_BAD_REQUEST
+                        && it.status() != HttpURLConnection.HTTP_NOT_FOUND)) {
       return Sign.UNCLEAR;
     }
-    if (isReadable && mayHaveTimedOut(index, words)) {
-      return Sign.DISTURBED;
+    if (!isReadable || (!hasAllAnswers() && usesVictim())) {
+      return usesVictim() ? Sign.DISTURBED : Sign.UNREAD;
     }
-    Sign sign =
-        isAllSeen() || (isReadable && hasAllAnswers()) ? Sign.ANSWERED : unseen(index, end, words);
-    return sign == Sign.ANSWERED && mayReportError ? Sign.UNUSUAL : sign;
+    // A report says whether a comparison has failed, or something else, such as a timeout.
+    boolean mayBeTimeout =
+        http.isAsUsual()
+            || (!run.cases().isEmpty() && cases.get(index).status() != Status.FAILED_CHECK);
+    if (end != TestEnd.FAILED || (isLate() && mayBeTimeout) || http.allowsTime()) {
+      return Sign.WAITED;
+    }
+    return unusual.isEmpty() && !isLate() ? Sign.ANSWERED : Sign.UNUSUAL;
+  }
+
+  /**
+   * Returns the waits that the test has given up, if nothing else went wrong and all can be
+   * repeated.
+   */
+  List<Wait> repeatableWaits() {
+    return !waits.isEmpty()
+            && isWorkAccepted()
+            && isReadable
+            && !isCutOff
+            && !outages.isEmpty()
+            && traffic.view() != View.MIXED
+            && waits.stream().allMatch(Wait::isRepeatable)
+        ? waits
+        : List.of();
+  }
+
+  /** A test may ignore an error, and then wait for work that the system has never taken. */
+  private boolean isWorkAccepted() {
+    return http.setbacks.isEmpty()
+        && traffic.contacts().stream()
+            .noneMatch(it -> it.end() == Contact.End.UNSEEN && baseline.nodes().contains(it.node()))
+        && Stream.concat(http.doubtful.stream(), unusual.stream())
+            .noneMatch(
+                it ->
+                    it.millis() < waits.getLast().fromMillis()
+                        && waits.stream().noneMatch(wait -> wait.last().equals(it)));
+  }
+
+  Absence absence() {
+    if (waits.isEmpty() && outages.stream().anyMatch(this::mayBeReported)) {
+      return Absence.THROUGHOUT;
+    }
+    if (repeatableWaits().isEmpty()
+        && outages.stream()
+            .anyMatch(
+                it ->
+                    !it.cutsClients()
+                        && !http.awaited(it.fromMillis(), it.fromMillis()).isEmpty())) {
+      return Absence.AWAITED;
+    }
+    return usesVictim() || outages.isEmpty() ? Absence.NONE : Absence.PARTLY;
   }
 
   /**
    * Many servers report an error with a good status, for as long as a node that they need is away
    * or starting. But a node that answers a later request itself is past its own fault.
    */
-  private boolean hasUnusualAnswer(Outage outage) {
-    long endMillis = Math.min(outage.toMillis(), run.toMillis());
-    return http
-        .awaited(outage.fromMillis(), endMillis + (outage.cutsClients() ? GRACE_MILLIS : 0))
-        .stream()
+  private boolean mayBeReported(Outage outage) {
+    return unusual.stream()
+        .filter(it -> it.millis() >= outage.fromMillis())
         .filter(it -> !outage.hits(it.node()) || it.askedMillis() <= outage.fromMillis())
-        .filter(
-            it -> it.askedMillis() <= endMillis || it.status() != HttpURLConnection.HTTP_NOT_FOUND)
-        .anyMatch(http::isUnusual);
+        .anyMatch(
+            it ->
+                it.askedMillis() <= outage.toMillis()
+                    || (outage.cutsClients() && it.status() != HttpURLConnection.HTTP_NOT_FOUND));
   }
 
-  /** Judges a case of which not all answers could be read. */
-  private Sign unseen(int index, TestEnd end, List<String> words) {
-    List<Contact> lost = traffic.contacts().stream().filter(Contact::isLost).toList();
-    if (!lost.isEmpty() && end == TestEnd.UNCLEAR && Clue.last(words) == Clue.NO_ANSWER) {
-      return Sign.NO_ANSWER;
-    }
-    boolean mayHaveRetried =
-        connections.hasLoss(index)
-            && connections.endsWithAnswer(index)
-            && (baseline.hasAllAnswers(traffic.contacts().stream())
-                || (cases.size() == 1 && hasReconnected()));
-    if (mayHaveRetried && (!lost.isEmpty() || hasReconnected())) {
-      return end == TestEnd.FAILED ? Sign.UNREAD : Sign.UNCLEAR;
-    }
-    boolean isDisturbed =
-        (!lost.isEmpty() && end != TestEnd.FAILED)
-            || (usesVictim() && (end != TestEnd.FAILED || isHasty()));
-    return isDisturbed ? Sign.DISTURBED : isReadable ? Sign.ANSWERED : Sign.UNREAD;
+  /** Returns after how many answers the command met its first error, or else ended. */
+  int place() {
+    long lostMillis =
+        traffic.contacts().stream()
+            .filter(Contact::isLost)
+            .mapToLong(Contact::openedMillis)
+            .min()
+            .orElse(Long.MAX_VALUE);
+    return isReadable
+        ? http.requestsBeforeError()
+        : traffic.contacts().stream()
+            .filter(it -> it.openedMillis() <= lostMillis)
+            .mapToInt(Contact::answers)
+            .sum();
   }
 
-  /** Returns true if a node has answered again after it had dropped or refused a connection. */
-  private boolean hasReconnected() {
-    Map<String, Long> dropped = new HashMap<>();
-    for (Contact it : traffic.contacts()) {
-      if (it.end() == Contact.End.UNSEEN) {
-        dropped.merge(it.node(), Math.max(run.fromMillis(), it.openedMillis()), Math::max);
-      } else if (it.isLost()) {
-        dropped.merge(it.node(), it.endedMillis(), Math::max);
-      }
-    }
-    return traffic.contacts().stream()
-        .anyMatch(it -> it.lastAnswerMillis() > dropped.getOrDefault(it.node(), Long.MAX_VALUE));
-  }
-
-  private Optional<Step> setbackOf(int index) {
+  private boolean isOwn(Step step, int index) {
     Window window = connections.window(index);
-    return Optional.ofNullable(named.get(index))
-        .or(
-            () ->
-                http.setbacks.stream()
-                    .filter(it -> it.millis() >= window.fromMillis())
-                    .filter(it -> it.millis() <= window.toMillis())
-                    .findFirst());
+    return step.millis() >= window.fromMillis() && step.millis() <= window.toMillis();
   }
 
-  private Optional<Wait> waitOf(int index) {
-    Window window = connections.window(index);
-    return waits.stream()
-        .filter(it -> it.toMillis() >= window.fromMillis() && it.toMillis() <= window.toMillis())
-        .reduce((a, b) -> isHasty(a.fromMillis(), a.toMillis()) ? b : a);
+  private Stream<Step> setbacks(int index) {
+    return http.setbacks.stream().filter(it -> isOwn(it, index));
   }
 
-  /** Returns true if mqctl itself has answered the case with an error, in the place of a node. */
+  /**
+   * Returns true if mqctl itself may have answered the case with an error, in the place of a node.
+   */
   boolean hasMetStandIn(int index) {
-    return setbackOf(index).filter(this::isOfStandIn).isPresent()
-        || http.doubtful.stream().anyMatch(this::isOfStandIn);
+    return Stream.concat(setbacks(index), http.doubtful.stream())
+        .anyMatch(
+            step ->
+                outages.stream()
+                    .anyMatch(it -> it.hasAnswered(step.node(), step.status(), step.millis())));
   }
 
-  private boolean isOfStandIn(Step step) {
-    return outages.stream()
-        .anyMatch(it -> it.hasAnswered(step.node(), step.status(), step.millis()));
-  }
-
-  /** Returns true if a node has told the case that it is not ready. */
+  /** Returns true if a node may have told the case that it is not ready. */
   boolean wasTooEarly(int index) {
-    return setbackOf(index)
-        .filter(it -> it.status() == HttpURLConnection.HTTP_UNAVAILABLE)
-        .isPresent();
+    return setbacks(index).anyMatch(it -> it.status() == HttpURLConnection.HTTP_UNAVAILABLE);
   }
 
-  /** Returns true if a fault has come, and yet nothing at all has gone wrong on the network. */
+  /**
+   * Returns true if a fault has come during the run, and yet nothing has gone wrong on the network.
+   */
   boolean hasOnlyGoodAnswers() {
-    return isReadable && traffic.view() == View.EXACT && http.hasOnlyGoodAnswers() && isHasty();
-  }
-
-  Absence absence() {
-    if (usesVictim() || !isHasty()) {
-      return Absence.NONE;
-    }
-    boolean isInside =
-        outages.stream()
-            .anyMatch(it -> it.fromMillis() <= firstMillis() && it.toMillis() >= lastMillis());
-    boolean isAwaited =
-        outages.stream().anyMatch(it -> !http.awaited(it.fromMillis(), it.fromMillis()).isEmpty());
-    return isInside ? Absence.THROUGHOUT : isAwaited ? Absence.AWAITED : Absence.PARTLY;
+    return isAllSeen()
+        && http.hasOnlyGoodAnswers()
+        && outages.stream().anyMatch(it -> it.overlaps(run.fromMillis(), run.toMillis()));
   }
 
   /** Returns false if the command is known not to talk to a node that a fault has hit. */
@@ -299,34 +302,5 @@ final class FailureSigns {
         .forEach(it -> nodes.add(it.node()));
     boolean isBlind = traffic.view() != View.EXACT && (baseline.nodes().isEmpty() || !isReadable);
     return outages.stream().anyMatch(it -> isBlind || nodes.stream().anyMatch(it::hits));
-  }
-
-  private boolean isHasty() {
-    return !outages.isEmpty() && isHasty(firstMillis(), lastMillis());
-  }
-
-  /** Returns true if less than the grace of a period lies after the faults. */
-  private boolean isHasty(long fromMillis, long toMillis) {
-    long clearedMillis =
-        outages.stream()
-            .filter(it -> it.fromMillis() <= toMillis)
-            .mapToLong(Outage::toMillis)
-            .reduce(fromMillis, Math::max);
-    return toMillis - clearedMillis < GRACE_MILLIS;
-  }
-
-  /** The start of a runner and the writing of its report are no part of a test. */
-  private long firstMillis() {
-    return traffic.contacts().stream()
-        .mapToLong(it -> Math.max(run.fromMillis(), it.openedMillis()))
-        .min()
-        .orElse(run.fromMillis());
-  }
-
-  private long lastMillis() {
-    return traffic.contacts().stream()
-        .mapToLong(it -> it.lastAnswerMillis() == 0 ? it.endedMillis() : it.lastAnswerMillis())
-        .max()
-        .orElse(run.toMillis());
   }
 }

@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.tests;
 
 import io.mq.ctl.os.sidecar.Contact;
 import io.mq.ctl.os.sidecar.Contact.Exchange;
+import io.mq.ctl.os.sidecar.KeptRequests;
 import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,6 +34,11 @@ final class HttpAnswers {
 
   private static final int TOO_MANY_REQUESTS = 429;
 
+  /**
+   * A test that is always silent for so long before a request may be sleeping until work is done.
+   */
+  private static final long SLEEP_MILLIS = 180;
+
   /** Stands for all routes that only one of the two runs has, such as those with a random word. */
   private static final int OTHER = 0;
 
@@ -45,10 +51,23 @@ final class HttpAnswers {
       int route,
       int status,
       int answer,
-      String words) {}
+      String words,
+      String method) {
+    boolean isGet() {
+      return "GET".equals(method);
+    }
 
-  /** A request that was repeated to the end, while its answer brought no news. */
-  record Wait(long fromMillis, long toMillis) {}
+    KeptRequests.Reply reply() {
+      return new KeptRequests.Reply(status, answer);
+    }
+  }
+
+  /**
+   * A request that was repeated to the end, while its answer brought no news.
+   *
+   * @param isRepeatable whether asking again later would show if the work was lost
+   */
+  record Wait(long fromMillis, Step last, boolean isRepeatable) {}
 
   /** The new errors, and the losses, that the test did not make up for. Any may have failed it. */
   final List<Step> setbacks = new ArrayList<>();
@@ -148,7 +167,8 @@ final class HttpAnswers {
                 each.route(),
                 status(each, it, isHit && !emptyRoutes.contains(each.route())),
                 each.answer(),
-                each.words()));
+                each.words(),
+                each.method()));
       }
       boolean hasAsked = it.askedMillis() != 0;
       // The next request on a connection that a node has closed never reaches the network.
@@ -165,6 +185,7 @@ final class HttpAnswers {
                 it.route(),
                 LOST,
                 0,
+                "",
                 ""));
       }
     }
@@ -298,7 +319,13 @@ final class HttpAnswers {
               && last.equals(good.getLast())
               && polls.stream().map(Step::answer).distinct().count() == polls.size();
       if (isVolatile || same > usualRepeats(last)) {
-        waits.add(new Wait(polls.getFirst().millis(), last.millis()));
+        // Later runs change the answer to a request that each run sends.
+        boolean isRepeatable =
+            !isVolatile
+                && last.isGet()
+                && !sharedRequests.contains(last.request())
+                && !mayCleanUpAfter(last);
+        waits.add(new Wait(polls.getFirst().millis(), last, isRepeatable));
       }
     }
     return waits;
@@ -320,10 +347,15 @@ final class HttpAnswers {
     return awaited;
   }
 
-  /** Returns true if the pass without faults never got its status there, or one of its words. */
+  /**
+   * Returns true if an answer may report an error: it has a new word, or a new status other than a
+   * success.
+   */
   boolean isUnusual(Step step) {
-    Set<String> known = usualWords.get(form(step));
-    return known == null ? !usual.isEmpty() : !known.containsAll(words(step));
+    boolean isNewError =
+        step.status() >= HttpURLConnection.HTTP_MULT_CHOICE && !usualWords.containsKey(form(step));
+    return !usual.isEmpty()
+        && (isNewError || !usualWords.getOrDefault(form(step), Set.of()).containsAll(words(step)));
   }
 
   private List<Integer> form(Step step) {
@@ -334,16 +366,67 @@ final class HttpAnswers {
     return step.words().isEmpty() ? List.of() : List.of(step.words().split(" "));
   }
 
-  /** Returns for how much longer than without faults the test has repeated a request. */
-  long delayMillis() {
-    return longestMillis(repeats(good)) - longestMillis(repeats(usual));
+  /** Work that the test itself has deleted or cancelled stays undone for a good reason. */
+  private boolean mayCleanUpAfter(Step poll) {
+    List<Step> writes =
+        good.stream().skip(good.lastIndexOf(poll)).filter(it -> !it.isGet()).toList();
+    return !writes.isEmpty()
+        && ("DELETE".equals(writes.getFirst().method())
+            || "DELETE".equals(writes.getLast().method())
+            || writes.getFirst().equals(good.getLast())
+            || usual.stream().noneMatch(it -> route(it) == route(writes.getFirst())));
   }
 
-  private static long longestMillis(Collection<List<Step>> repeats) {
-    return repeats.stream()
-        .mapToLong(same -> same.getLast().millis() - same.getFirst().millis())
-        .max()
-        .orElse(0);
+  /**
+   * Returns the last answer that another run got to its counterpart of a GET request of this one.
+   */
+  Optional<Step> counterpart(Step own, HttpAnswers other) {
+    return other.finalReads(route(own)).stream()
+        .skip(finalReads(route(own)).indexOf(own))
+        .findFirst();
+  }
+
+  private List<Step> finalReads(int route) {
+    return repeats(good).stream()
+        .map(List::getLast)
+        .filter(it -> it.isGet() && route(it) == route)
+        .toList();
+  }
+
+  /** Returns true if the test sleeps or polls, so that an answer may only have come too early. */
+  boolean allowsTime() {
+    Map<Integer, List<Step>> before = group(usual, this::route);
+    return group(good, this::route).entrySet().stream()
+            .anyMatch(
+                it -> it.getValue().size() > before.getOrDefault(it.getKey(), it.getValue()).size())
+        || !Collections.disjoint(pauses(good), pauses(usual));
+  }
+
+  private Set<Integer> pauses(List<Step> some) {
+    Set<Integer> routes = new HashSet<>();
+    for (int i = 1; i < some.size(); i++) {
+      Step before = some.get(i - 1);
+      Step step = some.get(i);
+      if (step.askedMillis() - before.millis() >= SLEEP_MILLIS) {
+        routes.add(route(step));
+      }
+    }
+    return routes;
+  }
+
+  /** Returns true if the pass without faults got each of its answers, too. */
+  boolean isAsUsual() {
+    return usual.stream()
+        .map(it -> List.of(route(it), it.reply()))
+        .collect(Collectors.toSet())
+        .containsAll(steps.stream().map(it -> List.of(route(it), it.reply())).toList());
+  }
+
+  /**
+   * Returns how many requests a run without faults sends before the one that failed in this run.
+   */
+  int requestsBeforeError() {
+    return withoutPolls(steps.stream().takeWhile(it -> !setbacks.contains(it)).toList()).size();
   }
 
   /** Returns true if each request of the pass without faults has got a good answer. */

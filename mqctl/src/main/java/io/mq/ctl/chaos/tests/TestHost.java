@@ -1,6 +1,8 @@
 package io.mq.ctl.chaos.tests;
 
 import io.mq.ctl.cluster.state.AssertionFolder;
+import io.mq.ctl.os.sidecar.KeptRequests;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +42,17 @@ public interface TestHost {
   default boolean isConnected(long pid) {
     return false;
   }
+
+  /** Sends a GET request of the tests again, given its hash. */
+  default KeptRequests.Reply repeat(String node, int request) {
+    return KeptRequests.Reply.NONE;
+  }
+
+  /**
+   * Resets the connections of the tests after so many further requests, where mqctl carries them. A
+   * negative number ends that.
+   */
+  default void cutAfter(int requests) throws IOException {}
 
   /** Returns true if {@link #traffic} cannot tell the clients apart. */
   default boolean mixesClients() {

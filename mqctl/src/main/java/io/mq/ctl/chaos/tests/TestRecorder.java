@@ -72,6 +72,7 @@ final class TestRecorder {
       case CANCELLED ->
           history.info(clock.nanos(), test.op(), null, 0, end.error(result.detail(), tail));
       case FAILED,
+          LOST,
           TOLERATED,
           UNREACHABLE,
           UNCLEAR,

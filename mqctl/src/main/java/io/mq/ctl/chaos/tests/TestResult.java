@@ -51,27 +51,6 @@ record TestResult(
           .filter(pattern -> lines.stream().anyMatch(pattern.asPredicate()))
           .isPresent();
     }
-
-    /**
-     * Returns how a case has ended.
-     *
-     * @param end by its connections alone
-     * @param allowsErrors whether it may fail on an HTTP error
-     */
-    private TestEnd end(TestEnd end, Sign sign, String name, boolean allowsErrors) {
-      TestEnd seen = allowsErrors ? inOutage(end, sign) : end;
-      return seen == TestEnd.FAILED && isFragile.test(name) ? TestEnd.UNCONFIRMED : seen;
-    }
-
-    private static TestEnd inOutage(TestEnd end, Sign sign) {
-      return switch (sign) {
-        case NO_ANSWER -> TestEnd.UNREACHABLE;
-        case HTTP_ERROR -> TestEnd.REJECTED;
-        case GAVE_UP -> TestEnd.UNCONFIRMED;
-        case UNCLEAR, CUT_OFF -> end == TestEnd.FAILED ? TestEnd.UNCONFIRMED : TestEnd.UNCLEAR;
-        default -> end == TestEnd.UNREACHABLE ? TestEnd.UNCLEAR : end;
-      };
-    }
   }
 
   TestResult(TestEnd end, String detail, List<String> output) {
@@ -153,7 +132,7 @@ record TestResult(
         quotes.put(i, quote(cases.get(i), words(cases.get(i), run.output())));
       }
     }
-    FailureSigns signs = new FailureSigns(run, cases, quotes, baseline);
+    FailureSigns signs = new FailureSigns(run, cases, baseline);
     String code = "exit code " + run.exitCode();
     List<Failure> failures = new ArrayList<>();
     TestEnd worst = TestEnd.PASSED;
@@ -163,9 +142,13 @@ record TestResult(
       List<String> words = words(each, run.output());
       boolean isCheck = each.status() == Status.FAILED_CHECK;
       TestEnd plain = signs.end(i, words);
-      Sign sign = signs.sign(i, plain, words);
+      Sign sign = signs.sign(i, plain);
       boolean allowsErrors = leniency.allowsOutages() || signs.hasMetStandIn(i);
-      TestEnd end = leniency.end(plain, sign, each.name(), allowsErrors);
+      TestEnd end = allowsErrors ? signs.inOutage(plain) : plain;
+      end =
+          end == TestEnd.FAILED && leniency.isFragile().test(each.name())
+              ? TestEnd.UNCONFIRMED
+              : end;
       // What the command has printed belongs to a case only if no other has failed.
       List<String> excuses =
           quotes.size() == 1 && !isCheck

@@ -9,6 +9,7 @@ import io.mq.ctl.chaos.workload.Availability;
 import io.mq.ctl.chaos.workload.TestEnd;
 import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
+import io.mq.ctl.os.sidecar.KeptRequests;
 import io.mq.shared.history.HistoryRecorder;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -359,15 +360,43 @@ public final class TestRun implements AutoCloseable {
     if (onceAfterMillis.isPresent()) {
       sleepUntil(clock.millis() + onceAfterMillis.get(), this::hasFailed);
     }
+    long endMillis = clock.millis() + patienceMillis;
     Optional<Command> last = template.last();
     if (last.isEmpty() || hasFailed()) {
       return;
     }
     if (last.get().kind() == Kind.FINALLY && recorder.has(TestEnd.HUNG)) {
       recorder.doubt(last.get().name() + " did not run, because a test had to be killed");
-    } else {
-      var _ = runAlone(last.get(), Phase.AFTER, onceAfterMillis.isPresent() ? 0 : patienceMillis);
+    } else if (runAlone(last.get(), Phase.AFTER, onceAfterMillis.isPresent() ? 0 : patienceMillis)
+        == TestEnd.PASSED) {
+      findLostWork(last.get(), endMillis, patienceMillis);
     }
+  }
+
+  private void findLostWork(Command command, long endMillis, long patienceMillis)
+      throws InterruptedException {
+    LostWork.Recovered system =
+        new LostWork.Recovered() {
+          @Override
+          public KeptRequests.Reply repeat(String node, int request) {
+            return runner.host.repeat(node, request);
+          }
+
+          @Override
+          public boolean pause() throws InterruptedException {
+            Thread.sleep(RETRY_MILLIS);
+            return clock.millis() < endMillis && !hasFailed();
+          }
+
+          @Override
+          public boolean passes() throws InterruptedException {
+            return !hasFailed() && runAlone(command, Phase.AFTER, patienceMillis) == TestEnd.PASSED;
+          }
+        };
+    runner
+        .judge
+        .findLostWork(command.name(), system)
+        .ifPresent(lost -> recorder.end(recorder.begin("c1", command.name(), Phase.AFTER), lost));
   }
 
   /** Records what the run has left untested, once all commands have ended. */

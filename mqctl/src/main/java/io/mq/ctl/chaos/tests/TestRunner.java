@@ -55,12 +55,12 @@ final class TestRunner implements AutoCloseable {
   private volatile boolean mayHaveReachedNode;
 
   private final TestPlan plan;
-  private final TestHost host;
+  final TestHost host;
   private final TestRecorder recorder;
   private final long seed;
   private final String timeout;
   private final long timeoutMillis;
-  private final CommandJudge judge;
+  final CommandJudge judge;
 
   /** Guarded by this object. */
   private final List<SdkFiles> followed = new ArrayList<>();
@@ -88,9 +88,8 @@ final class TestRunner implements AutoCloseable {
     if (reports.areInDirectory()) {
       log.add(new Course.SharedReports(nanos));
     }
-    judge.sights.report(nanos, log);
+    judge.report(nanos, log);
     recorder.quotes().forEach(log::add);
-    judge.failedCases.report(nanos, log);
   }
 
   static long millis(String option, String text) {

@@ -4,7 +4,6 @@ import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.EvidenceLog;
 import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.evidence.SeenFailure.Absence;
-import io.mq.ctl.chaos.evidence.SeenFailure.Sign;
 import io.mq.ctl.chaos.tests.TestResult.Failure;
 import io.mq.ctl.os.sidecar.Contact;
 import java.util.ArrayList;
@@ -31,9 +30,6 @@ final class TestSights {
   /** By their sign, absence and shape. Those in one list differ in their small numbers. */
   private final Map<List<Object>, List<SeenFailure>> failures = new LinkedHashMap<>();
 
-  /** The failed waits of the latest run. The next one shows whether the system was back by then. */
-  private List<Failure> waits = List.of();
-
   private final SortedSet<String> contacted = new TreeSet<>();
   private final SortedSet<String> skipped = new TreeSet<>();
   private boolean startsContainers;
@@ -51,20 +47,13 @@ final class TestSights {
         startsContainers || run.output().stream().anyMatch(OWN_CONTAINERS.asPredicate());
   }
 
-  synchronized boolean hasOpenWaits() {
-    return !waits.isEmpty();
-  }
-
   /**
    * Takes the failures of a run.
    *
    * @param isPartial whether the suite has stopped early, and so says nothing of its other cases
-   * @param isLate whether the run shows that the system was not back yet when it began
    */
-  synchronized void judged(List<Failure> all, boolean isPartial, boolean isLate) {
-    waits.forEach(it -> add(isLate ? it.as(Sign.GAVE_UP) : it));
-    waits = all.stream().filter(it -> it.sign() == Sign.WAITED).toList();
-    all.stream().filter(it -> it.sign() != Sign.WAITED).forEach(this::add);
+  synchronized void judged(List<Failure> all, boolean isPartial) {
+    all.forEach(this::add);
     all.stream()
         .filter(it -> !it.sign().isExcuse())
         .map(it -> isPartial || failedCases.size() >= MAX_CASES ? "" : it.name())
@@ -102,19 +91,9 @@ final class TestSights {
     }
   }
 
-  synchronized Map<String, Integer> failedCases() {
-    return new TreeMap<>(failedCases);
-  }
-
-  /** Returns all failures, once no further run follows. */
-  synchronized List<SeenFailure> failures() {
-    judged(List.of(), false, false);
-    return failures.values().stream().flatMap(List::stream).toList();
-  }
-
   synchronized void report(long nanos, EvidenceLog log) {
     failedCases.forEach((name, runs) -> log.add(new Course.FailedCase(nanos, name, runs)));
-    for (SeenFailure it : failures()) {
+    for (SeenFailure it : failures.values().stream().flatMap(List::stream).toList()) {
       log.add(new SeenFailure(nanos, it.cases(), it.quote(), it.sign(), it.absence(), it.count()));
     }
     log.add(

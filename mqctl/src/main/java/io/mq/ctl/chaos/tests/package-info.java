@@ -13,6 +13,6 @@
  * and the lines of an {@link io.mq.ctl.chaos.tests.AssertionFile} follow the public conventions of
  * Antithesis. A failed command is split into the cases of its {@code Reports}, and {@code
  * FailureSigns} says what the command's {@link io.mq.ctl.chaos.tests.Traffic} shows about each of
- * them, by the laws of {@code docs/reference/verdicts.md}.
+ * them, as described in {@code docs/reference/verdicts.md}.
  */
 package io.mq.ctl.chaos.tests;

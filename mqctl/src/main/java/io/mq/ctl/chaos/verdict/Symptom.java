@@ -42,6 +42,10 @@ public record Symptom(
     NOT_BACK,
     /** The nodes were ready, but the tests still failed on their answers when the limit ended. */
     KEEPS_FAILING,
+    /**
+     * The tests passed again, but work that one had waited for was not done when the limit ended.
+     */
+    LOST_WORK,
     UNAVAILABLE,
     STALLED;
 
@@ -52,7 +56,7 @@ public record Symptom(
 
     /** Returns true if it says no more than that the system was not back when its limit ended. */
     public boolean isLateness() {
-      return this == NOT_BACK || this == KEEPS_FAILING;
+      return this == NOT_BACK || this == KEEPS_FAILING || this == LOST_WORK;
     }
 
     /** Returns true if a machine that is too busy can cause it. */

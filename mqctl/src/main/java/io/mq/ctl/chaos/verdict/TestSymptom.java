@@ -33,6 +33,17 @@ final class TestSymptom {
     if (limit == null) {
       return symptom(Kind.TEST_FAILS, "TEST FAILS", violation.explanation(), test.endNanos());
     }
+    if (end == TestEnd.LOST) {
+      return symptom(
+          Kind.LOST_WORK,
+          "LOSES WORK",
+          says
+              + lastWords(test, facts)
+              + ". Its last GET still got that answer after "
+              + limit
+              + ", although newer work was done",
+          facts.clearedNanos());
+    }
     if (end == TestEnd.FAILED && options.containsKey(TestsWorkload.FRAGILE)) {
       return symptom(Kind.TEST_FAILS, "TEST FAILS", says + lastWords(test, facts), test.endNanos());
     }

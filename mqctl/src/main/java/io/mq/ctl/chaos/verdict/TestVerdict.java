@@ -94,7 +94,7 @@ public final class TestVerdict {
     }
     boolean areAllCalled = hitOnlyCalledNodes(facts);
     return facts.evidence().all(SeenFailure.class).stream()
-        .filter(it -> it.sign().isAnswered() || it.sign() == SeenFailure.Sign.WAITED)
+        .filter(it -> it.sign().isAnswered())
         .filter(it -> areAllCalled || it.absence() == SeenFailure.Absence.NONE)
         .findFirst()
         .map(it -> Answer.doubt(it.question()));

@@ -118,7 +118,7 @@ final class TestChecker {
               test,
               activeFaults(test)
                   + "; if that is why, let it exit with 75, or name its error with --tolerate");
-      case FAILED -> violation(test, "");
+      case FAILED, LOST -> violation(test, "");
       case UNSTARTABLE -> doubt(test, "");
       case UNREACHABLE, REJECTED, HUNG -> {
         if (history.faults().isEmpty()
@@ -181,6 +181,7 @@ final class TestChecker {
       case PASSED -> {}
       case FAILED, UNREACHABLE, UNCLEAR, UNCONFIRMED, REJECTED -> violation(test, when);
       case IDLE -> doubt(test, "");
+      case LOST -> violation(test, ", and its work stayed undone" + when);
       case UNSTARTABLE, CANCELLED, TOLERATED, SKIPPED -> doubt(test, when);
       case HUNG -> {
         // Only an earlier run of the same command shows that the limit is long enough.

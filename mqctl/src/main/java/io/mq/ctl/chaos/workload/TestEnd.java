@@ -26,6 +26,10 @@ public enum TestEnd {
 
   /** It failed on what good answers said, but an outage alone may have caused that. */
   UNCONFIRMED("failed, although it got answers"),
+  /**
+   * It had given up waiting for work, which was still not done at the limit. This is recorded then.
+   */
+  LOST("gave up waiting"),
   /** It exited with 0, but did not do what it does without faults. */
   IDLE("tested nothing"),
   /** It failed after an HTTP error that a fault has caused, in a run that allows for outages. */

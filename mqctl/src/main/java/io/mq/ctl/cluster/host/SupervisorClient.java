@@ -10,6 +10,7 @@ import io.mq.ctl.os.disk.DiskRecord;
 import io.mq.ctl.os.disk.PowerLoss;
 import io.mq.ctl.os.sidecar.ContactLog;
 import io.mq.ctl.os.sidecar.Conversation;
+import io.mq.ctl.os.sidecar.KeptRequests;
 import io.mq.ctl.os.sidecar.NodeStart;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.Http;
@@ -203,6 +204,31 @@ public final class SupervisorClient {
     } catch (IOException e) {
       return Optional.empty();
     }
+  }
+
+  /** Does {@link KeptRequests#repeat} for the tests of a sandbox. */
+  public static KeptRequests.Reply repeat(ClusterState state, String node, int request) {
+    try {
+      return actOnTests(state, Json.object("node", node, "request", (long) request))
+          .as(KeptRequests.Reply.class);
+    } catch (IOException e) {
+      return KeptRequests.Reply.NONE;
+    }
+  }
+
+  /** Does {@link ContactLog#cutAfter} for the tests of a sandbox. */
+  public static void cutTestsAfter(ClusterState state, int requests) throws IOException {
+    var _ = actOnTests(state, Json.object("cutAfter", (long) requests));
+  }
+
+  private static JsonObject actOnTests(ClusterState state, Map<String, Object> order)
+      throws IOException {
+    Optional<NodeId> host = Containers.ofTests(state);
+    return send(
+        state,
+        host.orElse(state.nodeIds().getFirst()),
+        HttpRequest.json(
+            "POST", host.isPresent() ? "/admin/tests" : "/admin/client-tests", Json.write(order)));
   }
 
   /** Returns true if the supervisors can move the clocks of the nodes. */

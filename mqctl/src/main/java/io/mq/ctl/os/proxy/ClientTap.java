@@ -5,6 +5,7 @@ import io.mq.ctl.os.sidecar.ContactLog;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -138,7 +139,7 @@ public final class ClientTap implements AutoCloseable {
       slots.acquireUninterruptibly();
       try {
         Socket test = listening.accept();
-        ContactLog.Flow flow = log.open(node);
+        ContactLog.Flow flow = log.open(node, target.getPort());
         Thread.ofVirtual().start(() -> forward(test, flow));
       } catch (IOException e) {
         slots.release();
@@ -155,7 +156,9 @@ public final class ClientTap implements AutoCloseable {
       toNode.setSoLinger(true, 0);
       Consumer<Supplier<String>> onRequest =
           data -> {
-            flow.asked();
+            if (!flow.asked()) {
+              throw new UncheckedIOException(new IOException("the tests are cut off"));
+            }
             flow.sent(data);
           };
       Consumer<Supplier<String>> onAnswer =
@@ -200,7 +203,7 @@ public final class ClientTap implements AutoCloseable {
       }
       onEnd.accept(Contact.End.BY_NODE);
       to.shutdownOutput();
-    } catch (IOException e) {
+    } catch (IOException | UncheckedIOException e) {
       onEnd.accept(Contact.End.BROKEN);
       try (from;
           to) {

@@ -70,7 +70,8 @@ public record Contact(
       int status,
       int answer,
       String words,
-      long askedMillis) {
+      long askedMillis,
+      String method) {
 
     /** The status of an answer that has begun, but has not arrived whole. */
     public static final int CUT_SHORT = 0;

@@ -37,11 +37,16 @@ public final class ContactLog {
    */
   public record Report(List<Contact> contacts, boolean isComplete, boolean usesOlder) {}
 
+  public final KeptRequests requests = new KeptRequests();
+
   private final SequencedSet<Flow> open = new LinkedHashSet<>();
   private final Deque<Contact> ended = new ArrayDeque<>();
   private int exchangeCount;
   private final LongSupplier clock;
   private long forgottenMillis;
+
+  /** See {@link #cutAfter}. */
+  private int requestsLeft = -1;
 
   public ContactLog() {
     this(System::currentTimeMillis);
@@ -56,6 +61,7 @@ public final class ContactLog {
   public final class Flow {
 
     private final String node;
+    private final int port;
     private final long openedMillis = clock.getAsLong();
     private boolean isAccepted;
     private long firstAnswerMillis;
@@ -69,13 +75,15 @@ public final class ContactLog {
     private Words requestWords = new Words();
     private String method = "";
     private int route;
+    private String head = "";
     private boolean isInHead;
     private boolean isAnswerDue;
 
     /** The answer to the last request. */
     private Optional<HttpAnswer> answer = Optional.empty();
 
-    private Flow(NodeId node) {
+    private Flow(NodeId node, int port) {
+      this.port = port;
       this.node = node.toString();
     }
 
@@ -85,10 +93,19 @@ public final class ContactLog {
       }
     }
 
-    /** Notes data of the test. */
-    public void asked() {
+    /**
+     * Notes data of the test. If this returns false, the caller must reset the connection instead
+     * of passing the data on.
+     */
+    public boolean asked() {
       synchronized (ContactLog.this) {
-        askedMillis = askedMillis == 0 ? clock.getAsLong() : askedMillis;
+        if (askedMillis != 0) {
+          return true;
+        }
+        askedMillis = clock.getAsLong();
+        boolean passes = requestsLeft != 0;
+        requestsLeft -= requestsLeft > 0 ? 1 : 0;
+        return passes;
       }
     }
 
@@ -107,9 +124,17 @@ public final class ContactLog {
           route = StableText.of(line.group(1)).hashCode();
           method = data.substring(0, data.indexOf(' '));
           requestMillis = clock.getAsLong();
+          head = "";
           isInHead = true;
           isAnswerDue = true;
           answer = Optional.empty();
+        }
+        if (isInHead && method.equals("GET") && head.length() < KeptRequests.MAX_HEAD) {
+          head += data;
+          if (head.indexOf(END_OF_HEAD) == head.length() - END_OF_HEAD.length()) {
+            requests.add(node, port, request, head);
+            head = "";
+          }
         }
         // Headers differ from one attempt to the next, with their dates and trace ids.
         int end = isInHead ? data.indexOf(END_OF_HEAD) : 0;
@@ -150,7 +175,8 @@ public final class ContactLog {
               status,
               known.bodyHash(),
               known.words(requestWords),
-              requestMillis));
+              requestMillis,
+              method));
     }
 
     /** Notes data of the node. */
@@ -212,12 +238,17 @@ public final class ContactLog {
     }
   }
 
+  /** Cuts the tests off after so many further requests; a negative number ends that. */
+  public synchronized void cutAfter(int count) {
+    requestsLeft = count;
+  }
+
   /** Begins to follow a contact. */
-  public synchronized Flow open(NodeId node) {
+  public synchronized Flow open(NodeId node, int port) {
     if (open.size() == MAX_OPEN) {
       open.getFirst().end(Contact.End.OPEN);
     }
-    Flow flow = new Flow(node);
+    Flow flow = new Flow(node, port);
     open.add(flow);
     return flow;
   }

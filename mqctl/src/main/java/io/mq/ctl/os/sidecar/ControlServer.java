@@ -118,9 +118,31 @@ final class ControlServer implements AutoCloseable {
         ContactLog log = sidecar.contactsOf(action.equals("GET contacts") ? node : NodeId.CLIENT);
         respond(exchange, 200, Json.fields(log.since(number(exchange, "since").orElse(0))));
       }
+      case "POST tests", "POST client-tests" ->
+          respond(
+              exchange,
+              200,
+              actOnTests(
+                  sidecar.contactsOf(action.equals("POST tests") ? node : NodeId.CLIENT),
+                  Json.parse(body(exchange))));
       case "POST points" -> respond(exchange, 200, points.answer(Json.parse(body(exchange))));
       default -> respond(exchange, 200, actOnMachine(exchange, node, action));
     }
+  }
+
+  private Map<String, Object> actOnTests(ContactLog log, JsonObject order)
+      throws IOException, Refusal {
+    if (order.has("cutAfter")) {
+      log.cutAfter((int) order.number("cutAfter"));
+      return Map.of();
+    }
+    NodeId target =
+        NodeId.parse(order.text("node")).orElseThrow(() -> new Refusal(404, "no such node"));
+    return Json.fields(
+        log.requests.repeat(
+            target,
+            (int) order.number("request"),
+            (node, port) -> sidecar.hosts().route(node, "", port)));
   }
 
   /** Serves the requests about a node's cable, address, disk and clock, and returns the answer. */

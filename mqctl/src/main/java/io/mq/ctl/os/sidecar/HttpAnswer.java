@@ -100,7 +100,7 @@ final class HttpAnswer {
     return isWhole() ? words.without(request) : "";
   }
 
-  private boolean isWhole() {
+  boolean isWhole() {
     return isInBody && (!hasBody || (isChunked ? hasLastChunk() : missingBytes <= 0));
   }
 

@@ -137,6 +137,12 @@ public record AcceptedEntry(
   }
 
   boolean covers(String otherPlace, String failure) {
+    // A team that has answered a question has also accepted what a later release can prove about
+    // it.
+    if (failure.startsWith("TEST FAILS")
+        && covers(otherPlace, failure.replaceFirst("TEST FAILS", "doubt"))) {
+      return true;
+    }
     return (names(otherPlace) || (place.equals(ANY_TRIAL) && failure.startsWith("doubt")))
         && failures.stream()
             .anyMatch(
@@ -181,7 +187,9 @@ public record AcceptedEntry(
 
   /** A test that keeps failing with some words may already have said them during the outage. */
   private static boolean isSameAnswer(String written, String failure) {
-    return FindingKey.matches(
-        written.replaceFirst("^(NOT BACK|TEST FAILS):", "wrong answer:"), failure);
+    return Stream.of(
+            written.replaceFirst("^(NOT BACK|TEST FAILS):", "wrong answer:"),
+            written.replaceFirst("^TEST FAILS:", "doubt:"))
+        .anyMatch(it -> FindingKey.matches(it, failure));
   }
 }

@@ -179,7 +179,7 @@ class AcceptanceTest {
 
   /** Lets each run with a fault have one failure although its requests were answered. */
   private static UnaryOperator<Result> answering(String words) {
-    return Stories.failing(words, SeenFailure.Sign.ANSWERED, SeenFailure.Absence.NONE);
+    return Stories.failing(words, SeenFailure.Sign.UNUSUAL, SeenFailure.Absence.NONE);
   }
 
   @Test
@@ -232,7 +232,10 @@ class AcceptanceTest {
       SimulatedSearch next = new SimulatedSearch(model, 2, SimulatedSearch.options("", ""));
       SimulatedSearch partly = search(model, "", "").from(first.saved());
       for (SimulatedSearch each : Stream.of(first, next).toList()) {
-        assertEquals(Status.OK, each.accepting(file(printed)).call(HOURS).status(), each.verdict());
+        assertEquals(
+            Status.OK,
+            each.accepting(file(printed)).call(HOURS).status(),
+            printed + " lacks " + each.result().review().open());
         assertEquals(List.of(), stale(each));
       }
       assertFalse(next.jobs.stream().anyMatch(it -> it.job().task() instanceof Task.Repeat));

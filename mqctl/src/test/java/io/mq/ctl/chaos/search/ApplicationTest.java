@@ -24,6 +24,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -210,18 +211,35 @@ class ApplicationTest {
   }
 
   @Test
-  void a_test_that_gives_up_is_excused_by_an_absent_worker_but_not_by_one_that_is_only_restarted() {
-    var givingUp =
-        Stories.failing("job not done", SeenFailure.Sign.GAVE_UP, SeenFailure.Absence.PARTLY);
+  void
+      a_failure_that_no_experiment_settles_is_quoted_as_not_judged_and_an_ok_says_what_was_asked() {
+    SimulatedSearch search =
+        search(shopWithWorker(), "worker:restart", "")
+            .distorting(
+                Stories.failing(
+                    "job not done", SeenFailure.Sign.GAVE_UP, SeenFailure.Absence.PARTLY))
+            .call(HOURS);
+    String text = String.join("\n", search.result().lines(false));
 
-    SimulatedSearch killed =
-        search(shopWithWorker(), "worker:kill", "").distorting(givingUp).call(HOURS);
-    SimulatedSearch restarted =
-        search(shopWithWorker(), "worker:restart", "").distorting(givingUp).call(HOURS);
+    assertEquals(Status.OK, search.status());
+    assertTrue(
+        text.contains(
+            "Not judged: 1 kind of test failures.\n  test_pay failed 2 times: \"job not done\""),
+        text);
+    assertTrue(
+        text.contains(
+            "Asked: Does it come back? Not asked: Does it answer wrongly? Does it lose work?"),
+        text);
+  }
 
-    assertEquals(Status.OK, killed.status());
-    assertEquals(Status.UNDECIDED, restarted.status(), restarted.verdict());
-    assertTrue(restarted.verdict().contains("may have lost its job"), restarted.verdict());
+  @Test
+  void the_jobs_of_a_matrix_of_services_together_try_all_that_the_default_search_tries() {
+    Function<String, Stream<String>> tried =
+        only -> trials(search(shopWithWorker(), only, "").call(HOURS)).map(it -> attempt(it).key());
+
+    assertEquals(
+        tried.apply("").collect(Collectors.toSet()),
+        Stream.of("db", "web", "worker").flatMap(tried).collect(Collectors.toSet()));
   }
 
   @Test

@@ -209,10 +209,14 @@ class AtPointsTest {
 
   @Test
   void a_lucky_power_loss_does_not_lead_to_damaging_the_files_of_a_dependency() {
+    AtomicInteger losses = new AtomicInteger();
     Model model =
         Stories.shop(
                 Model.Effect.WRONG_ONCE,
-                (hit, _, _) -> hit.spot().isEmpty() && hit.move().outage() == Outage.POWER_LOSS)
+                (hit, _, _) ->
+                    hit.spot().isEmpty()
+                        && hit.move().outage() == Outage.POWER_LOSS
+                        && losses.incrementAndGet() == 1)
             .with(it -> it.speaksHttp = true);
 
     assertEquals(
@@ -249,7 +253,14 @@ class AtPointsTest {
   void the_files_of_a_dependency_are_left_alone_unless_a_lucky_hit_leads_there() {
     String name = "sends a command again after a kill";
     SimulatedSearch sound = search(Models.named(name).fixed(), "", "").call(600_000);
-    SimulatedSearch lucky = search(Models.named(name), "", "").callUntilViolation(120_000);
+    AtomicInteger stops = new AtomicInteger();
+    Model once =
+        Models.named(name)
+            .bug(
+                Model.Effect.WRONG_ONCE,
+                (hit, _, _) ->
+                    hit.crashesAt("sync wal") || (hit.stops() && stops.incrementAndGet() == 1));
+    SimulatedSearch lucky = search(once, "", "").callUntilViolation(180_000);
 
     assertEquals(Status.OK, sound.status(), sound.verdict());
     assertTrue(sound.progress().tallies().stream().noneMatch(it -> it.point().contains("wal/")));

@@ -3,11 +3,13 @@ package io.mq.ctl.chaos.search;
 import static io.mq.ctl.chaos.shops.Shop.FRONT;
 import static io.mq.ctl.chaos.shops.Shop.PAYMENTS;
 import static io.mq.ctl.chaos.shops.Shop.WORKER;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.evidence.Cued.FaultBegun;
 import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.model.Move;
-import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.search.model.Topology;
@@ -17,12 +19,13 @@ import io.mq.ctl.chaos.shops.ShopTrial;
 import io.mq.ctl.chaos.shops.ShopTrial.Fault;
 import io.mq.ctl.chaos.shops.ShopTrial.Sighting;
 import io.mq.ctl.chaos.tests.Baseline;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.verdict.RunVerdict;
 import io.mq.ctl.chaos.workload.Availability;
 import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.support.finding.Finding;
 import io.mq.ctl.support.finding.Status;
-import io.mq.shared.check.Verdict;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /** The shop of a seed under {@code chaos run} or {@code chaos search}, and the verdict on it. */
 final class JudgedShop {
@@ -51,11 +55,13 @@ final class JudgedShop {
   final Set<String> messages = new TreeSet<>();
 
   private final long seed;
+  private final Path folder;
   private final SplittableRandom dice;
   private final Map<String, Baseline> baselines = new HashMap<>();
 
   /** The variants of a seed differ only in their looks. */
-  JudgedShop(long seed, int variant) {
+  JudgedShop(long seed, int variant, Path folder) throws IOException {
+    this.folder = folder;
     this.seed = seed;
     dice = new SplittableRandom(seed);
     shop = Shop.draw(dice);
@@ -70,13 +76,14 @@ final class JudgedShop {
   }
 
   /** The errors that a shop passes on would need --tolerate here, so the fault hits the shop. */
-  private void run(Outage outage) {
+  private void run(Outage outage) throws IOException {
     ShopTrial trial =
         new ShopTrial(shop, looks, Map.of(Availability.OPTION, "0"), baselines)
             .suffer(new Fault(FRONT, outage, dice.nextLong(100), 3_000));
     sighting = trial.sighting();
-    status = Status.valueOf(trial.verdict().name());
-    words = trial.verdict().reason();
+    RunVerdict verdict = trial.judge(folder, List.of(), List.of()).verdict();
+    status = verdict.status();
+    words = verdict.reason();
   }
 
   private void search(Outage outage) {
@@ -97,15 +104,16 @@ final class JudgedShop {
     SimulatedSearch search =
         new SimulatedSearch(model, seed, SimulatedSearch.options(only, ""))
             .withJobs(looks.jobs())
-            .rewriting(this::play)
+            .rewriting(
+                (script, course) -> assertDoesNotThrow(() -> play(model.layout(), script, course)))
             .callUntilViolation(Stories.HOURS);
     List<Finding> entries = search.result().entries();
     status = entries.getFirst().status();
-    words = entries + " " + FailureList.asMaps(search.progress());
+    words = entries + " " + new FailureList(search.progress()).asMaps();
   }
 
   /** Takes the faults of a simulated run, and lets the tests of the shop meet them. */
-  private Result play(Task.Script script, Result course) {
+  private Result play(Layout layout, Task.Script script, Result course) throws IOException {
     Map<String, String> options = new HashMap<>(Map.of(TestsWorkload.BACK_WITHIN, "60s"));
     script.fragile().ifPresent(it -> options.put(TestsWorkload.FRAGILE, Trials.pattern(it)));
     ShopTrial trial = new ShopTrial(shop, looks, options, baselines);
@@ -119,36 +127,45 @@ final class JudgedShop {
     }
     sighting = Collections.max(List.of(sighting, trial.sighting()));
     messages.addAll(trial.messages);
-    Result.Tests usual = course.tests();
-    Outcome outcome = outcome(trial, course.outcome());
-    return new Result(
-        outcome,
-        outcome.kind() == Outcome.Kind.BACK,
-        false,
-        course.tookMillis(),
-        course.faults(),
-        new Result.Tests(
-            usual.usualMillis(),
-            usual.longestMillis(),
-            Math.max(usual.runs(), trial.runs()),
-            trial.judged.failedCases(),
-            trial.judged.failures(),
+    RunResult run = trial.judge(folder, course.faults().begun(), course.faults().missed());
+    List<Integer> origins = IntStream.range(0, script.moves().size()).boxed().toList();
+    Task.Script once =
+        new Task.Script(
+            script.moves().stream().map(it -> it.times(1)).toList(),
+            0,
+            0,
+            script.fragile(),
+            0,
             false,
-            false),
+            false);
+    Result read =
+        new Reading(run, layout, once, origins, Optional.empty(), 0)
+            .result(false, List.of(), List.of());
+    // The simulated cluster knows the points, and how many passes fit between the faults.
+    Result.Tests own = read.tests();
+    return new Result(
+        read.outcome(),
+        read.isWell(),
+        false,
+        Math.max(course.tookMillis(), read.tookMillis()),
+        read.faults(),
+        new Result.Tests(
+            course.tests().usualMillis(),
+            own.longestMillis(),
+            Math.max(course.tests().runs(), own.runs()),
+            own.failedCases(),
+            own.failures(),
+            false,
+            false,
+            own.failedRuns(),
+            own.asked()),
         course.sights());
   }
 
-  /** Does what {@link Reading} does with the verdict on a run. */
-  private static Outcome outcome(ShopTrial trial, Outcome good) {
-    Verdict verdict = trial.verdict();
-    if (verdict instanceof Verdict.Violated) {
-      Symptom.Kind kind =
-          trial.hasFailedTrustedCase() ? Symptom.Kind.TEST_FAILS : Symptom.Kind.KEEPS_FAILING;
-      Symptom symptom = new Symptom(kind, "test", "FAILS", "it fails", Optional.empty(), 1_000);
-      return new Outcome(
-          Outcome.Kind.FAILED, Optional.of(symptom), "FAILS", verdict.reason(), good.run(), 1, 0);
-    }
-    return verdict instanceof Verdict.Undecided ? good.doubted(verdict.reason()) : good;
+  boolean isInReach() {
+    boolean isRepeatable = looks.paths() != Shop.Paths.ONE_FOR_ALL && !shop.suite().cleansUp();
+    return shop.bug() == Shop.Bug.STAYS_BROKEN
+        || (shop.isHttp() && (shop.suite().check() != Shop.Check.POLLS || isRepeatable));
   }
 
   @Override

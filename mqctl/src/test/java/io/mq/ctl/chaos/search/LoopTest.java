@@ -31,6 +31,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -293,7 +294,9 @@ class LoopTest {
                   old.failedCases(),
                   old.failures(),
                   old.keepFailing(),
-                  true);
+                  true,
+                  old.failedRuns(),
+                  old.asked());
           return new Result(
               it.outcome(), it.isWell(), false, it.tookMillis(), it.faults(), tests, it.sights());
         };
@@ -462,18 +465,30 @@ class LoopTest {
   }
 
   @Test
-  void a_failure_that_convicts_no_one_but_is_unlike_an_outage_is_quoted() {
+  void a_failure_without_an_error_is_convicted_if_it_repeats_and_stays_a_question_if_not() {
     Model hidden = Models.named("charges twice, ordinary tests");
     SimulatedSearch inTable = search(hidden, "db:reset", "").call(HOURS);
     Model raw = shop(Effect.WRONG_ONCE, (hit, _, _) -> hit.is(Outage.RESET, "reply INSERT"));
     SimulatedSearch atPoint = search(raw, "reset before reply INSERT", "").call(HOURS);
 
+    AtomicInteger strikes = new AtomicInteger();
+    SimulatedSearch once =
+        search(
+                shop(Effect.WRONG_ONCE, (_, _, _) -> strikes.incrementAndGet() == 1),
+                "db:kill,db:pause",
+                "")
+            .withJobs(1)
+            .call(HOURS);
+
+    assertEquals(Status.VIOLATION, inTable.status(), inTable.verdict());
+    assertEquals(Status.VIOLATION, atPoint.status(), atPoint.verdict());
     assertTrue(
-        inTable.verdict().matches("UNDECIDED .*db:reset.* a good answer: \"expected 1, got 2\".*"),
-        inTable.verdict());
-    assertTrue(
-        atPoint.verdict().matches("UNDECIDED .*reset before.*\"expected 1, got 2\".*"),
-        atPoint.verdict());
+        once.verdict().matches("UNDECIDED .*db:kill.*\"expected 1, got 2\". 0 of 3 new clusters."),
+        once.verdict());
+    // The suspicion is looked into before the next outage.
+    assertEquals(
+        List.of(Task.Try.class, Task.Repeat.class),
+        once.jobs.stream().map(it -> it.job().task().getClass()).skip(1).limit(2).toList());
   }
 
   @Test

@@ -271,7 +271,8 @@ final class Models {
                 (hit, earlier, _) ->
                     hit.crashesAt("sync wal")
                         || (hit.move().form() == Move.Form.WHOLE
-                            && hit.stops()
+                            && hit.move().outage() == Outage.KILL
+                            && hit.node().equals("n1")
                             && earlier.isEmpty())),
         application("loses a connection of its pool to each reset", 300, 1)
             .bug(

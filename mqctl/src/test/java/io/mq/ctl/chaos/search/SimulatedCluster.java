@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.search;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.Cued.FaultBegun;
 import io.mq.ctl.chaos.evidence.Cued.FaultMissed;
@@ -471,7 +472,8 @@ final class SimulatedCluster {
               List.of(),
               victims,
               leads(),
-              Optional.empty(),
+              Optional.of(List.of("TEST FAILS: bug: expected 1, got 2"))
+                  .filter(_ -> wrongAnswer.equals(Optional.of("bug"))),
               Optional.of(new Outcome.Notes(List.of(), "", false, List.of(), storms)));
       return new Result(
           new Outcome(
@@ -487,7 +489,15 @@ final class SimulatedCluster {
           now - start,
           new Result.Faults(begun, missed, !begun.isEmpty()),
           new Result.Tests(
-              usualMillis, longestMillis, testRuns, failedCases, quotes(), lasts, false),
+              usualMillis,
+              longestMillis,
+              testRuns,
+              failedCases,
+              quotes(),
+              lasts,
+              false,
+              Course.FailedRuns.NONE,
+              Course.Asked.NONE),
           new Result.Sights(
               script.countsPoints() ? List.copyOf(points.values()) : List.of(),
               false,

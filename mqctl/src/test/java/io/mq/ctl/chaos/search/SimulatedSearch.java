@@ -241,8 +241,8 @@ final class SimulatedSearch {
     return result().entries().getFirst().status();
   }
 
-  /** Returns the first line of the result. */
+  /** Returns the first line of the result, without the questions that follow an OK. */
   String verdict() {
-    return status() + " " + result().entries().getFirst().reason();
+    return status() + " " + result().entries().getFirst().reason().split(" Asked: ", 2)[0];
   }
 }

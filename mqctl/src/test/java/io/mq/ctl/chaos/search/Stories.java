@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.search;
 
 import static io.mq.ctl.chaos.search.SimulatedSearch.options;
 
+import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.search.Model.Effect;
 import io.mq.ctl.chaos.search.model.Outcome;
@@ -51,7 +52,16 @@ final class Stories {
                 false,
                 it.tookMillis(),
                 it.faults(),
-                new Result.Tests(1_000, 1_000, 5, it.tests().failedCases(), failures, false, false),
+                new Result.Tests(
+                    1_000,
+                    1_000,
+                    5,
+                    it.tests().failedCases(),
+                    failures,
+                    false,
+                    false,
+                    Course.FailedRuns.NONE,
+                    Course.Asked.NONE),
                 it.sights())
             : it;
   }

@@ -9,6 +9,7 @@ import io.mq.ctl.chaos.shops.Shop.Bug;
 import io.mq.ctl.chaos.shops.Shop.Trouble;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 
 /** What the services of a shop do under one fault, in virtual time. It knows the truth. */
 final class Services {
@@ -38,7 +39,7 @@ final class Services {
   private long fromMillis;
 
   /** The charges of the latest order. */
-  private final List<Long> charges = new ArrayList<>();
+  private List<Long> charges = new ArrayList<>();
 
   private long confirmedMillis = NEVER;
 
@@ -109,7 +110,7 @@ final class Services {
   }
 
   void newOrder() {
-    charges.clear();
+    charges = new ArrayList<>();
     confirmedMillis = NEVER;
   }
 
@@ -174,16 +175,19 @@ final class Services {
     return new Reply(start + 2, 201, "confirmed");
   }
 
-  /** Returns the charges that the shop shows for the latest order. */
-  long charges(long millis) {
-    return isForgotten(millis) ? 0 : charges.stream().filter(it -> it <= millis).count();
+  /** Returns what the shop will show for the latest order at any time, also after later orders. */
+  LongUnaryOperator laterCharges() {
+    List<Long> own = charges;
+    long confirmed = confirmedMillis;
+    return millis ->
+        isForgotten(confirmed, millis) ? 0 : own.stream().filter(it -> it <= millis).count();
   }
 
   boolean isWorkerAway(long millis) {
     return suffers(WORKER, Outage.KILL, millis - shop.lagMillis() - JOB_MILLIS, millis);
   }
 
-  private boolean isForgotten(long millis) {
+  private boolean isForgotten(long confirmedMillis, long millis) {
     return shop.bug() == Bug.FORGETS
         && confirmedMillis < fromMillis
         && suffers(FRONT, Outage.KILL, confirmedMillis, millis);
@@ -192,6 +196,8 @@ final class Services {
   /** Returns true if the latest order was confirmed, and will never show one charge again. */
   boolean isWrongForGood(long millis) {
     return confirmedMillis != NEVER
-        && (charges.isEmpty() || isForgotten(millis) || charges(millis) > 1);
+        && (charges.isEmpty()
+            || isForgotten(confirmedMillis, millis)
+            || laterCharges().applyAsLong(millis) > 1);
   }
 }

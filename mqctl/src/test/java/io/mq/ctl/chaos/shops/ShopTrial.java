@@ -1,26 +1,42 @@
 package io.mq.ctl.chaos.shops;
 
+import io.mq.ctl.chaos.RunResult;
+import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.Cued;
+import io.mq.ctl.chaos.evidence.EvidenceLog;
+import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.shops.Shop.Looks;
 import io.mq.ctl.chaos.tests.Baseline;
 import io.mq.ctl.chaos.tests.JudgedRuns;
+import io.mq.ctl.chaos.verdict.Rules;
+import io.mq.ctl.chaos.verdict.RunVerdict;
 import io.mq.ctl.chaos.workload.TestEnd;
 import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
-import io.mq.ctl.chaos.workload.Workloads;
-import io.mq.shared.check.CheckSettings;
-import io.mq.shared.check.Verdict;
+import io.mq.ctl.os.sidecar.KeptRequests;
 import io.mq.shared.history.History;
-import io.mq.shared.history.HistoryBuilder;
+import io.mq.shared.history.HistoryEvent;
 import io.mq.shared.history.HistoryRecorder;
+import io.mq.shared.history.HistoryWriter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongFunction;
 
-/** A chaos run of a shop in virtual time. The real code judges its tests and its history. */
+/** A chaos run of a shop in virtual time. It leaves a folder, which the real code judges. */
 public final class ShopTrial {
 
+  private static final long START_MILLIS = 1_000_000;
   private static final long LIMIT_MILLIS = 60_000;
   private static final long CONVERGE_MILLIS = 10_000;
 
@@ -40,7 +56,7 @@ public final class ShopTrial {
    */
   public record Fault(String victim, Outage outage, long atMillis, long forMillis) {}
 
-  public final JudgedRuns judged;
+  private final JudgedRuns judged;
 
   /** Why its runs have failed, in their own words. */
   public final Set<String> messages = new TreeSet<>();
@@ -49,12 +65,14 @@ public final class ShopTrial {
   private final Looks looks;
   private final boolean awaitsReturn;
   private final boolean isTrusted;
-  private final HistoryBuilder history;
+  private final History.Header header;
+  private final List<HistoryEvent> events = new ArrayList<>();
+  private final List<FaultOutcome> outcomes = new ArrayList<>();
+  private final Map<Integer, LongFunction<KeptRequests.Reply>> reads = new HashMap<>();
   private final HistoryRecorder recorder;
   private Sighting sighting = Sighting.NONE;
-  private long now = 1_000_000;
-  private long ticks;
-  private int runs;
+  private long now = START_MILLIS;
+  private long nanos;
   private TestEnd last = TestEnd.PASSED;
   private boolean isDecided;
 
@@ -65,14 +83,16 @@ public final class ShopTrial {
     awaitsReturn = options.containsKey(TestsWorkload.BACK_WITHIN);
     isTrusted = options.containsKey(TestsWorkload.FRAGILE);
     judged = new JudgedRuns(options, baselines);
-    history = new HistoryBuilder(History.Header.of(TestsWorkload.NAME, 1).with(options));
-    recorder = new HistoryRecorder(history);
+    header = History.Header.of(TestsWorkload.NAME, 1).with(options);
+    recorder = new HistoryRecorder(events::add);
     if (baselines.isEmpty()) {
       run(Services.healthy(shop), Phase.BEFORE, List.of());
       isDecided = last != TestEnd.PASSED;
+    } else {
+      now += 60_000; // The time of a run is the id of its order.
     }
     if (!isDecided) {
-      record(Phase.DURING, List.of()); // It would only repeat that pass.
+      record(Phase.DURING, now, List.of()); // It would only repeat that pass.
     }
   }
 
@@ -86,12 +106,15 @@ public final class ShopTrial {
     Services services =
         new Services(shop, fault.victim(), fault.outage(), from, fault.forMillis(), isAtPoint);
     String kind = fault.outage().word();
-    long op = recorder.beginFault(ticks++, kind, "began", fault.victim());
+    long op = recorder.beginFault(nanos(now), kind, "began", fault.victim());
+    outcomes.add(
+        new FaultOutcome(
+            nanos, kind, op, List.of(fault.victim()), "", Optional.empty(), List.of(), ""));
     do {
       run(services, Phase.DURING, List.of(fault));
       isDecided = last == TestEnd.FAILED && (isTrusted || !awaitsReturn);
     } while (now < services.toMillis() && services.fromMillis() != Services.NEVER && !isDecided);
-    recorder.endFault(ticks++, op, kind, "ended", fault.victim());
+    recorder.endFault(nanos(now), op, kind, "ended", fault.victim());
     if (services.fromMillis() == Services.NEVER) {
       return this; // The tests made no payment.
     }
@@ -107,7 +130,45 @@ public final class ShopTrial {
       now += Math.max(500, (now - services.toMillis()) / 2);
       sighting = isLast && last != TestEnd.PASSED && isBroken() ? Sighting.CLEAR : sighting;
     }
+    if (!isDecided) {
+      findLostWork(services, fault, limit);
+    }
     return this;
+  }
+
+  private void findLostWork(Services services, Fault fault, long limit) {
+    JudgedRuns.Recovered recovered =
+        new JudgedRuns.Recovered() {
+          @Override
+          public KeptRequests.Reply repeat(String node, int request) {
+            return reads.get(request).apply(now);
+          }
+
+          @Override
+          public boolean pause() {
+            now += 5_000;
+            return now < limit;
+          }
+
+          @Override
+          public boolean passes() {
+            run(services, Phase.AFTER, List.of(fault));
+            return last == TestEnd.PASSED;
+          }
+        };
+    judged
+        .findLostWork(recovered)
+        .ifPresent(
+            output -> {
+              last = TestEnd.LOST;
+              isDecided = true;
+              record(Phase.AFTER, now, output);
+            });
+  }
+
+  private long nanos(long millis) {
+    nanos = Math.max(nanos + 1, (millis - START_MILLIS) * 1_000_000);
+    return nanos;
   }
 
   private boolean isBroken() {
@@ -118,7 +179,7 @@ public final class ShopTrial {
     SuiteRun run = new SuiteRun(shop, looks, services, now);
     // The next run begins as if the report had taken no time, so that all looks meet equal faults.
     now = run.doneMillis() + 100;
-    runs++;
+
     List<io.mq.ctl.chaos.tests.Outage> outages =
         faults.stream()
             .filter(_ -> services.fromMillis() <= run.toMillis())
@@ -132,7 +193,8 @@ public final class ShopTrial {
                         fault.outage().status().orElse(0)))
             .toList();
     last = judged.judge(run, phase, outages);
-    record(phase, run.output);
+    record(phase, run.fromMillis, run.output);
+    reads.putAll(run.reads);
     if (run.exitCode() != 0) {
       messages.addAll(run.output);
     }
@@ -141,29 +203,50 @@ public final class ShopTrial {
     }
   }
 
-  private void record(Phase phase, List<String> output) {
-    long op = recorder.invoke(ticks++, "c1", TestsWorkload.TEST.f(), "test", phase.word());
+  private void record(Phase phase, long fromMillis, List<String> output) {
+    long op =
+        recorder.invoke(nanos(fromMillis), "c1", TestsWorkload.TEST.f(), "test", phase.word());
     if (last == TestEnd.PASSED) {
-      recorder.ok(ticks++, op, null, null, 0);
+      recorder.ok(nanos(now), op, null, null, 0);
     } else {
-      recorder.fail(ticks++, op, null, 0, last.error("exit code 1", output));
+      recorder.fail(nanos(now), op, null, 0, last.error("exit code 1", output));
     }
   }
 
-  public Verdict verdict() {
-    return Workloads.check(history.build(), CheckSettings.DEFAULT.withMinimum(1)).verdict();
+  /** Writes its history and its evidence, and lets the rules judge them. */
+  public RunResult judge(Path path, List<Cued.FaultBegun> begun, List<Cued.FaultMissed> missed)
+      throws IOException {
+    RunFolder folder = new RunFolder(path);
+    for (Path old : List.of(folder.evidence(), folder.history())) {
+      Files.deleteIfExists(old);
+    }
+    try (HistoryWriter history =
+            new HistoryWriter(Files.newOutputStream(folder.history()), header);
+        EvidenceLog log = new EvidenceLog(folder)) {
+      events.forEach(history);
+      log.add(
+          new Course.Plan(
+              0,
+              1,
+              1_000,
+              outcomes.stream().map(FaultOutcome::name).toList(),
+              false,
+              1,
+              0,
+              Optional.empty()));
+      begun.stream().limit(outcomes.size()).forEach(log::add);
+      missed.forEach(log::add);
+      outcomes.forEach(log::add);
+      log.add(new Recovery.Healed(nanos, new Recovery(0, true, "")));
+      log.add(new Course.Drain(nanos, 0, ""));
+      judged.report(nanos, log);
+      log.add(new Course.End(nanos, 0));
+    }
+    return new RunResult(
+        folder, RunVerdict.judge(folder, Rules.ALL), Optional.empty(), Map.of("command", "repeat"));
   }
 
   public Sighting sighting() {
     return sighting;
-  }
-
-  public int runs() {
-    return runs;
-  }
-
-  /** Returns true if the run has ended at a failure of a case that had to pass. */
-  public boolean hasFailedTrustedCase() {
-    return isTrusted && last == TestEnd.FAILED;
   }
 }

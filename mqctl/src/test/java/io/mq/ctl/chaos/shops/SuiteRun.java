@@ -8,11 +8,15 @@ import io.mq.ctl.chaos.shops.Shop.Check;
 import io.mq.ctl.chaos.shops.Shop.Looks;
 import io.mq.ctl.os.sidecar.Contact;
 import io.mq.ctl.os.sidecar.ContactLog;
+import io.mq.ctl.os.sidecar.KeptRequests;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongFunction;
+import java.util.function.LongUnaryOperator;
 
 /**
  * One run of the test of a shop. It leaves what a real one would: bytes on the network, lines of
@@ -39,6 +43,9 @@ public final class SuiteRun {
 
   public final long fromMillis;
   public final List<String> output = new ArrayList<>();
+
+  /** How the shop would answer each of its GET requests later, by the hash of the request. */
+  final Map<Integer, LongFunction<KeptRequests.Reply>> reads = new HashMap<>();
 
   private final Shop.Suite suite;
   private final boolean isHttp;
@@ -139,8 +146,13 @@ public final class SuiteRun {
   }
 
   private String readCharges() throws Failure {
+    LongUnaryOperator charges = services.laterCharges();
     return ask(
-        "GET", "charges", fromMillis, 200, at -> new Reply(at + 1, 200, "" + services.charges(at)));
+        "GET",
+        "charges",
+        fromMillis,
+        200,
+        at -> new Reply(at + 1, 200, "" + charges.applyAsLong(at)));
   }
 
   private void products() throws Failure {
@@ -189,13 +201,23 @@ public final class SuiteRun {
     if (kept.isPresent() && services.suffers(FRONT, Outage.KILL, keptSinceMillis, now)) {
       return end(Contact.End.BY_NODE, "Remote end closed connection without response");
     }
-    ContactLog.Flow flow = kept.orElseGet(() -> log.open(NODE));
+    ContactLog.Flow flow = kept.orElseGet(() -> log.open(NODE, 80));
     kept = Optional.of(flow);
     if (services.suffers(FRONT, Outage.KILL, now, now)) {
       return end(Contact.End.BROKEN, "Connection refused");
     }
     flow.accepted();
-    flow.asked();
+    String line = request(method, what, id).split(" HTTP", 2)[0];
+    if (line.startsWith("GET")) {
+      reads.put(
+          line.hashCode(),
+          at -> {
+            Reply later = server.apply(at);
+            return new KeptRequests.Reply(
+                later.status(), answer(later, id).split("\r\n\r\n", 2)[1].hashCode());
+          });
+    }
+    var _ = flow.asked();
     flow.sent(() -> isHttp ? request(method, what, id) : "\u0017\u0003\u0003");
     if (services.suffers(FRONT, Outage.PAUSE, now, now)) {
       if (services.upMillis() - now > TIMEOUT_MILLIS) {

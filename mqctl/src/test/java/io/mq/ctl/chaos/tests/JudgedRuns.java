@@ -1,6 +1,6 @@
 package io.mq.ctl.chaos.tests;
 
-import io.mq.ctl.chaos.evidence.SeenFailure;
+import io.mq.ctl.chaos.evidence.EvidenceLog;
 import io.mq.ctl.chaos.shops.SuiteRun;
 import io.mq.ctl.chaos.workload.TestEnd;
 import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
@@ -8,10 +8,14 @@ import io.mq.ctl.os.sidecar.ContactLog;
 import java.io.StringReader;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import javax.xml.stream.XMLStreamException;
 
 /** Does for the run of a generated test what {@link TestRunner} does for a process. */
 public final class JudgedRuns {
+
+  /** The shop after its recovery. */
+  public interface Recovered extends LostWork.Recovered {}
 
   private final CommandJudge judge;
 
@@ -41,11 +45,16 @@ public final class JudgedRuns {
     }
   }
 
-  public Map<String, Integer> failedCases() {
-    return judge.sights.failedCases();
+  /** Returns the output of the run whose work is lost. */
+  public Optional<List<String>> findLostWork(Recovered shop) {
+    try {
+      return judge.findLostWork("test", shop).map(TestResult::output);
+    } catch (InterruptedException e) {
+      throw new AssertionError(e);
+    }
   }
 
-  public List<SeenFailure> failures() {
-    return judge.sights.failures();
+  public void report(long nanos, EvidenceLog log) {
+    judge.report(nanos, log);
   }
 }

@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -272,7 +273,14 @@ class TestResultTest {
         Contact.End.BY_TEST,
         List.of(
             new Contact.Exchange(
-                millis + 1, request.hashCode(), request.hashCode(), status, 0, "", millis)),
+                millis + 1,
+                request.hashCode(),
+                request.hashCode(),
+                status,
+                0,
+                "",
+                millis,
+                request.split(" ", 2)[0])),
         request.hashCode(),
         request.hashCode(),
         1);
@@ -314,7 +322,8 @@ class TestResultTest {
   private static Contact said(long askedMillis, long millis, String request, String words) {
     int id = request.hashCode();
     Contact.Exchange exchange =
-        new Contact.Exchange(millis, id, id, 200, words.hashCode(), words, askedMillis);
+        new Contact.Exchange(
+            millis, id, id, 200, words.hashCode(), words, askedMillis, request.split(" ", 2)[0]);
     return new Contact(
         "n2",
         askedMillis,
@@ -331,7 +340,7 @@ class TestResultTest {
   }
 
   @Test
-  void an_answer_with_new_words_may_report_an_error_until_the_victim_had_to_be_back() {
+  void an_answer_with_new_words_may_report_an_error_however_late_it_comes() {
     Baseline usual = usually(said(10, 11, "POST /a", "paid"), said(12, 13, "GET /a", "item paid"));
     Contact order = said(390, 610, "POST /a", "paid");
     Function<Contact, Sign> sign =
@@ -339,7 +348,7 @@ class TestResultTest {
 
     assertEquals(Sign.UNUSUAL, sign.apply(said(620, 621, "GET /a", "errors")));
     assertEquals(Sign.ANSWERED, sign.apply(said(620, 621, "GET /a", "item")));
-    assertEquals(Sign.ANSWERED, sign.apply(said(9_000, 9_001, "GET /a", "errors")));
+    assertEquals(Sign.UNUSUAL, sign.apply(said(9_000, 9_001, "GET /a", "errors")));
   }
 
   @Test
@@ -353,7 +362,7 @@ class TestResultTest {
   }
 
   @Test
-  void one_error_explains_only_one_of_the_failures_that_a_runner_prints_without_a_report() {
+  void each_failure_that_a_runner_prints_without_a_report_is_quoted_with_the_error_of_its_run() {
     Contact[] traffic = {http(700, "POST /a", 201), http(800, "GET /stock", 503)};
     for (String output :
         List.of(
@@ -378,7 +387,7 @@ class TestResultTest {
       List<TestResult.Failure> failures = inOutage(Baseline.NONE, output, traffic).failures();
 
       assertEquals(
-          List.of(Sign.HTTP_ERROR, Sign.UNCLEAR),
+          List.of(Sign.HTTP_ERROR, Sign.HTTP_ERROR),
           failures.stream().map(TestResult.Failure::sign).toList(),
           output);
       assertTrue(failures.getLast().quote().endsWith("unpaid"), failures.toString());
@@ -395,12 +404,16 @@ class TestResultTest {
   }
 
   @Test
-  void a_test_that_polls_is_believed_only_if_it_has_waited_for_a_while() {
-    Contact first = http(700, "GET /job", 200);
-    Contact second = http(800, "GET /job", 200);
+  void
+      a_test_that_polls_is_believed_only_if_its_request_cannot_be_repeated_and_it_has_outwaited_the_fault() {
+    BiFunction<String, Integer, TestEnd> end =
+        (request, millis) ->
+            inOutage(http(610, request, 200), http(620, request, 200), http(millis, request, 200))
+                .end();
 
-    assertEquals(TestEnd.UNCONFIRMED, inOutage(first, second, http(900, "GET /job", 200)).end());
-    assertEquals(TestEnd.FAILED, inOutage(first, second, http(9_000, "GET /job", 200)).end());
+    assertEquals(TestEnd.UNCONFIRMED, end.apply("GET /job", 9_000));
+    assertEquals(TestEnd.UNCONFIRMED, end.apply("POST /job", 700));
+    assertEquals(TestEnd.FAILED, end.apply("POST /job", 9_000));
   }
 
   @Test

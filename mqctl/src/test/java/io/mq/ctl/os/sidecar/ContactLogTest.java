@@ -21,7 +21,7 @@ class ContactLogTest {
 
   private static Contact.Exchange exchange(String request, Contact.End end, String... packets) {
     ContactLog log = new ContactLog();
-    ContactLog.Flow flow = log.open(NodeId.parse("n1").orElseThrow());
+    ContactLog.Flow flow = log.open(new NodeId(1), 80);
     flow.sent(() -> request + " HTTP/1.1");
     for (String packet : packets) {
       flow.received(() -> packet);
@@ -97,7 +97,7 @@ class ContactLogTest {
   @Test
   void requests_are_the_same_if_their_bodies_are_whatever_their_headers_and_packets() {
     ContactLog log = new ContactLog();
-    ContactLog.Flow flow = log.open(NodeId.parse("n1").orElseThrow());
+    ContactLog.Flow flow = log.open(new NodeId(1), 80);
 
     ask(flow, "0", "POST /api HTTP/1.1\r\nTrace: 1\r\n\r\nread");
     ask(flow, "2", "POST /api HTTP/1.1\r\nTrace: 2\r\n\r\n", "re", "ad");
@@ -113,7 +113,7 @@ class ContactLogTest {
   @Test
   void a_long_connection_keeps_its_first_request_or_the_report_says_that_it_is_cut_off() {
     ContactLog log = new ContactLog();
-    ContactLog.Flow flow = log.open(NodeId.parse("n1").orElseThrow());
+    ContactLog.Flow flow = log.open(new NodeId(1), 80);
     Runnable request = () -> ask(flow, "", "GET / HTTP/1.1\r\n\r\n");
 
     Collections.nCopies(5_000, request).forEach(Runnable::run);

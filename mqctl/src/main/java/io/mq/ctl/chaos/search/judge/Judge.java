@@ -1,8 +1,6 @@
 package io.mq.ctl.chaos.search.judge;
 
 import io.mq.ctl.chaos.evidence.SeenFailure;
-import io.mq.ctl.chaos.evidence.SeenFailure.Absence;
-import io.mq.ctl.chaos.evidence.SeenFailure.Sign;
 import io.mq.ctl.chaos.faults.OutagePart.Lasts;
 import io.mq.ctl.chaos.search.judge.Ledger.State;
 import io.mq.ctl.chaos.search.model.Attempt;
@@ -13,9 +11,9 @@ import io.mq.ctl.chaos.search.model.Recipe;
 import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.verdict.Symptom;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -28,9 +26,6 @@ public final class Judge {
 
     /** Returns the test cases that are not believed during some attempts; empty if none is. */
     Optional<List<String>> fragile(List<Attempt> attempts);
-
-    /** Returns the cells that show what the outages of some attempts do at no particular point. */
-    Set<Attempt> plain(List<Attempt> attempts);
 
     /** Returns an attempt for each other point that has not come while a run waited in vain. */
     List<Attempt> missedToo(Round round);
@@ -90,28 +85,36 @@ public final class Judge {
   }
 
   private void noteFailures(Task task, Result result, boolean isCalm) {
-    if (task instanceof Task.Watch watch) {
-      // It continues the trial of a finding, whose verdict says what these failures mean.
-      known
-          .findings
-          .get(watch.finding())
-          .ifPresent(
-              it ->
-                  known.oddities.tried(
-                      it.recipe().steps(), result, known.baseline.topology(), true));
+    // A watch continues the trial of its finding.
+    List<Attempt> attempts =
+        task instanceof Task.Watch watch
+            ? known.findings.get(watch.finding()).map(it -> it.recipe().steps()).orElse(List.of())
+            : task.attempts();
+    if (attempts.isEmpty()) {
+      known.oddities.calm(result, isCalm && !(task instanceof Task.Watch));
       return;
     }
-    if (task.attempts().isEmpty()) {
-      known.oddities.calm(result, isCalm);
-      return;
-    }
-    boolean hasOwnVerdict =
-        switch (result.outcome().kind()) {
-          case FAILED -> !(task instanceof Task.Try trial && mayBeNoWrongAnswer(trial, result));
-          case IDLE -> true;
-          case UNTRIED, BACK, DOUBT -> false;
-        };
-    known.oddities.tried(task.attempts(), result, known.baseline.topology(), hasOwnVerdict);
+    WrongAnswers wrong = new WrongAnswers(known, attempts, result);
+    boolean isOpen =
+        !(task instanceof Task.Watch)
+            && switch (result.outcome().kind()) {
+              case FAILED -> wrong.areAllUnproven();
+              case IDLE, BLOCKED -> false;
+              case UNTRIED, BACK, DOUBT -> true;
+            };
+    List<SeenFailure> suspects = suspects(task, result);
+    known.oddities.tried(
+        attempts.getLast(), result, it -> isOpen && wrong.isQuestion(it) && !suspects.contains(it));
+  }
+
+  /** Returns the failures that become a finding, although their trial has passed. */
+  private List<SeenFailure> suspects(Task task, Result result) {
+    return task instanceof Task.Try
+            && result.outcome().kind() == Outcome.Kind.BACK
+            && intent.attempt(task.attempts().getFirst().key()).isPresent()
+            && !known.findings.blames(task.attempts().getFirst().key())
+        ? new WrongAnswers(known, task.attempts(), result).suspects()
+        : List.of();
   }
 
   /** Takes the news that two runs of the tests would write the same reports. */
@@ -157,14 +160,22 @@ public final class Judge {
     boolean needsLong =
         finding.proof().repeats() > 0
             || result.outcome().backMillis() > limitMillis / 2
-            || known.baseline.passesOnce();
+            || known.baseline.passesOnce()
+            || (finding.outcome().shows(Symptom.Kind.LOST_WORK::equals)
+                && result.tookMillis() > limitMillis);
     // A system that needs longer than the first trial has waited is only slow.
     if (finding.lacksFullLimit(known.options)
         && result.outcome().kind() == Outcome.Kind.BACK
         && needsLong) {
       known.findings.dismiss(finding::equals);
+    } else if (result.outcome().kind() == Outcome.Kind.BLOCKED
+        && finding.proof().repeats() == 0
+        && !finding.isProven()
+        && !Collections.disjoint(result.outcome().signature(), finding.outcome().signature())) {
+      known.findings.dismiss(finding::equals);
     } else {
-      known.findings.repeated(finding, task, result);
+      boolean isUnproven = new WrongAnswers(known, task.attempts(), result).areAllUnproven();
+      known.findings.repeated(finding, task, isUnproven ? result.with(Outcome.UNTRIED) : result);
     }
   }
 
@@ -197,8 +208,14 @@ public final class Judge {
       // An error of the disk may fail a request. From now on, only what stays broken counts.
       known.trust.tolerateDiskErrors();
       count(round, false);
-    } else if (mayBeNoWrongAnswer(task, result)) {
+    } else if (task.script().fragile().isPresent()
+        && new WrongAnswers(known, task.attempts(), result).areAllUnproven()) {
+      // That failure has ended the trial. The next one shows whether the system comes back.
+      task.attempts().forEach(known.trust::distrust);
+      count(round, false);
+    } else if (!suspects(task, result).isEmpty()) {
       count(round, true);
+      suspectAnswers(round, suspects(task, result), wasAlone);
     } else if (hasCause && (accusesWhatWasAsked(task, result) || brokeBeforeItsFault(result))) {
       count(round, false);
       suspect(task, round, past, wasAlone);
@@ -223,37 +240,6 @@ public final class Judge {
             || (!result.isStarved()
                 && result.tests().longestMillis()
                     > usualMillis * (wasAlone ? 1 : 2) + move.forMillis() / 2));
-  }
-
-  /**
-   * Returns true if a trusted case has failed in a way that convicts no one. In a protocol that
-   * mqctl cannot read, an error that one service passes on looks like a wrong answer, and so does
-   * one with a good status. A case that has ridden out a plain outage may still be too quick for a
-   * longer one, and one that has not may be too quick for any.
-   */
-  private boolean mayBeNoWrongAnswer(Task.Try task, Result result) {
-    List<SeenFailure> failures =
-        result.tests().failures().stream().filter(it -> !it.sign().isExcuse()).toList();
-    if (!result.mayBeChance() || failures.isEmpty()) {
-      return false;
-    }
-    boolean hasCalls = known.targets().stream().anyMatch(known.baseline.topology()::isCalled);
-    boolean isLonger =
-        task.script().moves().stream().anyMatch(it -> it.forMillis() > known.pace().forMillis());
-    boolean isOnProbation =
-        intent.plain(task.attempts()).stream().anyMatch(known.trust::isOnProbation);
-    return failures.stream()
-        .allMatch(
-            it ->
-                it.sign() == Sign.UNUSUAL
-                    || (hasCalls && (it.sign() == Sign.UNREAD || it.sign() == Sign.DISTURBED))
-                    || (isLonger && it.absence() != Absence.NONE)
-                    || (isOnProbation && !hasWaitedForAnswer(it)));
-  }
-
-  private static boolean hasWaitedForAnswer(SeenFailure failure) {
-    return (failure.sign() == Sign.ANSWERED || failure.sign() == Sign.WAITED)
-        && (failure.absence() == Absence.NONE || failure.absence() == Absence.AWAITED);
   }
 
   private static boolean passesOnDiskError(Task.Try task, Result result) {
@@ -353,6 +339,49 @@ public final class Judge {
             counted(own, result));
     known.findings.add(outcome, result.mayBeChance(), begun.isEmpty() ? history : own, sighting);
     dismissFlakes();
+  }
+
+  /** The repeats believe the cases that have failed, and so end at the first wrong answer. */
+  private void suspectAnswers(Round round, List<SeenFailure> failures, boolean wasAlone) {
+    Outcome passed = round.result().outcome();
+    SeenFailure first = failures.getFirst();
+    String clause = first.subject() + " failed without meeting an error: " + first.quoted();
+    Symptom symptom =
+        new Symptom(
+            Symptom.Kind.TEST_FAILS,
+            first.shape(),
+            "TEST FAILS",
+            clause,
+            Optional.empty(),
+            round.result().tookMillis());
+    Outcome outcome =
+        new Outcome(
+                Outcome.Kind.FAILED,
+                Optional.of(symptom),
+                symptom.label(),
+                "In the trial " + round.attempts().getLast().place() + ", " + clause + ".",
+                passed.run(),
+                passed.failures(),
+                0)
+            .signed(
+                failures.stream()
+                    .flatMap(it -> Oddities.lines(symptom.label(), it).stream())
+                    .toList());
+    List<String> names = failures.stream().flatMap(it -> it.names().stream()).distinct().toList();
+    List<String> others =
+        Stream.concat(
+                known.trust.saved().flaky().stream(),
+                round.result().tests().failedCases().keySet().stream())
+            .filter(it -> !names.contains(it))
+            .distinct()
+            .sorted()
+            .toList();
+    Recipe recipe = new Recipe(round.attempts(), 0, Optional.of(others));
+    known.findings.add(
+        outcome,
+        true,
+        recipe,
+        new Suspicion.Sighting(recipe, wasAlone, 0, names, Optional.empty()));
   }
 
   /**

@@ -74,7 +74,7 @@ public final class Knowledge {
   /** Returns the points near the failures that plain outages have caused by luck. */
   public List<Outcome.Lead> leads() {
     Stream<Outcome> lucky =
-        findings.all().stream()
+        findings.open().stream()
             .filter(it -> it.mayBeChance() || it.proof().repeats() < it.proof().tries())
             .map(Suspicion::outcome);
     return Stream.concat(lucky, oddities.firstTrials())
@@ -186,7 +186,7 @@ public final class Knowledge {
 
   /** Returns true if the system does not stand a cell, so that aiming its outage shows nothing. */
   public boolean isHopeless(Attempt cell) {
-    return findings.of(cell).filter(Suspicion::isProven).isPresent()
+    return findings.of(cell).filter(it -> it.isProven() && !it.mayBeChance()).isPresent()
         || (!trust.hasComeBack(cell) && !isOpen(cell) && !findings.suspects(cell.key()));
   }
 }

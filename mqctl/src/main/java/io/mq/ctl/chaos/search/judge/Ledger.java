@@ -116,6 +116,7 @@ public final class Ledger {
                                 attempt.isCell()
                                     || attempt.isStorm()
                                     || isDoubt
+                                    || outcome.kind() == Outcome.Kind.BLOCKED
                                     || state == State.FAILED)),
             old.map(Tally::spentMillis).orElse(0L) + millis),
         1);

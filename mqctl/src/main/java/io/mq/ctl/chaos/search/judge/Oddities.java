@@ -1,14 +1,11 @@
 package io.mq.ctl.chaos.search.judge;
 
+import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.evidence.SeenFailure.Absence;
-import io.mq.ctl.chaos.evidence.SeenFailure.Sign;
-import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.model.Result;
-import io.mq.ctl.chaos.search.model.Topology;
 import io.mq.ctl.os.point.StableText;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -17,33 +14,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * All failures of the tests in a search, and why each did not count. One that nothing explains may
- * be a bug, so the search asks about it and is not OK. Neither the order of the trials nor the
- * number of such failures changes that. Bounded.
+ * All failures of the tests in a search. Those that met no error are questions, and all others are
+ * only listed. Bounded.
  */
 public final class Oddities {
 
   private static final int MAX_SHAPES = 500;
   private static final int MAX_SITES = 50;
 
-  private static final String LOST_JOB =
-      " The worker may have lost its job as it was stopped; if the job was only late, let the test"
-          + " wait longer.";
-
   /** What a failure means for the verdict. Saved searches have these names. */
   public enum Standing {
-    /** It also came without any fault, which explains all failures with its message. */
+    /** It came without any fault, so no failure with its message is a question. */
     FLAKY,
-    /** An observation explains it, and so also a failure with its message that is in doubt. */
-    EXPLAINED,
-    /** It is only shown: it explains no other, and its trial may have a verdict of its own. */
+    /** It is not judged. */
     SHOWN,
-    /** An outage may have caused it. That is believed if an explained one has the same message. */
-    IN_DOUBT,
-    UNEXPLAINED
+    /** It is a question. */
+    UNEXPLAINED,
+    /** Releases up to 0.8.0 wrote this and the next. Both are not judged. */
+    EXPLAINED,
+    IN_DOUBT
   }
 
   /**
@@ -89,11 +82,11 @@ public final class Oddities {
     }
   }
 
-  /** An unexplained failure, and where it came, if that is known. */
+  /** A question, and where it came, if that is known. */
   public record Doubt(Optional<Site> site, Outcome outcome) {}
 
   /**
-   * A failure that nothing explains.
+   * A question in a saved search of release 0.7.
    *
    * @param cause the same for all that differ only in numbers and ids
    * @param outcome of the first trial that showed it
@@ -106,21 +99,29 @@ public final class Oddities {
    * @param usual the causes that releases up to 0.7 took for those of plain outages
    * @param odd the failures that those releases could not explain
    */
-  public record Saved(List<String> usual, List<Oddity> odd, List<Seen> seen) {}
+  public record Saved(
+      List<String> usual, List<Oddity> odd, List<Seen> seen, Optional<Course.Asked> asked) {}
 
-  /** A failure, and why it did not count; empty if nothing explains it. */
-  public record Shown(SeenFailure failure, String place, Optional<String> excuse) {}
+  /** A failure, and the first trial that showed it. */
+  public record Shown(SeenFailure failure, String place, boolean isQuestion) {}
 
   private final Saved earlier;
   private final Map<String, List<Seen>> byShape = new LinkedHashMap<>();
 
+  private Course.Asked asked;
+
   Oddities(Saved saved) {
+    asked = saved.asked().orElse(Course.Asked.NONE);
     earlier = saved;
     saved.seen().forEach(this::add);
   }
 
   public Saved saved() {
-    return new Saved(earlier.usual(), earlier.odd(), seen().toList());
+    return new Saved(earlier.usual(), earlier.odd(), seen().toList(), Optional.of(asked));
+  }
+
+  public Course.Asked asked() {
+    return asked;
   }
 
   private Stream<Seen> seen() {
@@ -135,85 +136,34 @@ public final class Oddities {
     }
   }
 
-  /**
-   * Takes a trial.
-   *
-   * @param hasOwnVerdict whether its outcome already says what its failures mean
-   */
-  void tried(List<Attempt> attempts, Result result, Topology topology, boolean hasOwnVerdict) {
-    Attempt last = attempts.getLast();
+  /** Takes a trial that has ended with an attempt. */
+  void tried(Attempt last, Result result, Predicate<SeenFailure> isQuestion) {
+    asked = asked.plus(result.tests().asked());
+    Optional<Site> site = Optional.of(new Site(last.key(), last.point(), last.outage()));
     for (SeenFailure it : result.tests().failures()) {
-      boolean mayBeLost = mayHaveLostJob(it, last, topology);
-      Standing standing;
-      if (hasOwnVerdict) {
-        standing = Standing.SHOWN;
-      } else {
-        standing = mayBeLost ? Standing.UNEXPLAINED : standing(it, attempts, topology);
-      }
-      String question = it.question() + (mayBeLost ? LOST_JOB : "");
       Optional<Outcome> doubt =
-          standing.compareTo(Standing.IN_DOUBT) < 0
-              ? Optional.empty()
-              : Optional.of(
-                  result
-                      .outcome()
-                      .doubted("In the trial " + last.place() + ", " + question)
-                      .signed(
-                          it.names().stream()
-                              .map(name -> Outcome.line("doubt", name, it.quote()))
-                              .toList()));
-      Optional<Site> site = Optional.of(new Site(last.key(), last.point(), last.outage()));
+          Optional.of(it)
+              .filter(isQuestion)
+              .map(
+                  _ ->
+                      result
+                          .outcome()
+                          .doubted("In the trial " + last.place() + ", " + it.question())
+                          .signed(lines("doubt", it)));
       add(
           new Seen(
               it,
-              standing,
+              doubt.isPresent() ? Standing.UNEXPLAINED : Standing.SHOWN,
               last.place(),
               doubt,
               doubt.stream().map(run -> new Doubt(site, run)).toList()));
     }
   }
 
-  /**
-   * A worker that is stopped gracefully and started at once is hardly away, so that does not
-   * explain why a test has missed its work. Such a trial exists to find the job that gets lost.
-   */
-  private static boolean mayHaveLostJob(SeenFailure failure, Attempt attempt, Topology topology) {
-    Sign sign = failure.sign();
-    return attempt.outage() == Outage.plainest(Open.DRAINED)
-        && !attempt.isPlain()
-        && attempt.nodes().stream().allMatch(topology::isInBackground)
-        && failure.absence() != Absence.THROUGHOUT
-        && (sign == Sign.GAVE_UP
-            || sign == Sign.WAITED
-            || sign == Sign.ANSWERED
-            || sign == Sign.UNREAD);
-  }
-
-  private static Standing standing(SeenFailure failure, List<Attempt> attempts, Topology topology) {
-    boolean isPlain = attempts.stream().allMatch(it -> it.isCell() || it.isCounted());
-    // Resets lose replies, so one of them may meet the very bug that a trial at a point looks for.
-    boolean losesReplies = attempts.stream().anyMatch(it -> it.outage().has(Open.RESET));
-    // While a service in the background is away, its work is only late.
-    boolean isWorkLate =
-        failure.absence() != Absence.NONE
-            && attempts.stream()
-                .flatMap(it -> it.nodes().stream())
-                .allMatch(topology::isInBackground);
-    Standing inOutage = isPlain ? Standing.EXPLAINED : Standing.IN_DOUBT;
-    Standing inQuietOutage = isPlain && losesReplies ? Standing.SHOWN : inOutage;
-    return switch (failure.sign()) {
-      case NO_ANSWER, HTTP_ERROR -> Standing.EXPLAINED;
-      case TOLERATED, BEFORE_FAULTS, PASSED_LATER, HUNG -> Standing.SHOWN;
-      case DISTURBED -> inOutage;
-      case GAVE_UP -> inQuietOutage;
-      case UNCLEAR -> Standing.IN_DOUBT;
-      case UNREAD -> isWorkLate ? inQuietOutage : Standing.UNEXPLAINED;
-      case ANSWERED, UNUSUAL -> {
-        boolean wasAway = failure.absence() == Absence.THROUGHOUT && !losesReplies;
-        yield isWorkLate ? (wasAway ? inOutage : Standing.IN_DOUBT) : Standing.UNEXPLAINED;
-      }
-      case CUT_OFF, WAITED -> Standing.UNEXPLAINED;
-    };
+  static List<String> lines(String label, SeenFailure failure) {
+    return failure.names().stream()
+        .map(name -> Outcome.line(label, name, failure.quote()))
+        .toList();
   }
 
   private void add(Seen seen) {
@@ -237,58 +187,37 @@ public final class Oddities {
         .ifPresentOrElse(old -> rows.set(rows.indexOf(old), old.plus(seen)), () -> rows.add(seen));
   }
 
-  private Optional<String> excuse(String shape, Seen seen) {
-    SeenFailure failure = seen.failure();
-    Sign sign = failure.sign();
-    boolean isOpen = seen.outcome().isPresent();
-    if (seen.standing() == Standing.FLAKY || (isOpen && isLike(shape, seen, Standing.FLAKY))) {
-      return Optional.of("it also fails like this without faults");
+  /** A message that came with several different numbers without faults stands for all numbers. */
+  private boolean isQuestion(Seen seen) {
+    if (seen.standing() != Standing.UNEXPLAINED) {
+      return false;
     }
-    if (seen.standing() == Standing.EXPLAINED && (sign.isAnswered() || sign == Sign.UNREAD)) {
-      return Optional.of("a service in the background was away, so its work was late");
-    }
-    if (!isOpen) {
-      boolean isReason = sign.isExcuse() || sign == Sign.GAVE_UP || sign == Sign.DISTURBED;
-      return Optional.of(isReason ? sign.clause : "the result of that run says what it means");
-    }
-    return Optional.of("it fails like this whenever an outage reaches it")
-        .filter(_ -> seen.standing() == Standing.IN_DOUBT)
-        .filter(_ -> isLike(shape, seen, Standing.EXPLAINED) || earlier.usual().contains(shape));
-  }
-
-  /** A test may print one message for all failures, so a wait or a good answer needs its equal. */
-  private boolean isLike(String shape, Seen seen, Standing standing) {
-    Sign sign = seen.failure().sign();
-    boolean hasMetError = sign == Sign.UNCLEAR || sign == Sign.DISTURBED;
-    List<List<String>> variants =
-        byShape.get(shape).stream()
-            .filter(it -> it.standing() == standing && !shape.isEmpty())
-            .filter(it -> hasMetError || standing == Standing.FLAKY || it.failure().sign() == sign)
+    List<List<String>> flaky =
+        byShape.get(seen.failure().shape()).stream()
+            .filter(it -> it.standing() == Standing.FLAKY && !it.failure().quote().isEmpty())
             .map(it -> it.failure().numbers())
             .distinct()
             .toList();
-    return variants.contains(seen.failure().numbers())
-        || (!hasMetError && variants.size() >= SeenFailure.MAX_VARIANTS);
+    return !flaky.contains(seen.failure().numbers()) && flaky.size() < SeenFailure.MAX_VARIANTS;
+  }
+
+  /** Returns true if a run that met an error has failed with the same message. */
+  boolean cameWithError(SeenFailure failure) {
+    return byShape.getOrDefault(failure.shape(), List.of()).stream()
+        .map(Seen::failure)
+        .anyMatch(it -> it.sign().isExcuse() && it.numbers().equals(failure.numbers()));
   }
 
   /** Returns all failures, in the order in which their messages first came. */
   public List<Shown> shown() {
-    List<Shown> all = new ArrayList<>();
-    byShape.forEach(
-        (shape, rows) ->
-            rows.forEach(it -> all.add(new Shown(it.failure(), it.place(), excuse(shape, it)))));
-    return all;
+    return seen().map(it -> new Shown(it.failure(), it.place(), isQuestion(it))).toList();
   }
 
-  /** Returns the failures that nothing explains, once for each place. */
+  /** Returns the questions, once for each place. */
   public List<Doubt> doubts() {
     List<Doubt> all = new ArrayList<>();
     earlier.odd().forEach(it -> all.add(new Doubt(Optional.empty(), it.outcome())));
-    byShape.forEach(
-        (shape, rows) ->
-            rows.stream()
-                .filter(it -> it.outcome().isPresent() && excuse(shape, it).isEmpty())
-                .forEach(it -> all.addAll(it.placed())));
+    seen().filter(this::isQuestion).forEach(it -> all.addAll(it.placed()));
     return all;
   }
 

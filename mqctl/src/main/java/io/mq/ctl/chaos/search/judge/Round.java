@@ -67,11 +67,13 @@ public record Round(List<Attempt> attempts, Result result) {
     }
     boolean isGood =
         switch (result.outcome().kind()) {
-          case BACK -> true;
+          case BACK, BLOCKED -> true;
           case IDLE -> attempts.get(attempt).point().isEmpty();
           case UNTRIED, DOUBT, FAILED -> false;
         };
-    if (isGood && missed.isEmpty() && !result.faults().begun().isEmpty()) {
+    if (isGood
+        && (missed.isEmpty() || result.outcome().kind() == Outcome.Kind.BLOCKED)
+        && !result.faults().begun().isEmpty()) {
       return State.PASSED;
     }
     return result.isStarved() ? State.STARVED : State.UNCLEAR;

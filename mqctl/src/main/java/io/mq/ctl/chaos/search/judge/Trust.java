@@ -1,8 +1,5 @@
 package io.mq.ctl.chaos.search.judge;
 
-import io.mq.ctl.chaos.evidence.SeenFailure;
-import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.model.Move;
 import io.mq.ctl.chaos.search.model.Pace;
@@ -15,6 +12,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Which of the user's test cases can be believed at a point. A case that fails under a plain outage
@@ -34,10 +32,9 @@ public final class Trust {
    *
    * @param failedCases the cases that have failed in each of them, with the fewest runs of the
    *     tests in which they did
-   * @param wereTelling whether all those failures were {@link #isTelling}; absent up to release 0.7
    */
-  public record Runs(int count, Map<String, Integer> failedCases, Optional<Boolean> wereTelling) {
-    private static final Runs NONE = new Runs(0, Map.of(), Optional.of(true));
+  public record Runs(int count, Map<String, Integer> failedCases) {
+    private static final Runs NONE = new Runs(0, Map.of());
   }
 
   /**
@@ -73,31 +70,12 @@ public final class Trust {
       failed.keySet().retainAll(runs(cell).failedCases().keySet());
       failed.replaceAll((name, runs) -> Math.min(runs, runs(cell).failedCases().get(name)));
     }
-    List<SeenFailure> unexcused =
-        tests.failures().stream().filter(it -> !it.sign().isExcuse()).toList();
-    boolean areTelling =
-        !unexcused.isEmpty() && unexcused.stream().allMatch(it -> isTelling(cell.outage(), it));
-    cells.put(
-        cell.key(),
-        new Runs(
-            runs(cell).count() + 1, failed, runs(cell).wereTelling().map(it -> it && areTelling)));
+    cells.put(cell.key(), new Runs(runs(cell).count() + 1, failed));
   }
 
-  /**
-   * Returns true for a failure that a bug would cause in each run of an outage: a wrong answer
-   * after lost replies, or work that a graceful restart has lost.
-   */
-  private static boolean isTelling(Outage outage, SeenFailure failure) {
-    return (outage.has(Open.RESET) && failure.sign() == SeenFailure.Sign.ANSWERED)
-        || (outage.has(Open.DRAINED) && failure.sign() == SeenFailure.Sign.WAITED);
-  }
-
-  /**
-   * Returns true if cases fail in each run of a cell, but only in such ways. An experiment tells
-   * whether the outage is to blame: they are believed when it takes no time, and hits one request.
-   */
-  public boolean isOnProbation(Attempt cell) {
-    return !runs(cell).failedCases().isEmpty() && runs(cell).wereTelling().orElse(false);
+  /** Takes an attempt at which a trusted case has failed in a way that proves nothing. */
+  void distrust(Attempt attempt) {
+    cells.put(attempt.key(), new Runs(1, Map.of(WHOLE, 1)));
   }
 
   void failedWithoutFault(Collection<String> cases) {
@@ -125,17 +103,17 @@ public final class Trust {
     return known.count() == 0 || (known.count() < MAX_RUNS && known.failedCases().containsValue(1));
   }
 
-  /** Returns the cases that are not believed during some moves; empty if none is. */
-  public Optional<List<String>> fragile(List<Move> moves, Collection<Attempt> plain, Pace pace) {
+  /** Returns the cases that are not believed during some attempts; empty if none is. */
+  public Optional<List<String>> fragile(
+      List<Attempt> attempts, Collection<Attempt> plain, Pace pace) {
     SortedSet<String> names = new TreeSet<>(flaky);
-    plain.stream()
-        .filter(cell -> !isOnProbation(cell))
+    Stream.concat(plain.stream(), attempts.stream())
         .forEach(cell -> names.addAll(runs(cell).failedCases().keySet()));
     boolean believesNone =
         names.contains(WHOLE)
             || pace.outlastsOutage()
             || !plain.stream().allMatch(this::hasComeBack)
-            || (toleratesDiskErrors && hasDiskError(moves));
+            || (toleratesDiskErrors && hasDiskError(Attempt.moves(attempts)));
     return believesNone ? Optional.empty() : Optional.of(List.copyOf(names));
   }
 

@@ -46,8 +46,12 @@ public record Cell(
         : outcome.text() + (is(Outcome.Kind.FAILED) && !isViolation() ? "?" : "");
   }
 
+  public boolean isSkipped() {
+    return is(Outcome.Kind.IDLE) || is(Outcome.Kind.BLOCKED);
+  }
+
   public boolean hasMetFault() {
-    return is(Outcome.Kind.BACK) || finding.isPresent() || isOdd();
+    return is(Outcome.Kind.BACK) || is(Outcome.Kind.BLOCKED) || finding.isPresent() || isOdd();
   }
 
   public boolean isViolation() {
@@ -65,12 +69,13 @@ public record Cell(
     return switch (outcome.kind()) {
       case DOUBT, FAILED -> 4;
       case UNTRIED -> 3;
+      case BLOCKED -> 2;
       case BACK -> 1;
       case IDLE -> 0;
     };
   }
 
-  /** Returns true if the system came back, but a test has failed in a way that nothing explains. */
+  /** Returns true if the system came back, but a test has failed although it met no error. */
   public boolean isOdd() {
     return is(Outcome.Kind.DOUBT) && outcome.signature().getFirst().startsWith("doubt");
   }

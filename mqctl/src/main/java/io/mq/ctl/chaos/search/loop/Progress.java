@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.search.loop;
 
+import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.judge.Knowledge;
@@ -158,6 +159,10 @@ public final class Progress {
     return known.baseline.passesOnce();
   }
 
+  public Course.Asked asked() {
+    return known.oddities.asked();
+  }
+
   /** Returns every way in which the tests have failed. */
   public List<Oddities.Shown> testFailures() {
     return known.oddities.shown();
@@ -197,7 +202,7 @@ public final class Progress {
   }
 
   /**
-   * Returns the failures that nothing explains, the trials that were given up, and the suspicions
+   * Returns the questions about failed tests, the trials that were given up, and the suspicions
    * that a busy machine could not time.
    */
   public List<Doubt> doubts() {

@@ -70,7 +70,7 @@ public record Saved(
         new PointCatalog.Saved(points, List.of(), Map.of(), false),
         List.of(),
         new Trust.Saved(Map.of(), List.of(), false),
-        new Oddities.Saved(List.of(), List.of(), List.of()),
+        new Oddities.Saved(List.of(), List.of(), List.of(), Optional.empty()),
         List.of(),
         List.of(),
         0,

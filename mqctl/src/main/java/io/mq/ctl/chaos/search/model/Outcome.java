@@ -36,6 +36,10 @@ public record Outcome(
   /** The text for an answer in HTTP from a service that speaks TLS or another protocol. */
   public static final String MISFIT = "does not apply";
 
+  public static final String BLOCKED =
+      "The tests block themselves: they also fail like this after only they were cut off. Let each"
+          + " run clean up what an earlier one has left behind, or use new names.";
+
   private static final int MAX_LINES = 5_000;
 
   public enum Kind {
@@ -43,6 +47,8 @@ public record Outcome(
     BACK,
     /** The fault had nothing to act on: no traffic, or no data. */
     IDLE,
+    /** The tests fail on what an interrupted run of theirs has left behind. */
+    BLOCKED,
     /** The run proves nothing. */
     DOUBT,
     FAILED
@@ -192,6 +198,12 @@ public record Outcome(
   public Outcome unseen(String service) {
     String why = service + " runs, but no test reaches it, so it may no longer work.";
     return new Outcome(Kind.IDLE, symptom, "no test", why, run, failures, backMillis);
+  }
+
+  /** Returns the same run, whose tests have turned out to block themselves. */
+  public Outcome blocked() {
+    return new Outcome(
+        Kind.BLOCKED, Optional.empty(), "not judged", BLOCKED, run, failures, backMillis);
   }
 
   /** Returns the same run as one that proves nothing. */

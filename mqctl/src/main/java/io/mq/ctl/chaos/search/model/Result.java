@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.search.model;
 
+import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Cued.FaultBegun;
 import io.mq.ctl.chaos.evidence.Cued.FaultMissed;
 import io.mq.ctl.chaos.evidence.Cued.PointReached;
@@ -50,7 +51,9 @@ public record Result(
       Map<String, Integer> failedCases,
       List<SeenFailure> failures,
       boolean keepFailing,
-      boolean shareReports) {}
+      boolean shareReports,
+      Course.FailedRuns failedRuns,
+      Course.Asked asked) {}
 
   /**
    * What was seen of the nodes.
@@ -91,7 +94,8 @@ public record Result(
         false,
         0,
         new Faults(List.of(), List.of(), false),
-        new Tests(0, 0, 0, Map.of(), List.of(), false, false),
+        new Tests(
+            0, 0, 0, Map.of(), List.of(), false, false, Course.FailedRuns.NONE, Course.Asked.NONE),
         new Sights(
             List.of(), false, List.of(), 0, 0, false, List.of(), List.of(), Topology.UNKNOWN));
   }
@@ -106,5 +110,9 @@ public record Result(
   /** Returns true if a test failed once and then passed, as a flaky one would. */
   public boolean mayBeChance() {
     return outcome.shows(Symptom.Kind.TEST_FAILS::equals) && !tests.keepFailing();
+  }
+
+  public Result with(Outcome other) {
+    return new Result(other, isWell, isStarved, tookMillis, faults, tests, sights);
   }
 }

@@ -39,13 +39,6 @@ public record Topology(
     return !uncalled.contains(node);
   }
 
-  /**
-   * Returns true if no test can be waiting for the answer of a node, unless it asks that itself.
-   */
-  public boolean isInBackground(String node) {
-    return !isCalled(node) || background.contains(node);
-  }
-
   /** Returns true if passing tests are not known to say anything about a node. */
   public boolean isUnseen(String node) {
     return unreached.contains(node) || unproven.contains(node);

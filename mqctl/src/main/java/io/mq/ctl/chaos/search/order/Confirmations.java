@@ -10,6 +10,7 @@ import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.model.Move;
 import io.mq.ctl.chaos.search.model.Recipe;
 import io.mq.ctl.chaos.search.model.Task;
+import io.mq.ctl.chaos.verdict.Symptom;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -84,6 +85,8 @@ final class Confirmations {
         .filter(_ -> known.layout.load() == Layout.Load.TESTS && !known.baseline.passesOnce())
         .filter(_ -> lanes.most() > 2 && known.safety.isAllowed() && running().size() < 2)
         .filter(_ -> finding.lacksFullLimit(known.options) && finding.isLateByMinutes())
+        // A watch only runs the tests, which pass in spite of lost work.
+        .filter(_ -> !finding.outcome().shows(Symptom.Kind.LOST_WORK::equals))
         .filter(_ -> findings.due().contains(finding) && isNews(finding) && !mayWaitForKernel);
   }
 

@@ -196,8 +196,7 @@ public final class Plan implements Judge.Intent {
         });
   }
 
-  @Override
-  public Set<Attempt> plain(List<Attempt> attempts) {
+  private Set<Attempt> plain(List<Attempt> attempts) {
     Set<Attempt> all = new LinkedHashSet<>();
     for (Attempt attempt : attempts) {
       for (Move move : attempt.moves()) {
@@ -243,7 +242,7 @@ public final class Plan implements Judge.Intent {
     return known.layout.load() != Layout.Load.TESTS
             || !attempts.stream().allMatch(Attempt::believesTests)
         ? Optional.empty()
-        : known.trust.fragile(Attempt.moves(attempts), plain(attempts), known.pace());
+        : known.trust.fragile(attempts, plain(attempts), known.pace());
   }
 
   /**

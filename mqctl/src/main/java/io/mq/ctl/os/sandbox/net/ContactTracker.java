@@ -34,11 +34,12 @@ final class ContactTracker {
     return log;
   }
 
-  synchronized void sent(NodeId to, Packet packet, MemorySegment bytes) {
+  /** Returns false if the tests are cut off, so that the packet must be answered with a reset. */
+  synchronized boolean sent(NodeId to, Packet packet, MemorySegment bytes) {
     if (packet.ports() == 0
         || packet.typeOfService() == PacketSwitch.OWN_TRAFFIC
         || packet.typeOfService() == PacketSwitch.PUBLISHED_TRAFFIC) {
-      return;
+      return true;
     }
     Key key = new Key(packet.destination(), packet.ports(), packet.isTcp());
     ContactLog.Flow flow = flows.get(key);
@@ -47,13 +48,15 @@ final class ContactTracker {
       flow = open(to, key);
     }
     if (flow == null) {
-      return;
+      return true;
     }
     if (!packet.isTcp()) {
       flow.accepted();
     }
     if (!packet.isTcp() || packet.hasTcpData()) {
-      flow.asked();
+      if (!flow.asked() && packet.isTcp()) {
+        return false;
+      }
       flow.sent(() -> packet.isTcp() ? dataOf(bytes) : "");
     }
     if (packet.has(Packet.FIN)) {
@@ -61,13 +64,14 @@ final class ContactTracker {
     } else if (packet.has(Packet.RST)) {
       flows.remove(key).end(Contact.End.BY_TEST);
     }
+    return true;
   }
 
   private ContactLog.Flow open(NodeId node, Key key) {
     if (flows.size() == MAX_FLOWS) {
       flows.pollFirstEntry().getValue().end(Contact.End.OPEN);
     }
-    ContactLog.Flow flow = log.open(node);
+    ContactLog.Flow flow = log.open(node, (char) key.ports());
     flows.put(key, flow);
     return flow;
   }

@@ -227,10 +227,9 @@ public final class PacketSwitch implements Network {
           deliver(sender.id(), headers(bytes).hostUnreachable());
         }
         for (Host receiver : receivers) {
-          if (!Addresses.isForAll(destination)) {
-            note(sender, receiver, bytes);
-          }
-          if (arePluggedIn(sender, receiver, bytes)) {
+          if (!Addresses.isForAll(destination) && !note(sender, receiver, bytes)) {
+            deliver(sender.id(), headers(bytes).resetForSender());
+          } else if (arePluggedIn(sender, receiver, bytes)) {
             carry(sender, receiver, bytes, fragments);
           }
         }
@@ -240,12 +239,11 @@ public final class PacketSwitch implements Network {
     }
   }
 
-  private void note(Host sender, Host receiver, MemorySegment bytes) {
+  /** Returns false for a request of tests that are cut off. */
+  private boolean note(Host sender, Host receiver, MemorySegment bytes) {
     conversations.note(sender.id(), receiver.id(), bytes);
     ContactTracker tracker = trackers.get(sender.id());
-    if (tracker != null) {
-      tracker.sent(receiver.id(), headers(bytes), bytes);
-    }
+    return tracker == null || tracker.sent(receiver.id(), headers(bytes), bytes);
   }
 
   private boolean arePluggedIn(Host sender, Host receiver, MemorySegment bytes) {
@@ -320,7 +318,7 @@ public final class PacketSwitch implements Network {
   public void noteRefusal(NodeId host, NodeId node) {
     conversations.noteAttempt(host, node);
     Optional.ofNullable(trackers.get(host))
-        .ifPresent(tracker -> tracker.log().open(node).end(Contact.End.BROKEN));
+        .ifPresent(tracker -> tracker.log().open(node, 0).end(Contact.End.BROKEN));
   }
 
   @Override
