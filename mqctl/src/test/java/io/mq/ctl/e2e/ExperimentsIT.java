@@ -89,9 +89,7 @@ class ExperimentsIT {
   void work_that_is_only_late_is_ok() throws Exception {
     String result = search(4, true, POLLS);
 
-    assertTrue(
-        result.contains("Asked: Does it come back? Does it answer wrongly? Does it lose work?"),
-        result);
+    assertTrue(result.contains("Asked: Does it come back? Does it lose work?"), result);
   }
 
   @ParameterizedTest

@@ -90,7 +90,8 @@ public final class Course {
    * The latest runs of the tests that failed in a row.
    *
    * @param places where those before the last one met their errors
-   * @param manner the messages and statuses of the last one
+   * @param manner the statuses of the last one, and its failed cases, or its messages if it has no
+   *     report
    */
   public record FailedRuns(long time, List<Place> places, List<String> manner)
       implements Observation {

@@ -55,7 +55,7 @@ record FailureList(Progress progress) {
       rows.addFirst(
           "Not judged: "
               + Outlook.count(all.size(), "kind")
-              + " of test failures"
+              + " of test failure"
               + (all.size() > most ? "; -v shows more." : "."));
     }
     return rows;
@@ -85,7 +85,10 @@ record FailureList(Progress progress) {
   String questions() {
     List<String> asked = new ArrayList<>(List.of("Asked: Does it come back?"));
     List<String> others = new ArrayList<>();
-    (progress.asked().wrongAnswers() && !progress.passesOnce() ? asked : others)
+    (progress.asked().wrongAnswers()
+                && progress.places().stream().anyMatch(Progress.Place::wasTried)
+            ? asked
+            : others)
         .add("Does it answer wrongly?");
     (progress.asked().lostWork() ? asked : others).add("Does it lose work?");
     return String.join(" ", asked)

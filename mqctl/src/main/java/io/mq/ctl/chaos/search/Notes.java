@@ -39,23 +39,9 @@ final class Notes {
     return notes;
   }
 
-  /**
-   * Returns a sentence about the trials that say nothing, because the tests have blocked
-   * themselves.
-   */
-  static Optional<String> blocked(Progress progress) {
-    long trials =
-        progress.tallies().stream()
-            .flatMap(it -> it.outcome().stream())
-            .filter(it -> it.kind() == Outcome.Kind.BLOCKED)
-            .count();
-    return Optional.of("Not judged: " + Outlook.count(trials, "trial") + ". " + Outcome.BLOCKED)
-        .filter(_ -> trials > 0);
-  }
-
   static List<String> all(Progress progress) {
     List<String> notes = new ArrayList<>(blindSpots(progress));
-    blocked(progress).ifPresent(notes::add);
+
     List<String> flaky =
         progress.flaky().stream().map(it -> it.isEmpty() ? "the command" : it).toList();
     if (!flaky.isEmpty()) {

@@ -212,9 +212,7 @@ public final class SearchResult {
     if (back.isEmpty() && failed > 0) {
       return ok(("Only what is accepted went wrong." + accepted + " " + points).strip());
     }
-    if (back.isEmpty() && Notes.blocked(progress).isPresent()) {
-      return untested(Outcome.BLOCKED);
-    }
+
     if (back.isEmpty() && !progress.unreached().isEmpty()) {
       return untested(blindSpots().getFirst());
     }
@@ -233,7 +231,7 @@ public final class SearchResult {
     return ok(
         "The system came back from %s, %s%s"
                 .formatted(
-                    faults(back.size(), failed + cells(it -> it.is(Outcome.Kind.BLOCKED)).count()),
+                    faults(back.size(), failed),
                     Outlook.within(back),
                     idle.isEmpty() ? "" : " These had nothing to act on: " + some(idle) + ".")
             + accepted
@@ -380,7 +378,7 @@ public final class SearchResult {
         Json.object(
             "service", cell.service().name(),
             "fault", cell.outage().word(),
-            "verdict", cell.isSkipped() ? "SKIPPED" : entry.status().name(),
+            "verdict", cell.is(Outcome.Kind.IDLE) ? "SKIPPED" : entry.status().name(),
             "result", cell.text(),
             "reason", entry.reason(),
             "same_as", cell.twin().map(Service::name).orElse(null),
@@ -435,7 +433,9 @@ public final class SearchResult {
       Case own =
           Case.of(cell.name(), triage.of(cell.outcome()), Duration.ofMillis(cell.spentMillis()));
       cases.add(
-          cell.isSkipped() || (skipsRest && cell.is(Outcome.Kind.UNTRIED)) ? own.skipped() : own);
+          cell.is(Outcome.Kind.IDLE) || (skipsRest && cell.is(Outcome.Kind.UNTRIED))
+              ? own.skipped()
+              : own);
     }
     coverage
         .filter(_ -> !skipsRest)

@@ -136,10 +136,7 @@ record TrialKeys(AcceptedFindings file, Layout layout) {
   private static boolean hasActed(Tally tally) {
     return tally.state() == State.FAILED
         || (tally.state() == State.PASSED
-            && tally
-                .outcome()
-                .filter(it -> it.kind() == Outcome.Kind.IDLE || it.kind() == Outcome.Kind.BLOCKED)
-                .isEmpty());
+            && tally.outcome().filter(it -> it.kind() == Outcome.Kind.IDLE).isEmpty());
   }
 
   /** No search of this system can ever match such an entry. */

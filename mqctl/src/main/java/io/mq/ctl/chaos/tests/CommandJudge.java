@@ -140,8 +140,8 @@ final class CommandJudge {
       return;
     }
     FailureSigns signs = new FailureSigns(run, run.cases(), baseline);
-    if (result.end() != TestEnd.TOLERATED && !signs.repeatableWaits().isEmpty()) {
-      lostWork.add(new LostWork.GivenUp(run, result, signs));
+    if (result.end() != TestEnd.TOLERATED) {
+      lostWork.add(run, result, signs);
     }
     Stream<String> statuses =
         run.traffic().contacts().stream()
@@ -154,7 +154,7 @@ final class CommandJudge {
             Stream.concat(
                     statuses,
                     result.failures().stream()
-                        .map(it -> it.name() + " " + StableText.of(it.quote())))
+                        .map(it -> it.name().isEmpty() ? StableText.of(it.quote()) : it.name()))
                 .distinct()
                 .sorted()
                 .toList());
@@ -175,8 +175,8 @@ final class CommandJudge {
       throws InterruptedException {
     Optional<LostWork.GivenUp> lost = lostWork.find(system);
     lost.ifPresent(it -> failedCases.add(command, it.run(), TestEnd.LOST));
-    return lost.map(LostWork.GivenUp::result)
-        .map(it -> new TestResult(TestEnd.LOST, it.detail(), it.output(), List.of(), it.quote()));
+    return lost.map(
+        it -> new TestResult(TestEnd.LOST, it.detail(), it.run().output(), List.of(), it.quote()));
   }
 
   /** Adds what the runs have shown besides their results to the evidence. */

@@ -99,12 +99,19 @@ final class FailureSigns {
     boolean mayLackAnswer =
         (isReadable ? isLate() : connections.hasLoss(index)) || !traffic.equals(run.traffic());
     return cases.get(index).status() != Status.FAILED_CHECK
-        && ((mayLackAnswer && Clue.last(words) == Clue.NO_ANSWER)
-            || (isLate() && http.isAsUsual()));
+        && mayLackAnswer
+        && Clue.last(words) == Clue.NO_ANSWER;
   }
 
   /** Returns how a case has ended in a run that does not allow for outages. */
   TestEnd end(int index, List<String> words) {
+    if (isLate()
+        && waits.isEmpty()
+        && http.isAsUsual()
+        && cases.get(index).status() != Status.FAILED_CHECK
+        && !Clue.mentionCheck(words)) {
+      return TestEnd.UNREACHABLE; // Only the time of an answer differs from a pass.
+    }
     TestEnd end = connections.judge(index, words);
     boolean hasWaited =
         waits.stream().anyMatch(it -> isOwn(it.last(), index)) && connections.endsWithAnswer(index);

@@ -6,7 +6,7 @@ import io.mq.ctl.os.sidecar.KeptRequests.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /**
  * Tells lost work from late work: after the recovery, it asks again for what the tests have stopped
@@ -31,22 +31,42 @@ final class LostWork {
     boolean passes() throws InterruptedException;
   }
 
-  /** A run of the tests that has failed for nothing but its waits. */
-  record GivenUp(TestResult.Ended run, TestResult result, FailureSigns signs) {
-    private Stream<Step> polls() {
-      return signs.repeatableWaits().stream().map(Wait::last);
-    }
-  }
+  /**
+   * A run of the tests that has failed for nothing but its waits, with the last requests of one of
+   * them.
+   */
+  record GivenUp(
+      TestResult.Ended run, String detail, String quote, HttpAnswers http, List<Step> polls) {}
 
   private final List<GivenUp> runs = new ArrayList<>();
   private volatile HttpAnswers latestPass;
   private volatile boolean wasAsked;
 
-  synchronized void add(GivenUp run) {
-    if (runs.size() == MAX_RUNS) {
+  /** If each wait has failed a case of its own, one may be lost while the next is only late. */
+  synchronized void add(TestResult.Ended run, TestResult result, FailureSigns signs) {
+    List<Wait> waits = signs.repeatableWaits();
+    List<Step> polls = waits.stream().map(Wait::last).toList();
+    boolean areApart =
+        waits.size() > 1
+            && waits.size() == result.failures().size()
+            && IntStream.range(1, waits.size())
+                .allMatch(i -> waits.get(i).fromMillis() >= polls.get(i - 1).millis());
+    for (int i = 0; areApart && i < polls.size(); i++) {
+      TestResult.Failure own = result.failures().get(i);
+      runs.add(
+          new GivenUp(
+              run,
+              own.name().isEmpty() ? result.detail() : own.name(),
+              own.quote(),
+              signs.http,
+              List.of(polls.get(i))));
+    }
+    if (!areApart && !polls.isEmpty()) {
+      runs.add(new GivenUp(run, result.detail(), result.quote(), signs.http, polls));
+    }
+    while (runs.size() > MAX_RUNS) {
       runs.remove(MAX_RUNS / 2);
     }
-    runs.add(run);
   }
 
   synchronized List<GivenUp> runs() {
@@ -68,7 +88,8 @@ final class LostWork {
     List<GivenUp> open = runs();
     open.removeIf(it -> !keepsNewerWork(it, newer, system));
     do {
-      wasAsked |= open.removeIf(it -> it.polls().anyMatch(poll -> hasChanged(poll, system)));
+      wasAsked |=
+          open.removeIf(it -> it.polls().stream().anyMatch(poll -> hasChanged(poll, system)));
     } while (!open.isEmpty() && system.pause());
     // Another run may wake a worker, or show that each run removes what the earlier ones have left.
     if (open.isEmpty() || !system.passes()) {
@@ -78,7 +99,7 @@ final class LostWork {
         .filter(
             it ->
                 keepsNewerWork(it, newer, system)
-                    && it.polls().allMatch(poll -> isSame(poll, system)))
+                    && it.polls().stream().allMatch(poll -> isSame(poll, system)))
         .findFirst();
   }
 
@@ -87,11 +108,10 @@ final class LostWork {
    * stays.
    */
   private static boolean keepsNewerWork(GivenUp run, HttpAnswers newer, Recovered system) {
-    return run.polls()
+    return run.polls().stream()
         .allMatch(
             poll ->
-                run.signs()
-                    .http
+                run.http()
                     .counterpart(poll, newer)
                     .filter(done -> !done.reply().equals(poll.reply()) && isSame(done, system))
                     .isPresent());

@@ -239,7 +239,8 @@ class AcceptanceTest {
         assertEquals(List.of(), stale(each));
       }
       assertFalse(next.jobs.stream().anyMatch(it -> it.job().task() instanceof Task.Repeat));
-      assertNotEquals(Status.OK, partly.accepting(file(allButOne)).call(HOURS).status());
+      assertNotEquals(
+          Status.OK, partly.accepting(file(allButOne)).call(HOURS).status(), model.name + printed);
       assertEquals(List.of(missing), partly.result().review().open());
     }
   }

@@ -224,7 +224,7 @@ class ApplicationTest {
     assertEquals(Status.OK, search.status());
     assertTrue(
         text.contains(
-            "Not judged: 1 kind of test failures.\n  test_pay failed 2 times: \"job not done\""),
+            "Not judged: 1 kind of test failure.\n  test_pay failed 2 times: \"job not done\""),
         text);
     assertTrue(
         text.contains(

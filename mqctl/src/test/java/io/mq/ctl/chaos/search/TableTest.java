@@ -217,4 +217,19 @@ class TableTest {
     assertEquals(Status.UNDECIDED, search.status());
     assertTrue(search.jobs.stream().skip(1).noneMatch(each -> each.job().isSupervised()));
   }
+
+  @Test
+  void tests_that_block_themselves_in_one_cell_leave_a_question_whatever_the_others_show() {
+    SimulatedSearch search =
+        Stories.search(
+                Stories.shop(Model.Effect.DAMAGE, (hit, _, _) -> hit.stops()),
+                "db:kill,db:pause",
+                "")
+            .distorting(it -> it.accuses() ? it.with(it.outcome().blocked()) : it)
+            .call(Stories.HOURS);
+
+    assertEquals(List.of("db", "tests block", "BACK"), Stories.column(search, 0));
+    assertTrue(
+        search.verdict().startsWith("UNDECIDED The tests block themselves"), search.verdict());
+  }
 }

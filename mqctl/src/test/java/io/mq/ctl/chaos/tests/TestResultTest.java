@@ -8,7 +8,10 @@ import io.mq.ctl.chaos.tests.TestCase.Status;
 import io.mq.ctl.chaos.tests.TestCase.Window;
 import io.mq.ctl.chaos.tests.Traffic.View;
 import io.mq.ctl.chaos.workload.TestEnd;
+import io.mq.ctl.chaos.workload.TestsWorkload;
+import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
 import io.mq.ctl.os.sidecar.Contact;
+import io.mq.ctl.os.sidecar.KeptRequests;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,12 +19,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -580,5 +585,71 @@ class TestResultTest {
               .name());
       Files.delete(file);
     }
+  }
+
+  @Test
+  void the_usual_answer_that_comes_too_late_is_no_wrong_answer_in_any_words() {
+    for (String words : List.of("Test timed out", "Timeout of 2000ms exceeded", "Zu langsam")) {
+      assertEquals(
+          TestEnd.UNREACHABLE,
+          inOutage(
+                  usually(said(10, 11, "GET /a", "page")),
+                  words,
+                  said(390, 4_000, "GET /a", "page"))
+              .end());
+    }
+  }
+
+  @Test
+  void a_job_that_is_late_does_not_hide_the_lost_job_of_another_case() throws Exception {
+    CommandJudge judge =
+        new CommandJudge(Map.of(TestsWorkload.BACK_WITHIN, "9s"), new HashMap<>(), true);
+    for (Phase phase : Phase.values()) {
+      int polls = phase == Phase.DURING ? 3 : 1;
+      List<Contact> contacts =
+          IntStream.range(0, 2 * polls)
+              .mapToObj(
+                  i ->
+                      said(
+                          700 + i,
+                          700 + i,
+                          "GET /" + phase + i / polls,
+                          polls > 1 ? "waiting" : "done"))
+              .toList();
+      var _ =
+          judge.judge(
+              "test",
+              phase,
+              new TestResult.Ended(
+                  polls - 1,
+                  List.of("FAIL: first", "FAIL: second"),
+                  List.of(),
+                  new Traffic(contacts, View.EXACT),
+                  List.of(KILL),
+                  1,
+                  900),
+              false,
+              true);
+    }
+    LostWork.Recovered system =
+        new LostWork.Recovered() {
+          @Override
+          public KeptRequests.Reply repeat(String node, int request) {
+            return new KeptRequests.Reply(
+                200, (request == "GET /DURING1".hashCode() ? "waiting" : "done").hashCode());
+          }
+
+          @Override
+          public boolean pause() {
+            return false;
+          }
+
+          @Override
+          public boolean passes() {
+            return true;
+          }
+        };
+
+    assertEquals("FAIL: second", judge.findLostWork("test", system).orElseThrow().quote());
   }
 }

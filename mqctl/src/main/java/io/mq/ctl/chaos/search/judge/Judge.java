@@ -31,6 +31,7 @@ public final class Judge {
     List<Attempt> missedToo(Round round);
   }
 
+  private static final String TEST_FAILS = "TEST FAILS";
   private static final long RACE_MILLIS = 120_000;
 
   private final Knowledge known;
@@ -103,8 +104,16 @@ public final class Judge {
               case UNTRIED, BACK, DOUBT -> true;
             };
     List<SeenFailure> suspects = suspects(task, result);
+    List<String> found =
+        known.findings.of(attempts.getLast()).map(it -> it.outcome().signature()).orElse(List.of());
     known.oddities.tried(
-        attempts.getLast(), result, it -> isOpen && wrong.isQuestion(it) && !suspects.contains(it));
+        attempts.getLast(),
+        result,
+        it ->
+            isOpen
+                && wrong.isQuestion(it)
+                && !suspects.contains(it)
+                && !found.containsAll(Oddities.lines(TEST_FAILS, it)));
   }
 
   /** Returns the failures that become a finding, although their trial has passed. */
@@ -350,7 +359,7 @@ public final class Judge {
         new Symptom(
             Symptom.Kind.TEST_FAILS,
             first.shape(),
-            "TEST FAILS",
+            TEST_FAILS,
             clause,
             Optional.empty(),
             round.result().tookMillis());

@@ -74,9 +74,15 @@ public final class Knowledge {
   /** Returns the points near the failures that plain outages have caused by luck. */
   public List<Outcome.Lead> leads() {
     Stream<Outcome> lucky =
-        findings.open().stream()
+        findings.all().stream()
             .filter(it -> it.mayBeChance() || it.proof().repeats() < it.proof().tries())
-            .map(Suspicion::outcome);
+
+            // A repeat counts no points, so the first trial of a cell may know more.
+            .flatMap(
+                it ->
+                    Stream.concat(
+                        Stream.of(it.outcome()),
+                        ledger.tally(it.subject().key()).flatMap(Ledger.Tally::outcome).stream()));
     return Stream.concat(lucky, oddities.firstTrials())
         .flatMap(it -> it.run().leads().stream())
         .distinct()

@@ -64,7 +64,9 @@ public final class Ledger {
     /** Returns true if it was given up without a result, or has failed on a busy machine. */
     public boolean isDoubt() {
       return isFinal
-          ? state == State.UNCLEAR || state == State.STARVED
+          ? state == State.UNCLEAR
+              || state == State.STARVED
+              || outcome.filter(it -> it.kind() == Outcome.Kind.BLOCKED).isPresent()
           : state == State.STARVED && outcome.flatMap(Outcome::symptom).isPresent();
     }
   }

@@ -46,10 +46,6 @@ public record Cell(
         : outcome.text() + (is(Outcome.Kind.FAILED) && !isViolation() ? "?" : "");
   }
 
-  public boolean isSkipped() {
-    return is(Outcome.Kind.IDLE) || is(Outcome.Kind.BLOCKED);
-  }
-
   public boolean hasMetFault() {
     return is(Outcome.Kind.BACK) || is(Outcome.Kind.BLOCKED) || finding.isPresent() || isOdd();
   }
@@ -67,9 +63,9 @@ public record Cell(
       return isViolation() ? 6 : 5;
     }
     return switch (outcome.kind()) {
-      case DOUBT, FAILED -> 4;
+      case BLOCKED, DOUBT, FAILED -> 4;
       case UNTRIED -> 3;
-      case BLOCKED -> 2;
+
       case BACK -> 1;
       case IDLE -> 0;
     };

@@ -36,9 +36,9 @@ public record Outcome(
   /** The text for an answer in HTTP from a service that speaks TLS or another protocol. */
   public static final String MISFIT = "does not apply";
 
-  public static final String BLOCKED =
-      "The tests block themselves: they also fail like this after only they were cut off. Let each"
-          + " run clean up what an earlier one has left behind, or use new names.";
+  private static final String BLOCKED =
+      "The tests block themselves: they also fail like this if one of their runs is cut off and the"
+          + " system is left alone. Let each run clean up what an earlier one has left behind.";
 
   private static final int MAX_LINES = 5_000;
 
@@ -119,6 +119,9 @@ public record Outcome(
   public boolean covers(Outcome other) {
     if (shows(Symptom.Kind.WRONG_RESULT::equals)) {
       return isLike(other);
+    }
+    if (shows(Symptom.Kind.LOST_WORK::equals) != other.shows(Symptom.Kind.LOST_WORK::equals)) {
+      return false; // A test says the same whether one job is lost or all jobs are stuck.
     }
     List<String> errors = other.notes().lastingErrors();
     List<String> own = FindingKey.failures(List.of(new FindingKey("here", signature())));
@@ -203,7 +206,7 @@ public record Outcome(
   /** Returns the same run, whose tests have turned out to block themselves. */
   public Outcome blocked() {
     return new Outcome(
-        Kind.BLOCKED, Optional.empty(), "not judged", BLOCKED, run, failures, backMillis);
+        Kind.BLOCKED, Optional.empty(), "tests block", BLOCKED, run, failures, backMillis);
   }
 
   /** Returns the same run as one that proves nothing. */
