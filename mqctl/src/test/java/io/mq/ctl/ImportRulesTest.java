@@ -12,6 +12,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.faults.Cue;
@@ -238,6 +239,8 @@ class ImportRulesTest {
                     Situation.class,
                     Cued.class,
                     SeenFailure.class,
+                    Course.Asked.class,
+                    Course.FailedRuns.class,
                     DiskError.class,
                     Trap.class,
                     StableText.class,

@@ -145,10 +145,9 @@ record TestResult(
       Sign sign = signs.sign(i, plain);
       boolean allowsErrors = leniency.allowsOutages() || signs.hasMetStandIn(i);
       TestEnd end = allowsErrors ? signs.inOutage(plain) : plain;
-      end =
-          end == TestEnd.FAILED && leniency.isFragile().test(each.name())
-              ? TestEnd.UNCONFIRMED
-              : end;
+      if (end == TestEnd.FAILED && leniency.isFragile().test(each.name())) {
+        end = TestEnd.UNCONFIRMED;
+      }
       // What the command has printed belongs to a case only if no other has failed.
       List<String> excuses =
           quotes.size() == 1 && !isCheck

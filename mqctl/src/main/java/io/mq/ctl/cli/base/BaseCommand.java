@@ -4,6 +4,7 @@ import io.mq.ctl.cli.output.Printer;
 import io.mq.ctl.cli.output.ReaderWatch;
 import io.mq.ctl.cli.output.Style;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.admin.ActsOn;
 import io.mq.ctl.cluster.admin.NodeSelector;
 import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.cluster.compose.ComposeFile;

@@ -1,6 +1,6 @@
 package io.mq.ctl.cli.complete;
 
-import io.mq.ctl.cli.base.ActsOn;
+import io.mq.ctl.cluster.admin.ActsOn;
 import io.mq.ctl.cluster.admin.NodeSelector;
 import io.mq.ctl.cluster.host.Host.RunState;
 import java.io.IOException;

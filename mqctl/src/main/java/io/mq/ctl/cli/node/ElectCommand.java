@@ -1,9 +1,9 @@
 package io.mq.ctl.cli.node;
 
-import io.mq.ctl.cli.base.ActsOn;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.admin.ActsOn;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.shared.id.NodeId;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.mq.ctl.cli.base;
+package io.mq.ctl.cluster.admin;
 
 import io.mq.ctl.cluster.host.Host.RunState;
 
