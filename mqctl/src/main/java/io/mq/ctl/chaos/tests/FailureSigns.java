@@ -24,6 +24,9 @@ final class FailureSigns {
   /** An answer that takes so much longer than usual may come after its case has timed out. */
   private static final long LATE_MILLIS = 500;
 
+  /** A run never convicts for a wait that was shorter than this after the faults. */
+  private static final long GRACE_MILLIS = 5_000;
+
   final HttpAnswers http;
 
   /** Whether all that the command got is plain HTTP. */
@@ -143,16 +146,19 @@ final class FailureSigns {
     boolean isOpen =
         waits.isEmpty()
             ? isCutOff || !http.doubtful.isEmpty()
-            : !isWorkAccepted() || !repeatableWaits().isEmpty() || endsInFault();
+            : isCutOff || !repeatableWaits().isEmpty() || isHasty(waits.getLast());
     return isOpen && end == TestEnd.FAILED ? TestEnd.UNCONFIRMED : end;
   }
 
-  /** Returns true if the test has waited less after a fault than the fault itself has lasted. */
-  private boolean endsInFault() {
-    return outages.stream()
-        .anyMatch(
-            it ->
-                waits.getLast().last().millis() - it.toMillis() < it.toMillis() - it.fromMillis());
+  /** A search asks for more patience than this before it convicts; see {@code WrongAnswers}. */
+  private boolean isHasty(Wait wait) {
+    long endMillis = wait.last().millis();
+    long clearedMillis =
+        outages.stream()
+            .filter(it -> it.fromMillis() <= endMillis)
+            .mapToLong(Outage::toMillis)
+            .reduce(wait.fromMillis(), Math::max);
+    return endMillis - clearedMillis < GRACE_MILLIS;
   }
 
   /** Returns what was observed, given the result of {@link #end}. */
@@ -285,6 +291,12 @@ final class FailureSigns {
             step ->
                 outages.stream()
                     .anyMatch(it -> it.hasAnswered(step.node(), step.status(), step.millis())));
+  }
+
+  /** Returns true if a run has more failures than errors, and this one names none of those. */
+  boolean outnumbersErrors(int failures, String quote) {
+    return failures > http.setbacks.size()
+        && http.setbacks.stream().noneMatch(it -> quote.contains(Integer.toString(it.status())));
   }
 
   /** Returns true if a node may have told the case that it is not ready. */

@@ -201,7 +201,7 @@ final class HttpAnswers {
     return exchange.status();
   }
 
-  private static boolean isOutage(int status) {
+  static boolean isOutage(int status) {
     return status <= Exchange.CUT_SHORT
         || status == TOO_MANY_REQUESTS
         || (status >= HttpURLConnection.HTTP_INTERNAL_ERROR

@@ -122,6 +122,7 @@ final class LostWork {
   }
 
   private static boolean hasChanged(Step step, Recovered system) {
-    return !List.of(step.reply(), Reply.NONE).contains(system.repeat(step.node(), step.request()));
+    Reply now = system.repeat(step.node(), step.request());
+    return !now.equals(step.reply()) && !HttpAnswers.isOutage(now.status());
   }
 }

@@ -46,6 +46,24 @@ record TestResult(
    */
   record Leniency(Optional<Pattern> tolerated, Predicate<String> isFragile, boolean allowsOutages) {
 
+    private TestEnd end(
+        TestEnd plain,
+        FailureSigns signs,
+        TestCase failed,
+        int index,
+        Map<Integer, String> quotes) {
+      TestEnd end = allowsOutages || signs.hasMetStandIn(index) ? signs.inOutage(plain) : plain;
+      // A plain run has no later experiment, so the error of another case must not excuse this one.
+      boolean mayBeOwn =
+          end == TestEnd.REJECTED
+              && failed.status() == Status.FAILED_CHECK
+              && !allowsOutages
+              && signs.outnumbersErrors(quotes.size(), quotes.get(index));
+      return mayBeOwn || (end == TestEnd.FAILED && isFragile.test(failed.name()))
+          ? TestEnd.UNCONFIRMED
+          : end;
+    }
+
     private boolean tolerates(List<String> lines) {
       return tolerated
           .filter(pattern -> lines.stream().anyMatch(pattern.asPredicate()))
@@ -143,11 +161,7 @@ record TestResult(
       boolean isCheck = each.status() == Status.FAILED_CHECK;
       TestEnd plain = signs.end(i, words);
       Sign sign = signs.sign(i, plain);
-      boolean allowsErrors = leniency.allowsOutages() || signs.hasMetStandIn(i);
-      TestEnd end = allowsErrors ? signs.inOutage(plain) : plain;
-      if (end == TestEnd.FAILED && leniency.isFragile().test(each.name())) {
-        end = TestEnd.UNCONFIRMED;
-      }
+      TestEnd end = leniency.end(plain, signs, each, i, quotes);
       // What the command has printed belongs to a case only if no other has failed.
       List<String> excuses =
           quotes.size() == 1 && !isCheck

@@ -138,9 +138,11 @@ public record AcceptedEntry(
 
   boolean covers(String otherPlace, String failure) {
     // A team that has answered a question has also accepted what a later release can prove about
-    // it.
-    if (failure.startsWith("TEST FAILS")
-        && covers(otherPlace, failure.replaceFirst("TEST FAILS", "doubt"))) {
+    // it. With placeholders, and at any place, it would accept other bugs too.
+    String question = failure.replaceFirst("^TEST FAILS", "doubt");
+    if (!question.equals(failure)
+        && (names(otherPlace) || failures.contains(question))
+        && covers(otherPlace, question)) {
       return true;
     }
     return (names(otherPlace) || (place.equals(ANY_TRIAL) && failure.startsWith("doubt")))

@@ -5,10 +5,12 @@ import io.mq.ctl.chaos.shops.SuiteRun;
 import io.mq.ctl.chaos.workload.TestEnd;
 import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
 import io.mq.ctl.os.sidecar.ContactLog;
+import io.mq.ctl.os.sidecar.KeptRequests;
 import java.io.StringReader;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import javax.xml.stream.XMLStreamException;
 
 /** Does for the run of a generated test what {@link TestRunner} does for a process. */
@@ -56,5 +58,25 @@ public final class JudgedRuns {
 
   public void report(long nanos, EvidenceLog log) {
     judge.report(nanos, log);
+  }
+
+  /** Returns a system whose tests pass, and whose limit has just ended. */
+  static LostWork.Recovered answering(IntFunction<KeptRequests.Reply> answers) {
+    return new LostWork.Recovered() {
+      @Override
+      public KeptRequests.Reply repeat(String node, int request) {
+        return answers.apply(request);
+      }
+
+      @Override
+      public boolean pause() {
+        return false;
+      }
+
+      @Override
+      public boolean passes() {
+        return true;
+      }
+    };
   }
 }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -111,27 +112,31 @@ class RecordedSuitesTest {
     var _ = replay(suite, "none", Phase.BEFORE);
     var _ = replay(suite, "unshipped", Phase.DURING);
     var _ = replay(suite, "none", Phase.AFTER);
-    LostWork.Recovered shop =
-        new LostWork.Recovered() {
-          @Override
-          public KeptRequests.Reply repeat(String node, int request) {
-            return answers.get(request);
-          }
-
-          @Override
-          public boolean pause() {
-            return false;
-          }
-
-          @Override
-          public boolean passes() {
-            return true;
-          }
-        };
+    LostWork.Recovered shop = JudgedRuns.answering(answers::get);
 
     assertEquals(isLost, judge.findLostWork("test", shop).isPresent());
     // A shop that forgets the parcels of passing runs too says nothing by having none.
     answers.replaceAll((_, _) -> new KeptRequests.Reply(200, "0".hashCode()));
     assertEquals(Optional.empty(), judge.findLostWork("test", shop));
+  }
+
+  @Test
+  void one_error_in_the_place_of_an_answer_does_not_show_that_the_parcel_has_come()
+      throws Exception {
+    var _ = replay("shell", "none", Phase.BEFORE);
+    var _ = replay("shell", "unshipped", Phase.DURING);
+    var _ = replay("shell", "none", Phase.AFTER);
+    AtomicLong asked = new AtomicLong();
+
+    assertTrue(
+        judge
+            .findLostWork(
+                "test",
+                JudgedRuns.answering(
+                    request ->
+                        asked.incrementAndGet() == 2
+                            ? new KeptRequests.Reply(503, 0)
+                            : answers.get(request)))
+            .isPresent());
   }
 }

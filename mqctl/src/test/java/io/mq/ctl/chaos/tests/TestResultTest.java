@@ -41,7 +41,7 @@ class TestResultTest {
     return new Contact("n1", millis, false, 0, 0, 0, millis, Contact.End.BROKEN);
   }
 
-  private static TestCase failed(String message, long fromMillis, long toMillis) {
+  static TestCase failed(String message, long fromMillis, long toMillis) {
     return new TestCase(
             message, Status.ofFailure("", message), message, List.of(), Optional.empty())
         .during(new Window(fromMillis, toMillis - 20, toMillis));
@@ -232,7 +232,7 @@ class TestResultTest {
     assertEquals(TestEnd.PASSED, end(0, "", lost, View.EXACT, refused(500), answered(700)));
   }
 
-  private static Contact http(long millis, String request, int status) {
+  static Contact http(long millis, String request, int status) {
     return new Contact(
         "n1",
         millis,
@@ -533,23 +533,10 @@ class TestResultTest {
               true);
     }
     LostWork.Recovered system =
-        new LostWork.Recovered() {
-          @Override
-          public KeptRequests.Reply repeat(String node, int request) {
-            return new KeptRequests.Reply(
-                200, (request == "GET /DURING1".hashCode() ? "waiting" : "done").hashCode());
-          }
-
-          @Override
-          public boolean pause() {
-            return false;
-          }
-
-          @Override
-          public boolean passes() {
-            return true;
-          }
-        };
+        JudgedRuns.answering(
+            request ->
+                new KeptRequests.Reply(
+                    200, (request == "GET /DURING1".hashCode() ? "waiting" : "done").hashCode()));
 
     assertEquals("FAIL: second", judge.findLostWork("test", system).orElseThrow().quote());
   }

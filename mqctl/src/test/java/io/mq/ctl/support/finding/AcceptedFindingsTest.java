@@ -269,4 +269,16 @@ class AcceptedFindingsTest {
             .filter(name -> file.reason(key(name, "x")).isPresent())
             .toList());
   }
+
+  @Test
+  void a_doubt_in_any_trial_accepts_a_proven_failure_only_with_its_exact_values() throws Exception {
+    AcceptedFindings file =
+        read(
+            "- {search: any trial, finding: ['doubt: got #', 'doubt: got 0'], reason: known}",
+            "search");
+
+    assertTrue(file.reason(key("db:kill", "doubt: got 2")).isPresent());
+    assertTrue(file.reason(key("db:kill", "TEST FAILS: got 0")).isPresent());
+    assertEquals(Optional.empty(), file.reason(key("db:kill", "TEST FAILS: got 2")));
+  }
 }
