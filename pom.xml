@@ -29,23 +29,23 @@
 
     <!-- Libraries. jackson, kotlin and slf4j follow what Javalin is built against. -->
     <archunit.version>1.5.1</archunit.version>
-    <awaitility.version>4.4.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <awssdk.version>2.59.7</awssdk.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.22.4</jackson.version>
-    <javalin.version>7.2.3</javalin.version>
+    <jackson.version>2.23.1</jackson.version>
+    <javalin.version>7.3.0</javalin.version>
     <!-- The version that Javalin brings. -->
-    <jetty.version>12.1.12</jetty.version>
-    <jline.version>4.5.0</jline.version>
+    <jetty.version>12.1.15</jetty.version>
+    <jline.version>4.7.0</jline.version>
     <jol.version>0.17</jol.version>
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <kotlin.version>2.2.20</kotlin.version>
     <okhttp.version>5.5.1</okhttp.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
     <pty4j.version>0.13.12</pty4j.version>
-    <slf4j.version>2.0.18</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <source-sans.version>5.2.5</source-sans.version>
     <teavm.version>0.16.0</teavm.version>
 
