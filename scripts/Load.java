@@ -138,7 +138,7 @@ final class Load {
       if (queue != null) {
         side.delete(queue);
       }
-      queue = "q" + ++queues;
+      queue = "q" + ProcessHandle.current().pid() + "-" + ++queues;
       side.create(queue);
       ready.set(0);
       return "ok";

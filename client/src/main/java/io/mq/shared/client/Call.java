@@ -79,6 +79,7 @@ final class Call<T> {
   private int credits;
   private int scouts;
   private boolean isScouting;
+  private boolean asksForForwarding;
 
   /** Whether the next attempt asks for the status, to learn what has answered 404. */
   private boolean asksWhatAnswers;
@@ -221,6 +222,7 @@ final class Call<T> {
     }
     long waitMillis = mayWait ? deadline.waitMillis(now) : 0;
     attemptStart = now;
+    asksForForwarding = route.asksForForwarding(now);
     waitNanos = MILLISECONDS.toNanos(waitMillis);
     waitsForRoom = false;
     long way = connectMillis == 0 ? 0 : NANOSECONDS.toMillis(2 * route.link.usualNanos());
@@ -295,6 +297,9 @@ final class Call<T> {
     } else if (failure.isTimeout() && ++unreachedNodes >= route.urls().size()) {
       // If no node is reached in time, the way may just be long.
       connectMillis = Math.max(connectMillis, Math.min(2 * connectMillis, MAX_SILENCE_MILLIS));
+    }
+    if (!failure.wasSent()) {
+      route.missed(lastNode, now);
     }
     credit(failure.progressNanos());
     lastRefusal = Optional.empty();
@@ -386,7 +391,16 @@ final class Call<T> {
       return failed("redirected to the invalid URL " + location, false);
     }
     String leader = url.scheme() + "://" + url.uri().getRawAuthority();
-    if (lastNode.startsWith("https:") && !url.isHttps()) {
+    boolean losesTls = lastNode.startsWith("https:") && !url.isHttps();
+    long now = attemptStart + attemptNanos;
+    if ((losesTls || route.hasMissed(leader, now)) && route.settings.followsRedirects()) {
+      route.askForForwarding(now);
+      // A node that redirects although it was asked to forward has an earlier release.
+      if (!asksForForwarding && !losesTls) {
+        return failed("redirected to " + leader + ", which cannot be reached", false);
+      }
+    }
+    if (losesTls) {
       return failed("redirected to " + leader + ", which is not encrypted", false);
     }
     if (!route.settings.followsRedirects()) {

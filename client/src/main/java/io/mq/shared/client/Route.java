@@ -3,11 +3,20 @@ package io.mq.shared.client;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** What the calls of one client know about its cluster, and the way there. Pure and thread-safe. */
 final class Route {
+
+  /** For so long, a redirect to a node that could not be reached is taken to lead nowhere. */
+  private static final long UNREACHED_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** After this time, a client that has asked for forwarding tries the leader's address again. */
+  private static final long FORWARDING_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private record Unreached(String url, long time) {}
 
   final ClientSettings settings;
   final Link link;
@@ -19,6 +28,8 @@ final class Route {
   private volatile List<String> urls;
   private volatile boolean hasOpenedSession;
   private volatile boolean isOtherProgram;
+  private volatile Unreached unreached = new Unreached("", 0);
+  private volatile long forwardedUntil = Long.MIN_VALUE;
 
   Route(List<String> urls, ClientSettings settings) {
     this.settings = settings;
@@ -85,6 +96,27 @@ final class Route {
 
   void learnLeader(String url) {
     leader.set(url);
+  }
+
+  /** Notes that no request could be sent to a node. */
+  void missed(String url, long now) {
+    if (url.equals(leader.get())) {
+      unreached = new Unreached(url, now);
+    }
+  }
+
+  /** Returns true if that has just happened at this leader. */
+  boolean hasMissed(String url, long now) {
+    Unreached last = unreached;
+    return last.url().equals(url) && now - last.time() < UNREACHED_NANOS;
+  }
+
+  void askForForwarding(long now) {
+    forwardedUntil = now + FORWARDING_NANOS;
+  }
+
+  boolean asksForForwarding(long now) {
+    return now < forwardedUntil;
   }
 
   /** Stops using a node that failed, and tries another one next. */

@@ -3,6 +3,7 @@ package io.mq.shared.client;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.mq.shared.client.Http.BodyReader;
+import io.mq.shared.wire.Headers;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -80,7 +81,10 @@ final class Transfers {
 
   HttpResponse send(String url, HttpRequest request, Patience patience) throws NoResponseException {
     return run(
-        url, request, patience, (millis, observer) -> http.send(url, request, millis, observer));
+        url,
+        request,
+        patience,
+        (millis, observer) -> http.send(url, marked(request), millis, observer));
   }
 
   /** See {@link Http#stream}. */
@@ -91,7 +95,11 @@ final class Transfers {
         url,
         request,
         patience,
-        (millis, observer) -> http.stream(url, request, millis, observer, reader));
+        (millis, observer) -> http.stream(url, marked(request), millis, observer, reader));
+  }
+
+  private HttpRequest marked(HttpRequest request) {
+    return route.asksForForwarding(Clock.now()) ? request.with(Headers.FORWARD, "true") : request;
   }
 
   private <T> T run(String url, HttpRequest request, Patience patience, Exchange<T> exchange)

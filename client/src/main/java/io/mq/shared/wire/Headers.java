@@ -9,6 +9,9 @@ public final class Headers {
   /** The leader's URL on the same kind of port. */
   public static final String LEADER = "Mq-Leader";
 
+  /** {@code true} asks a follower to forward a request to the leader, instead of redirecting it. */
+  public static final String FORWARD = "Mq-Forward";
+
   /** The session of a command that must take effect exactly once. */
   public static final String SESSION = "Mq-Session";
 

@@ -90,7 +90,7 @@ public final class Clusters {
           && file.isPresent()
           && !has(existing.get(), file.get().description())) {
         progress.note(
-            "Cluster %s exists, and keeps its shared_port, host_names and sqs_credentials. Run mqctl cluster down --purge first to apply those of the file."
+            "Cluster %s exists, and keeps its shared_port, host_names, forward and sqs_credentials. Run mqctl cluster down --purge first to apply those of the file."
                 .formatted(name));
       }
       if (existing.isEmpty()) {
@@ -264,6 +264,7 @@ public final class Clusters {
   /** Returns true if a cluster has the port, names and credentials that a file asks for. */
   private static boolean has(ClusterState state, Description wanted) {
     return wanted.find(Fields.SHARED_PORT).orElse(state.sharedPort()) == state.sharedPort()
+        && wanted.get(Fields.FORWARD).equals(state.description().get(Fields.FORWARD))
         && wanted.get(Fields.HOST_NAMES).equals(state.setup().hostNames())
         && wanted.find(Fields.SQS_CREDENTIALS).equals(state.setup().sqsCredentials());
   }

@@ -46,7 +46,7 @@ record MemoryBudget(
   private static final int REQUEST_PARTS = 12;
   private static final long MAX_REQUEST_BYTES = 64 << 20;
 
-  /** Returns the limit of the SQS receives that a follower forwards at once. */
+  /** Returns the limit of the SQS receives that wait at a leader of an earlier release. */
   int forwardedReceives() {
     return waitingRequests / WAITING_PER_FORWARDED;
   }

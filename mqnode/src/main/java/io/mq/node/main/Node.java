@@ -16,6 +16,7 @@ import io.mq.node.server.admin.EventLog;
 import io.mq.node.server.api.ClientApi;
 import io.mq.node.server.auth.NodeSecrets;
 import io.mq.node.server.auth.UserDirectory;
+import io.mq.node.server.forward.Forwarder;
 import io.mq.node.server.http.HttpServer;
 import io.mq.node.server.http.Limits;
 import io.mq.node.server.http.ListeningPort;
@@ -104,6 +105,7 @@ final class Node {
   private final NodeLoop loop;
   private final HttpServer peerServer;
   private final NodeUsers users;
+  private final Forwarder forwarder;
   private final SqsApi sqs;
   private final ClientApi clientApi;
   private final MemoryBudget memory;
@@ -128,12 +130,8 @@ final class Node {
     DataDirectory data = directory.data();
     this.events = events;
     this.faults = faults;
-    this.sqs =
-        new SqsApi(
-            config.limits().requestTimeoutMillis(),
-            memory.forwardedReceives(),
-            options.sqsCredentials(),
-            ports.clients().isLoopback());
+    this.forwarder = forwarder(book);
+    this.sqs = new SqsApi(forwarder, options.sqsCredentials(), ports.clients().isLoopback());
     this.monitor = new NodeMonitor(options, data, memory);
     this.loop = loop(data, parts);
     this.tls = ports.tls();
@@ -158,14 +156,24 @@ final class Node {
             config.limits(),
             memory.transferBytes(),
             book::clientUrl,
+            forwarder,
             monitor.beside(
                 (replica, polling, known) ->
                     besideAdmin(sqs.routes(replica, polling, known), book)),
             log);
+    connections.serveForwarded(clientApi.server());
     monitor.start(clientApi, ports.metrics(), log);
     config.sharedPort().ifPresent(this::listenAtShared);
     tls.ifPresent(files -> files.watch(parts.tlsPoll()));
     users.directory().ifPresent(UserDirectory::start);
+  }
+
+  private Forwarder forwarder(AddressBook book) {
+    return new Forwarder(
+        config.limits().requestTimeoutMillis(),
+        memory.forwardedReceives(),
+        config.forwards(),
+        node -> book.clientUrl(node).map(url -> connections.wayTo(node, url)));
   }
 
   private HttpServer servePeers(Options options, Ports ports, AddressBook book) {
@@ -408,6 +416,7 @@ final class Node {
     clientApi.close();
     users.directory().ifPresent(UserDirectory::close);
     sqs.close();
+    forwarder.close();
     peerServer.close();
     monitor.close();
     directory.close();
@@ -429,7 +438,10 @@ final class Node {
     }
     if (event instanceof ReplicaEvent.RoleChanged changed) {
       changed.stepDown().ifPresent(reason -> log.accept("stepped down: " + reason));
-      sqs.onLeaderChange(changed.role() == RoleName.LEADER);
+      forwarder.onLeaderChange(changed.leader());
+      if (changed.role() == RoleName.LEADER) {
+        sqs.onElected();
+      }
     }
     if (event instanceof ReplicaEvent.MembersChanged members) {
       memberLinks.follow(members);

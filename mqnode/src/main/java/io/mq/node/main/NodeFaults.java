@@ -6,14 +6,17 @@ import io.mq.node.server.fault.FaultyDisk;
 import io.mq.node.server.fault.FaultyLinks;
 import io.mq.node.storage.disk.Disk;
 import io.mq.shared.fault.Direction;
+import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.FaultTable;
 import io.mq.shared.fault.Timers.SystemTimers;
 import io.mq.shared.id.NodeId;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import picocli.CommandLine.ExitCode;
 
 /**
@@ -58,6 +61,14 @@ final class NodeFaults implements AutoCloseable {
   /** Wraps links; only for nodes that allow faults. */
   FaultyLinks links(Links links, BiConsumer<Direction, NodeId> reset) {
     return new FaultyLinks(table, links, reset, timers);
+  }
+
+  /** Returns true if a fault blocks all messages to a peer, or all from it. */
+  boolean blocks(NodeId peer) {
+    return !table.isEmpty()
+        && Stream.of(Direction.OUT, Direction.IN)
+            .flatMap(way -> table.affecting(way, peer, Optional.empty()).stream())
+            .anyMatch(fault -> fault.spec().effect() instanceof Effect.Block);
   }
 
   /** Simulates a power loss; only for nodes that allow faults. */

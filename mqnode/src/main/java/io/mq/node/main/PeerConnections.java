@@ -6,15 +6,20 @@ import io.mq.node.replica.link.Receiver;
 import io.mq.node.replica.link.SnapshotLinks;
 import io.mq.node.server.admin.AdminApi;
 import io.mq.node.server.fault.FaultyLinks;
+import io.mq.node.server.forward.ForwardedRequests;
+import io.mq.node.server.forward.Forwarder;
+import io.mq.node.server.http.HttpServer;
 import io.mq.node.server.http.Route;
 import io.mq.node.server.loop.NodeLoop;
 import io.mq.node.server.peer.PeerEndpoint;
 import io.mq.node.server.peer.PeerIdentity;
 import io.mq.node.server.peer.PeerLinks;
+import io.mq.node.server.peer.Pipe;
 import io.mq.node.server.tls.NodeTls;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
+import io.mq.shared.wire.Formats;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +35,7 @@ final class PeerConnections implements AdminApi.Links, AutoCloseable {
   private final PeerLinks links;
   private final Optional<NodeTls> tls;
   private final PeerEndpoint endpoint;
+  private final NodeFaults faults;
   private final Links messages;
   private final SnapshotLinks snapshots;
   private final LinkEvents incoming;
@@ -47,6 +53,7 @@ final class PeerConnections implements AdminApi.Links, AutoCloseable {
     this.identity = identity;
     this.links = links;
     this.tls = tls;
+    this.faults = faults;
     this.log = log;
     Receiver incomingPieces;
     if (faults.allowed()) {
@@ -81,6 +88,22 @@ final class PeerConnections implements AdminApi.Links, AutoCloseable {
   /** Returns the route to which peers connect. */
   List<Route> routes() {
     return endpoint.routes();
+  }
+
+  /** Lets followers forward requests to a server from now on. */
+  void serveForwarded(HttpServer clients) {
+    endpoint.acceptPipes(peer -> new ForwardedRequests(clients, () -> faults.blocks(peer)));
+  }
+
+  /** Returns the way on which requests are forwarded to a node. */
+  Forwarder.Leader wayTo(NodeId leader, String clientUrl) {
+    int format = endpoint.newestFormat(leader).orElseGet(() -> identity.formats().get().current());
+    Consumer<Pipe.Listener> dialer = listener -> links.openPipe(leader, listener);
+    return new Forwarder.Leader(
+        leader,
+        clientUrl,
+        Optional.of(dialer).filter(_ -> format >= Formats.TUNNELS),
+        () -> faults.blocks(leader));
   }
 
   /** Returns how many peers this node keeps links to. */

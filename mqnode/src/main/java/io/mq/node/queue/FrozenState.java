@@ -126,10 +126,13 @@ public final class FrozenState {
           .messages()
           .delayed()
           .forEach(
-              (_, delayed) ->
+              (id, delayed) ->
                   save(
                       delayed.message(),
-                      Optional.of(delayed.untilMillis()),
+                      Optional.of(
+                          id < topic.messages().oldDelayFrom()
+                              ? delayed.untilMillis()
+                              : delayed.dueWith(topic.settings().delayMillis())),
                       topic,
                       backup,
                       bodies));

@@ -1,12 +1,17 @@
 package io.mq.node.queue;
 
+import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.Receipt;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -14,6 +19,9 @@ import java.util.function.Predicate;
  * it is on lease; of the others, the one with the oldest message comes first.
  */
 final class GroupedQueues implements ReadyMessages {
+
+  private static final Comparator<QueuedMessage> BY_ID =
+      Comparator.comparingLong(QueuedMessage::id);
 
   private static final class Group {
     private final Fingerprint key;
@@ -36,6 +44,9 @@ final class GroupedQueues implements ReadyMessages {
 
   /** The groups with messages that are held back. */
   private final TreeMap<Long, Group> held = new TreeMap<>();
+
+  /** The messages that were delivered before, to find one without knowing its group. */
+  private final TreeSet<QueuedMessage> delivered = new TreeSet<>(BY_ID);
 
   private Optional<Fingerprint> continued = Optional.empty();
   private long size;
@@ -60,7 +71,7 @@ final class GroupedQueues implements ReadyMessages {
   public long memoryBytes() {
     // The topic counts the group of the messages that name none.
     long named = (long) groups.size() - (groups.containsKey(Fingerprint.NONE) ? 1 : 0);
-    return memoryBytes + named * HeapSizes.GROUP;
+    return memoryBytes + named * HeapSizes.GROUP + (long) delivered.size() * HeapSizes.DELIVERED;
   }
 
   @Override
@@ -109,6 +120,7 @@ final class GroupedQueues implements ReadyMessages {
   private QueuedMessage takeFrom(Group group) {
     begin(group.key);
     QueuedMessage taken = group.messages.take();
+    delivered.remove(taken);
     end(group);
     return taken;
   }
@@ -135,6 +147,9 @@ final class GroupedQueues implements ReadyMessages {
   public void add(QueuedMessage message) {
     Group group = begin(message.group());
     group.messages.add(message);
+    if (message.attempts() > 0) {
+      delivered.add(message);
+    }
     end(group);
   }
 
@@ -158,8 +173,8 @@ final class GroupedQueues implements ReadyMessages {
   }
 
   @Override
-  public boolean hasAdded(long id) {
-    return groups.values().stream().anyMatch(group -> group.messages.hasAdded(id));
+  public boolean hasDelivered(long id) {
+    return delivered.contains(new QueuedMessage(id, new BodyRef(0, 0, 0), 0, Fingerprint.NONE));
   }
 
   @Override
@@ -169,19 +184,38 @@ final class GroupedQueues implements ReadyMessages {
 
   @Override
   public int removeAdded(int max, Predicate<QueuedMessage> accepts) {
+    Predicate<QueuedMessage> leaves =
+        message -> {
+          boolean isAccepted = accepts.test(message);
+          if (isAccepted) {
+            delivered.remove(message);
+          }
+          return isAccepted;
+        };
     int removed = 0;
-    for (Group group : List.copyOf(ready.values())) {
-      begin(group.key);
-      removed += group.messages.removeAdded(max - removed, accepts);
-      end(group);
+    // A group that has lost its first message may come up again, with nothing left to accept.
+    for (Map.Entry<Long, Group> next = ready.firstEntry();
+        next != null && removed < max;
+        next = ready.higherEntry(next.getKey())) {
+      if (next.getValue().messages.hasAdded()) {
+        Group group = begin(next.getValue().key);
+        removed += group.messages.removeAdded(max - removed, leaves);
+        end(group);
+      }
     }
     return removed;
   }
 
   @Override
   public void forEach(int max, Predicate<QueuedMessage> test, MessageQueue.Visitor visitor) {
-    for (Group group : groups.values()) {
-      group.messages.forEach(max, test, visitor);
+    for (TreeMap<Long, Group> byFirstId : List.of(ready, held)) {
+      // The first message of each group comes before all messages of the later groups.
+      int left = max;
+      for (Iterator<Group> later = byFirstId.values().iterator(); later.hasNext() && left > 0; ) {
+        MessageQueue messages = later.next().messages;
+        messages.forEach(left, test, visitor);
+        left -= test.test(messages.first()) ? 1 : 0;
+      }
     }
   }
 

@@ -14,7 +14,7 @@ import java.util.Map;
 final class HeapSizes {
 
   /** A topic without its name, its settings and all that it holds. */
-  private static final int TOPIC = 1_120;
+  private static final int TOPIC = 1_224;
 
   /** Settings without their texts and what the next two constants count. */
   private static final int SETTINGS = 270;
@@ -36,7 +36,10 @@ final class HeapSizes {
   /** A ready message that is not in {@link MessageChunks}. */
   static final int ADDED = 160;
 
-  /** A leased or delayed message. More than {@link #ADDED} and {@link #ID_CHUNK} together. */
+  /** The entry by which an ordered topic finds a ready message that was delivered before. */
+  static final int DELIVERED = 40;
+
+  /** A leased or delayed message. More than the three above together. */
   static final int TIMED = 440;
 
   /** The origin of a dead letter, without the name of its topic. */

@@ -108,8 +108,12 @@ final class MessageQueue implements ReadyMessages {
   }
 
   @Override
-  public boolean hasAdded(long id) {
-    return added.get(id) != null;
+  public boolean hasDelivered(long id) {
+    return added.get(id) != null && added.get(id).attempts() > 0;
+  }
+
+  boolean hasAdded() {
+    return added.size() > 0;
   }
 
   @Override

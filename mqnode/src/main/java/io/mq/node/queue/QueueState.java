@@ -102,12 +102,9 @@ public class QueueState {
     timeMillis = Math.max(timeMillis, entryTimeMillis);
     sessions.expire(timeMillis);
     retriablePuts.expire(timeMillis);
-    topics.begin(timeMillis);
+    topics.begin(timeMillis, format);
     return switch (command) {
-      case RemoveExpired _ -> {
-        topics.pass();
-        yield new Result.TopicChanged();
-      }
+      case RemoveExpired _ -> topics.pass();
       case ChangeFormat(int newer, ClusterIdentity offered) -> {
         format = Math.max(format, newer);
         identity = identity.equals(ClusterIdentity.NONE) ? offered : identity;
@@ -387,8 +384,8 @@ public class QueueState {
   }
 
   /**
-   * Takes an immutable snapshot of the whole state. The time needed grows with the number of topics
-   * and sessions, and with a thousandth of the messages.
+   * Takes an immutable snapshot of the whole state. The time needed grows with the number of
+   * topics, groups and sessions, and with a thousandth of the messages.
    */
   public FrozenState freeze() {
     return new FrozenState(

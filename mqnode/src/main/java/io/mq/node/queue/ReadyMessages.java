@@ -66,8 +66,8 @@ sealed interface ReadyMessages permits MessageQueue, GroupedQueues {
    */
   Optional<QueuedMessage> find(Receipt receipt);
 
-  /** Returns true if a message with this id was {@linkplain #add added}. */
-  boolean hasAdded(long id);
+  /** Returns true if a message with this id is here, and was delivered before. */
+  boolean hasDelivered(long id);
 
   /** Removes a message that {@link #find} returned. */
   void remove(QueuedMessage found);
@@ -78,7 +78,7 @@ sealed interface ReadyMessages permits MessageQueue, GroupedQueues {
    */
   int removeAdded(int max, Predicate<QueuedMessage> accepts);
 
-  /** Visits up to {@code max} messages of each group, in order, that pass a test. */
+  /** Visits messages that pass a test. The first {@code max} are among them. */
   void forEach(int max, Predicate<QueuedMessage> test, MessageQueue.Visitor visitor);
 
   /** Takes a snapshot: one for each group that has messages. */

@@ -95,6 +95,9 @@ final class StateCodec {
         putLong(topic.firstId());
         putLong(topic.nextPurgeMillis());
       }
+      if (format >= Formats.SLICES) {
+        putLong(topic.messages().oldDelayFrom());
+      }
       putInt(topic.messages().ready().size());
       for (MessageQueue.Snapshot queue : topic.messages().ready()) {
         fresh(queue.fresh());

@@ -110,6 +110,9 @@ final class StateReader<E extends Exception> {
       topic.resume(getLong(), getLong());
     }
     TopicMessages messages = topic.messages();
+    if (format >= Formats.SLICES) {
+      messages.changeDelayFrom(getLong());
+    }
     for (int left = getCount(); left > 0; left--) {
       fresh(messages);
       for (int added = getCount(); added > 0; added--) {

@@ -2,6 +2,7 @@ package io.mq.node.queue;
 
 import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.Hashes;
+import io.mq.node.queue.command.MessageTimes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,14 @@ final class TimedMessages {
 
     Timed(QueuedMessage message, long untilMillis) {
       this(message, untilMillis, Optional.empty());
+    }
+
+    /** Returns when a delayed message is ready if its topic has that delay. */
+    long dueWith(long delayMillis) {
+      long enqueuedMillis = message.times().enqueuedMillis();
+      return enqueuedMillis == MessageTimes.NEVER
+          ? untilMillis
+          : enqueuedMillis + Math.min(delayMillis, TopicQueue.MAX_WAIT_MILLIS);
     }
 
     /** Returns a hash of everything that can affect a later command. */
@@ -45,6 +54,11 @@ final class TimedMessages {
   private final TreeSet<IndexEntry> byTime = new TreeSet<>();
   private final TreeSet<IndexEntry> byRequest = new TreeSet<>();
 
+  /** How many messages are due at {@link #countedMillis}, so that each is counted only once. */
+  private long counted;
+
+  private long countedMillis = -1;
+
   long size() {
     return byId.size();
   }
@@ -61,12 +75,14 @@ final class TimedMessages {
   void add(Timed timed) {
     long id = timed.message().id();
     byId.add(id, timed);
+    counted += timed.untilMillis() <= countedMillis ? 1 : 0;
     byTime.add(new IndexEntry(timed.untilMillis(), id));
     timed.request().ifPresent(request -> byRequest.add(new IndexEntry(request.key().weak(), id)));
   }
 
   Timed remove(long id) {
     Timed removed = byId.remove(id);
+    counted -= removed.untilMillis() <= countedMillis ? 1 : 0;
     byTime.remove(new IndexEntry(removed.untilMillis(), id));
     removed
         .request()
@@ -95,6 +111,11 @@ final class TimedMessages {
     return byId.firstId();
   }
 
+  /** Returns the lowest id from {@code from} on, or {@link IdMap#NONE}. */
+  long idFrom(long from) {
+    return byId.nextId(from);
+  }
+
   /** Returns when the next message is ready, or {@link Long#MAX_VALUE}. */
   long nextMillis() {
     return byTime.isEmpty() ? Long.MAX_VALUE : byTime.first().key();
@@ -107,7 +128,18 @@ final class TimedMessages {
 
   /** Returns the number of messages that are ready at a log time. */
   long countDue(long timeMillis) {
-    return byTime.headSet(new IndexEntry(timeMillis, Long.MAX_VALUE), true).size();
+    if (nextMillis() > timeMillis) {
+      return 0;
+    }
+    long between =
+        byTime
+            .subSet(
+                new IndexEntry(Math.min(countedMillis, timeMillis), Long.MAX_VALUE),
+                new IndexEntry(Math.max(countedMillis, timeMillis), Long.MAX_VALUE))
+            .size();
+    counted += timeMillis > countedMillis ? between : -between;
+    countedMillis = timeMillis;
+    return counted;
   }
 
   /** Visits the messages that are ready at a log time and pass a test. */

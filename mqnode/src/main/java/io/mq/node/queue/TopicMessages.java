@@ -3,8 +3,9 @@ package io.mq.node.queue;
 import io.mq.node.queue.TimedMessages.Timed;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Fingerprint;
-import io.mq.node.queue.command.MessageTimes;
+import io.mq.node.queue.command.Hashes;
 import io.mq.node.queue.command.Receipt;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +22,8 @@ final class TopicMessages {
   record Snapshot(
       List<MessageQueue.Snapshot> ready,
       IdMap.Snapshot<Timed> leased,
-      IdMap.Snapshot<Timed> delayed) {}
+      IdMap.Snapshot<Timed> delayed,
+      long oldDelayFrom) {}
 
   /** Makes the hashes of topics differ. */
   private final long seed;
@@ -36,6 +38,9 @@ final class TopicMessages {
   private long deliveredInGroups;
   private long deadLetters;
   private long deadLetterBytes;
+
+  /** The delayed messages from this id on still have an earlier delay of their topic. */
+  private long oldDelayFrom = IdMap.NONE;
 
   /** The number of dead letters from each topic. Null without any, as in most topics. */
   private Map<String, Long> origins;
@@ -91,12 +96,16 @@ final class TopicMessages {
   }
 
   long hash() {
-    return hash;
+    return hash + ownHash();
+  }
+
+  private long ownHash() {
+    return oldDelayFrom == IdMap.NONE ? 0 : Hashes.of(seed, oldDelayFrom);
   }
 
   /** Computes {@link #hash} from the messages, for checks. */
   long recomputeHash() {
-    long[] sum = {0};
+    long[] sum = {ownHash()};
     ready.forEach(Integer.MAX_VALUE, _ -> true, message -> sum[0] += message.hash(seed, 0));
     for (TimedMessages timed : List.of(leased, delayed)) {
       timed.snapshot().forEach((_, each) -> sum[0] += each.hash(seed));
@@ -116,7 +125,13 @@ final class TopicMessages {
 
   /** Returns when the next lease or delay ends, or {@link Long#MAX_VALUE}. */
   long nextMillis() {
-    return Math.min(leased.nextMillis(), delayed.nextMillis());
+    return oldDelayFrom == IdMap.NONE ? Math.min(leased.nextMillis(), delayed.nextMillis()) : 0;
+  }
+
+  /** Returns true if the leases and delays need more work than a command may do. */
+  boolean isBehind(long timeMillis) {
+    return oldDelayFrom != IdMap.NONE
+        || leased.countDue(timeMillis) + delayed.countDue(timeMillis) > Slice.MESSAGES;
   }
 
   /** Returns the message that is delivered next, or null if none is ready. */
@@ -215,7 +230,7 @@ final class TopicMessages {
 
   /** Returns true if a message that was on lease before is still there. */
   boolean hasDelivered(long id) {
-    return leased.get(id) != null || ready.hasAdded(id);
+    return leased.get(id) != null || ready.hasDelivered(id);
   }
 
   /** See {@link ReadyMessages#find}. */
@@ -248,11 +263,11 @@ final class TopicMessages {
   }
 
   /** Ends all leases (lesson 30) and delays that are over. */
-  void pass(long timeMillis) {
-    while (leased.nextMillis() <= timeMillis) {
+  void pass(long timeMillis, Slice slice) {
+    while (leased.nextMillis() <= timeMillis && slice.step()) {
       add(endLease(leased.nextId()));
     }
-    while (delayed.nextMillis() <= timeMillis) {
+    while (delayed.nextMillis() <= timeMillis && slice.step()) {
       add(endDelay(delayed.nextId()));
     }
   }
@@ -263,34 +278,39 @@ final class TopicMessages {
     return due.message();
   }
 
-  /** Gives another delay to the messages that wait for that of their topic. */
-  void changeDelay(long delayMillis) {
-    delayed
-        .snapshot()
-        .forEach(
-            (id, timed) -> {
-              long enqueuedMillis = timed.message().times().enqueuedMillis();
-              if (enqueuedMillis != MessageTimes.NEVER) {
-                delay(new Timed(endDelay(id), enqueuedMillis + delayMillis));
-              }
-            });
+  /** Notes that the delayed messages from an id on are yet to get a new delay of their topic. */
+  void changeDelayFrom(long id) {
+    oldDelayFrom = id;
   }
 
-  /** Removes the oldest message that is not on lease. Returns false if there is none. */
-  boolean dropOldest() {
+  /** Gives that delay to those that have none of their own. Must end before any delay does. */
+  void changeDelay(long delayMillis, Slice slice) {
+    while (oldDelayFrom != IdMap.NONE && slice.step()) {
+      Timed timed = delayed.get(oldDelayFrom);
+      if (timed != null) {
+        delay(new Timed(endDelay(oldDelayFrom), timed.dueWith(delayMillis)));
+      }
+      oldDelayFrom = delayed.idFrom(oldDelayFrom + 1);
+    }
+  }
+
+  /** Returns true if a message is not on lease. */
+  boolean canDrop() {
+    return size() > leased.size();
+  }
+
+  /** Removes the oldest of those. */
+  void dropOldest() {
     if (ready.oldestId() < delayed.oldestId()) {
       count(ready.takeOldest(), -1);
-    } else if (delayed.size() > 0) {
-      endDelay(delayed.oldestId());
     } else {
-      return false;
+      endDelay(delayed.oldestId());
     }
-    return true;
   }
 
   /**
-   * Visits messages that are ready at a log time and pass a test. Those that are ready now come in
-   * order, up to {@code max} of each group.
+   * Visits messages that are ready at a log time and pass a test. The first {@code max} are among
+   * them.
    */
   void forEachReady(
       int max, long timeMillis, Predicate<QueuedMessage> test, MessageQueue.Visitor visitor) {
@@ -301,7 +321,7 @@ final class TopicMessages {
 
   /** Takes a snapshot, which shares the chunks. */
   Snapshot snapshot() {
-    return new Snapshot(ready.snapshot(), leased.snapshot(), delayed.snapshot());
+    return new Snapshot(ready.snapshot(), leased.snapshot(), delayed.snapshot(), oldDelayFrom);
   }
 
   /** Adds a message to the totals, or removes it if {@code sign} is -1. */
@@ -338,7 +358,8 @@ final class TopicMessages {
     }
   }
 
-  boolean hasDeadLettersOf(String topic) {
-    return origins != null && origins.containsKey(topic);
+  /** Returns the number of dead letters from each topic. */
+  Map<String, Long> origins() {
+    return origins == null ? Collections.emptyMap() : origins;
   }
 }

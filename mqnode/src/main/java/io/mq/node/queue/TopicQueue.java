@@ -1,10 +1,8 @@
 package io.mq.node.queue;
 
-import io.mq.node.queue.TimedMessages.Request;
 import io.mq.node.queue.TimedMessages.Timed;
 import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.Command;
-import io.mq.node.queue.command.Command.Lease;
 import io.mq.node.queue.command.DeadLetter;
 import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.Hashes;
@@ -16,13 +14,10 @@ import io.mq.node.queue.command.TopicSettings.DeadLetters;
 import io.mq.node.queue.command.TopicSettings.Deduplication;
 import io.mq.node.queue.command.TopicSettings.Limits;
 import io.mq.shared.wire.Formats;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -35,13 +30,6 @@ final class TopicQueue {
 
   /** Longer leases and delays are cut to 24 hours, so that every lease ends (lesson 30). */
   static final long MAX_WAIT_MILLIS = 24L * 3600 * 1000;
-
-  /** Moves messages to other topics. */
-  @FunctionalInterface
-  interface Transfer {
-    /** Returns false, and does nothing, if the target does not exist or is the same topic. */
-    boolean move(QueuedMessage message, Optional<DeadLetter> deadLetter, String target);
-  }
 
   /**
    * Times that a time to live needs.
@@ -183,7 +171,7 @@ final class TopicQueue {
   }
 
   /** See {@link Command.ChangeSettings}. */
-  Result change(TopicSettings expected, TopicSettings changed, long timeMillis) {
+  Result change(TopicSettings expected, TopicSettings changed, long timeMillis, Slice slice) {
     if (!settings.equals(expected)) {
       return new Result.Refused(Refusal.SETTINGS_CHANGED);
     }
@@ -201,7 +189,8 @@ final class TopicQueue {
     }
     if (changed.ordered() && changed.delayMillis() != settings.delayMillis()) {
       // Or a shorter delay would let new messages overtake the others of their group.
-      messages.changeDelay(Math.min(changed.delayMillis(), MAX_WAIT_MILLIS));
+      messages.changeDelayFrom(0);
+      messages.changeDelay(changed.delayMillis(), slice);
     }
     settings = changed;
     settingsHash = Hashes.of(changed.toTexts());
@@ -310,131 +299,32 @@ final class TopicQueue {
   }
 
   private void dropOldest() {
-    boolean drops = settings.limits().dropsOldest();
-    while (drops && settings.limits().areExceededBy(size(), bytes())) {
-      drops = messages.dropOldest();
+    while (mustDrop()) {
+      messages.dropOldest();
     }
   }
 
-  Result get(int max, Transfer transfer) {
-    Delivery delivery = new Delivery(max);
-    while (hasNext(transfer) && delivery.hasRoomFor(messages.first())) {
-      delivery.add(messages.take(), 0);
+  /** Drops what a lower limit has left, before more arrives. Earlier formats do that afterwards. */
+  void makeRoom(Slice slice) {
+    while (slice.isLimited && mustDrop() && slice.step()) {
+      messages.dropOldest();
     }
-    return delivery.result();
   }
 
-  Result lease(Lease lease, long timeMillis, int format, Transfer transfer) {
-    long askedMillis =
-        lease.leaseMillis() == Lease.OF_TOPIC ? settings.leaseMillis() : lease.leaseMillis();
-    long untilMillis = timeMillis + Math.clamp(askedMillis, 1, MAX_WAIT_MILLIS);
-    Delivery delivery = new Delivery(lease.max(), Delivery.maxBytes(lease));
-    List<Timed> earlier = messages.leasedBy(lease, timeMillis);
-    if (!earlier.isEmpty()) {
-      for (Timed each : earlier.subList(0, Math.min(lease.max(), earlier.size()))) {
-        messages.renew(each, untilMillis);
-        delivery.add(each.message(), each.message().attempts());
-      }
-      return delivery.result();
-    }
-    List<QueuedMessage> taken = takeAll(lease, delivery, timeMillis, format, transfer);
-    Optional<Request> request =
-        lease.requestKey().equals(Fingerprint.NONE)
-            ? Optional.empty()
-            : Optional.of(new Request(lease.requestKey(), timeMillis));
-    // Last, because a lease holds back its group, of which this client may get several messages.
-    taken.forEach(message -> messages.lease(new Timed(message, untilMillis, request)));
-    return delivery.result();
+  private boolean mustDrop() {
+    return settings.limits().dropsOldest()
+        && settings.limits().areExceededBy(size(), bytes())
+        && messages.canDrop();
   }
 
-  /** Removes the messages of a new lease, and adds them to its answer. */
-  private List<QueuedMessage> takeAll(
-      Lease lease, Delivery delivery, long timeMillis, int format, Transfer transfer) {
-    int perGroup = lease.ahead().map(Command.Ahead::perGroup).orElse(Integer.MAX_VALUE);
-    List<QueuedMessage> taken = new ArrayList<>();
-    List<Fingerprint> passed = new ArrayList<>();
-    int ofGroup = 0;
-    while (hasNext(transfer) && delivery.hasRoomFor(messages.first())) {
-      QueuedMessage next = takeForLease(delivery).leased(lease.ahead().isPresent());
-      if (format >= Formats.MESSAGE_TIMES) {
-        next = next.with(next.times().leasedAt(timeMillis));
-      }
-      ofGroup = !taken.isEmpty() && taken.getLast().group().equals(next.group()) ? ofGroup + 1 : 1;
-      taken.add(next);
-      delivery.add(next, next.attempts());
-      if (settings.ordered() && ofGroup >= perGroup) {
-        passed.add(next.group());
-        messages.passOver(next.group());
-      } else if (format >= Formats.LIKE_SQS) {
-        messages.continueWith(Optional.of(next.group()));
-      }
-    }
-    messages.continueWith(Optional.empty());
-    passed.forEach(messages::offerAgain);
-    return taken;
-  }
-
-  private Faithful faithful() {
+  Faithful faithful() {
     return new Faithful(settings.faithfulSeed(), firstId);
   }
 
-  /** Removes the message to lease next. The first one must be fit for delivery. */
-  private QueuedMessage takeForLease(Delivery delivery) {
-    Predicate<QueuedMessage> isFit =
-        next -> delivery.hasRoomFor(next) && !isSpent(next) && !isExpired(next, clock.nowMillis());
-    return Faithful.appliesTo(settings) ? faithful().take(messages, isFit) : messages.take();
-  }
-
-  /** Returns true if a message is ready, after moving those that were delivered too often. */
-  private boolean hasNext(Transfer transfer) {
-    while (messages.first() != null
-        && (hasExpiredOutOfOrder(messages.first()) || moves(messages.first(), transfer))) {
-      messages.take();
-    }
-    return messages.first() != null;
-  }
-
-  /** Dead letters that keep their age can expire behind a younger one, where pass() stops. */
-  private boolean hasExpiredOutOfOrder(QueuedMessage message) {
-    return settings.deadLettersKeepAge() && isExpired(message, clock.nowMillis());
-  }
-
-  private boolean moves(QueuedMessage message, Transfer transfer) {
-    return isSpent(message)
-        && transfer.move(
-            message,
-            Optional.of(new DeadLetter(name, message.id(), message.deliveries())),
-            settings.deadLetters().orElseThrow().topic());
-  }
-
   /** Returns true if a message has had all deliveries that the rule for dead letters allows. */
-  private boolean isSpent(QueuedMessage message) {
+  boolean isSpent(QueuedMessage message) {
     Optional<DeadLetters> rule = settings.deadLetters();
     return rule.isPresent() && message.deliveries() >= rule.get().afterDeliveries();
-  }
-
-  /** See {@link Command.Redrive}. */
-  Result redrive(Command.Redrive redrive, Transfer transfer) {
-    Optional<String> target = redrive.target();
-    if (redrive.takesAll() && target.isPresent()) {
-      int moved = 0;
-      while (moved < redrive.max()
-          && messages.first() != null
-          && transfer.move(messages.first(), Optional.empty(), target.get())) {
-        messages.take();
-        moved++;
-      }
-      return new Result.Counted(moved);
-    }
-    return new Result.Counted(
-        messages.removeAdded(
-            redrive.max(),
-            message ->
-                message.deadLetter().isPresent()
-                    && transfer.move(
-                        message,
-                        Optional.empty(),
-                        target.orElse(message.deadLetter().get().topic()))));
   }
 
   /** Adds a message from another topic. */
@@ -514,25 +404,31 @@ final class TopicQueue {
   }
 
   /** Lets time pass: ends leases and delays, and removes what has expired. */
-  void pass(long timeMillis) {
-    messages.pass(timeMillis);
+  void pass(long timeMillis, Slice slice) {
+    messages.changeDelay(settings.delayMillis(), slice);
+    messages.pass(timeMillis, slice);
     if (settings.timeToLiveMillis() > 0) {
       clock = new Clock(timeMillis, clock.setMillis());
-      while (messages.first() != null && isExpired(messages.first(), timeMillis)) {
+      while (messages.first() != null && isExpired(messages.first(), timeMillis) && slice.step()) {
         messages.take();
       }
     }
     recent.expire(timeMillis);
   }
 
-  /** Returns true if {@link #pass} may free memory. */
+  /** Returns true if {@link #pass} may free memory, or has much to do. */
   boolean hasExpired(long timeMillis) {
     QueuedMessage first = messages.first();
     // Messages whose lease or delay is over may have expired, too. Only pass() finds them all.
     boolean mayExpire = settings.timeToLiveMillis() > 0 && messages.nextMillis() <= timeMillis;
     return mayExpire
+        || messages.isBehind(timeMillis)
         || recent.hasExpired(timeMillis)
         || (first != null && isExpired(first, timeMillis));
+  }
+
+  boolean isExpired(QueuedMessage message) {
+    return isExpired(message, clock.nowMillis());
   }
 
   private boolean isExpired(QueuedMessage message, long timeMillis) {

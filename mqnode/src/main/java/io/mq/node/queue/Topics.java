@@ -43,6 +43,8 @@ final class Topics {
   /** Log time of the command that is being applied. */
   private long timeMillis;
 
+  private Slice slice;
+
   private Set<String> filledTopics = Collections.emptySet();
 
   // Sums over all topics. Every change of a topic is between two calls of count().
@@ -69,7 +71,7 @@ final class Topics {
     return all().stream()
         .filter(
             topic ->
-                target.messages().hasDeadLettersOf(topic.name())
+                target.messages().origins().containsKey(topic.name())
                     || topic
                         .settings()
                         .deadLetters()
@@ -95,16 +97,19 @@ final class Topics {
   }
 
   /** Must be called before each command, with its log time. */
-  void begin(long commandMillis) {
+  void begin(long commandMillis, int format) {
+    slice = new Slice(format);
     timeMillis = commandMillis;
     filledTopics = Collections.emptySet();
   }
 
   /** Lets time pass for all topics. */
-  void pass() {
+  Result pass() {
+    slice.extend(Slice.MESSAGES_OF_TIMER - Slice.MESSAGES);
     for (TopicQueue topic : topics.values()) {
       update(topic, () -> {});
     }
+    return slice.isCut() ? Slice.BEHIND : new Result.TopicChanged();
   }
 
   /** See {@link QueueState#filledTopics}. */
@@ -173,7 +178,7 @@ final class Topics {
       return new Result.Refused(Refusal.TOPIC_UNKNOWN);
     }
     count(topic, -1);
-    topic.pass(timeMillis);
+    topic.pass(timeMillis, slice);
     if (command instanceof DeleteTopic(String name)) {
       topics.remove(name);
       boolean isFaithful = topic.settings().faithfulSeed() != 0;
@@ -183,7 +188,7 @@ final class Topics {
       subscribers.remove(topic);
       return new Result.TopicChanged();
     }
-    Result result = change(topic, command, index, format);
+    Result result = slice.isCut() ? Slice.BEHIND : change(topic, command, index, format);
     count(topic, 1);
     return result;
   }
@@ -191,8 +196,9 @@ final class Topics {
   /** Applies a put whose deduplication ids are compared with earlier ones, but not remembered. */
   Result putWithoutIds(TopicQueue topic, List<Message> messages, long index, int format) {
     count(topic, -1);
-    topic.pass(timeMillis);
-    Result result = put(topic, new PreparedPut(messages, format), false, index);
+    topic.pass(timeMillis, slice);
+    Result result =
+        slice.isCut() ? Slice.BEHIND : put(topic, new PreparedPut(messages, format), false, index);
     count(topic, 1);
     return result;
   }
@@ -202,19 +208,19 @@ final class Topics {
       case CreateTopic _, DeleteTopic _ -> throw new IllegalStateException("handled by the caller");
       case Put(_, List<Message> messages) ->
           put(topic, new PreparedPut(messages, format), true, index);
-      case Get(_, int max) -> topic.get(max, transferFrom(topic, format));
-      case Lease lease -> topic.lease(lease, timeMillis, format, transferFrom(topic, format));
+      case Get(_, int max) -> departures(topic, format).get(max);
+      case Lease lease -> departures(topic, format).lease(lease, timeMillis, format);
       case Acknowledge(_, List<Receipt> receipts) -> topic.receipts(format).acknowledge(receipts);
       case Return(_, List<Receipt> receipts) -> topic.receipts(format).giveBack(receipts);
       case Extend extend -> topic.receipts(format).extend(extend, timeMillis);
       case ChangeSettings(_, TopicSettings expected, TopicSettings settings) -> {
         subscribers.remove(topic);
-        Result changed = topic.change(expected, settings, timeMillis);
+        Result changed = topic.change(expected, settings, timeMillis, slice);
         subscribers.add(topic);
         yield changed;
       }
       case Purge _ -> topic.purge(timeMillis, format);
-      case Redrive redrive -> topic.redrive(redrive, transferFrom(topic, format));
+      case Redrive redrive -> redrive(topic, redrive, format);
     };
   }
 
@@ -222,14 +228,25 @@ final class Topics {
   private Result put(TopicQueue topic, PreparedPut put, boolean remembersIds, long index) {
     SortedMap<Integer, Long> duplicates = topic.duplicates(put, NO_DUPLICATES);
     Collection<TopicQueue> copies = subscribers.of(topic.name());
+    // As many copies may expire as arrive.
+    slice.extend((long) put.count() * copies.size());
     boolean isFull = topic.isFullFor(put, duplicates);
     for (TopicQueue copy : copies) {
       update(copy, () -> {});
       isFull =
           isFull || (copy.mayRefuse() && copy.isFullFor(put, copy.duplicates(put, duplicates)));
     }
-    if (isFull) {
+    if (isFull && !slice.isCut()) {
       return new Result.Refused(Refusal.TOPIC_FULL);
+    }
+    topic.makeRoom(slice);
+    for (TopicQueue copy : copies) {
+      if (copy.settings().limits().dropsOldest()) {
+        makeRoom(copy);
+      }
+    }
+    if (slice.isCut()) {
+      return Slice.BEHIND;
     }
     for (TopicQueue copy : copies) {
       SortedMap<Integer, Long> inCopy = copy.duplicates(put, duplicates);
@@ -243,16 +260,44 @@ final class Topics {
     return Stream.concat(Stream.of(topic), subscribers.of(topic.name()).stream());
   }
 
-  private TopicQueue.Transfer transferFrom(TopicQueue source, int format) {
-    return (message, deadLetter, name) -> {
-      TopicQueue target = topics.get(name);
-      if (target == null || target == source) {
-        return false;
+  private Result redrive(TopicQueue source, Redrive redrive, int format) {
+    long movable = 0;
+    for (Map.Entry<String, Long> origin : source.messages().origins().entrySet()) {
+      TopicQueue target = topics.get(redrive.target().orElse(origin.getKey()));
+      if (target != null && target != source) {
+        movable += origin.getValue();
+        makeRoom(target);
       }
-      update(target, () -> target.receive(source, message, deadLetter, timeMillis, format));
-      filled(name);
-      return true;
-    };
+    }
+    return slice.isCut() ? Slice.BEHIND : departures(source, format).redrive(redrive, movable);
+  }
+
+  /**
+   * Does the overdue work of a topic that is about to get messages. Earlier formats do it as they
+   * arrive.
+   */
+  private void makeRoom(TopicQueue target) {
+    if (slice.isLimited) {
+      update(target, () -> target.makeRoom(slice));
+    }
+  }
+
+  private Departures departures(TopicQueue source, int format) {
+    Departures.Transfer transfer =
+        (message, deadLetter, name) -> {
+          TopicQueue target = topics.get(name);
+          if (target == null || target == source) {
+            return false;
+          }
+          makeRoom(target);
+          if (slice.isCut()) {
+            return false;
+          }
+          update(target, () -> target.receive(source, message, deadLetter, timeMillis, format));
+          filled(name);
+          return true;
+        };
+    return new Departures(source, source.messages(), source.settings(), transfer, slice);
   }
 
   private void filled(String topic) {
@@ -265,7 +310,7 @@ final class Topics {
   /** Lets time pass for a topic that the command does not name, and changes it. */
   private void update(TopicQueue topic, Runnable change) {
     count(topic, -1);
-    topic.pass(timeMillis);
+    topic.pass(timeMillis, slice);
     change.run();
     count(topic, 1);
   }

@@ -13,6 +13,9 @@ import java.util.OptionalLong;
  */
 final class Progress {
 
+  /** Each is a write that the follower must keep in a queue for as long as its disk hangs. */
+  private static final int MAX_INFLIGHT_BATCHES = 2_048;
+
   /** How entries are sent to the follower. */
   sealed interface Mode {
     String describe();
@@ -28,7 +31,7 @@ final class Progress {
     }
   }
 
-  /** Sends entries without waiting for replies, up to a limit of bytes. */
+  /** Sends entries without waiting for replies, up to a limit of bytes and batches. */
   private static final class Replicate implements Mode {
     private final ArrayDeque<Batch> inflight = new ArrayDeque<>();
     private long inflightBytes;
@@ -120,7 +123,9 @@ final class Progress {
   boolean maySend(long maxInflightBytes) {
     return switch (mode) {
       case Probe probe -> !probe.waiting;
-      case Replicate replicate -> replicate.inflightBytes < maxInflightBytes;
+      case Replicate replicate ->
+          replicate.inflightBytes < maxInflightBytes
+              && replicate.inflight.size() < MAX_INFLIGHT_BATCHES;
       case Snapshot _ -> false;
     };
   }

@@ -212,6 +212,13 @@ final class AdmissionControl {
         : Optional.empty();
   }
 
+  /** Takes the answer to that command. If it has left work, the next one is due at once. */
+  void removed(Answer answer) {
+    if (answer.equals(Backlogs.BEHIND)) {
+      removalTick = 0;
+    }
+  }
+
   /** Reports changes of disk space and queue memory. */
   void tick(QueueState queues) {
     if (environment.hasRoom() != announcedDisk) {

@@ -70,6 +70,7 @@ public final class Replica {
   private final StopChecks stopChecks;
   private final StateComparison comparison;
   private final CommandBatch batch;
+  private final Backlogs backlogs;
   private final PeerMessages messages;
   private final Checkpoints checkpoints = new Checkpoints();
   private LogIndex appliedIndex = LogIndex.ZERO;
@@ -126,6 +127,7 @@ public final class Replica {
     this.catchUp = new CatchUp(core, electionTicks);
     this.stopChecks = new StopChecks(environment, this::status);
     this.batch = new CommandBatch(core, proposals, routing, this::carryOut);
+    this.backlogs = new Backlogs(batch, routing);
     this.messages =
         new PeerMessages(
             core,
@@ -180,7 +182,7 @@ public final class Replica {
       admission
           .dueRemoval(queues, tick, core.logTimeMillis())
           .or(() -> upgrade.due(queues.format(), tick))
-          .ifPresent(command -> batch.add(command, _ -> {}));
+          .ifPresent(command -> batch.add(command, admission::removed));
     }
   }
 
@@ -423,7 +425,7 @@ public final class Replica {
   }
 
   private int pendingRequests() {
-    return proposals.size() + reads.size() + deliveries.size() + batch.size();
+    return proposals.size() + reads.size() + deliveries.size() + batch.size() + backlogs.size();
   }
 
   /** Returns the number of requests that wait for messages. */
@@ -481,7 +483,11 @@ public final class Replica {
     if (rejection.isPresent()) {
       client.accept(rejection.get());
     } else {
-      admission.admit(command, queues, isLogFull(), memory, client, this::addAdmitted);
+      backlogs.whenCaughtUp(
+          command,
+          client,
+          () -> propose(command, memory, client),
+          next -> admission.admit(command, queues, isLogFull(), memory, next, this::addAdmitted));
     }
   }
 

@@ -151,7 +151,13 @@ final class WaitingRequests {
 
     /** Size of the largest of them, or of a larger one before. */
     private int expectedSize;
+
+    /** Its entry in {@link #timers}, or null. */
+    private Timer timer;
   }
+
+  /** The log time at which a topic may have messages without a new command. */
+  private record Timer(long millis, String topic) {}
 
   /** Identifies a request in a session, however often it is sent. */
   private record Key(long session, long sequence) {}
@@ -175,8 +181,8 @@ final class WaitingRequests {
   private Optional<Request> lastChecked = Optional.empty();
   private long arrivals;
 
-  /** The earliest log time at which a topic may have messages without a new command. */
-  private long nextReadyMillis = Long.MAX_VALUE;
+  private final TreeSet<Timer> timers =
+      new TreeSet<>(Comparator.comparingLong(Timer::millis).thenComparing(Timer::topic));
 
   /**
    * Creates an empty line for every topic.
@@ -284,9 +290,8 @@ final class WaitingRequests {
         execute(first);
       }
     }
-    if (nextReadyMillis <= logTimeMillis) {
-      nextReadyMillis = Long.MAX_VALUE;
-      changed.addAll(lines.keySet());
+    while (!timers.isEmpty() && timers.first().millis() <= logTimeMillis) {
+      changed.add(timers.pollFirst().topic());
     }
   }
 
@@ -336,11 +341,14 @@ final class WaitingRequests {
         propose(line, first);
       }
     }
+    if (line.timer != null) {
+      timers.remove(line.timer);
+    }
     if (line.requests.isEmpty() && line.claimed == 0) {
       lines.remove(topic);
     } else {
-      long next = queues.nextReadyMillis(topic).orElse(Long.MAX_VALUE);
-      nextReadyMillis = Math.min(nextReadyMillis, next);
+      line.timer = new Timer(queues.nextReadyMillis(topic).orElse(Long.MAX_VALUE), topic);
+      timers.add(line.timer);
     }
   }
 

@@ -23,7 +23,7 @@ class BackupLoaderTest {
   void restored_topics_give_out_what_the_originals_do_once_their_leases_have_ended(long seed) {
     RandomCommands commands = new RandomCommands(new SplittableRandom(seed));
     QueueState original = new QueueState();
-    for (int index = 1; index <= 3_000; index++) {
+    for (int index = 1; index <= 3_000 || !hasLastingMessages(original); index++) {
       commands.saw(before.apply(original, commands.next(), index, index));
     }
 
@@ -46,5 +46,11 @@ class BackupLoaderTest {
       } while (next instanceof Result.Messages);
     }
     assertTrue(compared > 3, "too few messages to mean anything: " + compared);
+  }
+
+  private static boolean hasLastingMessages(QueueState state) {
+    return ((Result.Topics) state.query(new Query.ListTopics(), 0))
+        .topics().stream()
+            .anyMatch(it -> it.settings().timeToLiveMillis() == 0 && it.messages() > 14);
   }
 }

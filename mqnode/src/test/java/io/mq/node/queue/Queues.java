@@ -38,6 +38,11 @@ final class Queues {
         state, CommandCodec.decode(CommandCodec.encode(command)), ++index, nowMillis);
   }
 
+  /** Lets log time pass without a command. */
+  void skip(long millis) {
+    nowMillis += millis;
+  }
+
   /** Lets log time pass for all topics. */
   void pass(long millis) {
     nowMillis += millis;

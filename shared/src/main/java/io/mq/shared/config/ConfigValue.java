@@ -177,4 +177,13 @@ public record ConfigValue(String path, int line, Object value, String written) {
   public String place() {
     return "line " + line + (path.isEmpty() ? ": " : ", field " + path + ": ");
   }
+
+  /** Returns a value that is true or false. */
+  public boolean flag() throws ConfigException {
+    return switch (String.valueOf(value)) {
+      case "true" -> true;
+      case "false" -> false;
+      default -> throw wrong("expected true or false");
+    };
+  }
 }

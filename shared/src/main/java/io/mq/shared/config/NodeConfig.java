@@ -15,6 +15,7 @@ import java.util.Set;
  * @param hostNames that client requests may be sent to, besides {@code localhost} and IP addresses
  * @param sharedPort a second client port, the same for all nodes of a machine
  * @param listen the local address of both ports, if it is not the one that the node advertises
+ * @param forwards whether a follower forwards the requests of clients, instead of redirecting them
  */
 public record NodeConfig(
     List<NodeAddress> addresses,
@@ -25,7 +26,8 @@ public record NodeConfig(
     NodeSnapshots snapshots,
     Set<String> hostNames,
     OptionalInt sharedPort,
-    Optional<String> listen) {
+    Optional<String> listen,
+    boolean forwards) {
 
   /** How long a node leaves the shared port when it is told that it is about to be suspended. */
   public static final long SHARED_PORT_ABSENCE_MILLIS = 1_000;
@@ -53,7 +55,8 @@ public record NodeConfig(
         snapshots,
         Set.of(),
         OptionalInt.empty(),
-        Optional.empty());
+        Optional.empty(),
+        false);
   }
 
   /** Returns the host name or address at which the node listens. */

@@ -53,11 +53,17 @@ public record Formats(int current, int newest) {
    */
   public static final int LEASES_AHEAD = Pipelining.FORMAT;
 
+  /** From this format on, a topic works off a large backlog in slices. */
+  public static final int SLICES = 12;
+
+  /** A node that supports this format takes forwarded requests at its peer port. */
+  public static final int TUNNELS = 12;
+
   /** Every release that can be a member of a cluster supports this format. */
   public static final int OF_ALL_RELEASES = RETRIED_LEASES;
 
   /** The newest format that this version supports. */
-  public static final int NEWEST = LEASES_AHEAD;
+  public static final int NEWEST = SLICES;
 
   private static final Pattern TEXT =
       Pattern.compile("\\(formats? ([0-9]{1,9})(?: to ([0-9]{1,9}))?\\)$");

@@ -108,9 +108,21 @@ public record NodeHealth(
     return state.flatMap(AdminState::founding).map(AdminState.Founding::id);
   }
 
-  /** Returns a sentence for each damage that the node has found on its disk. */
+  /**
+   * Returns a sentence for each damage that the node has found on its disk, and for a disk that
+   * hangs.
+   */
   public List<String> diskFindings() {
     List<String> findings = new ArrayList<>();
+    state
+        .map(AdminState::slowForceMillis)
+        .filter(millis -> millis > 0)
+        .ifPresent(
+            millis ->
+                findings.add(
+                    ("The disk of %s takes %s ms for an fsync, too long for elections: replace it,"
+                            + " or set timing.electionMaxMillis to %s or more on all nodes.")
+                        .formatted(id(), millis, millis)));
     state
         .map(AdminState::divergence)
         .ifPresent(finding -> findings.add("%s has diverged: %s.".formatted(id(), finding)));

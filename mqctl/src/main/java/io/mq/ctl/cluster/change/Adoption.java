@@ -169,6 +169,7 @@ public final class Adoption {
         Description.DEFAULT
             .with(Fields.TIMING, config.timing())
             .with(Fields.SNAPSHOTS, config.snapshots())
+            .with(Fields.FORWARD, config.forwards())
             .with(Fields.HOST_NAMES, node.config().hostNames().stream().sorted().toList())
             .withOptional(Fields.SQS_CREDENTIALS, node.variable(NodeSetup.SQS_VARIABLE))
             .with(Fields.USERS, users.map(Path::toString)),

@@ -29,7 +29,7 @@ final class Syntaxes {
 
   static final Syntax<String> TEXT = (value, _) -> value.text();
   static final Syntax<Integer> PORT = (value, _) -> value.number(1, MAX_PORT);
-  static final Syntax<Boolean> FLAG = (value, _) -> flag(value);
+  static final Syntax<Boolean> FLAG = (value, _) -> value.flag();
   static final Syntax<String> GLOB = (value, _) -> glob(value);
   static final Syntax<String> CLUSTER_NAME = (value, _) -> clusterName(value);
   static final Syntax<String> KEY_PAIR = (value, _) -> keyPair(value);
@@ -146,14 +146,6 @@ final class Syntaxes {
         list.add(element.read(each, warnings));
       }
       return List.copyOf(list);
-    };
-  }
-
-  private static boolean flag(ConfigValue value) throws ConfigException {
-    return switch (value.value().toString()) {
-      case "true" -> true;
-      case "false" -> false;
-      default -> throw value.wrong("expected true or false");
     };
   }
 

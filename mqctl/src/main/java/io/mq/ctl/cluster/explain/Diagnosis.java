@@ -30,6 +30,11 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
   /** Followers that lack more entries are mentioned. */
   private static final long MAX_LAG = 1_000;
 
+  private static final String RESCUE =
+      " If too few disks are left, stop the nodes, and save what they hold: mqctl cluster backup"
+          + " --offline FILE, or on servers mqnode backup FILE DIR. Then start a new cluster from"
+          + " it: mqctl cluster up --from FILE.";
+
   /** Diagnoses a cluster from the status and the active faults of its nodes. */
   public static Diagnosis of(ClusterHealth health, Map<NodeId, List<FaultView>> faults) {
     return new Reasoning(health, faults).conclude();
@@ -178,13 +183,14 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
             .formatted(majority, names(diverged));
       }
       if (largest.stream().filter(node -> !empty.contains(node)).count() < majority) {
-        return "No leader is possible: %s voters with data must reach each other, and %s none."
+        return ("No leader is possible: %s voters with data must reach each other, and %s none."
+                + RESCUE)
             .formatted(majority, names(empty) + (empty.size() == 1 ? " has" : " have"));
       }
       if (largest.stream().filter(node -> !repairing.contains(node)).count() < majority) {
         return ("No leader is possible: %s undamaged voters must reach each other, and %s lost"
-                + " data. If too few undamaged nodes are left to start, start a new cluster from a"
-                + " backup: mqctl cluster up --from FILE.")
+                + " data."
+                + RESCUE)
             .formatted(majority, names(repairing) + (repairing.size() == 1 ? " has" : " have"));
       }
       if (largest.stream().filter(node -> !slow.contains(node)).count() < majority) {
@@ -209,13 +215,8 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
         empty.add(id);
       }
       reasons.addAll(node.diskFindings());
-      long millis = node.state().map(AdminState::slowForceMillis).orElse(0L);
-      if (millis > 0) {
+      if (node.state().filter(it -> it.slowForceMillis() > 0).isPresent()) {
         slow.add(id);
-        reasons.add(
-            ("The disk of %s takes %s ms for an fsync, too long for elections: replace it, or set"
-                    + " timing.electionMaxMillis to %s or more on all nodes.")
-                .formatted(id, millis, millis));
       }
       switch (node.condition()) {
         case UP -> {}

@@ -41,6 +41,9 @@ public final class NodeConfig {
     if (!state.setup().hostNames().isEmpty()) {
       json.put("host_names", state.setup().hostNames());
     }
+    if (state.description().get(Fields.FORWARD)) {
+      json.put("forward", true);
+    }
     timing.ifPresent(known -> json.put("timing", known.fields()));
     state
         .description()

@@ -281,8 +281,9 @@ class DiagnosisTest {
     }
     assertEquals(
         "No leader is possible: 3 undamaged voters must reach each other, and n1 n2 n3 have lost"
-            + " data. If too few undamaged nodes are left to start, start a new cluster from a"
-            + " backup: mqctl cluster up --from FILE.",
+            + " data. If too few disks are left, stop the nodes, and save what they hold: mqctl"
+            + " cluster backup --offline FILE, or on servers mqnode backup FILE DIR. Then start a"
+            + " new cluster from it: mqctl cluster up --from FILE.",
         diagnose().verdict());
   }
 

@@ -194,11 +194,16 @@ public sealed interface Result {
     SEQUENCE_REUSED,
     /** A faithful topic was purged or deleted less than a minute ago. */
     TOO_SOON,
-    SESSIONS_FULL;
+    SESSIONS_FULL,
+    /** The topic has more overdue work than one command may do. The leader repeats the command. */
+    BEHIND;
 
     /** Returns true if clients are told to send the same request again. */
     public boolean isTransient() {
-      return this == TOPIC_FULL || this == SETTINGS_CHANGED || this == SESSIONS_FULL;
+      return this == TOPIC_FULL
+          || this == SETTINGS_CHANGED
+          || this == SESSIONS_FULL
+          || this == BEHIND;
     }
   }
 }

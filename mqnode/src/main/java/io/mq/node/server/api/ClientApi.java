@@ -1,6 +1,7 @@
 package io.mq.node.server.api;
 
 import io.mq.node.server.auth.Authenticator;
+import io.mq.node.server.forward.Forwarder;
 import io.mq.node.server.http.HttpServer;
 import io.mq.node.server.http.Limits;
 import io.mq.node.server.http.ListeningPort;
@@ -45,6 +46,7 @@ public final class ClientApi implements AutoCloseable {
       NodeLimits limits,
       long maxTransferBytes,
       Function<NodeId, Optional<String>> clientUrls,
+      Forwarder forwarder,
       OtherApis others,
       Consumer<String> log) {
     this.portLimits = Limits.of(limits.maxInFlightRequests(), maxTransferBytes);
@@ -56,6 +58,12 @@ public final class ClientApi implements AutoCloseable {
     List<Route> routes = new ArrayList<>();
     routes.addAll(new RrmqRoutes(client, limits.maxBodyBytes()).routes());
     routes.addAll(new V1Routes(client, polling, subscriptions, limits.maxBodyBytes()).routes());
+    // The routes that do not count as in flight need no replica, and so no leader.
+    routes.replaceAll(
+        route ->
+            route.admission() == Route.Admission.EXEMPT
+                ? route
+                : forwarder.around(route, request -> V1Routes.mayWait(route, request)));
     routes.add(OpenApi.route(routes));
     routes.addAll(others.routes(client, polling, users));
     this.routes = List.copyOf(routes);
@@ -93,6 +101,11 @@ public final class ClientApi implements AutoCloseable {
     if (left != null) {
       left.end().run();
     }
+  }
+
+  /** Returns the server, to which followers forward requests. */
+  public HttpServer server() {
+    return server;
   }
 
   /** Returns the table of routes. */

@@ -141,7 +141,7 @@ public final class ReplicaClient {
   }
 
   /** Like {@link #start}, for a put that has its session, with the failures of {@link #explain}. */
-  CompletableFuture<Result.Appended> startPut(HttpRequest request, Command put) {
+  public CompletableFuture<Result.Appended> startPut(HttpRequest request, Command put) {
     return startAsItIs(request, put, Result.Appended.class)
         .exceptionallyCompose(
             failure ->
@@ -311,7 +311,8 @@ public final class ReplicaClient {
               ErrorCode.INTERNAL, "unexpected result " + result.getClass().getSimpleName());
       case Answer.Failed(ErrorCode code, Optional<NodeId> leader, String reason) ->
           throw new ApiException(
-              code, reason.isEmpty() ? describe(code) : reason, leader.flatMap(clientUrls));
+                  code, reason.isEmpty() ? describe(code) : reason, leader.flatMap(clientUrls))
+              .naming(leader);
     };
   }
 
@@ -325,6 +326,7 @@ public final class ReplicaClient {
       case TOPIC_NOT_EMPTY ->
           new ApiException(
               ErrorCode.TOPIC_NOT_EMPTY, "ordered can be changed only while the topic is empty");
+      case BEHIND -> new ApiException(ErrorCode.BUSY, describe(ErrorCode.BUSY));
       case QUEUE_EMPTY -> new ApiException(ErrorCode.QUEUE_EMPTY, "the topic is empty");
       case SESSION_UNKNOWN ->
           new ApiException(ErrorCode.SESSION_UNKNOWN, "the session expired or never existed");

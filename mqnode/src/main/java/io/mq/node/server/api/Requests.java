@@ -224,6 +224,9 @@ final class Requests {
               json.has("messageBase64")
                   ? base64(json.text("messageBase64"))
                   : message(json.text("message"))));
+      if (json.has("group") && messages.getLast().delayMillis().orElse(0) > 0) {
+        unknown.addDelayInGroup();
+      }
     }
     return messages;
   }

@@ -29,10 +29,22 @@ final class UnknownFields {
 
   private final Set<String> resembled = new TreeSet<>();
   private boolean hasSecondBody;
+  private boolean hasDelayInGroup;
 
   /** Warns of the top-level fields of a body that are ignored. */
   static void checkBody(HttpRequest request, JsonObject json, List<String> known) {
     new UnknownFields().add(json.fields().keySet(), known).warn(request);
+  }
+
+  /** Warns of a body for a route that has all its options in the query string. */
+  static void checkNoBody(HttpRequest request) {
+    for (byte each : request.body()) {
+      if ("{} \t\r\n".indexOf(each) < 0) {
+        request.warn(
+            "ignored the body; the options of this route belong in the query string", List.of());
+        return;
+      }
+    }
   }
 
   /** Warns of the names in the query string that are ignored. */
@@ -58,6 +70,11 @@ final class UnknownFields {
     hasSecondBody = true;
   }
 
+  /** Notes a message that has both a group and a delay of its own. */
+  void addDelayInGroup() {
+    hasDelayInGroup = true;
+  }
+
   /** Adds the headers if a field was ignored. */
   void warn(HttpRequest request) {
     if (!ignored.isEmpty()) {
@@ -65,6 +82,10 @@ final class UnknownFields {
     }
     if (!resembled.isEmpty()) {
       request.warn("did you mean", resembled);
+    }
+    if (hasDelayInGroup) {
+      request.warn(
+          "later messages of a group overtake one with its own delay", List.of("delayMillis"));
     }
     if (hasSecondBody) {
       request.warn("ignored beside messageBase64", List.of("message"));

@@ -30,6 +30,7 @@ import io.mq.shared.wire.Batches;
 import io.mq.shared.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -290,6 +291,7 @@ final class V1Routes {
   }
 
   private HttpResponse redrive(HttpRequest request) throws ApiException {
+    UnknownFields.checkNoBody(request);
     String to = request.queryParam("to");
     Optional<String> target = to == null ? Optional.empty() : Optional.of(Requests.topic(to));
     int max =
@@ -320,6 +322,14 @@ final class V1Routes {
     return receive(request, LeaseFields.of(request).lease(Requests.topic(request)));
   }
 
+  /** Returns true for a request that may wait for messages. */
+  static boolean mayWait(Route route, HttpRequest request) {
+    return route.path().endsWith("/subscribe")
+        || (request.query() != null
+            && route.description().orElseThrow().queryParameters().contains("waitMillis")
+            && !"0".equals(Objects.requireNonNullElse(request.queryParam("waitMillis"), "0")));
+  }
+
   static long leaseMillis(HttpRequest request) throws ApiException {
     return Requests.number(
         request, "leaseMillis", MIN_LEASE_MILLIS, MAX_LEASE_MILLIS, Command.Lease.OF_TOPIC);
@@ -327,6 +337,7 @@ final class V1Routes {
 
   private CompletableFuture<HttpResponse> receive(HttpRequest request, Command.TopicCommand command)
       throws ApiException {
+    UnknownFields.checkNoBody(request);
     long waitMillis = Requests.number(request, "waitMillis", 0, LongPolling.MAX_WAIT_MILLIS, 0);
     if (waitMillis == 0) {
       return replica
@@ -336,7 +347,7 @@ final class V1Routes {
     return polling.start(
         request,
         Requests.inSession(request, command),
-        waitMillis,
+        Math.max(1, waitMillis - request.waitedMillis()),
         answer -> Responses.taken(request, replica.result(answer, Result.Messages.class)));
   }
 

@@ -1,6 +1,7 @@
 package io.mq.node.server.http;
 
 import io.mq.node.server.auth.DeniedException;
+import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -19,6 +20,7 @@ public final class ApiException extends CompletionException {
   private final ErrorCode code;
   private final String leaderUrl;
   private boolean isThrottled;
+  private transient NodeId leader;
 
   /** An error with one sentence for the caller. */
   public ApiException(ErrorCode code, String detail) {
@@ -80,5 +82,16 @@ public final class ApiException extends CompletionException {
   /** Returns the leader's URL on this kind of port, if known. */
   public Optional<String> leaderUrl() {
     return Optional.ofNullable(leaderUrl);
+  }
+
+  /** Names the leader, and returns this error. */
+  public ApiException naming(Optional<NodeId> node) {
+    leader = node.orElse(null);
+    return this;
+  }
+
+  /** Returns the leader that the replica has named. */
+  public Optional<NodeId> leader() {
+    return Optional.ofNullable(leader);
   }
 }

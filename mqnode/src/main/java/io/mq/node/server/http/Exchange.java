@@ -12,11 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
-import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
-import org.eclipse.jetty.server.Request;
-import org.eclipse.jetty.server.Response;
-import org.eclipse.jetty.util.Callback;
 
 /**
  * The steps of every request on both ports, whichever route it has and whoever received it: check
@@ -40,36 +36,29 @@ final class Exchange {
 
   private final Port port;
   private final Route route;
-  private final Request jetty;
-  private final Response out;
-  private final Callback done;
+  private final Transport transport;
   private final HttpRequest request;
   private final Permit permit;
   private final Transfer transfer;
   private byte[] body = EMPTY;
   private int inFlight;
   private boolean reportsOperations;
-  private boolean countsAsWaiting;
-  private DisconnectWatch watch;
+  private CompletableFuture<Void> watch;
   private FairQueue.Ticket bodyTicket;
   private FairQueue.Ticket threadTicket;
   private Runnable whenEnded = () -> {};
 
-  /** Creates an exchange that completes {@code done} at its end. */
-  Exchange(Port port, RouteTable.Match match, Request jetty, Response out, Callback done) {
+  Exchange(Port port, RouteTable.Match match, Transport transport) {
     this.port = port;
     this.route = match.route();
-    this.jetty = jetty;
-    this.out = out;
-    this.done = done;
-    this.request = new HttpRequest(this, jetty, match);
+    this.transport = transport;
+    this.request = new HttpRequest(this, transport, match);
     this.permit = new Permit(port.users(), route.access(), request);
-    this.transfer = port.limits().transfers().begin(this::disconnect);
+    this.transfer = port.limits().transfers().begin(transport::disconnect);
   }
 
   void start() {
-    // A handler may take longer than the idle timeout, which still ends reads and writes.
-    jetty.addIdleTimeoutListener(_ -> false);
+
     try {
       if (port.users().isOpen() && !route.api().needsCredentials()) {
         CrossSiteGuard.check(request, port.hostNames());
@@ -85,7 +74,8 @@ final class Exchange {
     if (RouteTable.isStandIn(route)) {
       handle();
     } else {
-      var _ = RequestBody.read(jetty, route.maxBodyBytes(), transfer).handle(this::received);
+      var _ =
+          RequestBody.read(transport.body(), route.maxBodyBytes(), transfer).handle(this::received);
     }
   }
 
@@ -132,8 +122,7 @@ final class Exchange {
 
   /** Returns what tells the clients of a {@link FairQueue} apart. */
   private Object client() {
-    // A connection that was reset at once has no address.
-    return List.of(String.valueOf(Request.getRemoteAddr(jetty)), permit.userName());
+    return List.of(transport.clientAddress(), permit.userName());
   }
 
   CompletableFuture<Void> awaitTurn(Object kind) throws ApiException {
@@ -158,7 +147,7 @@ final class Exchange {
     CompletableFuture<HttpResponse> response;
     try {
       // The body of a request without a route is not read, so its signature cannot be verified.
-      if (!RouteTable.isStandIn(route) || jetty.getLength() <= 0) {
+      if (!RouteTable.isStandIn(route) || transport.body().getLength() <= 0) {
         permit.checkAll();
       }
       // Only now, so that slow uploads do not keep other clients out.
@@ -208,23 +197,15 @@ final class Exchange {
     if (!reportsOperations) {
       report(route, response.errorCode());
     }
-    out.setStatus(response.status());
     response.headers().forEach(this::setResponseHeader);
-    if (!jetty.consumeAvailable()) {
-      // The rest of a rejected body is still on its way, and will not be read.
-      out.getHeaders().put(HttpHeader.CONNECTION, "close");
-    } else if (port.limits().connections().isCrowded()
-        && response.status() != HttpStatus.SWITCHING_PROTOCOLS_101) {
-      whenEnded(this::disconnect); // Jetty would wait for the client to close its half.
-      out.getHeaders().put(HttpHeader.CONNECTION, "close");
-    }
-    ResponseStream stream = new ResponseStream(out, transfer);
+    transport.respond(response.status());
+    ResponseStream stream = new ResponseStream(transport, transfer);
     switch (response.body()) {
       case HttpResponse.Bytes _ when response.status() == HttpStatus.SWITCHING_PROTOCOLS_101 ->
           end(null); // Javalin sends this response.
       case HttpResponse.Bytes(byte[] bytes) -> {
         transfer.hold(bytes.length);
-        stopWatching();
+        transport.stopWatching();
         stream.sendWhole(bytes, this::end);
       }
       case HttpResponse.Stream(long memoryBytes, HttpResponse.Writer writer) -> {
@@ -241,8 +222,7 @@ final class Exchange {
 
   private void report(Route served, String errorCode) {
     if (!RouteTable.isStandIn(served)) {
-      port.observer()
-          .responded(served, watch != null, System.nanoTime() - jetty.getBeginNanoTime());
+      port.observer().responded(served, watch != null, System.nanoTime() - transport.beginNanos());
     }
     if (errorCode != null) {
       port.observer().failed(errorCode);
@@ -252,12 +232,12 @@ final class Exchange {
   private void write(HttpResponse.Writer writer, ResponseStream stream) {
     try {
       writer.writeTo(stream);
-      stopWatching();
+      transport.stopWatching();
       stream.finish(this::end);
     } catch (IOException | RuntimeException | Error e) {
       if (stream.isBroken()) {
         end(e);
-      } else if (out.isCommitted()) {
+      } else if (transport.isCommitted()) {
         var _ = explain(e); // Logs it. Only the broken connection can tell the client.
         end(e);
       } else {
@@ -268,18 +248,8 @@ final class Exchange {
 
   private void end(Throwable failure) {
     transfer.close();
-    endWait();
     whenEnded.run();
-    if (failure == null) {
-      done.succeeded();
-    } else {
-      disconnect();
-      done.failed(new Request.Handler.AbortException(failure));
-    }
-  }
-
-  private void disconnect() {
-    jetty.getConnectionMetaData().getConnection().getEndPoint().close();
+    transport.end(failure);
   }
 
   void enterFlight() throws ApiException {
@@ -293,19 +263,6 @@ final class Exchange {
     }
   }
 
-  boolean tryWait() {
-    endWait();
-    countsAsWaiting = port.limits().connections().tryWait();
-    return countsAsWaiting;
-  }
-
-  private void endWait() {
-    if (countsAsWaiting) {
-      countsAsWaiting = false;
-      port.limits().connections().endWait();
-    }
-  }
-
   ApiException noRoomToWait() {
     return ApiException.throttled(
         "this node has reached its limit of "
@@ -316,30 +273,22 @@ final class Exchange {
   CompletableFuture<Void> startWaiting() {
     endTurn();
     leaveFlight();
-    body = EMPTY;
+    body = body.length <= HttpRequest.KEPT_BODY_BYTES ? body : EMPTY;
     transfer.releaseAll();
     return watchForDisconnect();
   }
 
   CompletableFuture<Void> watchForDisconnect() {
     if (watch == null) {
-      watch = DisconnectWatch.start(jetty.getConnectionMetaData().getConnection());
-      CompletableFuture<Void> ended = watch.disconnected();
+      CompletableFuture<Void> ended = transport.watch();
+      watch = ended;
       permit.watch(() -> ended.complete(null));
     }
-    return watch.disconnected();
+    return watch;
   }
 
-  /** Lets Jetty read the connection again, which it does as soon as the response has ended. */
-  private void stopWatching() {
-    if (watch != null && !watch.stop()) {
-      // The client must send its next requests again, on another connection.
-      if (out.isCommitted()) {
-        whenEnded(this::disconnect);
-      } else {
-        out.getHeaders().put(HttpHeader.CONNECTION, "close");
-      }
-    }
+  boolean isAbandoned() {
+    return watch != null && watch.isDone();
   }
 
   void whenEnded(Runnable task) {
@@ -352,11 +301,11 @@ final class Exchange {
   }
 
   void setResponseHeader(String name, String value) {
-    out.getHeaders().put(name, value);
+    transport.responseHeaders().put(name, value);
   }
 
   void addResponseHeader(String name, String value) {
-    out.getHeaders().add(name, value);
+    transport.responseHeaders().add(name, value);
   }
 
   byte[] body() {

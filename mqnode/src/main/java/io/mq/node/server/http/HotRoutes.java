@@ -31,7 +31,8 @@ final class HotRoutes extends Handler.Wrapper {
     Optional<RouteTable.Match> match =
         table.find(request.getMethod(), request.getHttpURI().getPath());
     if (match.isPresent() && match.get().route().serving() instanceof Route.Serving.Hot) {
-      new Exchange(port, match.get(), request, response, done).start();
+      new Exchange(port, match.get(), new DirectTransport(request, response, done, port.limits()))
+          .start();
     } else {
       port.threads().execute(() -> passOn(request, response, done));
     }

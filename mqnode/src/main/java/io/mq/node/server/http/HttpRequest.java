@@ -1,5 +1,6 @@
 package io.mq.node.server.http;
 
+import io.mq.node.server.auth.Authenticator;
 import io.mq.node.server.auth.Caller;
 import io.mq.node.server.auth.DeniedException;
 import io.mq.node.server.auth.ReceivedRequest;
@@ -20,7 +21,6 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.io.EndPoint;
-import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.HostPort;
 
 /**
@@ -32,23 +32,31 @@ public final class HttpRequest implements ReceivedRequest {
   private static final Pattern WILDCARD_HOST =
       Pattern.compile("(?<=//)(0\\.0\\.0\\.0|\\[[0:]+])(?=:)");
 
+  private static final Pattern MILLIS = Pattern.compile("[0-9]{1,9}");
+
   /** All warnings of a response must fit into the headers that servers and proxies allow. */
   private static final int MAX_WARNING_LENGTH = 600;
 
+  /**
+   * A request that waits keeps a body of this size, so that it can be repeated at another leader.
+   */
+  public static final int KEPT_BODY_BYTES = 1 << 10;
+
   private final Exchange exchange;
-  private final Request jetty;
+  private final Transport transport;
   private final RouteTable.Match match;
   private Map<String, Optional<String>> queryFields;
+  private long waitedMillis;
 
-  HttpRequest(Exchange exchange, Request jetty, RouteTable.Match match) {
+  HttpRequest(Exchange exchange, Transport transport, RouteTable.Match match) {
     this.exchange = exchange;
-    this.jetty = jetty;
+    this.transport = transport;
     this.match = match;
   }
 
   @Override
   public String method() {
-    return jetty.getMethod();
+    return transport.method();
   }
 
   /** Returns the URL at which the client has called this port, perhaps through a proxy. */
@@ -57,12 +65,14 @@ public final class HttpRequest implements ReceivedRequest {
   }
 
   Optional<PortTls> portTls() {
-    return Optional.ofNullable(jetty.getConnectionMetaData().getConnector().getBean(PortTls.class));
+    return transport
+        .direct()
+        .map(it -> it.getConnectionMetaData().getConnector().getBean(PortTls.class));
   }
 
   /** Returns true if the connection uses TLS. */
   public boolean isSecure() {
-    return jetty.getConnectionMetaData().isSecure();
+    return transport.isSecure();
   }
 
   /**
@@ -71,7 +81,7 @@ public final class HttpRequest implements ReceivedRequest {
    * the host that it has called.
    */
   public String urlOf(String nodeUrl) {
-    String host = HostPort.normalizeHost(Request.getServerName(jetty));
+    String host = HostPort.normalizeHost(transport.serverName());
     return withScheme(WILDCARD_HOST.matcher(nodeUrl).replaceFirst(Matcher.quoteReplacement(host)));
   }
 
@@ -83,7 +93,10 @@ public final class HttpRequest implements ReceivedRequest {
   /** Returns the certificate of the client, which the handshake has verified. */
   public Optional<X509Certificate> clientCertificate() {
     EndPoint.SslSessionData session =
-        jetty.getConnectionMetaData().getConnection().getEndPoint().getSslSessionData();
+        transport
+            .direct()
+            .map(it -> it.getConnectionMetaData().getConnection().getEndPoint().getSslSessionData())
+            .orElse(null);
     X509Certificate[] chain = session == null ? null : session.peerCertificates();
     return chain == null || chain.length == 0 ? Optional.empty() : Optional.of(chain[0]);
   }
@@ -96,17 +109,17 @@ public final class HttpRequest implements ReceivedRequest {
 
   @Override
   public String path() {
-    return jetty.getHttpURI().getPath();
+    return transport.path();
   }
 
   @Override
   public String query() {
-    return jetty.getHttpURI().getQuery();
+    return transport.query();
   }
 
   /** Returns the path with the query string, to repeat the request at another node. */
   public String target() {
-    return jetty.getHttpURI().getPathQuery();
+    return query() == null ? path() : path() + "?" + query();
   }
 
   /** Returns a parameter that the route's path names, decoded. */
@@ -159,17 +172,17 @@ public final class HttpRequest implements ReceivedRequest {
 
   @Override
   public String header(String name) {
-    return jetty.getHeaders().get(name);
+    return transport.headers().get(name);
   }
 
   /** Returns a copy of all headers, each with its first value. */
   public Map<String, String> headers() {
     Map<String, String> all = new LinkedHashMap<>();
-    jetty.getHeaders().forEach(field -> all.putIfAbsent(field.getName(), field.getValue()));
+    transport.headers().forEach(field -> all.putIfAbsent(field.getName(), field.getValue()));
     return all;
   }
 
-  /** Returns the body. It is empty before the handler is called, and once the request waits. */
+  /** Returns the body. It is empty before the handler is called. A wait may drop it. */
   @Override
   public byte[] body() {
     return exchange.body();
@@ -189,19 +202,23 @@ public final class HttpRequest implements ReceivedRequest {
   }
 
   /** Returns the headers that tell another node who sent the request, besides its own. */
-  Map<String, String> forwardingHeaders() {
+  public Map<String, String> forwardingHeaders() {
     return exchange.permit().forwardingHeaders();
   }
 
   /** Returns true if the client connects from a loopback address. */
   public boolean isFromLoopback() {
-    return jetty.getConnectionMetaData().getRemoteSocketAddress() instanceof InetSocketAddress from
+    return transport
+                .direct()
+                .map(it -> it.getConnectionMetaData().getRemoteSocketAddress())
+                .orElse(null)
+            instanceof InetSocketAddress from
         && from.getAddress().isLoopbackAddress();
   }
 
   /** Sets an attribute of the WebSocket that this request opens. */
   public void setAttribute(String name, Object value) {
-    jetty.setAttribute(name, value);
+    transport.direct().orElseThrow().setAttribute(name, value);
   }
 
   /** Sets a header that the response gets even if it is an error. */
@@ -265,6 +282,11 @@ public final class HttpRequest implements ReceivedRequest {
     return exchange.port().selector();
   }
 
+  /** Returns the executor for tasks that may block. */
+  public Executor threads() {
+    return exchange.port().threads();
+  }
+
   /** Runs a task that may block on a virtual thread. */
   public <T> CompletableFuture<T> onThread(Callable<T> task) {
     CompletableFuture<T> result = new CompletableFuture<>();
@@ -283,9 +305,9 @@ public final class HttpRequest implements ReceivedRequest {
   }
 
   /**
-   * Like {@link #onThread}, but first waits for the request's turn, unless it has it. The turn
-   * lasts until the response, {@link #startWaiting} or {@link #endTurn}. A request that gets none
-   * is {@linkplain ApiException#isThrottled throttled}.
+   * Runs a task in the request's turn. The task must not block, but may go on {@link #onThread}.
+   * The turn lasts until the response, {@link #startWaiting} or {@link #endTurn}. A request that
+   * gets none is {@linkplain ApiException#isThrottled throttled}.
    *
    * @param kind requests of one client and kind wait behind each other, and others pass them
    */
@@ -295,7 +317,7 @@ public final class HttpRequest implements ReceivedRequest {
     // selector, and take the processors that it needs for all other clients.
     return exchange
         .awaitTurn(kind)
-        .thenComposeAsync(_ -> task.get(), exchange.port().threads())
+        .thenCompose(_ -> task.get())
         .whenCompleteAsync((_, _) -> {}, selector());
   }
 
@@ -313,7 +335,7 @@ public final class HttpRequest implements ReceivedRequest {
    * if that is possible at once, and otherwise fail with {@link #noRoomToWait}.
    */
   public boolean tryWait() {
-    return exchange.tryWait();
+    return transport.tryWait();
   }
 
   /** Returns the refusal of a request that would have to wait, but may not. */
@@ -323,7 +345,7 @@ public final class HttpRequest implements ReceivedRequest {
 
   /**
    * Begins a wait that may be long. From now on the request is not in flight, holds no memory, and
-   * ends if the client closes its half of the connection. Call this at most once.
+   * ends if the client closes its half of the connection.
    *
    * @return completes if the client disconnects or loses its rights, on a thread that must not
    *     block
@@ -340,5 +362,29 @@ public final class HttpRequest implements ReceivedRequest {
   /** Runs a task when the response has been sent or has failed. The task must not block. */
   public void whenEnded(Runnable task) {
     exchange.whenEnded(task);
+  }
+
+  /** Returns true if the client of a request that waits has left, or has lost its rights. */
+  public boolean isAbandoned() {
+    return exchange.isAbandoned();
+  }
+
+  /** Returns the request as it has arrived, to pass it on. */
+  public Transport transport() {
+    return transport;
+  }
+
+  /**
+   * Returns how long the request has waited for messages at earlier leaders. A follower says so in
+   * a header, in which those of release 0.2 send {@code true} instead.
+   */
+  public long waitedMillis() {
+    String told = header(Authenticator.FORWARDED);
+    return told != null && MILLIS.matcher(told).matches() ? Long.parseLong(told) : waitedMillis;
+  }
+
+  /** Adds to {@link #waitedMillis}. */
+  public void waited(long millis) {
+    waitedMillis += millis;
   }
 }

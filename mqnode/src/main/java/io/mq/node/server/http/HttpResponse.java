@@ -51,6 +51,16 @@ public final class HttpResponse {
     return new HttpResponse(status, new Bytes(body)).header("Content-Type", contentType);
   }
 
+  /** Returns the response of another node, without its headers. */
+  public static HttpResponse relayed(int status, byte[] body) {
+    return new HttpResponse(status, new Bytes(body));
+  }
+
+  /** Like {@link #relayed(int, byte[])}, for a body that is still arriving. */
+  public static HttpResponse relayed(int status, long memoryBytes, Writer writer) {
+    return new HttpResponse(status, new Stream(memoryBytes, writer));
+  }
+
   /** Returns a response with a JSON text. */
   public static HttpResponse json(int status, String json) {
     return of(status, "application/json", json.getBytes(StandardCharsets.UTF_8));
@@ -68,7 +78,10 @@ public final class HttpResponse {
 
   /** Returns a stream of server-sent events; the writer flushes each. */
   public static HttpResponse events(Writer writer) {
-    return stream("text/event-stream", 0, writer).header("Cache-Control", "no-store");
+    // Without the last header, nginx holds events back until its buffer is full.
+    return stream("text/event-stream", 0, writer)
+        .header("Cache-Control", "no-store")
+        .header("X-Accel-Buffering", "no");
   }
 
   /** Sets a header and returns this response. */
@@ -88,7 +101,7 @@ public final class HttpResponse {
     return headers.getOrDefault(Headers.ERROR, errorCode);
   }
 
-  int status() {
+  public int status() {
     return status;
   }
 

@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.eclipse.jetty.http.UriCompliance.Violation;
 import org.eclipse.jetty.server.ConnectionFactory;
@@ -37,10 +38,18 @@ public final class HttpServer implements AutoCloseable {
   private final int port;
   private final Optional<PortTls> tls;
   private final Limits limits;
+  private final RouteTable table;
+  private final Exchange.Port shared;
 
   private HttpServer(
-      Javalin javalin, RequestThreads virtualThreads, ListeningPort port, Limits limits) {
-    this.limits = limits;
+      Javalin javalin,
+      RequestThreads virtualThreads,
+      ListeningPort port,
+      RouteTable table,
+      Exchange.Port shared) {
+    this.table = table;
+    this.shared = shared;
+    this.limits = shared.limits();
     this.javalin = javalin;
     this.virtualThreads = virtualThreads;
     this.port = port.port();
@@ -104,7 +113,7 @@ public final class HttpServer implements AutoCloseable {
     limits.connections().start(server);
     threads.useSelectorOf((ServerConnector) server.getConnectors()[0]);
     port.tls().ifPresent(tls -> tls.node().afterGrace(() -> tls.closeUntrusted(server)));
-    return new HttpServer(javalin, virtualThreads, port, limits);
+    return new HttpServer(javalin, virtualThreads, port, table, shared);
   }
 
   private static void configure(JavalinConfig config, ServerThreads threads) {
@@ -179,6 +188,16 @@ public final class HttpServer implements AutoCloseable {
       LifeCycle.stop(connector);
       server.removeConnector(connector);
     };
+  }
+
+  /** Serves a request that another node has received. Does not block. */
+  public void serve(Transport forwarded) {
+    new Exchange(shared, table.match(forwarded.method(), forwarded.path()), forwarded).start();
+  }
+
+  /** See {@link HttpRequest#selector}. */
+  public Executor selector() {
+    return shared.selector();
   }
 
   /** Returns the port number. */

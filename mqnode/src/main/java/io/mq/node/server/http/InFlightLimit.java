@@ -28,10 +28,17 @@ public final class InFlightLimit {
       if (acquired) {
         permits.release();
       }
-      throw new ApiException(ErrorCode.STOPPING, "this node is stopping");
+      throw stopped();
     }
     if (!acquired) {
       throw new ApiException(ErrorCode.BUSY, "too many requests in flight; the limit is " + max);
+    }
+  }
+
+  /** Rejects a request that needs no place, if the node is stopping. */
+  public void requireRunning() throws ApiException {
+    if (stopping) {
+      throw stopped();
     }
   }
 
@@ -44,5 +51,9 @@ public final class InFlightLimit {
   public boolean drain(long timeoutMillis) throws InterruptedException {
     stopping = true;
     return permits.tryAcquire(max, timeoutMillis, TimeUnit.MILLISECONDS);
+  }
+
+  private static ApiException stopped() {
+    return new ApiException(ErrorCode.STOPPING, "this node is stopping");
   }
 }

@@ -53,9 +53,13 @@ final class JavalinRoutes {
     ServletContextRequest request = ServletContextRequest.getServletContextRequest(ctx.req());
     String method = request.getMethod();
     String path = request.getHttpURI().getPath();
-    RouteTable.Match match = table.find(method, path).orElseGet(() -> table.missing(method, path));
+    RouteTable.Match match = table.match(method, path);
     Callback.Completable done = new Callback.Completable();
-    new Exchange(port, match, request, request.getServletContextResponse(), done).start();
+    new Exchange(
+            port,
+            match,
+            new DirectTransport(request, request.getServletContextResponse(), done, port.limits()))
+        .start();
     done.exceptionally(_ -> null).join(); // A failure has closed the connection.
   }
 }

@@ -22,7 +22,7 @@ public final class Limits {
   private static final int IN_FLIGHT_PER_THREAD = 8;
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
-  /** A peer opens one connection for messages, and one for snapshots. */
+  /** A peer opens one connection for messages, and one for snapshots or forwarded requests. */
   private static final int CONNECTIONS_OF_PEER = 2;
 
   /** This node opens as many to the peer, and the snapshot that it sends. */

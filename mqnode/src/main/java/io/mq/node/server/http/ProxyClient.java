@@ -4,7 +4,6 @@ import io.mq.node.server.tls.NodeTls;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +19,7 @@ import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.client.transport.HttpClientTransportOverHTTP;
 import org.eclipse.jetty.http.HttpCookieStore;
+import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpURI;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
@@ -48,13 +48,9 @@ public final class ProxyClient implements AutoCloseable {
   private static final int MAX_RESPONSE_BYTES = 16 << 20;
   private static final int THREADS = 4;
 
-  /**
-   * The response of the other node.
-   *
-   * @param headers by their names in any case
-   */
+  /** The response of the other node. */
   @SuppressWarnings("ArrayRecordComponent") // Never compared, and too large to copy.
-  public record Reply(int status, Map<String, String> headers, byte[] body) {}
+  public record Reply(int status, HttpFields headers, byte[] body) {}
 
   private final HttpClient client = new HttpClient(new HttpClientTransportOverHTTP(1));
 
@@ -181,9 +177,7 @@ public final class ProxyClient implements AutoCloseable {
   }
 
   private static Reply reply(ContentResponse response) {
-    Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-    response.getHeaders().forEach(field -> headers.put(field.getName(), field.getValue()));
-    return new Reply(response.getStatus(), headers, response.getContent());
+    return new Reply(response.getStatus(), response.getHeaders(), response.getContent());
   }
 
   @Override

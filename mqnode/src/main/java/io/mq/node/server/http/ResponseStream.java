@@ -9,7 +9,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.eclipse.jetty.http.HttpHeader;
-import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.thread.Invocable.InvocationType;
 
@@ -20,13 +19,13 @@ import org.eclipse.jetty.util.thread.Invocable.InvocationType;
  */
 final class ResponseStream extends OutputStream {
 
-  private final Response response;
+  private final Transport response;
   private final Transfer transfer;
   private byte[] unsent = {};
   private int length;
   private boolean isBroken;
 
-  ResponseStream(Response response, Transfer transfer) {
+  ResponseStream(Transport response, Transfer transfer) {
     this.response = response;
     this.transfer = transfer;
   }
@@ -34,7 +33,7 @@ final class ResponseStream extends OutputStream {
   /** Sends a whole body, and then calls {@code whenSent} with the failure or null. */
   void sendWhole(byte[] body, Consumer<Throwable> whenSent) {
     if (body.length > Transfer.STEP_BYTES) {
-      response.getHeaders().put(HttpHeader.CONTENT_LENGTH, body.length);
+      response.responseHeaders().put(HttpHeader.CONTENT_LENGTH, body.length);
     }
     sendRest(ByteBuffer.wrap(body), whenSent);
   }
@@ -99,9 +98,10 @@ final class ResponseStream extends OutputStream {
 
   @Override
   public void flush() throws IOException {
-    if (!response.isCommitted()) {
+    if (!response.isCommitted()
+        && !response.responseHeaders().contains(HttpHeader.CONTENT_LENGTH)) {
       // Also on a connection that closes afterwards: only chunks show that a body is incomplete.
-      response.getHeaders().put(HttpHeader.TRANSFER_ENCODING, "chunked");
+      response.responseHeaders().put(HttpHeader.TRANSFER_ENCODING, "chunked");
     }
     try {
       send(ByteBuffer.wrap(unsent, 0, length), false).get();

@@ -72,6 +72,12 @@ public record Route(
         method, path, api, maxBodyBytes, admission, serving, handler, description, other);
   }
 
+  /** Returns a copy with another handler. */
+  public Route with(Handler other) {
+    return new Route(
+        method, path, api, maxBodyBytes, admission, serving, other, description, access);
+  }
+
   /** The HTTP methods that routes have. */
   public enum Method {
     GET,

@@ -40,6 +40,11 @@ final class RouteTable {
     rows = routes.stream().map(route -> new Row(route, segments(route.path()))).toList();
   }
 
+  /** Returns the route for a request, or else a stand-in. */
+  Match match(String method, String path) {
+    return find(method, path).orElseGet(() -> missing(method, path));
+  }
+
   /** Returns the first route for a request, if there is one. */
   Optional<Match> find(String method, String path) {
     List<String> segments = segments(path);
@@ -77,7 +82,7 @@ final class RouteTable {
    * Returns a stand-in for a request without a route. It belongs to the API whose paths begin with
    * the same segment, so that the caller is authenticated first and gets that API's kind of error.
    */
-  Match missing(String method, String path) {
+  private Match missing(String method, String path) {
     Route.Api api = apiOf(path).orElse(ErrorResponses.OPEN_API);
     // HEAD never calls a handler. For most routes it says that they exist, which probes use.
     boolean exists =

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 public final class Transfer {
 
   /** A connection is slow if it takes more than a second for this many bytes. */
-  static final int STEP_BYTES = 16 << 10;
+  public static final int STEP_BYTES = 16 << 10;
 
   private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
 

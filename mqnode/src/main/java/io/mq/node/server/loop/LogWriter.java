@@ -21,7 +21,11 @@ import java.util.function.LongConsumer;
  */
 final class LogWriter implements AutoCloseable {
 
-  private static final int MAX_WAITING = 4096;
+  /**
+   * Many times what a leader sends without an acknowledgement, so that a follower whose disk hangs
+   * goes on serving clients.
+   */
+  private static final int MAX_WAITING = 1 << 16;
 
   /** Idle time after which the log does its own housekeeping. */
   private static final long IDLE_MILLIS = 50;

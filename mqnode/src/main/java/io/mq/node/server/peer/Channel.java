@@ -9,7 +9,10 @@ enum Channel {
   LINK("link", "link"),
 
   /** Carries snapshot pieces and their acknowledgements. Losing it is not reported. */
-  SNAPSHOT("snapshot", "snapshot connection");
+  SNAPSHOT("snapshot", "snapshot connection"),
+
+  /** Carries the requests that a follower forwards, and their responses; see {@link Pipe}. */
+  FORWARD("forward", "forwarding connection");
 
   /**
    * Limit on the messages that wait to be sent on a connection. Fits one with the largest allowed

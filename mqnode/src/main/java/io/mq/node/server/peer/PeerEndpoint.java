@@ -30,6 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.eclipse.jetty.websocket.api.Callback;
 import org.eclipse.jetty.websocket.api.Session;
 
@@ -90,6 +91,7 @@ public final class PeerEndpoint {
 
   private static final String CONFIRMATION = "mq-confirmation";
   private static final String CONFIRMED = "mq-confirmed";
+  private static final String LISTENER = "mq-listener";
 
   /** Timeout for the first message of a peer. */
   private static final int CONFIRM_MILLIS = 2_000;
@@ -110,6 +112,8 @@ public final class PeerEndpoint {
   private final Consumer<String> log;
   private final Map<NodeId, InboundConnection> links = new ConcurrentHashMap<>();
   private final Map<NodeId, InboundConnection> snapshots = new ConcurrentHashMap<>();
+  private final Map<NodeId, InboundConnection> pipes = new ConcurrentHashMap<>();
+  private volatile Function<NodeId, Pipe.Listener> pipeListeners;
 
   /**
    * Creates an endpoint for peers that know the cluster secret.
@@ -180,6 +184,16 @@ public final class PeerEndpoint {
     return true;
   }
 
+  /** Accepts pipes from now on, each with a listener of its own. */
+  public void acceptPipes(Function<NodeId, Pipe.Listener> listeners) {
+    pipeListeners = listeners;
+  }
+
+  /** Returns the newest format that a peer supports, if it has a link to this node. */
+  public Optional<Integer> newestFormat(NodeId peer) {
+    return Optional.ofNullable(links.get(peer)).map(link -> link.newestFormat);
+  }
+
   /** Returns true if {@code peer} has a link to this node. */
   public boolean isConnected(NodeId peer) {
     return links.containsKey(peer);
@@ -198,7 +212,7 @@ public final class PeerEndpoint {
   private static void reset(Map<NodeId, InboundConnection> connections, NodeId peer) {
     InboundConnection connection = connections.get(peer);
     if (connection != null) {
-      connection.disconnect();
+      connection.close();
     }
   }
 
@@ -206,13 +220,14 @@ public final class PeerEndpoint {
   public void disconnectRemoved() {
     disconnectRemoved(links);
     disconnectRemoved(snapshots);
+    disconnectRemoved(pipes);
   }
 
   private void disconnectRemoved(Map<NodeId, InboundConnection> connections) {
     connections.forEach(
         (peer, connection) -> {
           if (!authorizer.isAuthorized(peer)) {
-            connection.disconnect();
+            connection.close();
           }
         });
   }
@@ -263,12 +278,20 @@ public final class PeerEndpoint {
     moved.ifPresent(address -> request.setAttribute(MOVED_TO, address));
     request.setAttribute(PEER_FORMAT, Formats.parse(hello.version()).orElseThrow().newest());
     request.setAttribute(Handshake.DIGESTS, request.header(Handshake.DIGESTS) != null);
-    request.setAttribute(CHANNEL, Channel.of(hello.channel()).orElseThrow());
+    request.setAttribute(CHANNEL, servedChannel(hello));
     String challenge = Handshake.nonce();
     request.setAttribute(CONFIRMATION, handshake.confirmation(hello, challenge));
     return HttpResponse.empty(101)
         .header(Handshake.CHALLENGE, challenge)
         .header(Handshake.PROOF, handshake.answer(hello, challenge));
+  }
+
+  private Channel servedChannel(Handshake.Hello hello) throws ApiException {
+    Channel channel = Channel.of(hello.channel()).orElseThrow();
+    if (channel == Channel.FORWARD && pipeListeners == null) {
+      throw new ApiException(ErrorCode.BUSY, "this node is starting");
+    }
+    return channel;
   }
 
   private static Handshake.Hello hello(HttpRequest request) {
@@ -326,22 +349,27 @@ public final class PeerEndpoint {
     InboundConnection before = connections(channel).put(peer, now);
     if (before != null) {
       // The peer has reconnected, so the end of the old connection is not reported.
-      before.disconnect();
+      before.close();
     } else {
       log.accept(channel.title() + " from " + peer + " up");
     }
     if (channel == Channel.LINK) {
       reportMoves();
       peers.peerConnected(peer, link.attribute(PEER_URL));
-      events.supports(peer, link.<Integer>attribute(PEER_FORMAT));
+      events.supports(peer, now.newestFormat);
       if (link.<Boolean>attribute(Handshake.DIGESTS)) {
         events.wantsDigests(peer);
       }
       events.linkUp(peer);
+    } else if (channel == Channel.FORWARD) {
+      Pipe.Listener listener = pipeListeners.apply(peer);
+      link.attribute(LISTENER, listener);
+      listener.opened(now);
     }
   }
 
   private void closed(WsContext link) {
+    Optional.ofNullable(link.<Pipe.Listener>attribute(LISTENER)).ifPresent(Pipe.Listener::closed);
     NodeId peer = peerOf(link);
     Channel channel = channelOf(link);
     InboundConnection connection = connections(channel).get(peer);
@@ -372,6 +400,7 @@ public final class PeerEndpoint {
     return switch (channel) {
       case LINK -> links;
       case SNAPSHOT -> snapshots;
+      case FORWARD -> pipes;
     };
   }
 
@@ -379,6 +408,7 @@ public final class PeerEndpoint {
     return switch (channelOf(link)) {
       case LINK -> events;
       case SNAPSHOT -> pieces;
+      case FORWARD -> (_, message) -> link.<Pipe.Listener>attribute(LISTENER).received(message);
     };
   }
 
@@ -404,14 +434,16 @@ public final class PeerEndpoint {
   }
 
   /** A connection opened by a peer, with a bounded send queue. Thread-safe. */
-  private static final class InboundConnection {
+  private static final class InboundConnection implements Pipe {
 
     private final WsContext link;
     private final Optional<MemberAddress> movedTo;
+    private final int newestFormat;
     private final AtomicLong queuedBytes = new AtomicLong();
 
     InboundConnection(WsContext link) {
       this.link = link;
+      this.newestFormat = link.<Integer>attribute(PEER_FORMAT);
       this.movedTo = Optional.ofNullable(link.attribute(MOVED_TO));
     }
 
@@ -435,7 +467,20 @@ public final class PeerEndpoint {
               () -> queuedBytes.addAndGet(-bytes), failed -> queuedBytes.addAndGet(-bytes)));
     }
 
-    void disconnect() {
+    @Override
+    public void send(ByteBuffer message, Runnable whenSent) {
+      link.session.sendBinary(
+          message,
+          Callback.from(
+              whenSent,
+              _ -> {
+                close();
+                whenSent.run();
+              }));
+    }
+
+    @Override
+    public void close() {
       link.session.disconnect();
     }
   }

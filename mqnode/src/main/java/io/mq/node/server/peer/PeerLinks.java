@@ -24,6 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -35,6 +36,7 @@ import okhttp3.OkHttpClient;
 import okhttp3.Protocol;
 import okhttp3.Request;
 import okhttp3.Response;
+import okhttp3.WebSocket;
 
 /**
  * The links from this node to its peers. Thread-safe.
@@ -68,11 +70,20 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
   private static final Duration SNAPSHOT_IDLE = Duration.ofSeconds(10);
 
   /** The outbound connections to one peer. */
-  private record Peer(PeerConnector connector, OutboundLink link, SnapshotConnection snapshots) {
+  private record Peer(
+      PeerConnector connector,
+      OutboundLink link,
+      SnapshotConnection snapshots,
+      AtomicReference<WebSocket> pipe) {
 
     void close() {
       link.close();
       snapshots.close();
+      replacePipe(null);
+    }
+
+    void replacePipe(WebSocket next) {
+      Optional.ofNullable(pipe.getAndSet(next)).ifPresent(WebSocket::cancel);
     }
   }
 
@@ -175,6 +186,7 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
       if (peer.link().isOutdated()) {
         peer.link().reset();
         peer.snapshots().reset();
+        peer.replacePipe(null);
       }
     }
   }
@@ -210,7 +222,8 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
           return new Peer(
               connector,
               new OutboundLink(connector, timer, events, refusals, log),
-              new SnapshotConnection(connector, timer, snapshotIdle, snapshotAnswers, log));
+              new SnapshotConnection(connector, timer, snapshotIdle, snapshotAnswers, log),
+              new AtomicReference<>());
         };
     reconcile();
   }
@@ -343,6 +356,16 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
     Peer peer = peers.get(to);
     if (peer != null) {
       peer.snapshots().send(message);
+    }
+  }
+
+  /** Opens a pipe to a peer, and closes an earlier one. */
+  public void openPipe(NodeId to, Pipe.Listener listener) {
+    Peer peer = peers.get(to);
+    if (peer == null) {
+      listener.closed();
+    } else {
+      peer.replacePipe(peer.connector().dial(Channel.FORWARD, new OutboundPipe(listener)));
     }
   }
 

@@ -5,7 +5,8 @@
  *
  * <p>Snapshots travel on separate connections, so that Raft messages never wait behind megabytes of
  * state. These are authenticated in the same way, open on demand, drop what does not fit, and do
- * not report when they close.
+ * not report when they close. Forwarded requests have a third kind, the {@link
+ * io.mq.node.server.peer.Pipe}.
  *
  * <p>Import rule: the JDK, {@code shared.id}, {@code shared.tls}, {@code shared.wire}, {@code
  * server.http}, {@code server.tls}, OkHttp, Javalin, and the link ports of {@code replica.link}; no

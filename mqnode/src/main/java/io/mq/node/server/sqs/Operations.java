@@ -8,6 +8,7 @@ import io.mq.node.server.http.ApiException;
 import io.mq.node.server.http.HttpResponse;
 import io.mq.shared.config.Right;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -19,6 +20,11 @@ final class Operations {
   /** Carries out an operation. May block, but not to wait for messages. */
   interface Operation {
     CompletableFuture<HttpResponse> run(Request request) throws SqsException, ApiException;
+
+    /** Starts the operation if this request needs no thread for it. */
+    default Optional<CompletableFuture<HttpResponse>> start(Request request) throws SqsException {
+      return Optional.empty();
+    }
   }
 
   /** Carries out an operation and returns its result. */
@@ -75,7 +81,7 @@ final class Operations {
             row("PurgeQueue", manage, quick(queue::purge)),
             row(RECEIVE, consume, receive::receive),
             row("RemovePermission", manage, quick(queue::removePermission)),
-            row("SendMessage", produce, quick(send::send)),
+            row("SendMessage", produce, send),
             row("SendMessageBatch", produce, quick(send::sendBatch)),
             row("SetQueueAttributes", manage, quick(queue::setAttributes)),
             row("StartMessageMoveTask", MoveTasks::rightsToStart, quick(moves::start)),

@@ -8,6 +8,7 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.UUID;
+import java.util.regex.Pattern;
 
 /** A topic as SQS shows it. */
 record Queue(TopicInfo topic) {
@@ -15,6 +16,7 @@ record Queue(TopicInfo topic) {
   static final String ACCOUNT = "000000000000";
   static final String FIFO_SUFFIX = ".fifo";
 
+  private static final Pattern ID = Pattern.compile("[0-9a-f]{1,16}");
   private static final String NAME = "[A-Za-z0-9_-]{1,80}";
 
   /** Returns true if SQS allows the name. Other topics are invisible here. */
@@ -79,9 +81,7 @@ record Queue(TopicInfo topic) {
    */
   long id() {
     String id = topic.settings().attributes().get(QueueAttributes.ID);
-    return id == null || !id.matches("[0-9a-f]{1,16}")
-        ? idOf(name())
-        : Long.parseUnsignedLong(id, 16);
+    return id == null || !ID.matcher(id).matches() ? idOf(name()) : Long.parseUnsignedLong(id, 16);
   }
 
   /** Returns a number for a topic that was not created through SQS, or was deleted. */

@@ -14,12 +14,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * Translates between the attributes of a queue and the settings of its topic. The topic keeps as
  * texts what has no meaning for it.
  */
 final class QueueAttributes {
+
+  private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
 
   /** The attribute of a topic with {@link Queue#id}. */
   static final String ID = "QueueId";
@@ -284,7 +287,7 @@ final class QueueAttributes {
   /** Returns a number that only SQS uses. */
   static int stored(TopicSettings settings, String attribute) {
     String value = settings.attributes().get(attribute);
-    return value == null || !value.matches("[0-9]{1,9}")
+    return value == null || !NUMBER.matcher(value).matches()
         ? NUMBERS.get(attribute).defaultValue()
         : Integer.parseInt(value);
   }

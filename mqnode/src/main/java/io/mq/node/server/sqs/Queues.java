@@ -48,9 +48,9 @@ final class Queues {
    */
   Queue findKnown(Request request) throws SqsException, ApiException {
     String name = request.queueName();
-    Known earlier = known.get(name);
-    if (earlier != null && System.nanoTime() - earlier.nanos() < MAX_AGE_NANOS) {
-      return earlier.queue();
+    Optional<Queue> earlier = remembered(name);
+    if (earlier.isPresent()) {
+      return earlier.get();
     }
     forgetOld();
     long before = changes.get();
@@ -65,6 +65,13 @@ final class Queues {
       known.remove(name, current);
     }
     return current.queue();
+  }
+
+  /** Returns a queue that {@link #findKnown} has just found. Does not block. */
+  Optional<Queue> remembered(String name) {
+    return Optional.ofNullable(known.get(name))
+        .filter(it -> System.nanoTime() - it.nanos() < MAX_AGE_NANOS)
+        .map(Known::queue);
   }
 
   /** Gives a topic from another API the settings of a queue, before it is used as one. */

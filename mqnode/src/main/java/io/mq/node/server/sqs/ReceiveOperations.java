@@ -79,7 +79,7 @@ final class ReceiveOperations {
       List<Receipt> receipts = received.stream().map(Delivered::receipt).toList();
       replica.execute(new Command.Return(queue.name(), receipts), ReceiptsChecked.class);
     }
-    long waitMillis = waitSeconds * 1000L - request.waitedMillis();
+    long waitMillis = waitSeconds * 1000L - request.http().waitedMillis();
     if (waitMillis <= 0 || !received.isEmpty()) {
       return CompletableFuture.completedFuture(respond(request, queue, wanted, received));
     }

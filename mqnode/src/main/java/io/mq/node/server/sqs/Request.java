@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,10 +18,8 @@ import java.util.regex.Pattern;
  * A request for an operation.
  *
  * @param id the same for all attempts of a client at one request
- * @param waitedMillis what earlier leaders have used of the wait of a receive
  */
-record Request(
-    HttpRequest http, Protocol protocol, Protocol.Call call, String id, long waitedMillis) {
+record Request(HttpRequest http, Protocol protocol, Protocol.Call call, String id) {
 
   /** All attempts of an SDK at one request have the same value. */
   static final String INVOCATION = "amz-sdk-invocation-id";
@@ -28,6 +27,10 @@ record Request(
   /** The name of that header in some SDKs. */
   private static final String OTHER_INVOCATION = "aws-sdk-invocation-id";
 
+  /** Later ids count up from this one, which costs less than a random one for each request. */
+  private static final UUID FIRST_ID = UUID.randomUUID();
+
+  private static final AtomicLong IDS = new AtomicLong();
   private static final int MAX_NAME_LENGTH = 249;
   private static final Pattern REGION =
       Pattern.compile("Credential=[^/]*/[0-9]{8}/([a-z0-9-]{1,32})/");
@@ -40,7 +43,10 @@ record Request(
         return id;
       }
     }
-    return UUID.randomUUID().toString();
+    return new UUID(
+            FIRST_ID.getMostSignificantBits(),
+            FIRST_ID.getLeastSignificantBits() + IDS.incrementAndGet())
+        .toString();
   }
 
   /** Runs a task in this request's turn. Each operation on each queue has a line of its own. */
@@ -78,16 +84,7 @@ record Request(
   /** Returns a smaller copy that is enough to respond. */
   Request withoutParameters() {
     return new Request(
-        http,
-        protocol,
-        new Protocol.Call(call.operation(), new Parameters(Map.of())),
-        id,
-        waitedMillis);
-  }
-
-  /** Returns the same request when it has waited longer. */
-  Request after(long millis) {
-    return new Request(http, protocol, call, id, waitedMillis + millis);
+        http, protocol, new Protocol.Call(call.operation(), new Parameters(Map.of())), id);
   }
 
   /** Returns a successful response. */

@@ -8,7 +8,9 @@ import io.mq.node.queue.command.TopicSettings.Deduplication;
 import io.mq.node.server.api.ReplicaClient;
 import io.mq.node.server.auth.Digests;
 import io.mq.node.server.http.ApiException;
+import io.mq.node.server.http.HttpResponse;
 import io.mq.shared.wire.ErrorCode;
+import io.mq.shared.wire.Formats;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,9 +19,11 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 
-/** Sends messages. */
-final class SendOperations {
+/** Sends messages. As an operation, it is {@code SendMessage}. */
+final class SendOperations implements Operations.Operation {
 
   /** The attributes of a stored message that clients do not see as such. */
   static final String SENT_TIMESTAMP = ":SentTimestamp";
@@ -27,6 +31,11 @@ final class SendOperations {
   static final String TRACE_HEADER = ":AWSTraceHeader";
 
   private static final int MAX_DELAY_SECONDS = 900;
+
+  /** The digests of a longer request would hold up the selector's thread. */
+  private static final int MAX_SHORT_BYTES = 16 << 10;
+
+  private static final Pattern ID = Pattern.compile("[\\x21-\\x7E]{1,128}");
 
   /**
    * A message with the digests that its sender verifies.
@@ -43,12 +52,38 @@ final class SendOperations {
     this.queues = queues;
   }
 
-  Map<String, Object> send(Request request) throws SqsException, ApiException {
+  @Override
+  public CompletableFuture<HttpResponse> run(Request request) throws SqsException, ApiException {
     Queue queue = queues.findKnown(request);
+    return CompletableFuture.completedFuture(
+        request.success(put(request, queue, List.of(single(request, queue))).getFirst()));
+  }
+
+  @Override
+  public Optional<CompletableFuture<HttpResponse>> start(Request request) throws SqsException {
+    Optional<Queue> known = queues.remembered(request.queueName());
+    if (known.isEmpty()
+        || request.http().body().length > MAX_SHORT_BYTES
+        || replica.status().formats().current() < Formats.STRONG_HASHES) {
+      return Optional.empty();
+    }
+    Queue queue = known.get();
+    Outgoing outgoing = single(request, queue);
+    Command.Put put = new Command.Put(queue.name(), List.of(outgoing.message()));
+    replica.inFlight().acquire();
+    return Optional.of(
+        replica
+            .startPut(request.http(), queue.isFifo() ? put : new Command.RetriablePut(put))
+            .whenComplete((_, _) -> replica.inFlight().release())
+            .thenApply(
+                appended -> request.success(result(queue, outgoing, appended.messageId(0)))));
+  }
+
+  private static Outgoing single(Request request, Queue queue) throws SqsException {
     requireFifoIds(queue, request.parameters(), SqsError.MISSING_PARAMETER);
     Outgoing outgoing = outgoing(queue, request, request.parameters(), "");
     requireLength(queue, outgoing, "are invalid");
-    return put(request, queue, List.of(outgoing)).getFirst();
+    return outgoing;
   }
 
   Map<String, Object> sendBatch(Request request) throws SqsException, ApiException {
@@ -93,14 +128,18 @@ final class SendOperations {
     }
     List<Map<String, Object>> results = new ArrayList<>();
     for (int i = 0; i < outgoing.size(); i++) {
-      Map<String, Object> result = new LinkedHashMap<>(outgoing.get(i).digests());
-      result.put("MessageId", Queue.messageId(queue.id(), appended.messageId(i)));
-      if (queue.isFifo()) {
-        result.put("SequenceNumber", Queue.sequenceNumber(appended.messageId(i)));
-      }
-      results.add(result);
+      results.add(result(queue, outgoing.get(i), appended.messageId(i)));
     }
     return results;
+  }
+
+  private static Map<String, Object> result(Queue queue, Outgoing outgoing, long messageId) {
+    Map<String, Object> result = new LinkedHashMap<>(outgoing.digests());
+    result.put("MessageId", Queue.messageId(queue.id(), messageId));
+    if (queue.isFifo()) {
+      result.put("SequenceNumber", Queue.sequenceNumber(messageId));
+    }
+    return result;
   }
 
   /**
@@ -228,7 +267,7 @@ final class SendOperations {
   }
 
   static Optional<String> requireId(String parameter, Optional<String> id) throws SqsException {
-    if (id.isPresent() && !id.get().matches("[\\x21-\\x7E]{1,128}")) {
+    if (id.isPresent() && !ID.matcher(id.get()).matches()) {
       throw SqsException.invalid(
           parameter,
           id.get(),

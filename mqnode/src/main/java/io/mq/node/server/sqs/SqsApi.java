@@ -8,6 +8,7 @@ import io.mq.node.server.api.ReplicaClient;
 import io.mq.node.server.auth.Authenticator;
 import io.mq.node.server.auth.DeniedException;
 import io.mq.node.server.auth.Signature;
+import io.mq.node.server.forward.Forwarder;
 import io.mq.node.server.http.Access;
 import io.mq.node.server.http.ApiException;
 import io.mq.node.server.http.ErrorResponses;
@@ -18,8 +19,10 @@ import io.mq.node.server.http.Route;
 import io.mq.shared.config.NodeLimits;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Headers;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -30,7 +33,6 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class SqsApi implements Route.Api, AutoCloseable {
 
-  private final int timeoutMillis;
   private final Optional<Signature> credentials;
   private final boolean isLoopback;
   private final Forwarder forwarder;
@@ -39,20 +41,13 @@ public final class SqsApi implements Route.Api, AutoCloseable {
   /**
    * Creates the API.
    *
-   * @param timeoutMillis how long a request is repeated while there is no leader
-   * @param maxForwardedReceives how many receives may wait for the leader at once
    * @param credentials {@code ACCESS_KEY:SECRET_KEY} that clients of a node without users must use
    * @param isLoopback true if only this machine can reach the node, which makes credentials
    *     optional
    */
-  public SqsApi(
-      int timeoutMillis,
-      int maxForwardedReceives,
-      Optional<String> credentials,
-      boolean isLoopback) {
+  public SqsApi(Forwarder forwarder, Optional<String> credentials, boolean isLoopback) {
     this.isLoopback = isLoopback;
-    this.timeoutMillis = timeoutMillis;
-    this.forwarder = new Forwarder(timeoutMillis, maxForwardedReceives);
+    this.forwarder = forwarder;
     this.credentials = credentials.map(Signature::ofPair);
   }
 
@@ -72,12 +67,9 @@ public final class SqsApi implements Route.Api, AutoCloseable {
         route(GET, Route.OTHER_PATHS, 0, handler));
   }
 
-  /** Must be called when this node learns of another leader, or of none. Does not block. */
-  public void onLeaderChange(boolean leads) {
-    forwarder.onLeaderChange();
-    if (leads) {
-      moveTasks.resume();
-    }
+  /** Must be called when this node has become the leader. Does not block. */
+  public void onElected() {
+    moveTasks.resume();
   }
 
   /**
@@ -100,7 +92,7 @@ public final class SqsApi implements Route.Api, AutoCloseable {
   }
 
   private CompletableFuture<HttpResponse> handle(
-      HttpRequest http, Operations operations, InFlightLimit inFlight) throws ApiException {
+      HttpRequest http, Operations operations, InFlightLimit inFlight) throws IOException {
     Protocol protocol = Protocol.of(http);
     if (protocol instanceof QueryProtocol && !QueryProtocol.isCall(http)) {
       if (!http.path().matches("/[0-9]{12}/[^/]+")) {
@@ -112,14 +104,60 @@ public final class SqsApi implements Route.Api, AutoCloseable {
       if (!http.caller().isUser()) {
         requireOwnKey(http);
       }
-      Protocol.Call call = protocol.read(http);
-      Request request =
-          new Request(http, protocol, call, Request.idOf(http), Forwarder.waitedMillis(http));
-      return new Attempts(
-              request, operations.authorize(request), inFlight, forwarder, timeoutMillis)
-          .start();
+      Request request = new Request(http, protocol, protocol.read(http), Request.idOf(http));
+      Operations.Operation operation = operations.authorize(request);
+      inFlight.requireRunning();
+      String id = request.id();
+      // A receive that waits has no memory for its parameters, so each attempt reads them again.
+      Route.Handler here =
+          request.isReceive()
+              ? _ -> runAgain(http, id, operation, inFlight)
+              : _ -> run(request, operation, inFlight);
+      return forwarder.repeat(http, here, Map.entry(Request.INVOCATION, id), request.isReceive());
     } catch (SqsException e) {
       return CompletableFuture.completedFuture(protocol.error(e));
+    }
+  }
+
+  private static CompletableFuture<HttpResponse> runAgain(
+      HttpRequest http, String id, Operations.Operation operation, InFlightLimit inFlight) {
+    Protocol protocol = Protocol.of(http);
+    try {
+      return run(new Request(http, protocol, protocol.read(http), id), operation, inFlight);
+    } catch (SqsException e) {
+      return CompletableFuture.completedFuture(protocol.error(e));
+    }
+  }
+
+  /** Makes one attempt at this node, when the request's turn has come. */
+  private static CompletableFuture<HttpResponse> run(
+      Request request, Operations.Operation operation, InFlightLimit inFlight) {
+    return request.inTurn(
+        () -> {
+          try {
+            return operation
+                .start(request)
+                .orElseGet(
+                    () ->
+                        request
+                            .http()
+                            .onThread(() -> runBlocking(request, operation, inFlight))
+                            .thenCompose(it -> it));
+          } catch (SqsException e) {
+            return CompletableFuture.completedFuture(request.protocol().error(e));
+          }
+        });
+  }
+
+  private static CompletableFuture<HttpResponse> runBlocking(
+      Request request, Operations.Operation operation, InFlightLimit inFlight) {
+    inFlight.acquire();
+    try {
+      return operation.run(request);
+    } catch (SqsException e) {
+      return CompletableFuture.completedFuture(request.protocol().error(e));
+    } finally {
+      inFlight.release();
     }
   }
 
@@ -185,7 +223,7 @@ public final class SqsApi implements Route.Api, AutoCloseable {
 
   @Override
   public void close() {
-    forwarder.close();
+
     moveTasks.close();
   }
 }

@@ -8,7 +8,12 @@ final class XmlText {
   private XmlText() {}
 
   static boolean isValid(String text) {
-    return text.codePoints().allMatch(XmlText::isValid);
+    for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
+      if (!isValid(text.codePointAt(i))) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns the text with U+FFFD in place of characters that are not allowed. */

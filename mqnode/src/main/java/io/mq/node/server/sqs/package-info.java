@@ -6,7 +6,7 @@
  * same {@link io.mq.node.server.sqs.Parameters} and write the same results.
  *
  * <p>Import rule: the JDK, {@code shared.*}, {@code server.api}, {@code server.auth}, {@code
- * server.http}, the commands and results of {@code node.queue}, and the status of {@code
- * node.raft}; no files.
+ * server.forward}, {@code server.http}, the commands and results of {@code node.queue}, and the
+ * status of {@code node.raft}; no files.
  */
 package io.mq.node.server.sqs;

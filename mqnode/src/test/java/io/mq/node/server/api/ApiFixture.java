@@ -44,6 +44,7 @@ final class ApiFixture implements AutoCloseable {
             maxTransferBytes,
             node ->
                 node.equals(new NodeId(2)) ? Optional.of("http://leader:8001") : Optional.empty(),
+            FakeReplica.alone(0),
             (_, _, _) -> List.of(),
             log::add);
     http = new HttpCaller(api.port());

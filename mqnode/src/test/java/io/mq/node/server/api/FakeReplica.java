@@ -25,6 +25,7 @@ import io.mq.node.replica.MemberChange;
 import io.mq.node.replica.ReplicaStatus;
 import io.mq.node.replica.snapshot.Backup;
 import io.mq.node.replica.snapshot.LogExcerpt;
+import io.mq.node.server.forward.Forwarder;
 import io.mq.node.server.loop.ReplicaPort;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
@@ -331,5 +332,10 @@ public final class FakeReplica implements ReplicaPort {
   private Result.TopicInfo info(String topic) {
     int ready = topics.get(topic).size();
     return new Result.TopicInfo(topic, ready, 0, 0, ready + 1, ready, settings.get(topic));
+  }
+
+  /** Returns the forwarder of a node that has no peers. */
+  public static Forwarder alone(int timeoutMillis) {
+    return new Forwarder(timeoutMillis, 1, false, _ -> Optional.empty());
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.mq.node.server.api.ClientApi;
 import io.mq.node.server.api.FakeReplica;
 import io.mq.node.server.auth.Authenticator;
+import io.mq.node.server.forward.Forwarder;
 import io.mq.node.server.http.ListeningPort;
 import io.mq.shared.config.NodeLimits;
 import io.mq.shared.id.NodeId;
@@ -24,13 +25,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A follower has room for one forwarded receive, and the leader has not answered that yet. */
+/**
+ * A follower has room for one forwarded receive, and a leader of release 0.8.0 has not answered
+ * that yet.
+ */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class ForwardingTest {
 
   private final List<AutoCloseable> open = new ArrayList<>();
   private ServerSocket leader;
-  private SqsApi sqs;
+  private Forwarder forwarder;
   private ClientApi follower;
   private Socket firstConsumer;
   private Forwarded firstAtLeader;
@@ -40,7 +44,16 @@ final class ForwardingTest {
     leader = closeLater(new ServerSocket(0, 0, InetAddress.getLoopbackAddress()));
     FakeReplica replica = new FakeReplica();
     replica.failWith(ErrorCode.NOT_LEADER, new NodeId(2));
-    sqs = closeLater(new SqsApi(600_000, 1, Optional.empty(), true));
+    forwarder =
+        closeLater(
+            new Forwarder(
+                600_000,
+                1,
+                false,
+                node ->
+                    Optional.of(
+                        new Forwarder.Leader(node, leaderUrl(), Optional.empty(), () -> false))));
+    SqsApi sqs = closeLater(new SqsApi(forwarder, Optional.empty(), true));
     follower =
         closeLater(
             new ClientApi(
@@ -51,6 +64,7 @@ final class ForwardingTest {
                 NodeLimits.DEFAULT,
                 64 << 20,
                 _ -> Optional.of(leaderUrl()),
+                forwarder,
                 sqs::routes,
                 _ -> {}));
     firstConsumer = call("ReceiveMessage");
@@ -87,7 +101,7 @@ final class ForwardingTest {
   @Test
   void when_the_leader_changes_then_the_request_is_cancelled_and_repeated_with_its_id()
       throws IOException {
-    sqs.onLeaderChange(false);
+    forwarder.onLeaderChange(Optional.empty());
 
     assertEquals(-1, firstAtLeader.socket().getInputStream().read());
     Forwarded again = awaitAtLeader();

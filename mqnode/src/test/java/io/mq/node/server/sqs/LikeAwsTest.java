@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.server.api.ClientApi;
+import io.mq.node.server.api.FakeReplica;
 import io.mq.node.server.api.HttpCaller;
 import io.mq.node.server.auth.Authenticator;
 import io.mq.node.server.http.ListeningPort;
@@ -38,7 +39,7 @@ final class LikeAwsTest {
 
   @BeforeEach
   void start() throws IOException {
-    sqs = new SqsApi(30_000, 1, Optional.empty(), true);
+    sqs = new SqsApi(FakeReplica.alone(30_000), Optional.empty(), true);
     api =
         new ClientApi(
             ListeningPort.bind("127.0.0.1", 0),
@@ -48,6 +49,7 @@ final class LikeAwsTest {
             NodeLimits.DEFAULT,
             64 << 20,
             _ -> Optional.empty(),
+            FakeReplica.alone(0),
             sqs::routes,
             _ -> {});
     http = new HttpCaller(api.port());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.Cases;
 import io.mq.node.server.api.ClientApi;
+import io.mq.node.server.api.FakeReplica;
 import io.mq.node.server.api.HttpCaller;
 import io.mq.node.server.auth.Authenticator;
 import io.mq.node.server.http.ListeningPort;
@@ -112,7 +113,7 @@ final class ParsersTest {
   private static final Pattern TOKEN = Pattern.compile("\"[^\"]*\"|[\\w%]+|.");
 
   private final List<String> internalErrors = new CopyOnWriteArrayList<>();
-  private final SqsApi sqs = new SqsApi(1_000, 1, Optional.empty(), true);
+  private final SqsApi sqs = new SqsApi(FakeReplica.alone(1_000), Optional.empty(), true);
   private ClientApi api;
   private HttpCaller http;
 
@@ -126,6 +127,7 @@ final class ParsersTest {
             NodeLimits.DEFAULT,
             transferBytes,
             _ -> Optional.empty(),
+            FakeReplica.alone(0),
             sqs::routes,
             internalErrors::add);
     http = new HttpCaller(api.port());

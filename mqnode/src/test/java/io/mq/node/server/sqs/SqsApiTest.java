@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.server.api.ClientApi;
+import io.mq.node.server.api.FakeReplica;
 import io.mq.node.server.api.HttpCaller;
 import io.mq.node.server.auth.Authenticator;
 import io.mq.node.server.http.ListeningPort;
@@ -43,7 +44,7 @@ final class SqsApiTest {
 
   private void start(String ip, Optional<String> credentials) throws IOException {
     ListeningPort port = ListeningPort.bind(ip, 0);
-    sqs = new SqsApi(1_000, 1, credentials, port.isLoopback());
+    sqs = new SqsApi(FakeReplica.alone(1_000), credentials, port.isLoopback());
     api =
         new ClientApi(
             port,
@@ -53,6 +54,7 @@ final class SqsApiTest {
             NodeLimits.DEFAULT,
             64 << 20,
             _ -> Optional.empty(),
+            FakeReplica.alone(0),
             sqs::routes,
             _ -> {});
     http = new HttpCaller(api.port());

@@ -3,6 +3,7 @@ package io.mq.node.server.sqs;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.server.api.ClientApi;
+import io.mq.node.server.api.FakeReplica;
 import io.mq.node.server.api.HttpCaller;
 import io.mq.node.server.auth.Authenticator;
 import io.mq.node.server.http.ListeningPort;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class UnlistedHostTest {
 
   private static String call(String... lines) throws IOException {
-    try (SqsApi sqs = new SqsApi(1_000, 1, Optional.empty(), true);
+    try (SqsApi sqs = new SqsApi(FakeReplica.alone(1_000), Optional.empty(), true);
         ClientApi api =
             new ClientApi(
                 ListeningPort.bind("127.0.0.1", 0),
@@ -28,6 +29,7 @@ final class UnlistedHostTest {
                 NodeLimits.DEFAULT,
                 64 << 20,
                 _ -> Optional.empty(),
+                FakeReplica.alone(0),
                 sqs::routes,
                 _ -> {});
         HttpCaller http = new HttpCaller(api.port())) {

@@ -1,0 +1,217 @@
+package io.mq.ctl.e2e;
+
+import static io.mq.ctl.Waits.waitFor;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.mq.ctl.RequiredProgram;
+import io.mq.shared.client.ClientSettings;
+import io.mq.shared.client.Credentials;
+import io.mq.shared.client.MqClient;
+import io.mq.shared.json.Json;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * The files of examples/balancer, in front of a cluster with TLS and users. Clients have no other
+ * way to it.
+ */
+@Timeout(900)
+class BalancersIT {
+
+  private static final Path EXAMPLE = Tool.root().resolve("examples/balancer");
+  private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+  /** Sends each line of its input, and then receives and prints all messages. */
+  private static final String BOTO =
+      """
+      import boto3, botocore.config, os, sys
+      sqs = boto3.client("sqs", endpoint_url=os.environ["MQ_URL"], region_name="eu-west-1",
+          aws_access_key_id="app", aws_secret_access_key=os.environ["MQ_TOKEN"],
+          verify=os.environ["SSL_CERT_FILE"], config=botocore.config.Config(retries={"max_attempts": 12}))
+      assert sqs.meta.endpoint_url.startswith("https://127.0.0.1:")
+      for line in sys.stdin:
+          sqs.send_message(QueueUrl=sys.argv[1], MessageBody=line.strip())
+      while messages := sqs.receive_message(QueueUrl=sys.argv[1], MaxNumberOfMessages=10,
+              WaitTimeSeconds=1, VisibilityTimeout=900).get("Messages"):
+          print(*[each["Body"] for each in messages], sep="\\n")
+      """;
+
+  private final List<Process> started = new ArrayList<>();
+  private final List<String> sent = new ArrayList<>();
+  private Tool mqctl;
+  private String secret;
+
+  /** The clients of one balancer. */
+  private final class Clients {
+    final int port;
+    final MqClient client;
+    final Producers java;
+    final List<Process> producers;
+
+    Clients(int port) throws IOException {
+      this.port = port;
+      client =
+          new MqClient(
+              List.of("https://127.0.0.1:" + port),
+              ClientSettings.DEFAULT
+                  .withDeadlineMillis(120_000)
+                  .withCredentials(
+                      Credentials.NONE.withCa(mqctl.state().resolve("ca.pem")).withToken(secret))
+                  .withDialer(
+                      (host, asked) -> {
+                        assertEquals(port, asked);
+                        return new InetSocketAddress(host, port);
+                      }));
+      for (String topic : List.of("java", "python", "sqs")) {
+        client.session().createTopic(topic + port);
+      }
+      mqctl.run("topic set python" + port + " --lease 3s").done();
+      java = Producers.start(client, "java" + port, 3);
+      String jobs = EXAMPLE.resolve("jobs.py").toString();
+      producers =
+          List.of(
+              start("producer", port, "python3", jobs, "produce", "python" + port),
+              start("sqs", port, "python3", "-c", BOTO, "sqs" + port));
+      start("worker", port, "python3", jobs, "work", "python" + port);
+    }
+
+    List<String> output(String program) throws IOException {
+      return Files.readAllLines(mqctl.state().resolve(program + port));
+    }
+
+    void verify() throws Exception {
+      for (Process producer : producers) {
+        producer.outputWriter().close();
+        assertEquals(0, producer.waitFor(), output("producer") + " " + output("sqs"));
+      }
+      assertEquals(List.of(), java.refusals());
+      assertEquals(List.of(), java.unknowns());
+      java.assertAllCameThrough(client, "java" + port);
+      assertEquals(sent, output("sqs"));
+      waitFor("all jobs")
+          .atMost(PATIENCE)
+          .untilAsserted(() -> assertEquals(Set.copyOf(sent), Set.copyOf(output("worker"))));
+      assertEquals(
+          sent.size() + 1,
+          Json.parse(mqctl.run("-o json topic show python" + port).done())
+              .number("next_message_id"));
+      client.close();
+    }
+  }
+
+  private Process start(String name, int port, String... command) throws IOException {
+    command[0] = RequiredProgram.find(command[0]).toString();
+    ProcessBuilder builder =
+        new ProcessBuilder(command)
+            .directory(mqctl.state().toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(mqctl.state().resolve(name + port).toFile());
+    builder
+        .environment()
+        .putAll(
+            Map.of(
+                "MQ_URL",
+                "https://127.0.0.1:" + port,
+                "MQ_TOKEN",
+                secret,
+                "SSL_CERT_FILE",
+                "ca.pem",
+                "AWS_EC2_METADATA_DISABLED",
+                "true",
+                "no_proxy",
+                "*"));
+    started.add(builder.start());
+    return started.getLast();
+  }
+
+  /** Returns the ports of HAProxy for TCP and for HTTP, and that of nginx. */
+  private List<Integer> startBalancers() throws Exception {
+    Path here = mqctl.state();
+    Path tls = mqctl.folder("default").resolve("tls");
+    Files.copy(tls.resolve("ca.pem"), here.resolve("ca.pem"));
+    Files.writeString(
+        here.resolve("balancer.pem"),
+        Files.readString(tls.resolve("n1.pem")) + Files.readString(tls.resolve("n1.key")));
+    List<Integer> ports = RealCluster.freePorts(3);
+    for (String file : List.of("haproxy.cfg", "nginx.conf")) {
+      String text = Files.readString(EXAMPLE.resolve(file));
+      for (int i = 1; i <= 3; i++) {
+        text =
+            text.replace(
+                    "10.77.0." + i + ":4001",
+                    URI.create(mqctl.clientUrls("default").get(i - 1)).getAuthority())
+                .replace("10.77.0.9:400" + i, "127.0.0.1:" + ports.get(i - 1));
+      }
+      Files.writeString(here.resolve(file), text);
+    }
+    String folders =
+        Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
+            .map(it -> it + "_temp_path " + it + ";")
+            .collect(Collectors.joining());
+    Files.writeString(
+        here.resolve("main.conf"),
+        "daemon off; master_process off; pid pid; events {} http { access_log off; "
+            + folders
+            + " include nginx.conf; }");
+    start("haproxy", 0, "haproxy", "-n", "200", "-f", "haproxy.cfg");
+    start("nginx", 0, "nginx", "-p", here.toString(), "-e", "stderr", "-c", "main.conf");
+    return ports;
+  }
+
+  @Test
+  void java_python_and_sqs_lose_and_double_nothing_through_kills_and_partitions() throws Exception {
+    Stream.of("haproxy", "nginx").forEach(RequiredProgram::find);
+    RequiredProgram.requirePythonModule("boto3");
+    List<Clients> all = new ArrayList<>();
+    try (Tool tool = new Tool()) {
+      mqctl = tool;
+      Files.writeString(
+          mqctl.state().resolve("c.yaml"),
+          "{nodes: 3, tls: true, users: true, forward: true, host_names: [queue.example]}");
+      mqctl.run("cluster up -f " + mqctl.state().resolve("c.yaml")).done();
+      secret = mqctl.run("user add app --produce * --consume * --manage *").done();
+      for (int port : startBalancers()) {
+        all.add(new Clients(port));
+      }
+      for (String step :
+          List.of("wait leader", "kill-leader", "start all", "isolate leader", "heal")) {
+        feed(all);
+        mqctl.run(step).done();
+        all.forEach(it -> it.java.awaitMorePuts(30, PATIENCE));
+      }
+      for (Clients each : all) {
+        each.java.stop();
+      }
+      for (Clients each : all) {
+        each.verify();
+      }
+    } finally {
+      started.forEach(Process::destroyForcibly);
+      for (Clients each : all) {
+        each.java.stop();
+      }
+    }
+  }
+
+  /** Gives the programs enough lines to be at work when the next fault comes. */
+  private void feed(List<Clients> all) throws IOException {
+    for (int i = 0; i < 25; i++) {
+      sent.add("job" + sent.size());
+      for (Process producer : all.stream().flatMap(it -> it.producers.stream()).toList()) {
+        producer.outputWriter().append(sent.getLast() + "\n").flush();
+      }
+    }
+  }
+}

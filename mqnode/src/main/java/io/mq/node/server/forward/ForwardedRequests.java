@@ -1,0 +1,212 @@
+package io.mq.node.server.forward;
+
+import io.mq.node.server.http.HttpServer;
+import io.mq.node.server.http.Transport;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.util.BufferUtil;
+import org.eclipse.jetty.util.Callback;
+
+/**
+ * The leader's end of a tunnel: hands each request to the server of the client port. Thread-safe.
+ */
+public final class ForwardedRequests extends TunnelEnd {
+
+  private final HttpServer server;
+
+  /** The server admits or refuses each, by its usual limits. */
+  private final Map<Long, Forwarded> requests = new ConcurrentHashMap<>();
+
+  public ForwardedRequests(HttpServer server, BooleanSupplier isBlocked) {
+    super(server.selector(), isBlocked);
+    this.server = server;
+  }
+
+  @Override
+  void handle(Packet packet) {
+    Optional<Forwarded> known = Optional.ofNullable(requests.get(packet.id()));
+    switch (packet) {
+      case Packet.Request request -> {
+        Forwarded forwarded = new Forwarded(request);
+        requests.put(request.id(), forwarded);
+        server.serve(forwarded);
+      }
+      case Packet.Taken _ -> known.ifPresent(Forwarded::taken);
+      case Packet.Abort _, Packet.Piece _ -> known.ifPresent(Forwarded::disconnect);
+    }
+  }
+
+  @Override
+  void abortAll() {
+    requests.values().forEach(Forwarded::disconnect);
+  }
+
+  private final class Forwarded implements Transport {
+    private final Packet.Request head;
+    private final String[] target;
+    private final long beginNanos = System.nanoTime();
+    private final HttpFields.Mutable responseHeaders = HttpFields.build();
+    private final CompletableFuture<Void> left = new CompletableFuture<>();
+    private byte[] body;
+    private int status;
+    private boolean isCommitted;
+
+    // The pieces that the client has not taken yet, and the write that waits for it. Guarded by
+    // this.
+    private int ahead;
+    private Callback blocked;
+
+    Forwarded(Packet.Request request) {
+      head = request.withoutBody();
+      body = request.body();
+      target = request.target().split("\\?", 2);
+    }
+
+    @Override
+    public String method() {
+      return head.method();
+    }
+
+    @Override
+    public String path() {
+      return target[0];
+    }
+
+    @Override
+    public String query() {
+      return target.length > 1 ? target[1] : null;
+    }
+
+    @Override
+    public HttpFields headers() {
+      return head.headers();
+    }
+
+    /** Forgets the body, for which a request that waits has no memory. */
+    @Override
+    public Content.Source body() {
+      ByteBuffer whole = ByteBuffer.wrap(body);
+      body = head.body();
+      return Content.Source.from(whole);
+    }
+
+    @Override
+    public boolean isSecure() {
+      return head.isSecure();
+    }
+
+    @Override
+    public String serverName() {
+      return head.serverName();
+    }
+
+    @Override
+    public String clientAddress() {
+      return head.clientAddress();
+    }
+
+    @Override
+    public long beginNanos() {
+      return beginNanos;
+    }
+
+    @Override
+    public Optional<Request> direct() {
+      return Optional.empty();
+    }
+
+    @Override
+    public boolean tryWait() {
+      return head.mayWait();
+    }
+
+    @Override
+    public CompletableFuture<Void> watch() {
+      return left;
+    }
+
+    @Override
+    public void stopWatching() {}
+
+    @Override
+    public HttpFields.Mutable responseHeaders() {
+      return responseHeaders;
+    }
+
+    @Override
+    public void respond(int with) {
+      status = with;
+    }
+
+    @Override
+    public boolean isCommitted() {
+      return isCommitted;
+    }
+
+    @Override
+    public void write(boolean isLast, ByteBuffer bytes, Callback written) {
+      HttpFields headers = isCommitted ? HttpFields.EMPTY : responseHeaders;
+      isCommitted = true;
+      send(
+          new Packet.Piece(head.id(), status, headers, isLast, BufferUtil.toArray(bytes)),
+          isLast ? written::succeeded : () -> awaitClient(written));
+    }
+
+    private void awaitClient(Callback written) {
+      synchronized (this) {
+        ahead++;
+        blocked = written;
+      }
+      resume();
+    }
+
+    void taken() {
+      synchronized (this) {
+        ahead--;
+      }
+      resume();
+    }
+
+    private void resume() {
+      Callback written;
+      boolean isOpen = requests.containsKey(head.id());
+      synchronized (this) {
+        if (blocked == null || (isOpen && ahead >= Packet.WINDOW)) {
+          return;
+        }
+        written = blocked;
+        blocked = null;
+      }
+      if (isOpen) {
+        written.succeeded();
+      } else {
+        written.failed(new IOException("the client has disconnected"));
+      }
+    }
+
+    @Override
+    public void disconnect() {
+      if (requests.remove(head.id()) != null) {
+        send(new Packet.Abort(head.id()));
+        left.complete(null);
+        resume();
+      }
+    }
+
+    @Override
+    public void end(Throwable failure) {
+      if (failure != null) {
+        disconnect();
+      }
+      requests.remove(head.id());
+    }
+  }
+}

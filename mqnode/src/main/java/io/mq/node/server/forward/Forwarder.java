@@ -1,0 +1,185 @@
+package io.mq.node.server.forward;
+
+import io.mq.node.server.auth.Authenticator;
+import io.mq.node.server.http.HttpRequest;
+import io.mq.node.server.http.HttpResponse;
+import io.mq.node.server.http.Route;
+import io.mq.node.server.peer.Pipe;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.Headers;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** Serves requests here or at the leader, and keeps the ways to the leader. Thread-safe. */
+public final class Forwarder implements AutoCloseable {
+
+  /** A leader that has handed over still answers what it has, which is better than "unknown". */
+  private static final Executor AFTER_LAST_ANSWERS =
+      CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS);
+
+  /**
+   * A node that is said to lead.
+   *
+   * @param dialer opens a pipe to it; empty if its release has none
+   * @param isBlocked whether an injected fault blocks the link to it
+   */
+  public record Leader(
+      NodeId node,
+      String clientUrl,
+      Optional<Consumer<Pipe.Listener>> dialer,
+      BooleanSupplier isBlocked) {}
+
+  final int timeoutMillis;
+  private final boolean forwardsAll;
+  private final Function<NodeId, Optional<Leader>> leaders;
+  private final EarlierLeader earlier;
+
+  /** At most one for each node; one that has closed is dropped before the next is opened. */
+  private final Map<NodeId, Tunnel> tunnels = new ConcurrentHashMap<>();
+
+  private volatile Optional<Leader> known = Optional.empty();
+  private volatile Optional<NodeId> followed = Optional.empty();
+  private final AtomicLong leaderChanges = new AtomicLong();
+
+  /**
+   * Creates a forwarder.
+   *
+   * @param timeoutMillis for how long a request is repeated
+   * @param maxEarlierReceives how many receives may wait at a leader of an earlier release
+   * @param forwardsAll false to redirect the clients of mq's own APIs, unless they ask for
+   *     forwarding
+   * @param leaders finds the way to a node
+   */
+  public Forwarder(
+      int timeoutMillis,
+      int maxEarlierReceives,
+      boolean forwardsAll,
+      Function<NodeId, Optional<Leader>> leaders) {
+    this.timeoutMillis = timeoutMillis;
+    this.forwardsAll = forwardsAll;
+    this.leaders = leaders;
+    this.earlier = new EarlierLeader(timeoutMillis, maxEarlierReceives);
+  }
+
+  /**
+   * Returns a route of mq's own APIs that forwards what it would redirect. A request that may have
+   * taken effect is never repeated.
+   *
+   * @param waits selects the requests that may wait for messages
+   */
+  public Route around(Route route, Predicate<HttpRequest> waits) {
+    return route.with(
+        request -> {
+          if (isForwarded(request)
+              || !(forwardsAll || "true".equalsIgnoreCase(request.header(Headers.FORWARD)))) {
+            return route.handler().handle(request);
+          }
+          // Only its handler knows whether such a request needs the leader.
+          boolean mayBeLocal = request.queryNames().contains("consistency");
+          return new Attempts(this, request, route.handler(), Optional.empty(), waits.test(request))
+              .start(mayBeLocal ? Optional.empty() : known);
+        });
+  }
+
+  /**
+   * Serves a request of SQS, and repeats it until a leader has answered.
+   *
+   * @param id the header by which a leader recognizes the repeats
+   */
+  public CompletableFuture<HttpResponse> repeat(
+      HttpRequest request, Route.Handler here, Map.Entry<String, String> id, boolean waits)
+      throws IOException {
+    return isForwarded(request)
+        ? here.handle(request)
+        : new Attempts(this, request, here, Optional.of(id), waits).start(known);
+  }
+
+  private static boolean isForwarded(HttpRequest request) {
+    return request.header(Authenticator.FORWARDED) != null;
+  }
+
+  /** Must be called when this node learns of another leader, or of none. Does not block. */
+  public synchronized void onLeaderChange(Optional<NodeId> leader) {
+    leaderChanges.incrementAndGet();
+    known = Optional.empty();
+    Optional<NodeId> former = followed;
+    followed = leader;
+    earlier.cancelAll();
+    former.ifPresent(
+        node ->
+            AFTER_LAST_ANSWERS.execute(
+                () ->
+                    Optional.ofNullable(tunnels.get(node))
+                        .filter(_ -> !followed.equals(former))
+                        .ifPresent(Tunnel::retire)));
+  }
+
+  long leaderChanges() {
+    return leaderChanges.get();
+  }
+
+  /**
+   * Takes the leader that the replica has named, so that later requests need not ask it.
+   *
+   * @param seenChanges {@link #leaderChanges} before the replica was asked
+   * @return empty if that answer may be out of date
+   */
+  synchronized Optional<Leader> learn(NodeId leader, long seenChanges) {
+    Optional<Leader> named =
+        leaders
+            .apply(leader)
+            .filter(
+                it -> seenChanges == leaderChanges() || followed.equals(Optional.of(it.node())));
+    known = named;
+    return named;
+  }
+
+  void forget() {
+    known = Optional.empty();
+  }
+
+  /** See {@link Tunnel#forward}. */
+  CompletableFuture<Reply> forward(
+      Leader leader, HttpRequest request, Map<String, String> more, boolean waits) {
+    if (leader.isBlocked().getAsBoolean()) {
+      throw Reply.notServed();
+    }
+    if (leader.dialer().isEmpty()) {
+      return earlier.forward(
+          leader.clientUrl(),
+          request,
+          more,
+          waits,
+          () -> followed.filter(it -> !it.equals(leader.node())).isPresent());
+    }
+    Tunnel tunnel = tunnels.get(leader.node());
+    return (tunnel == null || tunnel.isClosed() ? open(leader, request.selector()) : tunnel)
+        .forward(request, more, waits);
+  }
+
+  private Tunnel open(Leader leader, Executor selector) {
+    tunnels.values().removeIf(Tunnel::isClosed);
+    return tunnels.computeIfAbsent(
+        leader.node(),
+        _ -> {
+          Tunnel tunnel = new Tunnel(selector, leader.isBlocked());
+          leader.dialer().orElseThrow().accept(tunnel);
+          return tunnel;
+        });
+  }
+
+  @Override
+  public void close() {
+    earlier.close();
+  }
+}

@@ -1,0 +1,162 @@
+package io.mq.node.server.http;
+
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+
+/** A request on a connection of Jetty. */
+final class DirectTransport implements Transport {
+
+  private final Request request;
+  private final Response response;
+  private final Callback done;
+  private final ConnectionLimit connections;
+  private DisconnectWatch watch;
+  private boolean countsAsWaiting;
+  private boolean closesAtEnd;
+
+  DirectTransport(Request request, Response response, Callback done, Limits limits) {
+    this.request = request;
+    this.response = response;
+    this.done = done;
+    this.connections = limits.connections();
+    // A handler may take longer than the idle timeout, which still ends reads and writes.
+    request.addIdleTimeoutListener(_ -> false);
+  }
+
+  @Override
+  public String method() {
+    return request.getMethod();
+  }
+
+  @Override
+  public String path() {
+    return request.getHttpURI().getPath();
+  }
+
+  @Override
+  public String query() {
+    return request.getHttpURI().getQuery();
+  }
+
+  @Override
+  public HttpFields headers() {
+    return request.getHeaders();
+  }
+
+  @Override
+  public Content.Source body() {
+    return request;
+  }
+
+  @Override
+  public boolean isSecure() {
+    return request.getConnectionMetaData().isSecure();
+  }
+
+  @Override
+  public String serverName() {
+    return Request.getServerName(request);
+  }
+
+  @Override
+  public String clientAddress() {
+    // A connection that was reset at once has no address.
+    return String.valueOf(Request.getRemoteAddr(request));
+  }
+
+  @Override
+  public long beginNanos() {
+    return request.getBeginNanoTime();
+  }
+
+  @Override
+  public Optional<Request> direct() {
+    return Optional.of(request);
+  }
+
+  @Override
+  public boolean tryWait() {
+    endWait();
+    countsAsWaiting = connections.tryWait();
+    return countsAsWaiting;
+  }
+
+  private void endWait() {
+    if (countsAsWaiting) {
+      countsAsWaiting = false;
+      connections.endWait();
+    }
+  }
+
+  @Override
+  public CompletableFuture<Void> watch() {
+    watch = DisconnectWatch.start(request.getConnectionMetaData().getConnection());
+    return watch.disconnected();
+  }
+
+  /** Lets Jetty read the connection again, which it does as soon as the response has ended. */
+  @Override
+  public void stopWatching() {
+    if (watch != null && !watch.stop()) {
+      // The client must send its next requests again, on another connection.
+      if (isCommitted()) {
+        closesAtEnd = true;
+      } else {
+        responseHeaders().put(HttpHeader.CONNECTION, "close");
+      }
+    }
+  }
+
+  @Override
+  public HttpFields.Mutable responseHeaders() {
+    return response.getHeaders();
+  }
+
+  @Override
+  public void respond(int status) {
+    response.setStatus(status);
+    if (!request.consumeAvailable()) {
+      // The rest of a rejected body is still on its way, and will not be read.
+      responseHeaders().put(HttpHeader.CONNECTION, "close");
+    } else if (connections.isCrowded() && status != HttpStatus.SWITCHING_PROTOCOLS_101) {
+      closesAtEnd = true; // Jetty would wait for the client to close its half.
+      responseHeaders().put(HttpHeader.CONNECTION, "close");
+    }
+  }
+
+  @Override
+  public void write(boolean isLast, ByteBuffer bytes, Callback written) {
+    response.write(isLast, bytes, written);
+  }
+
+  @Override
+  public boolean isCommitted() {
+    return response.isCommitted();
+  }
+
+  @Override
+  public void disconnect() {
+    request.getConnectionMetaData().getConnection().getEndPoint().close();
+  }
+
+  @Override
+  public void end(Throwable failure) {
+    endWait();
+    if (closesAtEnd || failure != null) {
+      disconnect();
+    }
+    if (failure == null) {
+      done.succeeded();
+    } else {
+      done.failed(new Request.Handler.AbortException(failure));
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package io.mq.node.server.http;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.server.Request;
+
+/**
+ * Brings one request and takes its response: on the client's own connection, or through a follower.
+ * An {@link Exchange} treats both alike. No method blocks.
+ */
+public interface Transport extends Content.Sink {
+
+  String method();
+
+  String path();
+
+  /** Returns null if there is none. */
+  String query();
+
+  HttpFields headers();
+
+  Content.Source body();
+
+  /** Returns true if the client uses TLS. */
+  boolean isSecure();
+
+  /** Returns the host that the client has called. */
+  String serverName();
+
+  String clientAddress();
+
+  long beginNanos();
+
+  /** Returns the request if it has a connection of its own. */
+  Optional<Request> direct();
+
+  /** See {@link HttpRequest#tryWait}. */
+  boolean tryWait();
+
+  /** Returns what completes if the client leaves before its response ends. Called at most once. */
+  CompletableFuture<Void> watch();
+
+  /** Must be called before the last write. */
+  void stopWatching();
+
+  HttpFields.Mutable responseHeaders();
+
+  /** Begins the response, whose status and headers leave with the first write. */
+  void respond(int status);
+
+  /** Returns true after the first write. */
+  boolean isCommitted();
+
+  /** Fails the pending read or write, and shows the client that its response is incomplete. */
+  void disconnect();
+
+  /** Ends the request; the failure is null if all of the response was written. */
+  void end(Throwable failure);
+}
