@@ -87,6 +87,7 @@ public final class MqNode implements Callable<Integer> {
     CommandLine command = arguments.length == 0 ? null : subcommand(arguments[0]);
     if (command == null || command.getCommand() instanceof PodCommand) {
       NodeProcess.prepare();
+      IdleHeap.watch();
     }
     int exitCode =
         command == null
