@@ -139,10 +139,10 @@ public final class SqsApi implements Route.Api, AutoCloseable {
                 .start(request)
                 .orElseGet(
                     () ->
-                        request
-                            .http()
-                            .onThread(() -> runBlocking(request, operation, inFlight))
-                            .thenCompose(it -> it));
+                        CompletableFuture.completedFuture(request)
+                            .thenComposeAsync(
+                                it -> runBlocking(it, operation, inFlight),
+                                request.http().threads()));
           } catch (SqsException e) {
             return CompletableFuture.completedFuture(request.protocol().error(e));
           }
