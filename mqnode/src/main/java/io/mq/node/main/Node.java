@@ -407,6 +407,9 @@ final class Node {
     }
     faults.close(); // A slow disk must not delay the shutdown.
     loop.close(LAST_REQUESTS_MILLIS);
+    if (!forwarder.drain(LAST_RESPONSES_MILLIS)) {
+      log.accept("forwarded requests still without a response");
+    }
     if (!clientApi.awaitLongPolls(LAST_RESPONSES_MILLIS)) {
       log.accept("waiting clients still without a response after " + LAST_RESPONSES_MILLIS + " ms");
     }

@@ -9,7 +9,7 @@ import io.mq.shared.wire.Formats;
  * once, and a leader that handled them in one step would miss its heartbeats.
  *
  * <p>A command whose slice is cut short before its own work answers {@link #BEHIND}, and has no
- * effect of its own. So no client sees a topic whose work is half done.
+ * effect of its own. So no command sees a topic whose work is half done.
  *
  * <p>All replicas must cut at the same message, so the numbers here are part of the format.
  */

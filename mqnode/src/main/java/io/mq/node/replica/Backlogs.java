@@ -61,13 +61,16 @@ final class Backlogs {
         answer -> {
           if (BEHIND.equals(answer)) {
             hold(command, retry, client);
+          } else if (answer instanceof Answer.Done && changesDelays(command)) {
+            // It has taken effect, but its client must not read counts with some of the old delays.
+            hold(command, () -> client.accept(answer), _ -> client.accept(answer));
           } else {
             client.accept(answer);
           }
         });
   }
 
-  /** Holds a command that has had no effect, until its topic has caught up. */
+  /** Holds a request until its topic has caught up. */
   private void hold(Command command, Runnable retry, Consumer<Answer> client) {
     String topic = command.affectedTopic().orElseThrow();
     boolean isFirst = !byTopic.containsKey(topic);
@@ -118,5 +121,11 @@ final class Backlogs {
     if (routing.admit(() -> retry(held), held.client())) {
       held.retry().run();
     }
+  }
+
+  private static boolean changesDelays(Command command) {
+    return command.bare() instanceof Command.ChangeSettings change
+        && change.settings().ordered()
+        && change.settings().delayMillis() != change.expected().delayMillis();
   }
 }

@@ -294,15 +294,15 @@ public final class Replica {
     }
   }
 
-  /** Like {@link ReplicaPort#execute(Command, AnswerMemory, long)}, unless cancelled. */
-  public void execute(
+  /** Like {@link ReplicaPort#execute(Command, AnswerMemory, long)}, and returns its early end. */
+  public Runnable execute(
       Command command,
       AnswerMemory memory,
       long waitMillis,
       BooleanSupplier isCancelled,
       Consumer<Answer> client) {
     long waitTicks = waitMillis / settings.raft().tickMillis() + 1;
-    routing.await(
+    return routing.await(
         new WaitingRequests.Request(command, tick + waitTicks, memory, isCancelled, client));
   }
 

@@ -110,11 +110,15 @@ final class RequestRouting {
     return false;
   }
 
-  /** Adds a request that waits for messages, as soon as it can be served. */
-  void await(WaitingRequests.Request request) {
+  /**
+   * Adds a request that waits for messages, as soon as it can be served. Returns what cuts it
+   * short.
+   */
+  Runnable await(WaitingRequests.Request request) {
     if (admit(() -> await(request), request.client())) {
       waiting.add(request);
     }
+    return () -> waiting.cutShort(request);
   }
 
   /** Holds a put until the request that it follows has been applied. */

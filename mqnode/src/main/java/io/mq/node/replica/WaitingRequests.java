@@ -60,6 +60,8 @@ final class WaitingRequests {
     private final Consumer<Answer> client;
     private long arrival;
     private long reservedBytes;
+    private boolean isInLine;
+    private boolean isCutShort;
 
     /**
      * Creates a request.
@@ -391,7 +393,21 @@ final class WaitingRequests {
     }
   }
 
+  /** Ends a wait early. A request that is being served still gets its messages. */
+  void cutShort(Request request) {
+    request.isCutShort = true;
+    if (request.isInLine) {
+      end(request);
+      request.client.accept(Answer.failed(ErrorCode.STOPPING));
+    }
+  }
+
   private void lineUp(Request request) {
+    if (request.isCutShort) {
+      request.client.accept(Answer.failed(ErrorCode.STOPPING));
+      return;
+    }
+    request.isInLine = true;
     String topic = request.topicCommand().topic();
     lines.computeIfAbsent(topic, _ -> new Line()).requests.add(request);
     byDeadline.add(request);
@@ -400,6 +416,7 @@ final class WaitingRequests {
   }
 
   private void end(Request request) {
+    request.isInLine = false;
     lines.get(request.topicCommand().topic()).requests.remove(request);
     byDeadline.remove(request);
     key(request.command).ifPresent(inSessions::remove);

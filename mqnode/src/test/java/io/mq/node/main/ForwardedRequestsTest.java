@@ -177,13 +177,7 @@ final class ForwardedRequestsTest {
   void a_client_that_has_left_takes_no_message() throws Exception {
     try (Socket client =
         new Socket(InetAddress.getLoopbackAddress(), cluster.address(follower).port())) {
-      client
-          .getOutputStream()
-          .write(
-              ("POST "
-                      + messages
-                      + "/take?waitMillis=30000 HTTP/1.1\r\nHost: a\r\nMq-Forward: true\r\n\r\n")
-                  .getBytes(StandardCharsets.US_ASCII));
+      client.getOutputStream().write(take());
       client.shutdownOutput();
       client.getInputStream().readAllBytes();
     }
@@ -268,5 +262,42 @@ final class ForwardedRequestsTest {
     }
 
     assertEquals(307, one.call("POST", messages, "a").statusCode());
+  }
+
+  @Test
+  void a_new_delay_is_answered_only_when_all_messages_have_it() throws Exception {
+    one.call("PATCH", topic, "{\"ordered\":true,\"delayMillis\":900000}", FORWARD);
+    for (int i = 0; i < 3; i++) {
+      put(one, Collections.nCopies(1_000, "late"));
+    }
+    one.call("PATCH", topic, "{\"delayMillis\":0}", FORWARD);
+
+    assertEquals(3_000, ready());
+  }
+
+  @Test
+  void a_follower_that_stops_refuses_its_waits_and_ends_its_subscriptions() throws Exception {
+    try (Socket waiting =
+        new Socket(InetAddress.getLoopbackAddress(), cluster.address(follower).port())) {
+      waiting.getOutputStream().write(take());
+      try (BufferedReader stream = one.stream(topic + "/subscribe", FORWARD)) {
+        cluster.stop(follower);
+        cluster.start(follower);
+
+        assertTrue(stream.lines().noneMatch(it -> it.startsWith("data:")));
+      }
+      String answer =
+          new String(waiting.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+      assertTrue(answer.contains("Mq-Error: STOPPING"), answer);
+    }
+    waitFor("its return")
+        .until(() -> cluster.state(follower).appliedIndex() >= cluster.state(leader).commitIndex());
+  }
+
+  private byte[] take() {
+    return ("POST "
+            + messages
+            + "/take?waitMillis=30000 HTTP/1.1\r\nHost: a\r\nMq-Forward: true\r\n\r\n")
+        .getBytes(StandardCharsets.US_ASCII);
   }
 }

@@ -121,7 +121,8 @@ public record NodeHealth(
             millis ->
                 findings.add(
                     ("The disk of %s takes %s ms for an fsync, too long for elections: replace it,"
-                            + " or set timing.electionMaxMillis to %s or more on all nodes.")
+                            + " or if it is always that slow, set timing.electionMaxMillis to %s or"
+                            + " more on all nodes.")
                         .formatted(id(), millis, millis)));
     state
         .map(AdminState::divergence)

@@ -168,6 +168,9 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
             + " mqctl cluster init.";
       }
       if (answering < majority) {
+        if (health.nodes().stream().anyMatch(it -> it.state().isPresent())) {
+          reasons.add(RESCUE.strip());
+        }
         return "No leader is possible: a majority is %s of %s voters, and %s."
             .formatted(
                 majority, voters.size(), answering + (answering == 1 ? " answers" : " answer"));

@@ -203,6 +203,7 @@ class DiagnosisTest {
             "n4 is down; mqctl start n4.",
             "n5 runs, but does not answer: no answer within 1000 ms."),
         diagnosis.reasons().subList(0, 4));
+    assertTrue(diagnosis.reasons().getLast().contains("backup --offline"));
   }
 
   @Test
@@ -230,8 +231,8 @@ class DiagnosisTest {
             + " n2 n3 are too slow.",
         diagnosis.verdict());
     assertEquals(
-        "The disk of n1 takes 4100 ms for an fsync, too long for elections: replace it, or set"
-            + " timing.electionMaxMillis to 4100 or more on all nodes.",
+        "The disk of n1 takes 4100 ms for an fsync, too long for elections: replace it, or if it is"
+            + " always that slow, set timing.electionMaxMillis to 4100 or more on all nodes.",
         diagnosis.reasons().get(1));
   }
 

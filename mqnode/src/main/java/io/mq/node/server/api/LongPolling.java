@@ -94,7 +94,7 @@ public final class LongPolling {
     CompletableFuture<Void> disconnected = request.startWaiting();
     CompletableFuture<Answer> answer =
         replica
-            .execute(command, ReplicaClient.memory(request), millis)
+            .execute(command, ReplicaClient.memory(request), millis, request.transport().stopping())
             .completeOnTimeout(NO_ANSWER, millis + timeoutMillis, TimeUnit.MILLISECONDS);
     var _ = disconnected.thenRun(() -> answer.complete(NO_ANSWER));
     return answer.thenApplyAsync(

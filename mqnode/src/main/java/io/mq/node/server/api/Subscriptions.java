@@ -70,7 +70,10 @@ final class Subscriptions {
     }
     subscribers.add(subscriber);
     request.whenEnded(() -> subscribers.remove(subscriber));
-    var _ = request.startWaiting().thenRun(subscriber::disconnect);
+    var _ =
+        request
+            .startWaiting()
+            .runAfterEither(request.transport().stopping(), subscriber::disconnect);
     return HttpResponse.events(subscriber::run);
   }
 

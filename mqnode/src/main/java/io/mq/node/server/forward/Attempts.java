@@ -41,6 +41,8 @@ final class Attempts {
   /** The failure of an attempt that may have taken effect, or null. */
   private ApiException unknown;
 
+  private boolean wasForwarded;
+
   /** With an {@code id}, the request takes effect once however often it is sent. */
   Attempts(
       Forwarder forwarder,
@@ -93,6 +95,10 @@ final class Attempts {
   }
 
   private CompletableFuture<HttpResponse> forward(Leader leader) {
+    if (!wasForwarded) {
+      wasForwarded = true;
+      forwarder.count(request);
+    }
     Map.Entry<String, String> waited =
         Map.entry(Authenticator.FORWARDED, Long.toString(request.waitedMillis()));
     return forwarder
@@ -135,6 +141,10 @@ final class Attempts {
       unknown = failure;
     }
     long waitedMillis = Math.min(request.waitedMillis(), MAX_WAIT_MILLIS);
+    if (forwarder.isStopping() && isRepeatedAfter(failure.code())) {
+      giveUp(new ApiException(ErrorCode.STOPPING, "this node is stopping"));
+      return;
+    }
     if (!isRepeatedAfter(failure.code())
         || failure.isThrottled()
         || request.isAbandoned()

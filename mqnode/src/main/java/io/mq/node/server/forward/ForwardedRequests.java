@@ -39,6 +39,7 @@ public final class ForwardedRequests extends TunnelEnd {
         requests.put(request.id(), forwarded);
         server.serve(forwarded);
       }
+      case Packet.Stop _ -> known.ifPresent(it -> it.stopping.complete(null));
       case Packet.Taken _ -> known.ifPresent(Forwarded::taken);
       case Packet.Abort _, Packet.Piece _ -> known.ifPresent(Forwarded::disconnect);
     }
@@ -55,6 +56,7 @@ public final class ForwardedRequests extends TunnelEnd {
     private final long beginNanos = System.nanoTime();
     private final HttpFields.Mutable responseHeaders = HttpFields.build();
     private final CompletableFuture<Void> left = new CompletableFuture<>();
+    private final CompletableFuture<Void> stopping = new CompletableFuture<>();
     private byte[] body;
     private int status;
     private boolean isCommitted;
@@ -131,6 +133,11 @@ public final class ForwardedRequests extends TunnelEnd {
     @Override
     public CompletableFuture<Void> watch() {
       return left;
+    }
+
+    @Override
+    public CompletableFuture<Void> stopping() {
+      return stopping;
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -50,6 +51,10 @@ public final class Forwarder implements AutoCloseable {
   private volatile Optional<Leader> known = Optional.empty();
   private volatile Optional<NodeId> followed = Optional.empty();
   private final AtomicLong leaderChanges = new AtomicLong();
+  private volatile boolean isStopping;
+
+  /** Each request that was forwarded holds a permit until its response is sent. */
+  private final Semaphore unanswered = new Semaphore(Integer.MAX_VALUE);
 
   /**
    * Creates a forwarder.
@@ -172,10 +177,28 @@ public final class Forwarder implements AutoCloseable {
     return tunnels.computeIfAbsent(
         leader.node(),
         _ -> {
-          Tunnel tunnel = new Tunnel(selector, leader.isBlocked());
+          Tunnel tunnel = new Tunnel(selector, leader.isBlocked(), this::isStopping);
           leader.dialer().orElseThrow().accept(tunnel);
           return tunnel;
         });
+  }
+
+  boolean isStopping() {
+    return isStopping;
+  }
+
+  /** Lets {@link #drain} wait for the response to a request. */
+  void count(HttpRequest request) {
+    if (unanswered.tryAcquire()) {
+      request.whenEnded(unanswered::release);
+    }
+  }
+
+  /** Ends the waits at the leader, and waits for all responses. Returns false on timeout. */
+  public boolean drain(long maxMillis) throws InterruptedException {
+    isStopping = true;
+    tunnels.values().forEach(Tunnel::endWaits);
+    return unanswered.tryAcquire(Integer.MAX_VALUE, maxMillis, TimeUnit.MILLISECONDS);
   }
 
   @Override

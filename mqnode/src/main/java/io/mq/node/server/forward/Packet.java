@@ -49,6 +49,9 @@ sealed interface Packet {
   /** The client has taken a piece. */
   record Taken(long id) implements Packet {}
 
+  /** The follower stops, and asks for the response to a wait now. */
+  record Stop(long id) implements Packet {}
+
   /** The sender has given the request up. */
   record Abort(long id) implements Packet {}
 
@@ -73,6 +76,7 @@ sealed interface Packet {
         out.writeBoolean(it.isLast());
         write(it.bytes(), out);
       }
+      case Stop _ -> out.writeByte('S');
       case Taken _ -> out.writeByte('T');
       case Abort _ -> out.writeByte('A');
     }
@@ -93,6 +97,7 @@ sealed interface Packet {
               in.readBoolean(),
               readBytes(in));
       case 'P' -> new Piece(id, in.readInt(), readHeaders(in), in.readBoolean(), readBytes(in));
+      case 'S' -> new Stop(id);
       case 'T' -> new Taken(id);
       case 'A' -> new Abort(id);
       default -> throw new IOException("unknown kind of packet");

@@ -33,8 +33,11 @@ final class Tunnel extends TunnelEnd {
   /** At most one for each connection of a client. */
   private final Map<Long, Call> calls = new ConcurrentHashMap<>();
 
-  Tunnel(Executor selector, BooleanSupplier isBlocked) {
+  private final BooleanSupplier isStopping;
+
+  Tunnel(Executor selector, BooleanSupplier isBlocked, BooleanSupplier isStopping) {
     super(selector, isBlocked);
+    this.isStopping = isStopping;
   }
 
   @Override
@@ -51,6 +54,13 @@ final class Tunnel extends TunnelEnd {
    */
   CompletableFuture<Reply> forward(HttpRequest request, Map<String, String> more, boolean waits) {
     return open.thenCompose(_ -> new Call(request).start(more, waits));
+  }
+
+  /**
+   * Asks the leader to end all waits. To abort them could lose the messages that they are taking.
+   */
+  void endWaits() {
+    calls.keySet().forEach(id -> send(new Packet.Stop(id)));
   }
 
   /** Closes the tunnel to a former leader, unless all that is left are downloads. */
@@ -114,6 +124,9 @@ final class Tunnel extends TunnelEnd {
         throw Reply.notServed();
       }
       send(packet);
+      if (isStopping.getAsBoolean()) {
+        send(new Packet.Stop(id));
+      }
       var _ = left.thenRun(this::abort);
       return reply;
     }

@@ -81,7 +81,9 @@ final class Exchange {
 
   private Void received(byte[] bytes, Throwable failure) {
     if (failure != null) {
-      return respond(null, failure);
+      // A stop cuts uploads off, which is no fault of their clients.
+      return respond(
+          null, port.limits().inFlight().isStopping() ? InFlightLimit.stopped() : failure);
     }
     body = bytes;
     if (bytes.length > 0) {

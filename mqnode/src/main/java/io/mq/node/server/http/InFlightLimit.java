@@ -53,7 +53,11 @@ public final class InFlightLimit {
     return permits.tryAcquire(max, timeoutMillis, TimeUnit.MILLISECONDS);
   }
 
-  private static ApiException stopped() {
+  static ApiException stopped() {
     return new ApiException(ErrorCode.STOPPING, "this node is stopping");
+  }
+
+  boolean isStopping() {
+    return stopping;
   }
 }

@@ -42,6 +42,11 @@ public interface Transport extends Content.Sink {
   /** Returns what completes if the client leaves before its response ends. Called at most once. */
   CompletableFuture<Void> watch();
 
+  /** Returns what completes if the follower that has the client stops, so that a wait must end. */
+  default CompletableFuture<Void> stopping() {
+    return new CompletableFuture<>();
+  }
+
   /** Must be called before the last write. */
   void stopWatching();
 

@@ -185,9 +185,19 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
 
   @Override
   public CompletableFuture<Answer> execute(Command command, AnswerMemory memory, long waitMillis) {
+    return execute(command, memory, waitMillis, new CompletableFuture<>());
+  }
+
+  @Override
+  public CompletableFuture<Answer> execute(
+      Command command, AnswerMemory memory, long waitMillis, CompletableFuture<Void> cutShort) {
     CompletableFuture<Answer> future = new CompletableFuture<>();
     return request(
-        future, client -> replica.execute(command, memory, waitMillis, future::isDone, client));
+        future,
+        client -> {
+          Runnable end = replica.execute(command, memory, waitMillis, future::isDone, client);
+          var _ = cutShort.thenRun(() -> post(end));
+        });
   }
 
   @Override

@@ -41,6 +41,15 @@ public interface ReplicaPort {
   }
 
   /**
+   * The same, but once {@code cutShort} completes, the answer is STOPPING, unless messages were
+   * taken.
+   */
+  default CompletableFuture<Answer> execute(
+      Command command, AnswerMemory memory, long waitMillis, CompletableFuture<Void> cutShort) {
+    return execute(command, memory, waitMillis);
+  }
+
+  /**
    * Like {@link #execute(Command, AnswerMemory)} for each command. They succeed or fail one by one.
    *
    * @param client gets each answer once, with the position of its command

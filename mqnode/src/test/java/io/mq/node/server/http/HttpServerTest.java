@@ -351,4 +351,15 @@ final class HttpServerTest {
   private HttpTester.Response receive() throws IOException {
     return HttpTester.parseResponse(responses);
   }
+
+  @Test
+  void an_upload_that_a_stop_cuts_off_may_be_retried() throws Exception {
+    socket
+        .getOutputStream()
+        .write("POST /hot HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\n".getBytes(US_ASCII));
+    assertTrue(limits.inFlight().drain(0));
+    socket.shutdownOutput();
+
+    assertEquals("STOPPING", HttpTester.parseResponse(responses).get("Mq-Error"));
+  }
 }
