@@ -260,6 +260,7 @@ public final class QueueClient extends SimClient {
           SEQUENCE_TOO_OLD,
           SEQUENCE_REUSED,
           TOO_SOON,
+          BEHIND,
           SESSIONS_FULL ->
           throw new IllegalStateException("unexpected refusal: " + reason);
     }
