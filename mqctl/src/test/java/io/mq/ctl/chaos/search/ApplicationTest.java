@@ -28,6 +28,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A search of an application answers the everyday question first, and comes to an end. */
@@ -130,6 +131,7 @@ class ApplicationTest {
   }
 
   @Test
+  @Tag("e2e")
   void more_files_than_a_search_can_list_leave_its_verdict_as_it_is() {
     assertEquals(trialsWithFiles(8, false), trialsWithFiles(26 * 26, false));
   }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.Cases;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultNames;
@@ -70,21 +71,23 @@ class NearestFaultTest {
   private CommandTree tree;
   private CommandSpec root;
 
-  static Stream<Named<Traits>> clusters() {
+  static List<Named<Traits>> clusters() {
     Offers attached =
         MQNODE.offers().without("", Need.PROCESSES, Need.PAUSE, Need.WIPE, Need.MEMBERS);
-    return Stream.of(
-        Named.of("mqnode", MQNODE),
-        Named.of("attached", new Traits(3, attached, true)),
-        Named.of(
-            "attached, without --allow-faults", new Traits(3, Offers.of(Need.ELECTIONS), true)),
-        Named.of("proxies", new Traits(3, PROXIES, false)),
-        Named.of("no_network_faults", new Traits(3, PROXIES.without("", Need.NETWORK), false)),
-        Named.of("sandbox", new Traits(3, SANDBOX, false)),
-        Named.of(
-            "compose",
-            new Traits(3, SANDBOX.with(Need.DATA, Need.NAMES, Need.CONTAINERS, Need.DISKS), true)),
-        Named.of("Maelstrom", MaelstromSystem.traits(3)));
+    return Cases.of(
+        List.of(
+            Named.of("mqnode", MQNODE),
+            Named.of("attached", new Traits(3, attached, true)),
+            Named.of(
+                "attached, without --allow-faults", new Traits(3, Offers.of(Need.ELECTIONS), true)),
+            Named.of("proxies", new Traits(3, PROXIES, false)),
+            Named.of("no_network_faults", new Traits(3, PROXIES.without("", Need.NETWORK), false)),
+            Named.of("sandbox", new Traits(3, SANDBOX, false)),
+            Named.of(
+                "compose",
+                new Traits(
+                    3, SANDBOX.with(Need.DATA, Need.NAMES, Need.CONTAINERS, Need.DISKS), true)),
+            Named.of("Maelstrom", MaelstromSystem.traits(3))));
   }
 
   @BeforeEach
