@@ -244,6 +244,7 @@ final class ForwardedRequestsTest {
     assertEquals(30_001, Json.parse(put(one, List.of("new")).body()).number("firstMessageId"));
     assertEquals(2, ready());
     assertEquals("old", first(one.call("GET", messages, null, FORWARD)));
+    admin(leader, "GET", "log?max=20&after=" + (cluster.state(leader).lastIndex() - 20), null);
   }
 
   @Test

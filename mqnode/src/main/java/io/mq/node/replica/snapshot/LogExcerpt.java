@@ -50,6 +50,8 @@ public record LogExcerpt(LogIndex after, List<Entry> entries) {
     return switch (command) {
       case Command.InSession _, Command.RetriablePut _, Command.Once _ ->
           cell(term, command.bare());
+      // The slices of a backlog are puts without messages.
+      case Command.Put put when put.messages().isEmpty() -> new Cell(term, "note", put.describe());
       case Command.Put put -> new Cell(term, "put", put.messages().getFirst().body().text());
       case Command.Get _, Command.Lease _ -> new Cell(term, "get", "");
       case Command.CreateTopic _,

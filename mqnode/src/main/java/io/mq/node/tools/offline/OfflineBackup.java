@@ -90,7 +90,7 @@ public final class OfflineBackup {
       if (entry.kind() == Entry.Kind.COMMAND) {
         Command command = decode(entry);
         if (isAfterGap) {
-          applyAfterGap(queues, command, entry);
+          applyAfterGap(queues, command, entry.index().value(), entry.timeMillis());
         } else {
           queues.apply(command, entry.index().value(), entry.timeMillis());
         }
@@ -142,10 +142,8 @@ public final class OfflineBackup {
    * client received. Only commands that add something are safe. They may need a topic or a session
    * whose creation is lost.
    */
-  private static void applyAfterGap(QueueState queues, Command command, Entry entry) {
-    long index = entry.index().value();
-    long timeMillis = entry.timeMillis();
-    Command inner = command instanceof Command.InSession in ? in.command() : command;
+  static void applyAfterGap(QueueState queues, Command command, long index, long timeMillis) {
+    Command inner = command.bare();
     if (inner instanceof Command.Put put) {
       queues.apply(new Command.CreateTopic(put.topic()), index, timeMillis);
     } else if (!(inner instanceof Command.CreateTopic || inner instanceof Command.ChangeFormat)) {
@@ -156,7 +154,11 @@ public final class OfflineBackup {
         && result.equals(new Result.Refused(Result.Refusal.SESSION_UNKNOWN))) {
       long opening = in.session() - queues.identity().session(0);
       queues.apply(new Command.OpenSession(DAY_MILLIS), opening, timeMillis);
-      queues.apply(command, index, timeMillis);
+      result = queues.apply(command, index, timeMillis);
+    }
+    // Without the gets and timers, a topic may be behind where it was not for the put's client.
+    while (result.equals(new Result.Refused(Result.Refusal.BEHIND))) {
+      result = queues.apply(command, index, timeMillis);
     }
   }
 

@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.node.queue.QueueState;
+import io.mq.node.queue.command.Body;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.TopicSettings;
 import io.mq.node.replica.identity.Bootstrap;
 import io.mq.node.replica.identity.Founding;
 import io.mq.node.replica.identity.KnownPeers;
@@ -15,6 +19,7 @@ import io.mq.shared.backup.BackupContent;
 import io.mq.shared.backup.BackupId;
 import io.mq.shared.backup.BackupMessage;
 import io.mq.shared.backup.BackupReader;
+import io.mq.shared.wire.Formats;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -23,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -239,5 +245,18 @@ final class OfflineBackupTest {
     assertSays("mqnode convert");
     assertEquals(2, backUp(n1, folder));
     assertFalse(Files.exists(folder.resolve("saved")));
+  }
+
+  @Test
+  void after_a_gap_a_send_of_sqs_is_saved_even_behind_a_backlog() {
+    QueueState queues = new QueueState();
+    queues.apply(new Command.ChangeFormat(Formats.NEWEST), 1, 0);
+    queues.apply(new Command.CreateTopic("t", TopicSettings.DEFAULT.with("delayMillis", 1)), 2, 0);
+    queues.apply(Command.Put.of("t", Collections.nCopies(3_000, Body.of("old"))), 3, 0);
+
+    OfflineBackup.applyAfterGap(
+        queues, new Command.RetriablePut(Command.Put.of("t", List.of(Body.of("new")))), 9, 9);
+
+    assertEquals(3_001, queues.messageCount());
   }
 }
