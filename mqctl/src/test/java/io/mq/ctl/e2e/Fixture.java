@@ -1,6 +1,7 @@
 package io.mq.ctl.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.Zips;
 import io.mq.shared.json.Json;
@@ -124,10 +125,21 @@ record Fixture(Tool mqctl, Path folder) {
     return text.replaceAll("(^|\")([0-9]+-[0-9]+)-[0-9a-f]+(\"|$)", "$1$2$3");
   }
 
-  /** Compares JSON values. Later releases may add fields. */
+  /**
+   * Compares JSON values. Later releases may add fields, and report a later format of the cluster.
+   */
   static void assertContains(Object expected, Object actual, String context) {
     if (expected instanceof Map<?, ?> fields && actual instanceof Map<?, ?> others) {
-      fields.forEach((name, value) -> assertContains(value, others.get(name), context));
+      fields.forEach(
+          (name, value) -> {
+            if (name.equals("format")
+                && value instanceof Long then
+                && others.get(name) instanceof Long now) {
+              assertTrue(now >= then, context);
+            } else {
+              assertContains(value, others.get(name), context);
+            }
+          });
     } else if (expected instanceof List<?> list
         && actual instanceof List<?> other
         && list.size() == other.size()) {

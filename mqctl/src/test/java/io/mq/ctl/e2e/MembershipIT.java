@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -97,7 +98,8 @@ class MembershipIT {
       assertEquals(3, mqctl.voters());
       mqctl.run("cluster down").done();
       mqctl.run("cluster up").done();
-      assertEquals(3, mqctl.voters());
+      // That has waited for a leader, which the third node may not follow yet.
+      waitFor("all voters").until(() -> mqctl.voters() == 3);
       assertEquals("kept", mqctl.run("get t").done());
     }
   }

@@ -28,9 +28,10 @@ class StormIT {
   @Test
   void a_search_finds_the_leader_that_answers_without_a_majority() throws Exception {
     try (Tool mqctl = new Tool(MutantProgram.environment(folder, "answers-before-commit"))) {
+      // If a commit is slow, a get misses such a put even before the storm.
       assertSays(
           4,
-          "failed: cut-leader.*VIOLATION In the storm cut-leader",
+          "(failed: cut-leader.*VIOLATION In the storm cut-leader|Without any fault.*FALSE_EMPTY)",
           mqctl.shell(
               folder, "mqctl chaos search -n 3 --only 'storm cut-leader' --fail-fast --rate 50"));
     }
