@@ -20,6 +20,8 @@ final class LostWork {
    */
   private static final int MAX_RUNS = 20;
 
+  private static final int MAX_TRIES = 3;
+
   /** The system after its recovery. */
   interface Recovered {
     Reply repeat(String node, int request);
@@ -117,8 +119,13 @@ final class LostWork {
                     .isPresent());
   }
 
+  /** An error in the place of an answer says nothing about the work, so it asks again. */
   private static boolean isSame(Step step, Recovered system) {
-    return system.repeat(step.node(), step.request()).equals(step.reply());
+    Reply now = system.repeat(step.node(), step.request());
+    for (int tries = 1; tries < MAX_TRIES && HttpAnswers.isOutage(now.status()); tries++) {
+      now = system.repeat(step.node(), step.request());
+    }
+    return now.equals(step.reply());
   }
 
   private static boolean hasChanged(Step step, Recovered system) {

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -120,8 +119,9 @@ class RecordedSuitesTest {
     assertEquals(Optional.empty(), judge.findLostWork("test", shop));
   }
 
-  @Test
-  void one_error_in_the_place_of_an_answer_does_not_show_that_the_parcel_has_come()
+  @ParameterizedTest
+  @CsvSource({"1", "2", "3", "4"})
+  void one_error_in_the_place_of_an_answer_does_not_show_that_the_parcel_has_come(int failing)
       throws Exception {
     var _ = replay("shell", "none", Phase.BEFORE);
     var _ = replay("shell", "unshipped", Phase.DURING);
@@ -134,7 +134,7 @@ class RecordedSuitesTest {
                 "test",
                 JudgedRuns.answering(
                     request ->
-                        asked.incrementAndGet() == 2
+                        asked.incrementAndGet() == failing
                             ? new KeptRequests.Reply(503, 0)
                             : answers.get(request)))
             .isPresent());
