@@ -172,9 +172,12 @@ class AttachIT {
                   .formatted(follower.peerUrl(), advertised, tunnel.address()))
           .done();
       mqctl.run("topic create mapped").done();
+      mqctl.run("put mapped " + "m".repeat(50_000)).done();
+      assertTrue(tunnel.bytes() > 50_000);
     }
 
-    assertEquals(3, mqctl.run("put mapped m --timeout 1s").status());
+    // With the leader out of reach, a follower forwards.
+    mqctl.run("put mapped m").done();
   }
 
   @Test

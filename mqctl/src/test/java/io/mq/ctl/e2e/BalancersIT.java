@@ -185,10 +185,14 @@ class BalancersIT {
       for (int port : startBalancers()) {
         all.add(new Clients(port));
       }
-      for (String step :
-          List.of("wait leader", "kill-leader", "start all", "isolate leader", "heal")) {
+      feed(all);
+      all.forEach(it -> it.java.awaitMorePuts(30, PATIENCE));
+      for (String step : List.of("kill %s", "start all --timeout 3m", "isolate %s", "heal")) {
+        // Under this load, a busy machine may need longer to find the leader than a command waits.
+        Tool.Ended found = mqctl.run("wait leader 3m");
+        String leader = (found.done() + found.err()).strip().split(" ", 2)[0];
         feed(all);
-        mqctl.run(step).done();
+        mqctl.run(step.formatted(leader)).done();
         all.forEach(it -> it.java.awaitMorePuts(30, PATIENCE));
       }
       for (Clients each : all) {

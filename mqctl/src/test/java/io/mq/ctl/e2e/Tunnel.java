@@ -4,12 +4,14 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Forwards the connections of a free port to another, like {@code ssh -L}. */
 final class Tunnel implements AutoCloseable {
 
   private final ServerSocket entrance = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final int target;
+  private final AtomicLong bytes = new AtomicLong();
 
   Tunnel(int target) throws IOException {
     this.target = target;
@@ -19,6 +21,11 @@ final class Tunnel implements AutoCloseable {
   /** Returns host and port of its entrance. */
   String address() {
     return "127.0.0.1:" + entrance.getLocalPort();
+  }
+
+  /** Returns how much it has carried. */
+  long bytes() {
+    return bytes.get();
   }
 
   private void accept() {
@@ -42,9 +49,13 @@ final class Tunnel implements AutoCloseable {
     }
   }
 
-  private static void copy(Socket from, Socket to) {
+  private void copy(Socket from, Socket to) {
     try (to) {
-      from.getInputStream().transferTo(to.getOutputStream());
+      byte[] buffer = new byte[8192];
+      for (int count; (count = from.getInputStream().read(buffer)) >= 0; ) {
+        bytes.addAndGet(count);
+        to.getOutputStream().write(buffer, 0, count);
+      }
     } catch (IOException e) {
       // One side has closed the connection.
     }
