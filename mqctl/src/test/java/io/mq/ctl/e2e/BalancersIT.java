@@ -179,7 +179,8 @@ class BalancersIT {
       mqctl = tool;
       Files.writeString(
           mqctl.state().resolve("c.yaml"),
-          "{nodes: 3, tls: true, users: true, forward: true, host_names: [queue.example]}");
+          "{nodes: 3, tls: true, users: true, forward: true, host_names: [queue.example],"
+              + " timing: {electionMinMillis: 2000, electionMaxMillis: 3000}}");
       mqctl.run("cluster up -f " + mqctl.state().resolve("c.yaml")).done();
       secret = mqctl.run("user add app --produce * --consume * --manage *").done();
       for (int port : startBalancers()) {
