@@ -45,7 +45,7 @@ final class Backlogs {
   /**
    * Proposes a command, and holds it if its topic is behind or turns out to be.
    *
-   * @param retry starts the command anew
+   * @param retry starts the command again
    * @param proposer proposes it, with the receiver of its answer
    */
   void whenCaughtUp(

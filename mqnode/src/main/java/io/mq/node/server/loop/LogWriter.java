@@ -23,7 +23,7 @@ final class LogWriter implements AutoCloseable {
 
   /**
    * Many times what a leader sends without an acknowledgement, so that a follower whose disk hangs
-   * goes on serving clients.
+   * continues serving clients.
    */
   private static final int MAX_WAITING = 1 << 16;
 
