@@ -66,7 +66,7 @@ record Departures(
   /** A topic is not known to be empty while dead letters are left to move. */
   private Result result(Delivery delivery) {
     Result result = delivery.result();
-    return slice.isCut() && result instanceof Result.Refused ? Slice.BEHIND : result;
+    return slice.isCut() && result instanceof Result.Refused ? Result.Refused.BEHIND : result;
   }
 
   /** Removes the messages of a new lease, and adds them to its answer. */
@@ -136,7 +136,7 @@ record Departures(
         messages.take();
         moved++;
       }
-      return moved == 0 && slice.isCut() ? Slice.BEHIND : new Result.Counted(moved);
+      return moved == 0 && slice.isCut() ? Result.Refused.BEHIND : new Result.Counted(moved);
     }
     return new Result.Counted(
         messages.removeAdded(

@@ -1,6 +1,5 @@
 package io.mq.node.queue;
 
-import io.mq.node.queue.command.Result;
 import io.mq.shared.wire.Formats;
 
 /**
@@ -8,7 +7,7 @@ import io.mq.shared.wire.Formats;
  * expired messages and those beyond a new limit, and moving dead letters. Millions may be due at
  * once, and a leader that handled them in one step would miss its heartbeats.
  *
- * <p>A command whose slice is cut short before its own work answers {@link #BEHIND}, and has no
+ * <p>A command whose slice is cut short before its own work answers {@code BEHIND}, and has no
  * effect of its own. So no command sees a topic whose work is half done.
  *
  * <p>All replicas must cut at the same message, so the numbers here are part of the format.
@@ -17,7 +16,6 @@ final class Slice {
 
   static final int MESSAGES = 1_000;
   static final int MESSAGES_OF_TIMER = 10_000;
-  static final Result BEHIND = new Result.Refused(Result.Refusal.BEHIND);
 
   /** False in earlier formats, in which a command does all that is due. */
   final boolean isLimited;

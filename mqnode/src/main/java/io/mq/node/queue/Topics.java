@@ -109,7 +109,7 @@ final class Topics {
     for (TopicQueue topic : topics.values()) {
       update(topic, () -> {});
     }
-    return slice.isCut() ? Slice.BEHIND : new Result.TopicChanged();
+    return slice.isCut() ? Result.Refused.BEHIND : new Result.TopicChanged();
   }
 
   /** See {@link QueueState#filledTopics}. */
@@ -188,7 +188,7 @@ final class Topics {
       subscribers.remove(topic);
       return new Result.TopicChanged();
     }
-    Result result = slice.isCut() ? Slice.BEHIND : change(topic, command, index, format);
+    Result result = slice.isCut() ? Result.Refused.BEHIND : change(topic, command, index, format);
     count(topic, 1);
     return result;
   }
@@ -198,7 +198,9 @@ final class Topics {
     count(topic, -1);
     topic.pass(timeMillis, slice);
     Result result =
-        slice.isCut() ? Slice.BEHIND : put(topic, new PreparedPut(messages, format), false, index);
+        slice.isCut()
+            ? Result.Refused.BEHIND
+            : put(topic, new PreparedPut(messages, format), false, index);
     count(topic, 1);
     return result;
   }
@@ -246,7 +248,7 @@ final class Topics {
       }
     }
     if (slice.isCut()) {
-      return Slice.BEHIND;
+      return Result.Refused.BEHIND;
     }
     for (TopicQueue copy : copies) {
       SortedMap<Integer, Long> inCopy = copy.duplicates(put, duplicates);
@@ -269,7 +271,9 @@ final class Topics {
         makeRoom(target);
       }
     }
-    return slice.isCut() ? Slice.BEHIND : departures(source, format).redrive(redrive, movable);
+    return slice.isCut()
+        ? Result.Refused.BEHIND
+        : departures(source, format).redrive(redrive, movable);
   }
 
   /**

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  */
 final class Backlogs {
 
-  static final Answer BEHIND = new Answer.Done(new Result.Refused(Result.Refusal.BEHIND));
+  static final Answer BEHIND = new Answer.Done(Result.Refused.BEHIND);
 
   /** So many slices share a commit. */
   private static final int SLICES_AT_ONCE = 10;

@@ -81,7 +81,7 @@ enum Backlog {
   /** Repeats a command until its topic has caught up. */
   static Result insist(Queues queues, Command command) {
     return Stream.generate(() -> queues.apply(command))
-        .filter(it -> !it.equals(Slice.BEHIND))
+        .filter(it -> !it.equals(Result.Refused.BEHIND))
         .findFirst()
         .orElseThrow();
   }

@@ -26,7 +26,7 @@ class SlicesTest {
     for (int i = 0; i < commands.size(); i++) {
       Result expected = whole.apply(commands.get(i));
       Result result = sliced.apply(same.get(i));
-      if (result.equals(Slice.BEHIND)) {
+      if (result.equals(Result.Refused.BEHIND)) {
         sliced.restart();
         result = Backlog.insist(sliced, same.get(i));
       }

@@ -148,7 +148,9 @@ public sealed interface Result {
   }
 
   /** The command changed nothing. */
-  record Refused(Refusal reason) implements Result {}
+  record Refused(Refusal reason) implements Result {
+    public static final Result BEHIND = new Refused(Refusal.BEHIND);
+  }
 
   /** Returns the size of the messages that the state machine has found for a client. */
   default long deliveredBytes() {

@@ -5,6 +5,7 @@ import io.mq.node.server.forward.Forwarder.Leader;
 import io.mq.node.server.http.ApiException;
 import io.mq.node.server.http.HttpRequest;
 import io.mq.node.server.http.HttpResponse;
+import io.mq.node.server.http.InFlightLimit;
 import io.mq.node.server.http.Route;
 import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
@@ -142,7 +143,7 @@ final class Attempts {
     }
     long waitedMillis = Math.min(request.waitedMillis(), MAX_WAIT_MILLIS);
     if (forwarder.isStopping() && isRepeatedAfter(failure.code())) {
-      giveUp(new ApiException(ErrorCode.STOPPING, "this node is stopping"));
+      giveUp(InFlightLimit.stopped());
       return;
     }
     if (!isRepeatedAfter(failure.code())

@@ -53,7 +53,7 @@ public final class InFlightLimit {
     return permits.tryAcquire(max, timeoutMillis, TimeUnit.MILLISECONDS);
   }
 
-  static ApiException stopped() {
+  public static ApiException stopped() {
     return new ApiException(ErrorCode.STOPPING, "this node is stopping");
   }
 

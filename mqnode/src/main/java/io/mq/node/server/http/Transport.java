@@ -16,7 +16,7 @@ public interface Transport extends Content.Sink {
 
   String path();
 
-  /** Returns null if there is none. */
+  /** Returns the query string, or null if the URL has none. */
   String query();
 
   HttpFields headers();

@@ -157,7 +157,7 @@ public final class OfflineBackup {
       result = queues.apply(command, index, timeMillis);
     }
     // Without the gets and timers, a topic may be behind where it was not for the put's client.
-    while (result.equals(new Result.Refused(Result.Refusal.BEHIND))) {
+    while (result.equals(Result.Refused.BEHIND)) {
       result = queues.apply(command, index, timeMillis);
     }
   }
