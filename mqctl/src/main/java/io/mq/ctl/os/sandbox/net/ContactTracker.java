@@ -6,8 +6,10 @@ import io.mq.shared.id.NodeId;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.LinkedHashMap;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 
 /**
  * Follows the TCP connections and UDP flows that one host opens, by the packets that it sends and
@@ -20,8 +22,38 @@ final class ContactTracker {
   /** The address of the node, and the ports as the host sends them. */
   private record Key(int address, int ports, boolean isTcp) {}
 
+  private record Connection(ContactLog.Flow flow, Direction out, Direction in) {}
+
+  /**
+   * TCP resends data on a slow link or a busy machine, which must not look like another request or
+   * another answer. Data that has overtaken other data is not put in order, and from there on
+   * counts as new.
+   */
+  private static final class Direction {
+    /** The sequence number up to which all data was seen. It wraps around. */
+    private int next;
+
+    /** Returns the data of a packet that was not seen before, to be copied only if it is needed. */
+    Optional<Supplier<String>> newData(Packet packet, MemorySegment bytes) {
+      if (!packet.isTcp()) {
+        return Optional.of(() -> "");
+      }
+      if (packet.has(Packet.SYN)) {
+        next = packet.sequence() + 1;
+      }
+      if (!packet.hasTcpData() || packet.dataEnd() - next <= 0) {
+        return Optional.empty();
+      }
+      int seen = packet.has(Packet.SYN) ? 0 : next - packet.sequence();
+      if (seen >= 0) {
+        next = packet.dataEnd();
+      }
+      return Optional.of(() -> dataOf(bytes).substring(Math.max(0, seen)));
+    }
+  }
+
   private final ContactLog log = new ContactLog();
-  private final SequencedMap<Key, ContactLog.Flow> flows = new LinkedHashMap<>();
+  private final SequencedMap<Key, Connection> flows = new LinkedHashMap<>();
 
   private final IntPredicate isOwnPort;
 
@@ -42,38 +74,41 @@ final class ContactTracker {
       return true;
     }
     Key key = new Key(packet.destination(), packet.ports(), packet.isTcp());
-    ContactLog.Flow flow = flows.get(key);
+    Connection known = flows.get(key);
     boolean isFirst = !packet.isTcp() || (packet.has(Packet.SYN) && !packet.has(Packet.ACK));
-    if (flow == null && isFirst && !isOwnPort.test(packet.ports() >>> Short.SIZE)) {
-      flow = open(to, key);
+    if (known == null && isFirst && !isOwnPort.test(packet.ports() >>> Short.SIZE)) {
+      known = open(to, key);
     }
-    if (flow == null) {
+    if (known == null) {
       return true;
     }
+    ContactLog.Flow flow = known.flow();
     if (!packet.isTcp()) {
       flow.accepted();
     }
-    if (!packet.isTcp() || packet.hasTcpData()) {
+    Optional<Supplier<String>> data = known.out().newData(packet, bytes);
+    if (data.isPresent()) {
       if (!flow.asked() && packet.isTcp()) {
         return false;
       }
-      flow.sent(() -> packet.isTcp() ? dataOf(bytes) : "");
+      flow.sent(data.get());
     }
     if (packet.has(Packet.FIN)) {
       flow.closedByTest();
     } else if (packet.has(Packet.RST)) {
-      flows.remove(key).end(Contact.End.BY_TEST);
+      flows.remove(key).flow().end(Contact.End.BY_TEST);
     }
     return true;
   }
 
-  private ContactLog.Flow open(NodeId node, Key key) {
+  private Connection open(NodeId node, Key key) {
     if (flows.size() == MAX_FLOWS) {
-      flows.pollFirstEntry().getValue().end(Contact.End.OPEN);
+      flows.pollFirstEntry().getValue().flow().end(Contact.End.OPEN);
     }
-    ContactLog.Flow flow = log.open(node, (char) key.ports());
-    flows.put(key, flow);
-    return flow;
+    Connection opened =
+        new Connection(log.open(node, (char) key.ports()), new Direction(), new Direction());
+    flows.put(key, opened);
+    return opened;
   }
 
   private static String dataOf(MemorySegment bytes) {
@@ -84,19 +119,24 @@ final class ContactTracker {
   synchronized void received(Packet packet, MemorySegment bytes) {
     Key key =
         new Key(packet.source(), Integer.rotateLeft(packet.ports(), Short.SIZE), packet.isTcp());
-    ContactLog.Flow flow = flows.get(key);
-    if (flow == null) {
+    Connection known = flows.get(key);
+    if (known == null) {
       return;
     }
+    ContactLog.Flow flow = known.flow();
     if (packet.has(Packet.SYN)) {
       flow.accepted();
     }
-    if (!packet.isTcp() || packet.hasTcpData()) {
+    Optional<Supplier<String>> data = known.in().newData(packet, bytes);
+    if (data.isPresent()) {
       flow.answered();
-      flow.received(() -> packet.isTcp() ? dataOf(bytes) : "");
+      flow.received(data.get());
     }
     if (packet.has(Packet.RST | Packet.FIN)) {
-      flows.remove(key).end(packet.has(Packet.RST) ? Contact.End.BROKEN : Contact.End.BY_NODE);
+      flows
+          .remove(key)
+          .flow()
+          .end(packet.has(Packet.RST) ? Contact.End.BROKEN : Contact.End.BY_NODE);
     }
   }
 }
