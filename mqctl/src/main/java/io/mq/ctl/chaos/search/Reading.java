@@ -437,7 +437,8 @@ final class Reading {
 
   /**
    * Returns the run by which the system was back. That is the last one, unless it had to wait its
-   * turn behind a run of a slow suite which passed, and then took no longer than usual.
+   * turn behind a run of a slow suite which passed, and then took no longer than usual. Nor is it a
+   * second pass after the faults, which only ends a wait for lost work.
    */
   private Operation firstUndisturbed() {
     Operation last = tests.getLast();
@@ -445,7 +446,8 @@ final class Reading {
     boolean isUsual =
         pace.filter(it -> it.outlastsOutage() && tookMillis < it.usualMillis() * 5 / 4).isPresent();
     Operation before = tests.get(Math.max(0, tests.size() - 2));
-    return isUsual && hasPassed(before) && before.endNanos() > facts.clearedNanos() ? before : last;
+    boolean wasBack = hasPassed(before) && before.endNanos() > facts.clearedNanos();
+    return wasBack && (isUsual || Phase.AFTER.has(before)) ? before : last;
   }
 
   private long failures() {

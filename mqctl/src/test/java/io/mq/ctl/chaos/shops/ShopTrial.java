@@ -136,6 +136,13 @@ public final class ShopTrial {
     return this;
   }
 
+  /** Runs the tests once more, as after a wait for lost work. */
+  public ShopTrial runAgainAfter(long millis) {
+    now += millis;
+    run(Services.healthy(shop), Phase.AFTER, List.of());
+    return this;
+  }
+
   private void findLostWork(Services services, Fault fault, long limit) {
     JudgedRuns.Recovered recovered =
         new JudgedRuns.Recovered() {
