@@ -88,11 +88,12 @@ public record SeenFailure(
     return SMALL_NUMBER.matcher(quote).results().map(MatchResult::group).toList();
   }
 
-  /** Adds further failures of the same kind. */
+  /** Adds further failures of the same kind. If one has talked to its victim, the sum says so. */
   public SeenFailure plus(SeenFailure more) {
     List<String> names =
         Stream.concat(cases.stream(), more.cases.stream()).distinct().limit(MAX_CASES).toList();
-    return new SeenFailure(time, names, quote, sign, absence, count + more.count);
+    Absence met = more.absence == Absence.NONE ? Absence.NONE : absence;
+    return new SeenFailure(time, names, quote, sign, met, count + more.count);
   }
 
   /** Returns the quote with all its values, but without times and ids. */

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** The shop of a seed under {@code chaos run} or {@code chaos search}, and the verdict on it. */
@@ -69,7 +70,7 @@ final class JudgedShop {
     isSearch = dice.nextInt(5) > 0;
     Outage outage = OUTAGES.get(dice.nextInt(OUTAGES.size()));
     if (isSearch) {
-      search(outage);
+      search();
     } else {
       run(outage);
     }
@@ -86,7 +87,8 @@ final class JudgedShop {
     words = verdict.reason();
   }
 
-  private void search(Outage outage) {
+  /** Tries each outage that the shops can suffer, as a default search would. */
+  private void search() {
     Model model =
         new Model("shop", shop.suite().startMillis())
             .service("payments", 1, false)
@@ -100,7 +102,7 @@ final class JudgedShop {
         shop.hasWorker() && !shop.suite().browses() ? List.of(PAYMENTS, WORKER) : List.of();
     model.topology =
         new Topology(uncalled, List.of(), List.of(), List.of(), false, List.of(), background);
-    String only = outage == Outage.KILL ? "kill" : "kill," + outage.word();
+    String only = OUTAGES.stream().map(Outage::word).collect(Collectors.joining(","));
     SimulatedSearch search =
         new SimulatedSearch(model, seed, SimulatedSearch.options(only, ""))
             .withJobs(looks.jobs())

@@ -121,6 +121,20 @@ class LawsTest {
   }
 
   @Test
+  void a_case_that_fails_while_a_dependency_is_away_still_convicts_a_shop_that_forgets()
+      throws IOException {
+    JudgedShop judged = new JudgedShop(514, 0, folder);
+    Shop shop = judged.shop;
+    assertTrue(
+        shop.bug() == Bug.FORGETS
+            && shop.suite().check() == Shop.Check.SLEEPS
+            && shop.suite().browses(),
+        "the seed has drawn another shop: " + shop);
+
+    assertEquals(Status.VIOLATION, judged.status, judged.toString());
+  }
+
+  @Test
   void a_search_quotes_every_message_of_a_failed_test_whatever_its_verdict() throws IOException {
     for (long seed = 0; seed < SEEDS / 20; seed++) {
       JudgedShop judged = new JudgedShop(seed, 0, folder);

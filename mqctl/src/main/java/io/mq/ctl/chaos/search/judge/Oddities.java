@@ -201,10 +201,14 @@ public final class Oddities {
     return !flaky.contains(seen.failure().numbers()) && flaky.size() < SeenFailure.MAX_VARIANTS;
   }
 
-  /** Returns true if a run that met an error has failed with the same message. */
+  /**
+   * Returns true if a run that met an error has failed with the same message. An outage behind the
+   * node that the tests call says nothing about one of that node.
+   */
   boolean cameWithError(SeenFailure failure) {
     return byShape.getOrDefault(failure.shape(), List.of()).stream()
         .map(Seen::failure)
+        .filter(it -> failure.absence() != Absence.NONE || it.absence() == Absence.NONE)
         .anyMatch(it -> it.sign().isExcuse() && it.numbers().equals(failure.numbers()));
   }
 
