@@ -24,6 +24,9 @@ public record Selection(List<String> only, List<String> skip) {
   private static final String BEFORE = " before ";
   private static final List<String> FAULTS = Stream.of(Outage.values()).map(Outage::word).toList();
 
+  private static final List<String> STORMS =
+      Stream.of(Situation.values()).map(Situation::storm).toList();
+
   /** An empty part matches everything. */
   private record Term(String service, String fault) {
     boolean matches(Service other, String kind) {
@@ -73,8 +76,7 @@ public record Selection(List<String> only, List<String> skip) {
   }
 
   private static boolean isStorm(String word) {
-    return word.equals(STORM)
-        || Stream.of(Situation.values()).anyMatch(it -> word.equals(it.storm()));
+    return word.equals(STORM) || STORMS.contains(word);
   }
 
   /** Returns true unless a value singles a node out, which then cannot stand for its replicas. */
