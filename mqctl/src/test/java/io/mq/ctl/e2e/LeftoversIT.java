@@ -76,9 +76,7 @@ class LeftoversIT {
   /** Returns the results of one check. */
   private List<JsonObject> findings(String check) throws Exception {
     String rows = mqctl.run("doctor -o json").out();
-    return Json.parse("{\"rows\":" + rows + "}").objects("rows").stream()
-        .filter(row -> row.text("check", "").equals(check))
-        .toList();
+    return Tool.rows(rows).stream().filter(row -> row.text("check", "").equals(check)).toList();
   }
 
   private JsonObject problem(String check) throws Exception {

@@ -218,9 +218,14 @@ final class Tool implements AutoCloseable {
     return names;
   }
 
+  /** Parses a table that was printed with {@code -o json}. */
+  static List<JsonObject> rows(String table) throws IOException {
+    return Json.parse("{\"rows\":" + table + "}").objects("rows");
+  }
+
   /** Returns the number of running nodes that have a vote. */
   long voters() throws IOException {
-    return Json.parse("{\"rows\":" + run("-o json status").done() + "}").objects("rows").stream()
+    return rows(run("-o json status").done()).stream()
         .filter(row -> row.text("state", "").equals("up"))
         .filter(row -> List.of("leader", "follower").contains(row.text("role", "")))
         .count();

@@ -9,7 +9,6 @@ import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.shared.client.MqClient;
-import io.mq.shared.json.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -232,9 +231,7 @@ class UsersIT {
   }
 
   private static List<String> termsAndPids(Tool mqctl) throws Exception {
-    return Json.parse("{\"rows\":" + mqctl.run("-o json status").done() + "}")
-        .objects("rows")
-        .stream()
+    return Tool.rows(mqctl.run("-o json status").done()).stream()
         .map(row -> row.fields().get("term") + " " + row.fields().get("pid"))
         .toList();
   }
