@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -113,6 +115,39 @@ class ChaosIT {
           "the node that came in place of n2 was listened to");
       assertTrue(Files.exists(folder.resolve("latest/logs/n2.log")), "n2's log is kept");
       assertTrue(Files.size(folder.resolve("latest/logs/n4.log")) > 0);
+    }
+  }
+
+  @Test
+  @Execution(CONCURRENT)
+  void a_new_member_that_is_slow_to_start_still_has_time_to_catch_up() throws Exception {
+    Path slow = folder.resolve("slow");
+    Path mqnode =
+        Files.writeString(
+            folder.resolve("mqnode"),
+            """
+            #!/bin/sh
+            [ -e '%s' ] && sleep 16
+            exec '%s' "$@"
+            """
+                .formatted(slow, Tool.root().resolve("mqnode/bin/mqnode")));
+    assertTrue(mqnode.toFile().setExecutable(true));
+    Path schedule =
+        schedule(
+            """
+            duration: 5m
+            linger: 0s
+            faults:
+              - {at: 1s, kind: membership, change: add, for: 500ms}
+            """);
+    try (Tool mqctl = new Tool(Map.of("MQNODE", mqnode.toString()))) {
+      mqctl.run("cluster up -f " + patientNodes()).done();
+      Files.createFile(slow);
+
+      Ended run = mqctl.run("chaos run --rate 20 --schedule " + schedule + " --runs " + folder);
+
+      assertEquals(0, run.status(), run.toString());
+      assertEquals(1, verdict().object("faults").number("membership"), run.toString());
     }
   }
 
@@ -346,31 +381,39 @@ class ChaosIT {
     Tool mqctl = CLUSTER.take();
     Process run = mqctl.begin("chaos run --rate 100 --schedule " + schedule + " --runs " + folder);
     try {
-      waitFor("both faults").until(() -> isCut(mqctl) && isPaused(mqctl));
+      // Ask the run, not the process: on a busy machine, a pause can take several attempts, and the
+      // node runs again between them.
+      Path progress = mqctl.state().resolve("begun-stderr");
+      waitFor("the pause").until(() -> Files.readString(progress).contains("pause: n3 paused"));
+      waitFor("the cut").until(() -> isCut(mqctl));
       assertThroughout(
-          "both faults outlast a lease", Duration.ofSeconds(8), () -> !hasEnded(mqctl));
-      waitFor("both faults still").until(() -> isCut(mqctl) && isPaused(mqctl));
+          "both faults outlast a lease",
+          Duration.ofSeconds(8),
+          () -> {
+            List<String> faults = faultsByNode(mqctl);
+            assertEquals("paused", faults.get(2));
+            return !faults.subList(0, 2).equals(List.of("0", "0"));
+          });
+      waitFor("both faults still")
+          .until(() -> isCut(mqctl) && faultsByNode(mqctl).contains("paused"));
     } finally {
       run.destroyForcibly().waitFor();
     }
 
-    waitFor("no fault").atMost(limit).until(() -> !isCut(mqctl) && !isPaused(mqctl));
+    waitFor("no fault")
+        .atMost(limit)
+        .until(() -> faultsByNode(mqctl), List.of("0", "0", "0")::equals);
     mqctl.run("wait leader").done();
-  }
-
-  /** Whether a node says so: one that is too busy to answer in time says nothing. */
-  private static boolean hasEnded(Tool mqctl) {
-    Ended faults = mqctl.run("fault list");
-    boolean allSay = !faults.err().matches("(?s).*n[12] does not say.*");
-    boolean cutHasEnded = allSay && !faults.out().contains("block");
-    return cutHasEnded || !isPaused(mqctl);
   }
 
   private static boolean isCut(Tool mqctl) {
     return mqctl.run("fault list").out().contains("block");
   }
 
-  private static boolean isPaused(Tool mqctl) {
-    return mqctl.run("status").out().contains("paused");
+  /** Each node's number of faults; for one that does not answer in time, its state instead. */
+  private static List<String> faultsByNode(Tool mqctl) throws IOException {
+    return Tool.rows(mqctl.run("-o json status").out()).stream()
+        .map(row -> Objects.toString(row.fields().get("faults"), row.text("state", "")))
+        .toList();
   }
 }

@@ -32,7 +32,9 @@ final class AttachedMembership extends NodeByNodeMembership {
   }
 
   @Override
-  void start(List<NodeRecord> nodes) {}
+  List<NodeId> admit(List<NodeRecord> nodes) {
+    return change().admit(nodes);
+  }
 
   @Override
   void discard(List<NodeId> nodes) {}

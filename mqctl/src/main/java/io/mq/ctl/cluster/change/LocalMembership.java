@@ -12,15 +12,23 @@ import io.mq.ctl.support.Progress;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Changes the members of a cluster whose nodes mqctl runs on this machine. */
 final class LocalMembership extends NodeByNodeMembership {
 
   private final long graceMillis;
+  private final OptionalLong startMillis;
 
-  LocalMembership(Cluster cluster, long graceMillis, long timeoutMillis, Progress progress) {
+  LocalMembership(
+      Cluster cluster,
+      long graceMillis,
+      OptionalLong startMillis,
+      long timeoutMillis,
+      Progress progress) {
     super(cluster, timeoutMillis, progress);
     this.graceMillis = graceMillis;
+    this.startMillis = startMillis;
   }
 
   @Override
@@ -29,8 +37,10 @@ final class LocalMembership extends NodeByNodeMembership {
   }
 
   @Override
-  void start(List<NodeRecord> nodes) {
-    new NodeProcesses(cluster, progress).start(nodes, timeoutMillis);
+  List<NodeId> admit(List<NodeRecord> nodes) {
+    MembershipChange withStart = change();
+    new NodeProcesses(cluster, progress).start(nodes, startMillis.orElse(timeoutMillis));
+    return (startMillis.isPresent() ? change() : withStart).admit(nodes);
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.mq.ctl.support.Progress;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Adds, removes and replaces the nodes of a running cluster of mqnode. */
 public final class Membership {
@@ -16,9 +17,20 @@ public final class Membership {
   private static final long NO_GRACE = 0;
 
   private final Cluster cluster;
+  private final OptionalLong startMillis;
 
   public Membership(Cluster cluster) {
+    this(cluster, OptionalLong.empty());
+  }
+
+  /**
+   * Lets a caller with short timeouts wait longer for a new node's process on this machine.
+   *
+   * @param startMillis the limit for that start, which is otherwise part of the change's timeout
+   */
+  public Membership(Cluster cluster, OptionalLong startMillis) {
     this.cluster = cluster;
+    this.startMillis = startMillis;
   }
 
   /**
@@ -109,7 +121,8 @@ public final class Membership {
 
   private MemberChanges changes(long graceMillis, long timeoutMillis, Progress progress) {
     return switch (cluster.host().scaling()) {
-      case BY_MQCTL -> new LocalMembership(cluster, graceMillis, timeoutMillis, progress);
+      case BY_MQCTL ->
+          new LocalMembership(cluster, graceMillis, startMillis, timeoutMillis, progress);
       case BY_STATEFUL_SET -> new PodMembership(cluster, timeoutMillis, progress);
       case BY_OPERATOR -> new AttachedMembership(cluster, timeoutMillis, progress);
     };

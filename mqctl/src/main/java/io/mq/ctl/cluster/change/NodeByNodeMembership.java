@@ -33,8 +33,8 @@ abstract class NodeByNodeMembership implements MemberChanges {
   /** Returns the records of nodes that are about to join. */
   abstract List<NodeRecord> place(ClusterState state, List<NodeId> ids);
 
-  /** Starts nodes that are about to join, unless the operator does. */
-  abstract void start(List<NodeRecord> nodes);
+  /** Starts nodes that are about to join, unless the operator does, and makes them voters. */
+  abstract List<NodeId> admit(List<NodeRecord> nodes);
 
   /** Stops former members and deletes their data, unless the operator does. */
   abstract void discard(List<NodeId> nodes);
@@ -68,17 +68,12 @@ abstract class NodeByNodeMembership implements MemberChanges {
   /** Makes all saved nodes voters, and returns those that were no voters before. */
   @Override
   public final List<NodeId> resume() {
-    MembershipChange change = change();
     AdminState leader = cluster.leader().state().orElseThrow();
     List<NodeRecord> added =
         cluster.state().nodes().stream()
             .filter(node -> !leader.suffrage(node.id().toString()).equals("voter"))
             .toList();
-    if (added.isEmpty()) {
-      return List.of();
-    }
-    start(added);
-    return change.admit(added);
+    return added.isEmpty() ? List.of() : admit(added);
   }
 
   @Override

@@ -13,6 +13,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -26,7 +27,12 @@ import java.util.stream.Collectors;
 final class MqnodeMembers implements Members {
 
   private static final long STOP_MILLIS = 2_000;
+
+  /** Short, since another fault may block a change, and cannot end while this thread waits. */
   private static final long CHANGE_MILLIS = 15_000;
+
+  /** As long as for the first nodes. On a busy machine, the start is nearly all of an addition. */
+  private static final long START_MILLIS = 60_000;
 
   private final Cluster cluster;
   private final Membership membership;
@@ -42,7 +48,7 @@ final class MqnodeMembers implements Members {
   /** Calls the listener with the current nodes, now and after every change. */
   MqnodeMembers(Cluster cluster, Consumer<List<NodeRecord>> listener) {
     this.cluster = cluster;
-    this.membership = new Membership(cluster);
+    this.membership = new Membership(cluster, OptionalLong.of(START_MILLIS));
     this.listener = listener;
     everMembers.addAll(all());
     initialSize = everMembers.size();
