@@ -76,16 +76,22 @@
          the tests tagged e2e, -Psoak also those that are long or limit the wall time. -->
     <e2e.tests>**/ReadmeTourIT.java</e2e.tests>
     <tests.left.out>e2e,soak</tests.left.out>
+    <tests.required>true</tests.required>
     <!-- With -Dshare=N, -Pe2e also runs the soak tests tagged share-N. -->
     <share>none</share>
     <!-- Tests with very many cases try one in five. -Pe2e and -Psoak try all. -->
     <cases.stride>5</cases.stride>
-    <!-- End-to-end tests often wait, so more run at a time than there are cores. Most of their nodes run for
-         seconds: too short for the second compiler. The first one still takes almost a third of their processor time, so
-         it inlines only trivial methods. A start-up cache at a fixed address needs no relocation. -->
-    <e2e.forks>4</e2e.forks>
+    <!-- End-to-end tests often wait, so more run at a time than there are cores. Three JVMs keep two cores busy. More would
+         only slow each node down, toward the time limits of the product. -->
+    <e2e.forks>3</e2e.forks>
+    <!-- Most of their nodes run for seconds: too short for the second compiler. The first one still takes almost a third of their
+         processor time, so it inlines only trivial methods. A start-up cache at a fixed address needs no relocation. -->
     <e2e.java.options>-XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=6 -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0</e2e.java.options>
     <test.jvm>-XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</test.jvm>
+    <!-- With less inlining, the second compiler brings a test to its full speed much sooner. -->
+    <both.compilers>-XX:FreqInlineSize=50 -XX:InlineSmallCode=1000</both.compilers>
+    <!-- The second compiler pays only when the unit tests try all their cases. -->
+    <unit.compilers>-XX:TieredStopAtLevel=1</unit.compilers>
     <!-- Tests that mostly wait are marked CONCURRENT and run beside the others of their class. -->
     <test.concurrency>
       junit.jupiter.execution.parallel.enabled = true
@@ -405,8 +411,7 @@
             </includes>
             <excludedGroups>${tests.left.out}</excludedGroups>
             <forkCount>3</forkCount>
-            <!-- Most tests end before the second compiler pays. -->
-            <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
+            <argLine>${test.jvm} ${unit.compilers}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- Many tests provoke errors, whose stack traces would hide a real failure. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
@@ -501,6 +506,19 @@
         <e2e.tests>**/*IT.java</e2e.tests>
         <tests.left.out>soak &amp; !share-${share}</tests.left.out>
         <cases.stride>1</cases.stride>
+        <unit.compilers>${both.compilers}</unit.compilers>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The tests of one tag, such as a share, may include no simulation or no end-to-end test. -->
+      <id>tagged</id>
+      <activation>
+        <property>
+          <name>groups</name>
+        </property>
+      </activation>
+      <properties>
+        <tests.required>false</tests.required>
       </properties>
     </profile>
     <profile>
@@ -528,6 +546,7 @@
         <!-- The tests tagged idle run after the others, one at a time: here, and in the POM of mqctl. -->
         <tests.left.out>idle</tests.left.out>
         <cases.stride>1</cases.stride>
+        <unit.compilers>${both.compilers}</unit.compilers>
       </properties>
       <build>
         <plugins>

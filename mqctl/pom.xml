@@ -122,7 +122,7 @@
             meanwhile for one of the command that it is testing.
           -->
           <reportsDirectory>${maven.multiModuleProjectDirectory}/target/failsafe-reports</reportsDirectory>
-          <failIfNoTests>true</failIfNoTests>
+          <failIfNoTests>${tests.required}</failIfNoTests>
           <includes>
             <include>${e2e.tests}</include>
           </includes>

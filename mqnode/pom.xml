@@ -157,7 +157,7 @@
               <!-- Many tests wait for timers. -->
               <forkCount>4</forkCount>
               <!-- Where a package is closed, JOL gets an exception for each field that it reads. It needs Unsafe, too. -->
-              <argLine>${test.jvm} -XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED</argLine>
+              <argLine>${test.jvm} ${unit.compilers} --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED</argLine>
               <!-- The longest are not the last. -->
               <runOrder>reversealphabetical</runOrder>
               <properties>
@@ -205,12 +205,11 @@
                   <includes combine.self="override">
                     <include>**/sim/**/*Test.java</include>
                   </includes>
-                  <failIfNoTests>true</failIfNoTests>
+                  <failIfNoTests>${tests.required}</failIfNoTests>
                   <!-- One JVM compiles the simulator once, with both compilers. The tests use all cores. -->
                   <forkCount>1</forkCount>
-                  <!-- With less inlining, the simulator reaches its full speed much sooner. With a large young
-                       generation, most runs end before a collection would copy them. -->
-                  <argLine>${test.jvm} -Xmn512m -XX:FreqInlineSize=50 -XX:InlineSmallCode=1000</argLine>
+                  <!-- With a large young generation, most runs end before a collection would copy them. -->
+                  <argLine>${test.jvm} -Xmn512m ${both.compilers}</argLine>
                 </configuration>
               </execution>
             </executions>

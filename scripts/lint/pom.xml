@@ -15,6 +15,11 @@
   <name>lint</name>
   <description>Checks the sources, while the other modules compile.</description>
 
+  <properties>
+    <!-- The second compiler pays only when all files are checked, and then with little inlining. -->
+    <lint.tier>1</lint.tier>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.google.googlejavaformat</groupId>
@@ -124,8 +129,9 @@
               <classpathScope>test</classpathScope>
               <arguments>
                 <argument>-XX:+UseSerialGC</argument>
-                <!-- The second compiler would cost more processor time than it saves. -->
-                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:TieredStopAtLevel=${lint.tier}</argument>
+                <argument>-XX:FreqInlineSize=50</argument>
+                <argument>-XX:InlineSmallCode=1000</argument>
                 <argument>-Xms1g</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</argument>
@@ -152,4 +158,19 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>all-files</id>
+      <activation>
+        <property>
+          <name>lint</name>
+          <value>all</value>
+        </property>
+      </activation>
+      <properties>
+        <lint.tier>4</lint.tier>
+      </properties>
+    </profile>
+  </profiles>
 </project>
