@@ -466,7 +466,7 @@ public final class Replica {
     return core;
   }
 
-  /** Returns the queues, for checks by the simulator and tests. Callers must not change them. */
+  /** Returns the queues. Callers must not change them. */
   public QueueState queues() {
     return queues;
   }

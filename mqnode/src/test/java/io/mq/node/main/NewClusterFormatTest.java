@@ -3,6 +3,10 @@ package io.mq.node.main;
 import static io.mq.node.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.mq.node.server.api.HttpCaller;
+import io.mq.shared.config.NodeSnapshots;
+import io.mq.shared.config.NodeTiming;
+import io.mq.shared.json.Json;
 import io.mq.shared.wire.Formats;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -26,6 +30,20 @@ final class NewClusterFormatTest {
 
       cluster.start(3);
       waitFor("the newest format").until(() -> format(cluster, 3) == Formats.NEWEST);
+    }
+  }
+
+  @Test
+  void the_first_session_learns_the_new_format_without_waiting_for_a_tick() throws Exception {
+    NodeTiming rareTicks = new NodeTiming(1_000, 1_000, 300_000, 600_000);
+    try (TestCluster cluster = new TestCluster(folder, 1, rareTicks, NodeSnapshots.DEFAULT)) {
+      cluster.startAll();
+      try (HttpCaller client = cluster.client(cluster.awaitLeader())) {
+        String session = client.call("POST", "/v1/sessions", null).body();
+
+        assertEquals(Formats.NEWEST, Json.parse(session).number("format"), session);
+        assertEquals(Formats.NEWEST, format(cluster, 1));
+      }
     }
   }
 

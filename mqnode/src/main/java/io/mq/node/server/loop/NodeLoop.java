@@ -391,10 +391,22 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
       CompletableFuture<Answer> future, Consumer<Consumer<Answer>> start) {
     if (!accepting) {
       future.complete(new Answer.Failed(ErrorCode.STOPPING, Optional.empty()));
-    } else if (!post(() -> start.accept(future::complete))) {
+    } else if (!post(() -> start.accept(answer -> complete(future, answer)))) {
       future.complete(new Answer.Failed(ErrorCode.BUSY, Optional.empty()));
     }
     return future;
+  }
+
+  /**
+   * Answers a request. The status is otherwise renewed at the next tick, which is too late for a
+   * new format and identity: a client keeps the format that its session was opened with. A failure
+   * renews nothing, since it may come while an entry is half applied.
+   */
+  private void complete(CompletableFuture<Answer> future, Answer answer) {
+    if (answer instanceof Answer.Done && replica.queues().format() != status.formats().current()) {
+      status = replica.status();
+    }
+    future.complete(answer);
   }
 
   private boolean post(Runnable event) {
