@@ -559,10 +559,11 @@ public final class Replica {
 
     @Override
     public void apply(Entry entry) {
+      // First, since it may answer other clients, who must not see this entry half applied.
+      Optional<Consumer<Answer>> client = proposals.take(entry);
       appliedIndex = entry.index();
       appliedTimeMillis = entry.timeMillis();
       compaction.applied(entry);
-      Optional<Consumer<Answer>> client = proposals.take(entry);
       if (entry.kind() == Entry.Kind.COMMAND) {
         Command command = CommandCodec.decode(entry.payload());
         upgrade.requireSupport(command);

@@ -399,11 +399,10 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
 
   /**
    * Answers a request. The status is otherwise renewed at the next tick, which is too late for a
-   * new format and identity: a client keeps the format that its session was opened with. A failure
-   * renews nothing, since it may come while an entry is half applied.
+   * new format and identity: a client keeps the format that its session was opened with.
    */
   private void complete(CompletableFuture<Answer> future, Answer answer) {
-    if (answer instanceof Answer.Done && replica.queues().format() != status.formats().current()) {
+    if (replica.queues().format() != status.formats().current()) {
       status = replica.status();
     }
     future.complete(answer);
