@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -19,12 +20,14 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import okhttp3.Call;
+import okhttp3.Connection;
 import okhttp3.ConnectionPool;
 import okhttp3.ConnectionSpec;
 import okhttp3.EventListener;
 import okhttp3.Interceptor;
 import okhttp3.MediaType;
 import okhttp3.OkHttpClient;
+import okhttp3.Protocol;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
@@ -356,14 +359,44 @@ public final class Http implements AutoCloseable {
     return flag == null ? EventListener.NONE : flag;
   }
 
-  /** Records whether OkHttp has reached the node, and has started to send the request. */
+  /**
+   * Records whether OkHttp has reached the node, and has started to send the request. It also ends
+   * a connection after a response in HTTP/1.0. Such a server, like Python's, hangs up without
+   * saying so, and OkHttp would lose the next request on that connection.
+   */
   private static final class SentFlag extends EventListener {
     private final Observer observer;
     private volatile boolean connected;
     private volatile boolean sent;
+    private Socket socket;
+    private boolean isLastResponse;
 
     SentFlag(Observer observer) {
       this.observer = observer;
+    }
+
+    @Override
+    public void connectionAcquired(Call call, Connection connection) {
+      socket = connection.socket();
+    }
+
+    @Override
+    public void responseHeadersEnd(Call call, Response response) {
+      isLastResponse =
+          response.protocol() == Protocol.HTTP_1_0
+              && !"keep-alive".equalsIgnoreCase(response.header("Connection"));
+    }
+
+    /** Comes before another request can take the connection. */
+    @Override
+    public void responseBodyEnd(Call call, long byteCount) {
+      try {
+        if (isLastResponse) {
+          socket.close();
+        }
+      } catch (IOException e) {
+        // The response has been read, and the socket counts as closed all the same.
+      }
     }
 
     @Override
