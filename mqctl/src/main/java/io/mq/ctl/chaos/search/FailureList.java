@@ -18,14 +18,9 @@ record FailureList(Progress progress) {
    * first, and then the rarest.
    */
   private List<Shown> notJudged() {
-    List<String> found =
-        progress.allFindings().stream().flatMap(it -> it.outcome().signature().stream()).toList();
     Map<List<Object>, Shown> alike = new LinkedHashMap<>();
     progress.testFailures().stream()
-        .filter(
-            it ->
-                !it.isQuestion()
-                    && found.stream().noneMatch(line -> line.endsWith(": " + it.failure().exact())))
+        .filter(it -> !it.isQuestion() && !isInFinding(it))
         .sorted(
             Comparator.comparing((Shown it) -> it.failure().sign())
                 .reversed()
@@ -41,6 +36,13 @@ record FailureList(Progress progress) {
                     it,
                     (a, b) -> new Shown(a.failure().plus(b.failure()), a.place(), false)));
     return List.copyOf(alike.values());
+  }
+
+  private boolean isInFinding(Shown shown) {
+    String end = ": " + shown.failure().exact();
+    return progress.allFindings().stream()
+        .flatMap(it -> it.outcome().signature().stream())
+        .anyMatch(line -> line.endsWith(end));
   }
 
   /** Returns a heading, and a row for each of the first few. */
@@ -101,7 +103,8 @@ record FailureList(Progress progress) {
     for (Shown it : progress.testFailures()) {
       Map<String, Object> map = it.failure().asMap();
       map.put("trial", it.place().isEmpty() ? null : it.place());
-      map.put("excuse", it.isQuestion() ? null : "not judged");
+      String excuse = isInFinding(it) ? "the result of that run says what it means" : "not judged";
+      map.put("excuse", it.isQuestion() ? null : excuse);
       maps.add(map);
     }
     return maps;

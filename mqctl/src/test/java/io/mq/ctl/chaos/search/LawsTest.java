@@ -132,6 +132,7 @@ class LawsTest {
         "the seed has drawn another shop: " + shop);
 
     assertEquals(Status.VIOLATION, judged.status, judged.toString());
+    assertTrue(judged.words.contains("excuse=the result of that run says"), judged.words);
   }
 
   @Test
