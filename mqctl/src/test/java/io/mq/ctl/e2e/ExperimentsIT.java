@@ -55,12 +55,32 @@ class ExperimentsIT {
       echo "not shipped"; exit 1
       """;
 
+  /** The same, but only if it was killed while it wrote its ledger. */
+  private static final String SHOP_WITH_LEDGER =
+      SHOP.replace("exists(\"started\")", "exists(\"busy\")")
+          .replace(
+              "def do_POST(self):",
+              """
+              def do_POST(self):
+                      os.makedirs("busy", exist_ok=True)
+                      with open("ledger", "a") as ledger: ledger.write(self.path)
+                      os.rmdir("busy")
+              """);
+
+  private static final String SLEEPS =
+      POLLS.replace("for attempt in 1 2 3", "sleep 0.5; for attempt in 1");
+
   @TempDir Path folder;
 
   private String search(int delay, boolean hasSandbox, String test) throws Exception {
+    return search(SHOP, "n1:kill", delay, hasSandbox, test);
+  }
+
+  private String search(String shop, String only, int delay, boolean hasSandbox, String test)
+      throws Exception {
     RequiredProgram.find("python3");
     RequiredProgram.find("curl");
-    Files.writeString(folder.resolve("shop.py"), SHOP);
+    Files.writeString(folder.resolve("shop.py"), shop);
     Files.writeString(folder.resolve("test.sh"), test);
     Files.writeString(
         folder.resolve("cluster.yaml"),
@@ -70,7 +90,9 @@ class ExperimentsIT {
       return mqctl
           .shell(
               folder,
-              "mqctl chaos search -f cluster.yaml --only n1:kill --for 1s --back-within 15s"
+              "mqctl chaos search -f cluster.yaml --only "
+                  + only
+                  + " --for 1s --back-within 15s"
                   + " --confirm 1 --jobs 1 -- sh test.sh; grep -rl sesame runs; true")
           .out();
     }
@@ -90,6 +112,15 @@ class ExperimentsIT {
     String result = search(4, true, POLLS);
 
     assertTrue(result.contains("Asked: Does it come back? Does it lose work?"), result);
+  }
+
+  @Test
+  void a_test_that_sleeps_too_briefly_does_not_convict_a_shop_that_is_late() throws Exception {
+    String only = "'kill before write ledger after write' --skip power-loss,restart";
+
+    String result = search(SHOP_WITH_LEDGER, only, 3, true, SLEEPS);
+
+    assertTrue(result.contains("not shipped") && result.contains("\nOK "), result);
   }
 
   @ParameterizedTest

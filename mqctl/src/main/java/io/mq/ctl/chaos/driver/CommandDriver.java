@@ -129,14 +129,18 @@ public final class CommandDriver implements Driver {
   @Override
   public void finish(Recovery recovery) throws InterruptedException {
     if (recovery.succeeded()) {
-      tests.finish(
-          backWithinMillis()
-              .map(limit -> clearedMillis + limit - run.clock().millis())
-              .orElseGet(run::convergeMillis));
+      tests.finish(millisLeft());
+      tests.findLateWork(millisLeft(), run.log());
     }
     tests.noteGaps();
     run.evidence()
         .add(new Course.Drain(run.clock().nanos(), 0, "")); // Tests leave nothing to read.
+  }
+
+  private long millisLeft() {
+    return backWithinMillis()
+        .map(limit -> clearedMillis + limit - run.clock().millis())
+        .orElseGet(run::convergeMillis);
   }
 
   private Optional<Long> backWithinMillis() {

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
 final class CommandJudge {
 
   private static final int MAX_PLACES = 3;
+  private static final int MAX_READS = 20;
 
   final TestSights sights = new TestSights();
   final FailedCases failedCases = new FailedCases();
@@ -39,6 +41,9 @@ final class CommandJudge {
 
   /** See {@link Course.FailedRuns}. Guarded by this object. */
   private final Set<Integer> places = new LinkedHashSet<>();
+
+  /** What the latest run with a wrong answer has read after a sleep. */
+  private volatile List<HttpAnswers.Step> hastyReads = List.of();
 
   private Course.FailedRuns failedRuns = Course.FailedRuns.NONE;
 
@@ -143,6 +148,9 @@ final class CommandJudge {
     if (result.end() != TestEnd.TOLERATED) {
       lostWork.add(run, result, signs);
     }
+    if (result.end() == TestEnd.FAILED) {
+      hastyReads = signs.hastyReads().stream().limit(MAX_READS).toList();
+    }
     Stream<String> statuses =
         run.traffic().contacts().stream()
             .flatMap(it -> it.exchanges().stream())
@@ -177,6 +185,22 @@ final class CommandJudge {
     lost.ifPresent(it -> failedCases.add(command, it.run(), TestEnd.LOST));
     return lost.map(
         it -> new TestResult(TestEnd.LOST, it.detail(), it.run().output(), List.of(), it.quote()));
+  }
+
+  /**
+   * Asks again for what a failed run has read after a sleep, which may have been too short for an
+   * outage. If the answer changes, a search takes no case of this trial at its word.
+   */
+  void findLateWork(LostWork.Recovered system, Consumer<String> log) throws InterruptedException {
+    if (hastyReads.isEmpty()) {
+      return;
+    }
+    log.accept(
+        "the test slept before a GET; repeating that until its answer changes or the limit ends");
+    if (LostWork.changes(hastyReads, system)) {
+      log.accept("the answer has changed, so the work may only have been late");
+      sights.sawLateWork();
+    }
   }
 
   /** Adds what the runs have shown besides their results to the evidence. */

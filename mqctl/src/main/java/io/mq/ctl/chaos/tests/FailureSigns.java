@@ -216,6 +216,13 @@ final class FailureSigns {
         : List.of();
   }
 
+  /** Returns the reads that may have come too early, since the test has slept through a fault. */
+  List<Step> hastyReads() {
+    return waits.isEmpty() && !outages.isEmpty() && absence() != Absence.AWAITED
+        ? http.readsAfterSleep()
+        : List.of();
+  }
+
   /** A test may ignore an error, and then wait for work that the system has never taken. */
   private boolean isWorkAccepted() {
     return http.setbacks.isEmpty()

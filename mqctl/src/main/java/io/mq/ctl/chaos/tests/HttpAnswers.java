@@ -402,6 +402,16 @@ final class HttpAnswers {
         || !Collections.disjoint(pauses(good), pauses(usual));
   }
 
+  /** Returns the GET requests before which the test sleeps, unless it then deletes their work. */
+  List<Step> readsAfterSleep() {
+    Set<Integer> routes = pauses(good);
+    routes.retainAll(pauses(usual));
+    return routes.stream()
+        .flatMap(it -> finalReads(it).stream())
+        .filter(it -> !mayCleanUpAfter(it))
+        .toList();
+  }
+
   private Set<Integer> pauses(List<Step> some) {
     Set<Integer> routes = new HashSet<>();
     for (int i = 1; i < some.size(); i++) {

@@ -105,6 +105,16 @@ final class LostWork {
         .findFirst();
   }
 
+  /** Returns true if one of the requests gets another answer before the limit. */
+  static boolean changes(List<Step> reads, Recovered system) throws InterruptedException {
+    while (reads.stream().noneMatch(it -> hasChanged(it, system))) {
+      if (!system.pause()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /**
    * The control: the same question about the work of a later run gets another answer, and that
    * stays.

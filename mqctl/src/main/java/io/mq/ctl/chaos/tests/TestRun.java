@@ -27,6 +27,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -373,30 +374,44 @@ public final class TestRun implements AutoCloseable {
     }
   }
 
+  /** After {@link #finish}: see {@link CommandJudge#findLateWork}. */
+  public void findLateWork(long patienceMillis, Consumer<String> log) throws InterruptedException {
+    if (isTrusted && recorder.has(TestEnd.FAILED)) {
+      long endMillis = clock.millis() + patienceMillis;
+      runner.judge.findLateWork(recovered(() -> clock.millis() < endMillis, patienceMillis), log);
+    }
+  }
+
   private void findLostWork(Command command, long endMillis, long patienceMillis)
       throws InterruptedException {
     LostWork.Recovered system =
-        new LostWork.Recovered() {
-          @Override
-          public KeptRequests.Reply repeat(String node, int request) {
-            return runner.host.repeat(node, request);
-          }
-
-          @Override
-          public boolean pause() throws InterruptedException {
-            Thread.sleep(RETRY_MILLIS);
-            return clock.millis() < endMillis && !hasFailed();
-          }
-
-          @Override
-          public boolean passes() throws InterruptedException {
-            return !hasFailed() && runAlone(command, Phase.AFTER, patienceMillis) == TestEnd.PASSED;
-          }
-        };
+        recovered(() -> clock.millis() < endMillis && !hasFailed(), patienceMillis);
     runner
         .judge
         .findLostWork(command.name(), system)
         .ifPresent(lost -> recorder.end(recorder.begin("c1", command.name(), Phase.AFTER), lost));
+  }
+
+  private LostWork.Recovered recovered(BooleanSupplier hasTime, long patienceMillis) {
+    return new LostWork.Recovered() {
+      @Override
+      public KeptRequests.Reply repeat(String node, int request) {
+        return runner.host.repeat(node, request);
+      }
+
+      @Override
+      public boolean pause() throws InterruptedException {
+        Thread.sleep(RETRY_MILLIS);
+        return hasTime.getAsBoolean();
+      }
+
+      @Override
+      public boolean passes() throws InterruptedException {
+        return !hasFailed()
+            && runAlone(template.last().orElseThrow(), Phase.AFTER, patienceMillis)
+                == TestEnd.PASSED;
+      }
+    };
   }
 
   /** Records what the run has left untested, once all commands have ended. */

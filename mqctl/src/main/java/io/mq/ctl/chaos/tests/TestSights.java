@@ -33,6 +33,7 @@ final class TestSights {
   private final SortedSet<String> contacted = new TreeSet<>();
   private final SortedSet<String> skipped = new TreeSet<>();
   private boolean startsContainers;
+  private boolean hasLateWork;
 
   /** Takes any run of a command that has ended by itself. */
   synchronized void ran(TestResult.Ended run) {
@@ -91,10 +92,16 @@ final class TestSights {
     }
   }
 
+  /** Notes that an answer became another by itself, and so may only have told of the outage. */
+  synchronized void sawLateWork() {
+    hasLateWork = true;
+  }
+
   synchronized void report(long nanos, EvidenceLog log) {
     failedCases.forEach((name, runs) -> log.add(new Course.FailedCase(nanos, name, runs)));
     for (SeenFailure it : failures.values().stream().flatMap(List::stream).toList()) {
-      log.add(new SeenFailure(nanos, it.cases(), it.quote(), it.sign(), it.absence(), it.count()));
+      Absence absence = hasLateWork ? Absence.THROUGHOUT : it.absence();
+      log.add(new SeenFailure(nanos, it.cases(), it.quote(), it.sign(), absence, it.count()));
     }
     log.add(
         new Course.TestReach(

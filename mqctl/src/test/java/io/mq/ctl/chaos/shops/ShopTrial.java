@@ -131,7 +131,9 @@ public final class ShopTrial {
       sighting = isLast && last != TestEnd.PASSED && isBroken() ? Sighting.CLEAR : sighting;
     }
     if (!isDecided) {
-      findLostWork(services, fault, limit);
+      findLostWork(recovered(services, fault, limit));
+    } else if (isTrusted && last == TestEnd.FAILED) {
+      judged.findLateWork(recovered(services, fault, limit));
     }
     return this;
   }
@@ -143,26 +145,28 @@ public final class ShopTrial {
     return this;
   }
 
-  private void findLostWork(Services services, Fault fault, long limit) {
-    JudgedRuns.Recovered recovered =
-        new JudgedRuns.Recovered() {
-          @Override
-          public KeptRequests.Reply repeat(String node, int request) {
-            return reads.get(request).apply(now);
-          }
+  private JudgedRuns.Recovered recovered(Services services, Fault fault, long limit) {
+    return new JudgedRuns.Recovered() {
+      @Override
+      public KeptRequests.Reply repeat(String node, int request) {
+        return reads.get(request).apply(now);
+      }
 
-          @Override
-          public boolean pause() {
-            now += 5_000;
-            return now < limit;
-          }
+      @Override
+      public boolean pause() {
+        now += 5_000;
+        return now < limit;
+      }
 
-          @Override
-          public boolean passes() {
-            run(services, Phase.AFTER, List.of(fault));
-            return last == TestEnd.PASSED;
-          }
-        };
+      @Override
+      public boolean passes() {
+        run(services, Phase.AFTER, List.of(fault));
+        return last == TestEnd.PASSED;
+      }
+    };
+  }
+
+  private void findLostWork(JudgedRuns.Recovered recovered) {
     judged
         .findLostWork(recovered)
         .ifPresent(

@@ -1,5 +1,7 @@
 package io.mq.ctl.chaos.tests;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import io.mq.ctl.chaos.evidence.EvidenceLog;
 import io.mq.ctl.chaos.shops.SuiteRun;
 import io.mq.ctl.chaos.workload.TestEnd;
@@ -54,6 +56,10 @@ public final class JudgedRuns {
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }
+  }
+
+  public void findLateWork(Recovered shop) {
+    assertDoesNotThrow(() -> judge.findLateWork(shop, _ -> {}));
   }
 
   public void report(long nanos, EvidenceLog log) {
