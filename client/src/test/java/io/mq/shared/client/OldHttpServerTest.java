@@ -22,7 +22,7 @@ class OldHttpServerTest {
   void no_request_is_lost_to_a_server_that_hangs_up_after_each_response(int length)
       throws Exception {
     String body = "x".repeat(length);
-    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         Http http = new Http(60_000, 1)) {
       String url = "http://127.0.0.1:" + server.getLocalPort();
       for (String method : new String[] {"GET", "GET", "PUT", "GET"}) {
