@@ -112,6 +112,7 @@ class ExperimentsIT {
     String result = search(4, true, POLLS);
 
     assertTrue(result.contains("Asked: Does it come back? Does it lose work?"), result);
+    assertTrue(result.contains("Does it answer wrongly? Not judged: "), result);
   }
 
   @Test
@@ -121,6 +122,15 @@ class ExperimentsIT {
     String result = search(SHOP_WITH_LEDGER, only, 3, true, SLEEPS);
 
     assertTrue(result.contains("not shipped") && result.contains("\nOK "), result);
+  }
+
+  @Test
+  void nor_does_a_test_that_checks_at_once_and_its_failure_stays_a_question() throws Exception {
+    String only = "'kill before write ledger after write' --skip power-loss,restart";
+
+    String result = search(SHOP_WITH_LEDGER, only, 3, true, POLLS.replace("1 2 3", "1"));
+
+    assertTrue(result.contains("not shipped") && result.contains("Verdict: UNDECIDED"), result);
   }
 
   @ParameterizedTest

@@ -130,7 +130,9 @@ public final class CommandDriver implements Driver {
   public void finish(Recovery recovery) throws InterruptedException {
     if (recovery.succeeded()) {
       tests.finish(millisLeft());
-      tests.findLateWork(millisLeft(), run.log());
+      if (run.site().lateWork().isPresent()) {
+        tests.findLateWork(run.site().lateWork().get(), millisLeft(), run.log());
+      }
     }
     tests.noteGaps();
     run.evidence()

@@ -13,6 +13,7 @@ import io.mq.ctl.chaos.report.Report;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.tests.LateWork;
 import io.mq.ctl.chaos.tests.Retest;
 import io.mq.ctl.chaos.tests.TestHost;
 import io.mq.ctl.chaos.tests.TestPlan;
@@ -51,6 +52,7 @@ public final class Testbed implements AutoCloseable {
       long startMillis,
       boolean keepsData,
       UsualErrors usualErrors,
+      Optional<LateWork> lateWork,
       boolean mayReset) {}
 
   private record Variables(List<String> ofTests, List<String> names) {}
@@ -86,7 +88,7 @@ public final class Testbed implements AutoCloseable {
    * @param log receives progress messages from several threads
    */
   public RunResult run(Trial trial, Consumer<String> log) throws IOException {
-    return run(trial, new Use(false, false, 0, false, usualErrors, true), log);
+    return run(trial, new Use(false, false, 0, false, usualErrors, Optional.empty(), true), log);
   }
 
   public RunResult run(Trial trial, Use use, Consumer<String> log) throws IOException {
@@ -116,6 +118,7 @@ public final class Testbed implements AutoCloseable {
             use.startMillis(),
             use.keepsData(),
             use.usualErrors(),
+            use.lateWork(),
             isUnharmed);
     isUnharmed &= schedule.faults().isEmpty();
     wasUsed = true;

@@ -54,13 +54,13 @@ record FailureList(Progress progress) {
         .map(Shown::failure)
         .forEach(it -> rows.add("  " + it.counted() + ": " + it.quoted()));
     if (!all.isEmpty()) {
-      rows.addFirst(
-          "Not judged: "
-              + Outlook.count(all.size(), "kind")
-              + " of test failure"
-              + (all.size() > most ? "; -v shows more." : "."));
+      rows.addFirst(heading(all) + (all.size() > most ? "; -v shows more." : "."));
     }
     return rows;
+  }
+
+  private static String heading(List<Shown> notJudged) {
+    return "Not judged: " + Outlook.count(notJudged.size(), "kind") + " of test failure";
   }
 
   /** Returns a sentence for each. */
@@ -83,7 +83,7 @@ record FailureList(Progress progress) {
             it.failure().sign().clause);
   }
 
-  /** Returns a sentence about the questions that an OK answers. */
+  /** Says what an OK covers, also to a reader who sees nothing but that line. */
   String questions() {
     List<String> asked = new ArrayList<>(List.of("Asked: Does it come back?"));
     List<String> others = new ArrayList<>();
@@ -93,8 +93,10 @@ record FailureList(Progress progress) {
             : others)
         .add("Does it answer wrongly?");
     (progress.asked().lostWork() ? asked : others).add("Does it lose work?");
+    List<Shown> notJudged = notJudged();
     return String.join(" ", asked)
-        + (others.isEmpty() ? "" : " Not asked: " + String.join(" ", others));
+        + (others.isEmpty() ? "" : " Not asked: " + String.join(" ", others))
+        + (notJudged.isEmpty() ? "" : " " + heading(notJudged) + ".");
   }
 
   /** Returns them all for programs. The names are stable. */

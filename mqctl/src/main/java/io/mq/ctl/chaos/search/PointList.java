@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -75,7 +76,8 @@ public record PointList(RunResult run, List<Row> rows, boolean isComplete) {
     Schedule schedule =
         grid.plan(kills, comebackMillis, kills.isEmpty() ? millis : Pace.SETTLE_MILLIS).schedule();
     try (Testbed testbed = launcher.open(draft.with(grid.equipment(true)), log)) {
-      Testbed.Use use = new Testbed.Use(true, false, 0, false, new UsualErrors(), false);
+      Testbed.Use use =
+          new Testbed.Use(true, false, 0, false, new UsualErrors(), Optional.empty(), false);
       return read(testbed.run(draft.with(schedule), use, log), grid);
     }
   }

@@ -15,6 +15,7 @@ import io.mq.ctl.chaos.search.model.Pace;
 import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.search.model.Task;
+import io.mq.ctl.chaos.tests.LateWork;
 import io.mq.ctl.chaos.tests.TestPlan;
 import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.chaos.verdict.Symptom;
@@ -65,6 +66,7 @@ final class Trials {
   private final Map<List<Object>, Boolean> blocks = new ConcurrentHashMap<>();
 
   private final UsualErrors usualErrors = new UsualErrors();
+  private final LateWork lateWork = new LateWork();
   private final ChaosLauncher launcher;
   private final Choices choices;
   private final Grid grid;
@@ -216,6 +218,7 @@ final class Trials {
             options.backWithinMillis(),
             keepsData,
             usualErrors,
+            Optional.of(lateWork),
             script.limitMillis() == 0);
     try (StarvationMeter meter = StarvationMeter.start()) {
       result = testbed.run(trial, use, log.details());

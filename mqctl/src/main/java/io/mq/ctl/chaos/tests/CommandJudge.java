@@ -26,7 +26,6 @@ import java.util.stream.Stream;
 final class CommandJudge {
 
   private static final int MAX_PLACES = 3;
-  private static final int MAX_READS = 20;
 
   final TestSights sights = new TestSights();
   final FailedCases failedCases = new FailedCases();
@@ -42,8 +41,10 @@ final class CommandJudge {
   /** See {@link Course.FailedRuns}. Guarded by this object. */
   private final Set<Integer> places = new LinkedHashSet<>();
 
-  /** What the latest run with a wrong answer has read after a sleep. */
-  private volatile List<HttpAnswers.Step> hastyReads = List.of();
+  /** The latest run with a wrong answer. */
+  private volatile Optional<LateWork.Suspect> suspect = Optional.empty();
+
+  private volatile Optional<TestResult.Ended> latestPass = Optional.empty();
 
   private Course.FailedRuns failedRuns = Course.FailedRuns.NONE;
 
@@ -139,9 +140,7 @@ final class CommandJudge {
   private synchronized void remember(TestResult.Ended run, TestResult result, Baseline baseline) {
     if (result.end() == TestEnd.PASSED) {
       places.clear();
-      if (!lostWork.runs().isEmpty()) {
-        lostWork.passed(baseline.compare(run.traffic(), run.outages(), false));
-      }
+      latestPass = Optional.of(run);
       return;
     }
     FailureSigns signs = new FailureSigns(run, run.cases(), baseline);
@@ -149,7 +148,11 @@ final class CommandJudge {
       lostWork.add(run, result, signs);
     }
     if (result.end() == TestEnd.FAILED) {
-      hastyReads = signs.hastyReads().stream().limit(MAX_READS).toList();
+      List<String> failures =
+          result.failures().stream()
+              .map(it -> it.name() + ": " + StableText.ofFailure(it.quote()))
+              .toList();
+      suspect = Optional.of(signs.suspect(failures));
     }
     Stream<String> statuses =
         run.traffic().contacts().stream()
@@ -181,24 +184,25 @@ final class CommandJudge {
    */
   Optional<TestResult> findLostWork(String command, LostWork.Recovered system)
       throws InterruptedException {
-    Optional<LostWork.GivenUp> lost = lostWork.find(system);
+    Optional<LostWork.GivenUp> lost =
+        lostWork.runs().isEmpty()
+            ? Optional.empty()
+            : lostWork.find(system, latestPass(command).orElseThrow());
     lost.ifPresent(it -> failedCases.add(command, it.run(), TestEnd.LOST));
     return lost.map(
         it -> new TestResult(TestEnd.LOST, it.detail(), it.run().output(), List.of(), it.quote()));
   }
 
-  /**
-   * Asks again for what a failed run has read after a sleep, which may have been too short for an
-   * outage. If the answer changes, a search takes no case of this trial at its word.
-   */
-  void findLateWork(LostWork.Recovered system, Consumer<String> log) throws InterruptedException {
-    if (hastyReads.isEmpty()) {
-      return;
-    }
-    log.accept(
-        "the test slept before a GET; repeating that until its answer changes or the limit ends");
-    if (LostWork.changes(hastyReads, system)) {
-      log.accept("the answer has changed, so the work may only have been late");
+  /** Returns the answers of the latest run of a command that has passed. */
+  Optional<HttpAnswers> latestPass(String command) {
+    return latestPass.map(run -> baseline(command).compare(run.traffic(), run.outages(), false));
+  }
+
+  /** If a failed run may only have checked too early, no failure of this trial can convict. */
+  void findLateWork(
+      LateWork lateWork, LostWork.Recovered system, LateWork.Control control, Consumer<String> log)
+      throws InterruptedException {
+    if (suspect.isPresent() && lateWork.mayExplain(suspect.get(), system, control, log)) {
       sights.sawLateWork();
     }
   }

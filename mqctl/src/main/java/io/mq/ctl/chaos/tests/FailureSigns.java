@@ -27,6 +27,9 @@ final class FailureSigns {
   /** A run never convicts for a wait that was shorter than this after the faults. */
   private static final long GRACE_MILLIS = 5_000;
 
+  /** So many GET requests of a run are repeated in the search for late work. */
+  private static final int MAX_READS = 50;
+
   final HttpAnswers http;
 
   /** Whether all that the command got is plain HTTP. */
@@ -216,11 +219,22 @@ final class FailureSigns {
         : List.of();
   }
 
-  /** Returns the reads that may have come too early, since the test has slept through a fault. */
-  List<Step> hastyReads() {
-    return waits.isEmpty() && !outages.isEmpty() && absence() != Absence.AWAITED
-        ? http.readsAfterSleep()
-        : List.of();
+  /** Returns what is needed to ask whether the run has only checked too early. */
+  LateWork.Suspect suspect(List<String> failures) {
+    long faultMillis =
+        outages.stream()
+            .filter(it -> it.overlaps(run.fromMillis(), run.toMillis()))
+            .mapToLong(Outage::fromMillis)
+            .min()
+            .orElse(run.fromMillis());
+    // A fault at a point is reported a moment after it has struck.
+    List<Step> reads =
+        http.reads().stream()
+            .filter(it -> !outages.isEmpty() && it.millis() >= faultMillis - LATE_MILLIS)
+            .limit(MAX_READS)
+            .toList();
+    return new LateWork.Suspect(
+        failures, http, reads, absence() == Absence.AWAITED ? List.of() : http.readsAfterSleep());
   }
 
   /** A test may ignore an error, and then wait for work that the system has never taken. */

@@ -387,10 +387,7 @@ final class HttpAnswers {
   }
 
   private List<Step> finalReads(int route) {
-    return repeats(good).stream()
-        .map(List::getLast)
-        .filter(it -> it.isGet() && route(it) == route)
-        .toList();
+    return reads().stream().filter(it -> route(it) == route).toList();
   }
 
   /** Returns true if the test sleeps or polls, so that an answer may only have come too early. */
@@ -402,14 +399,28 @@ final class HttpAnswers {
         || !Collections.disjoint(pauses(good), pauses(usual));
   }
 
-  /** Returns the GET requests before which the test sleeps, unless it then deletes their work. */
+  /** Returns the last answer to each GET request. */
+  List<Step> reads() {
+    return repeats(good).stream().map(List::getLast).filter(Step::isGet).toList();
+  }
+
+  /** Returns the GET requests between a sleep of the test and its next write. */
   List<Step> readsAfterSleep() {
     Set<Integer> routes = pauses(good);
     routes.retainAll(pauses(usual));
-    return routes.stream()
-        .flatMap(it -> finalReads(it).stream())
-        .filter(it -> !mayCleanUpAfter(it))
-        .toList();
+    List<Step> reads = new ArrayList<>();
+    boolean hasSlept = false;
+    for (Step step : good) {
+      hasSlept = step.isGet() && (hasSlept || routes.contains(route(step)));
+      if (hasSlept) {
+        reads.add(step);
+      }
+    }
+    return reads;
+  }
+
+  boolean hasSent(Step other) {
+    return steps.stream().anyMatch(it -> it.request() == other.request());
   }
 
   private Set<Integer> pauses(List<Step> some) {

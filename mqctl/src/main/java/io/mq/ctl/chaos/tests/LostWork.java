@@ -41,7 +41,6 @@ final class LostWork {
       TestResult.Ended run, String detail, String quote, HttpAnswers http, List<Step> polls) {}
 
   private final List<GivenUp> runs = new ArrayList<>();
-  private volatile HttpAnswers latestPass;
   private volatile boolean wasAsked;
 
   /** If each wait has failed a case of its own, one may be lost while the next is only late. */
@@ -75,18 +74,17 @@ final class LostWork {
     return new ArrayList<>(runs);
   }
 
-  void passed(HttpAnswers answers) {
-    latestPass = answers;
-  }
-
   /** Returns true if some work was seen to be lost, or only late. */
   boolean wasAsked() {
     return wasAsked;
   }
 
-  /** Returns a run whose work is still not done at the limit. The tests must just have passed. */
-  Optional<GivenUp> find(Recovered system) throws InterruptedException {
-    HttpAnswers newer = latestPass;
+  /**
+   * Returns a run whose work is still not done at the limit.
+   *
+   * @param newer the answers of a run that has just passed
+   */
+  Optional<GivenUp> find(Recovered system, HttpAnswers newer) throws InterruptedException {
     List<GivenUp> open = runs();
     open.removeIf(it -> !keepsNewerWork(it, newer, system));
     do {
@@ -105,16 +103,6 @@ final class LostWork {
         .findFirst();
   }
 
-  /** Returns true if one of the requests gets another answer before the limit. */
-  static boolean changes(List<Step> reads, Recovered system) throws InterruptedException {
-    while (reads.stream().noneMatch(it -> hasChanged(it, system))) {
-      if (!system.pause()) {
-        return false;
-      }
-    }
-    return true;
-  }
-
   /**
    * The control: the same question about the work of a later run gets another answer, and that
    * stays.
@@ -130,7 +118,7 @@ final class LostWork {
   }
 
   /** An error in the place of an answer says nothing about the work, so it asks again. */
-  private static boolean isSame(Step step, Recovered system) {
+  static boolean isSame(Step step, Recovered system) {
     Reply now = system.repeat(step.node(), step.request());
     for (int tries = 1; tries < MAX_TRIES && HttpAnswers.isOutage(now.status()); tries++) {
       now = system.repeat(step.node(), step.request());
@@ -138,7 +126,7 @@ final class LostWork {
     return now.equals(step.reply());
   }
 
-  private static boolean hasChanged(Step step, Recovered system) {
+  static boolean hasChanged(Step step, Recovered system) {
     Reply now = system.repeat(step.node(), step.request());
     return !now.equals(step.reply()) && !HttpAnswers.isOutage(now.status());
   }

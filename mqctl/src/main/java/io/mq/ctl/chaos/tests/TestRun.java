@@ -374,11 +374,16 @@ public final class TestRun implements AutoCloseable {
     }
   }
 
-  /** After {@link #finish}: see {@link CommandJudge#findLateWork}. */
-  public void findLateWork(long patienceMillis, Consumer<String> log) throws InterruptedException {
+  /** After {@link #finish}: asks whether a trusted test that has failed was only too early. */
+  public void findLateWork(LateWork lateWork, long patienceMillis, Consumer<String> log)
+      throws InterruptedException {
     if (isTrusted && recorder.has(TestEnd.FAILED)) {
       long endMillis = clock.millis() + patienceMillis;
-      runner.judge.findLateWork(recovered(() -> clock.millis() < endMillis, patienceMillis), log);
+      runner.judge.findLateWork(
+          lateWork,
+          recovered(() -> clock.millis() < endMillis, patienceMillis),
+          () -> runner.runAside(template.last().orElseThrow()),
+          log);
     }
   }
 

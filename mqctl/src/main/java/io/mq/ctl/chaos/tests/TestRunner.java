@@ -14,6 +14,7 @@ import io.mq.ctl.cluster.state.AssertionFolder;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.config.ConfigException;
+import io.mq.shared.history.HistoryRecorder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -55,6 +57,7 @@ final class TestRunner implements AutoCloseable {
   private volatile boolean mayHaveReachedNode;
 
   private final TestPlan plan;
+  private final Map<String, String> options;
   final TestHost host;
   private final TestRecorder recorder;
   private final long seed;
@@ -72,6 +75,7 @@ final class TestRunner implements AutoCloseable {
   TestRunner(
       TestPlan plan, Map<String, String> options, TestHost host, TestRecorder recorder, long seed) {
     this.plan = plan;
+    this.options = options;
     this.host = host;
     this.reports = new Reports(plan.directory());
     this.recorder = recorder;
@@ -156,11 +160,26 @@ final class TestRunner implements AutoCloseable {
    * @throws InterruptedException after the command was killed and recorded as cancelled
    */
   TestEnd run(String client, Command command, Phase phase) throws InterruptedException {
+    return run(client, command, phase, recorder, judge);
+  }
+
+  /** Runs a command without a trace in the history, and returns its answers if it passes. */
+  Optional<HttpAnswers> runAside(Command command) throws InterruptedException {
+    CommandJudge other = new CommandJudge(options, host.baselines(), true);
+    TestRecorder nowhere = new TestRecorder(new HistoryRecorder(_ -> {}), RunClock.startNow());
+    return run("c1", command, Phase.AFTER, nowhere, other) == TestEnd.PASSED
+        ? other.latestPass(command.name())
+        : Optional.empty();
+  }
+
+  private TestEnd run(
+      String client, Command command, Phase phase, TestRecorder recorder, CommandJudge judge)
+      throws InterruptedException {
     AssertionFolder folder =
         new AssertionFolder(host.folder().resolve(UUID.randomUUID().toString())).create();
     Begun test = recorder.begin(client, command.name(), phase);
     SdkFiles files = follow(folder, recorder.listener(client, OptionalLong.of(test.op())));
-    TestResult result = execute(client, command, phase, folder);
+    TestResult result = execute(client, command, phase, folder, judge);
     boolean isCancelled = Thread.interrupted(); // It would also interrupt the reading of files.
     synchronized (this) {
       followed.remove(files);
@@ -174,7 +193,8 @@ final class TestRunner implements AutoCloseable {
     return result.end();
   }
 
-  private TestResult execute(String client, Command command, Phase phase, AssertionFolder folder) {
+  private TestResult execute(
+      String client, Command command, Phase phase, AssertionFolder folder, CommandJudge judge) {
     TestProcess process;
     long fromMillis;
     try (Overlaps.Visit inDirectory = IN_DIRECTORY.enter();

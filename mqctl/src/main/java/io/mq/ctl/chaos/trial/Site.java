@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.trial;
 
 import io.mq.ctl.chaos.evidence.UsualErrors;
 import io.mq.ctl.chaos.system.SystemUnderTest;
+import io.mq.ctl.chaos.tests.LateWork;
 import io.mq.ctl.chaos.tests.TestHost;
 import java.util.Optional;
 
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param startMillis how long a new cluster may fail the tests at first, even if the run gives it
  *     less time to come back
  * @param keepsData whether the data folders are copied as the faults leave them
+ * @param lateWork present in a search, which asks again before it believes a failed test
  * @param isUnharmed whether no earlier trial has injected a fault here
  */
 public record Site(
@@ -25,9 +27,10 @@ public record Site(
     long startMillis,
     boolean keepsData,
     UsualErrors usualErrors,
+    Optional<LateWork> lateWork,
     boolean isUnharmed) {
 
   public Site(SystemUnderTest system, Optional<TestHost> testHost, boolean isShared) {
-    this(system, testHost, isShared, false, 0, false, new UsualErrors(), true);
+    this(system, testHost, isShared, false, 0, false, new UsualErrors(), Optional.empty(), true);
   }
 }

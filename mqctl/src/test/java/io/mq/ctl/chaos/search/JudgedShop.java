@@ -19,6 +19,7 @@ import io.mq.ctl.chaos.shops.ShopTrial;
 import io.mq.ctl.chaos.shops.ShopTrial.Fault;
 import io.mq.ctl.chaos.shops.ShopTrial.Sighting;
 import io.mq.ctl.chaos.tests.Baseline;
+import io.mq.ctl.chaos.tests.LateWork;
 import io.mq.ctl.chaos.verdict.RunVerdict;
 import io.mq.ctl.chaos.workload.Availability;
 import io.mq.ctl.chaos.workload.TestsWorkload;
@@ -59,6 +60,7 @@ final class JudgedShop {
   private final Path folder;
   private final SplittableRandom dice;
   private final Map<String, Baseline> baselines = new HashMap<>();
+  private final LateWork lateWork = new LateWork();
 
   /** The variants of a seed differ only in their looks. */
   JudgedShop(long seed, int variant, Path folder) throws IOException {
@@ -118,7 +120,7 @@ final class JudgedShop {
   private Result play(Layout layout, Task.Script script, Result course) throws IOException {
     Map<String, String> options = new HashMap<>(Map.of(TestsWorkload.BACK_WITHIN, "60s"));
     script.fragile().ifPresent(it -> options.put(TestsWorkload.FRAGILE, Trials.pattern(it)));
-    ShopTrial trial = new ShopTrial(shop, looks, options, baselines);
+    ShopTrial trial = new ShopTrial(shop, looks, options, baselines).sharing(lateWork);
     for (FaultBegun begun : course.faults().begun()) {
       Move move = script.moves().get(begun.index());
       String victim = begun.nodes().getFirst();

@@ -11,6 +11,7 @@ import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.shops.Shop.Looks;
 import io.mq.ctl.chaos.tests.Baseline;
 import io.mq.ctl.chaos.tests.JudgedRuns;
+import io.mq.ctl.chaos.tests.LateWork;
 import io.mq.ctl.chaos.verdict.Rules;
 import io.mq.ctl.chaos.verdict.RunVerdict;
 import io.mq.ctl.chaos.workload.TestEnd;
@@ -70,6 +71,7 @@ public final class ShopTrial {
   private final List<FaultOutcome> outcomes = new ArrayList<>();
   private final Map<Integer, LongFunction<KeptRequests.Reply>> reads = new HashMap<>();
   private final HistoryRecorder recorder;
+  private LateWork lateWork = new LateWork();
   private Sighting sighting = Sighting.NONE;
   private long now = START_MILLIS;
   private long nanos;
@@ -133,8 +135,21 @@ public final class ShopTrial {
     if (!isDecided) {
       findLostWork(recovered(services, fault, limit));
     } else if (isTrusted && last == TestEnd.FAILED) {
-      judged.findLateWork(recovered(services, fault, limit));
+      judged.findLateWork(lateWork, recovered(services, fault, limit), () -> runAside(services));
     }
+    return this;
+  }
+
+  private SuiteRun runAside(Services services) {
+    SuiteRun run = new SuiteRun(shop, looks, services, now);
+    now = run.doneMillis() + 100;
+    reads.putAll(run.reads);
+    return run;
+  }
+
+  /** Lets it know what the other trials of its search have found out. */
+  public ShopTrial sharing(LateWork shared) {
+    lateWork = shared;
     return this;
   }
 

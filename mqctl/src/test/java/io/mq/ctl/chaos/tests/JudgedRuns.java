@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import javax.xml.stream.XMLStreamException;
 
 /** Does for the run of a generated test what {@link TestRunner} does for a process. */
@@ -22,9 +23,13 @@ public final class JudgedRuns {
   public interface Recovered extends LostWork.Recovered {}
 
   private final CommandJudge judge;
+  private final Map<String, String> options;
+  private final Map<String, Baseline> baselines;
 
   public JudgedRuns(Map<String, String> options, Map<String, Baseline> baselines) {
     judge = new CommandJudge(options, baselines, true);
+    this.options = options;
+    this.baselines = baselines;
   }
 
   public TestEnd judge(SuiteRun run, Phase phase, List<Outage> outages) {
@@ -58,8 +63,15 @@ public final class JudgedRuns {
     }
   }
 
-  public void findLateWork(Recovered shop) {
-    assertDoesNotThrow(() -> judge.findLateWork(shop, _ -> {}));
+  /** The supplier runs the tests without a fault. */
+  public void findLateWork(LateWork lateWork, Recovered shop, Supplier<SuiteRun> tests) {
+    LateWork.Control control =
+        () -> {
+          JudgedRuns aside = new JudgedRuns(options, baselines);
+          var _ = aside.judge(tests.get(), Phase.AFTER, List.of());
+          return aside.judge.latestPass("test");
+        };
+    assertDoesNotThrow(() -> judge.findLateWork(lateWork, shop, control, _ -> {}));
   }
 
   public void report(long nanos, EvidenceLog log) {

@@ -290,7 +290,7 @@ class TestResultTest {
     assertEquals(TestEnd.FAILED, end(1, "got 502", http(700, "POST /a", 502)));
   }
 
-  static Contact said(long askedMillis, long millis, String request, String words) {
+  private static Contact said(long askedMillis, long millis, String request, String words) {
     int id = request.hashCode();
     Contact.Exchange exchange =
         new Contact.Exchange(

@@ -27,7 +27,8 @@ record WrongAnswers(Knowledge known, List<Attempt> attempts, Result result) {
     return failures()
         .filter(
             it ->
-                !known.trust.hasFlaky(it.names())
+                it.absence() != Absence.THROUGHOUT
+                    && !known.trust.hasFlaky(it.names())
                     && !Trust.hasDiskError(Attempt.moves(attempts))
                     && !isOfWorker(it))
         .filter(
