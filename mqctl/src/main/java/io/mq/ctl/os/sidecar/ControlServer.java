@@ -25,7 +25,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
@@ -41,9 +42,22 @@ final class ControlServer implements AutoCloseable {
   /** Well below the time that mqctl waits for a fault to be cleared. */
   private static final long CHECK_MILLIS = 3_000;
 
+  /** The connection of a further request is closed. */
+  private static final int MAX_REQUESTS = 1_024;
+
   private final String token;
   private final Sidecar sidecar;
-  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+
+  /** These are platform threads, since requests open sockets; see {@link Hosts#route}. */
+  private final ExecutorService threads =
+      new ThreadPoolExecutor(
+          0,
+          MAX_REQUESTS,
+          Long.MAX_VALUE,
+          TimeUnit.NANOSECONDS,
+          new SynchronousQueue<>(),
+          Thread.ofPlatform().daemon().name("control-", 1).factory());
+
   private final HttpServer server;
   private final PointRequests points;
 

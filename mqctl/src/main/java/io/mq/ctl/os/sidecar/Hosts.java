@@ -79,6 +79,12 @@ public interface Hosts extends Closeable {
   /** Returns an unconnected socket that reaches the nodes as their clients do. */
   SocketChannel openSocket() throws IOException;
 
-  /** Returns where an ordinary socket connects to reach the host and port in a URL of a node. */
+  /**
+   * Returns where an ordinary socket connects to reach the host and port in a URL of a node.
+   *
+   * <p>The caller must be a platform thread. A socket belongs to the network namespace of the
+   * thread that opens it. The JVM creates the carriers of virtual threads on demand, and each
+   * inherits the namespace of whichever thread needed it, which may be that of a sandbox.
+   */
   InetSocketAddress route(NodeId node, String host, int port) throws IOException;
 }

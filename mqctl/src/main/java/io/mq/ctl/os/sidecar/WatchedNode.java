@@ -74,7 +74,8 @@ final class WatchedNode implements AutoCloseable {
     this.node = node;
     this.probe = probe;
     this.onClose = onClose;
-    this.thread = Thread.ofVirtual().name("poll " + node.id()).start(this::poll);
+    // Probes open sockets; see Hosts.route.
+    this.thread = Thread.ofPlatform().daemon().name("poll " + node.id()).start(this::poll);
   }
 
   /** Returns a node whose status a client program knows. */

@@ -1,6 +1,7 @@
 package io.mq.ctl.os.sidecar;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -35,6 +36,7 @@ class SidecarTest {
 
     FaultTables tables;
     boolean isClosed;
+    volatile Thread asker;
 
     Network open(SidecarConfig config, FaultTables faults) {
       tables = faults;
@@ -43,6 +45,7 @@ class SidecarTest {
 
     @Override
     public void requireSupported(List<FaultSpec> faults) throws Refusal {
+      asker = Thread.currentThread();
       if (!faults.stream()
           .allMatch(fault -> fault.effect().type().toString().equals("duplicate"))) {
         throw new Refusal("this network only duplicates");
@@ -96,6 +99,18 @@ class SidecarTest {
 
   private static List<FaultSpec> fault(String json) throws IOException {
     return List.of(FaultJson.spec(Json.parse(json)));
+  }
+
+  @Test
+  void no_request_or_probe_runs_on_a_virtual_thread_whose_carrier_may_be_in_a_sandbox()
+      throws IOException {
+    var _ = admin.addFaults(n1, fault("{\"effect\":\"duplicate\",\"rate\":0.5}"));
+
+    assertFalse(network.asker.isVirtual());
+    // This lists no virtual threads.
+    assertTrue(
+        Thread.getAllStackTraces().keySet().stream()
+            .anyMatch(it -> it.getName().equals("poll n1")));
   }
 
   @Test
