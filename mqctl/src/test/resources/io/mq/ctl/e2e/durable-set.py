@@ -13,7 +13,10 @@ class Store:
         self.file = open(path, "a+b", buffering=0)  # noqa: SIM115
         self.file.seek(0)
         # After a power loss, the last append may be incomplete, and any part of it may read as zeros.
-        *records, _ = self.file.readall().split(b"\n")
+        *records, tail = self.file.readall().split(b"\n")
+        # A whole record that ends in something else than a newline is damaged, and not incomplete.
+        if tail[:8] == b"%08x" % zlib.crc32(tail[8:-1]) and len(tail) > 9 and tail[-1] != 0:
+            sys.exit("the file is damaged")
         if records and records[-1].startswith(b"\0"):
             records.pop()
         self.file.truncate(sum(len(record) + 1 for record in records))
