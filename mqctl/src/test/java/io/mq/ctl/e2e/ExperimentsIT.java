@@ -70,6 +70,15 @@ class ExperimentsIT {
   private static final String SLEEPS =
       POLLS.replace("for attempt in 1 2 3", "sleep 0.5; for attempt in 1");
 
+  /** On a busy machine, the start of a second curl would look like a sleep. */
+  private static final String CHECKS_AT_ONCE =
+      """
+      set -e
+      url=$MQ_N1_URL/orders/$(date +%s%N)
+      answers=$(curl --fail-early -fsS -X POST $url --next -fsS -H "Authorization: sesame" $url)
+      [ $answers = okshipped ] || { echo "not shipped"; exit 1; }
+      """;
+
   @TempDir Path folder;
 
   private String search(int delay, boolean hasSandbox, String test) throws Exception {
@@ -128,7 +137,7 @@ class ExperimentsIT {
   void nor_does_a_test_that_checks_at_once_and_its_failure_stays_a_question() throws Exception {
     String only = "'kill before write ledger after write' --skip power-loss,restart";
 
-    String result = search(SHOP_WITH_LEDGER, only, 3, true, POLLS.replace("1 2 3", "1"));
+    String result = search(SHOP_WITH_LEDGER, only, 3, true, CHECKS_AT_ONCE);
 
     assertTrue(result.contains("not shipped") && result.contains("Verdict: UNDECIDED"), result);
   }
