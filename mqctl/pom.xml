@@ -73,7 +73,7 @@
         <includes>
           <include>client.py</include>
         </includes>
-        <targetPath>io/mq/ctl/chaos/systems</targetPath>
+        <targetPath>io/mq/ctl/chaos/adapters</targetPath>
       </resource>
     </resources>
     <plugins>

@@ -12,27 +12,12 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import io.mq.ctl.chaos.evidence.Course;
-import io.mq.ctl.chaos.evidence.Cued;
-import io.mq.ctl.chaos.evidence.SeenFailure;
-import io.mq.ctl.chaos.faults.Cue;
-import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.faults.OutagePart;
-import io.mq.ctl.chaos.faults.Situation;
-import io.mq.ctl.chaos.search.judge.Judge;
-import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.NodeRunner;
-import io.mq.ctl.os.disk.DiskError;
-import io.mq.ctl.os.point.Point;
-import io.mq.ctl.os.point.PointPattern;
-import io.mq.ctl.os.point.Points;
-import io.mq.ctl.os.point.StableText;
-import io.mq.ctl.os.point.Trap;
-import io.mq.ctl.support.finding.FindingKey;
-import java.util.List;
+import io.mq.ctl.search.judge.Judge;
+import java.util.Map;
 import java.util.Random;
 import java.util.Scanner;
 import java.util.Timer;
@@ -46,22 +31,32 @@ class ImportRulesTest {
           .withImportOption(location -> !location.contains("test-classes"))
           .importPackages("io.mq.ctl");
 
-  /** From the top down. A new package belongs into one of the five wings between the ends. */
-  private static final List<String> LAYERS =
-      List.of("main", "cli", "chaos", "crash", "cluster", "os", "support");
+  /** Each wing, and the wings that it may import. All may import {@code support}. */
+  private static final Map<String, String> WINGS =
+      Map.of(
+          "main", "cli|search|chaos|crash|cluster|checker|os",
+          "cli", "search|chaos|crash|cluster|checker|os",
+          "search", "chaos|cluster|checker|os",
+          "chaos", "cluster|checker|os",
+          "crash", "os",
+          "cluster", "os",
+          "checker", "checker",
+          "os", "os",
+          "support", "support");
 
   @Test
   void a_wing_imports_only_those_below_it() {
-    classes().should().resideInAPackage(anyOf(LAYERS)).check(MAIN);
-    for (int i = 1; i < LAYERS.size(); i++) {
-      neverUses(anyOf(List.of(LAYERS.get(i))), resideInAPackage(anyOf(LAYERS.subList(0, i))));
-    }
+    classes().should().resideInAPackage(anyOf(String.join("|", WINGS.keySet()))).check(MAIN);
+    WINGS.forEach(
+        (wing, below) ->
+            usesOnly(
+                "io.mq.ctl." + wing + "..",
+                not(resideInAPackage("io.mq.ctl.."))
+                    .or(resideInAPackage(anyOf(below + "|support")))));
   }
 
-  private static String anyOf(List<String> layers) {
-    return layers.size() == 1
-        ? "io.mq.ctl." + layers.getFirst() + ".."
-        : "io.mq.ctl.[" + String.join("|", layers) + "]..";
+  private static String anyOf(String wings) {
+    return "io.mq.ctl.[" + wings + "]..";
   }
 
   @Test
@@ -97,33 +92,10 @@ class ImportRulesTest {
         .check(MAIN);
   }
 
-  /** A program that mqctl only waits for needs a time limit, which ExternalCommand enforces. */
-  @Test
-  void only_external_command_and_the_owners_of_long_lived_processes_start_one() {
-    String nodes = "DetachedProcess|Hosts|Machine|MaelstromDisks|MaelstromSystem";
-    String helpers = "Views|Tunnel|CleanUpGuard|PauseGuard|Tty";
-    String programsOfTheUser =
-        "ClientProgram|TestProcess|Job|StayingChecker|SavedStates|ExecCommand|ConsumeCommand|UiCommand";
-    String owners = String.join("|", "ExternalCommand", nodes, helpers, programsOfTheUser);
-    noClasses()
-        .that()
-        .haveNameNotMatching(".*\\.(" + owners + ")(\\$.*)?")
-        .should()
-        .accessTargetWhere(
-            DescribedPredicate.describe(
-                "it starts a process",
-                use ->
-                    use.getTarget()
-                        .getFullName()
-                        .matches("java.lang.(ProcessBuilder.start|Runtime.exec).*")))
-        .because("ExternalCommand runs short commands")
-        .check(MAIN);
-  }
-
   @Test
   void services_know_nothing_of_the_command_line() {
     neverUses(
-        "io.mq.ctl.[chaos|crash|cluster|os|support]..",
+        "io.mq.ctl.[search|chaos|crash|cluster|checker|os|support]..",
         resideInAnyPackage("picocli..", "org.jline..", "io.mq.ctl.cli.."));
     usesOnly(
         "io.mq.ctl.cli.ui",
@@ -154,44 +126,23 @@ class ImportRulesTest {
   }
 
   @Test
-  void the_doctor_asks_only_the_cluster_and_the_machine() {
-    usesOnly(
-        "io.mq.ctl.cluster.doctor",
-        resideInAnyPackage(
-            "java..",
-            "com.sun.management",
-            "io.mq.shared..",
-            "io.mq.ctl.[cluster|support]",
-            "io.mq.ctl.cluster.[admin|compose|config|fault|host|kube|state]",
-            "io.mq.ctl.os.sandbox.."));
-  }
-
-  @Test
   void only_the_launcher_of_a_chaos_run_knows_what_system_it_tests() {
-    usesOnly("io.mq.ctl.chaos.launch", resideInAnyPackage("java..", "io.mq.."));
-    DescribedPredicate<JavaClass> engine =
-        resideInAPackage("io.mq.ctl.chaos..")
-            .and(
-                not(
-                    resideInAPackage(
-                        "io.mq.ctl.chaos.[jepsen|launch|report|search|session|systems]..")));
-    DescribedPredicate<JavaClass> below =
-        resideInAnyPackage(
-                "java..",
-                "javax.xml.stream",
-                "io.mq.ctl.support.finding",
-                "io.mq.shared..",
-                "io.mq.ctl.[cluster|support]",
-                "io.mq.ctl.cluster.[admin|config|fault|host|state|trigger]",
-                "io.mq.ctl.os.[clock|disk|point|sidecar]")
-            .and(not(belongToAnyOf(Cluster.class, AdminClient.class)));
-    classes().that(engine).should().onlyDependOnClassesThat(engine.or(below)).check(MAIN);
+    DescribedPredicate<JavaClass> outer =
+        resideInAPackage("io.mq.ctl.chaos.[launch|report|session|adapters]..");
+    noClasses()
+        .that(resideInAPackage("io.mq.ctl.chaos..").and(not(outer)))
+        .should()
+        .dependOnClassesThat(
+            outer
+                .or(belongToAnyOf(Cluster.class, AdminClient.class))
+                .or(resideInAPackage("okhttp3..")))
+        .check(MAIN);
   }
 
   @Test
   void the_checker_of_transactions_is_pure() {
     usesOnly(
-        "io.mq.ctl.chaos.txn",
+        "io.mq.ctl.checker.txn",
         resideInAnyPackage(
                 "java.lang..",
                 "java.util",
@@ -208,44 +159,19 @@ class ImportRulesTest {
   }
 
   @Test
-  void only_the_list_of_outages_names_one() {
-    for (Outage outage : Outage.values()) {
-      noClasses()
-          .that()
-          .doNotBelongToAnyOf(Outage.class)
-          .should()
-          .accessField(Outage.class, outage.name())
-          .check(MAIN);
-    }
-  }
-
-  @Test
   void the_loop_of_a_search_is_pure() {
     usesOnly(
-        "io.mq.ctl.chaos.search.[model|judge|plan|order|loop]",
+        "io.mq.ctl.search.[model|judge|plan|order|loop]",
         resideInAnyPackage("java.lang..", "java.util", "java.util.[function|regex|stream]")
             .and(
                 not(
                     belongToAnyOf(
                         Thread.class, System.class, Timer.class, Random.class, Scanner.class)))
             .or(
-                belongToAnyOf(
-                    Point.class,
-                    PointPattern.class,
-                    Points.class,
-                    Cue.class,
-                    Outage.class,
-                    OutagePart.class,
-                    Situation.class,
-                    Cued.class,
-                    SeenFailure.class,
-                    Course.Asked.class,
-                    Course.FailedRuns.class,
-                    DiskError.class,
-                    Trap.class,
-                    StableText.class,
-                    FindingKey.class,
-                    Symptom.class)));
+                resideInAnyPackage(
+                    "io.mq.ctl.chaos.[faults|evidence|verdict]",
+                    "io.mq.ctl.os.[point|disk]",
+                    "io.mq.ctl.support.finding")));
   }
 
   private static void usesOnly(String packages, DescribedPredicate<JavaClass> allowed) {

@@ -4,15 +4,15 @@ import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.adapters.base.ClusterSystem;
+import io.mq.ctl.chaos.adapters.maelstrom.MaelstromSystem;
+import io.mq.ctl.chaos.adapters.mqnode.Mqnode;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultNames;
 import io.mq.ctl.chaos.faults.Setting;
 import io.mq.ctl.chaos.system.Need;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
-import io.mq.ctl.chaos.systems.base.ClusterSystem;
-import io.mq.ctl.chaos.systems.maelstrom.MaelstromSystem;
-import io.mq.ctl.chaos.systems.mqnode.Mqnode;
 import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.config.ClusterFileReader;
 import io.mq.ctl.cluster.fault.Shape;

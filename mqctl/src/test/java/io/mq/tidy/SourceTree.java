@@ -27,10 +27,6 @@ final class SourceTree {
       return path.toString().contains("/src/main/java/");
     }
 
-    List<String> imports() {
-      return tree.getImports().stream().map(i -> i.getQualifiedIdentifier().toString()).toList();
-    }
-
     @Override
     public String toString() {
       return path.getFileName().toString();

@@ -1,20 +1,14 @@
 /**
- * Job: the wing that runs trials and judges them. This package injects faults into a system while
- * clients use it, and judges the recorded history.
+ * Job: the wing that runs one trial and judges it. {@code launch} starts the system, {@code run}
+ * injects faults while clients use it, and {@code verdict} judges what was recorded.
  *
- * <p>Import rule: the JDK, {@code shared} and the services of {@code ctl}; never picocli, JLine or
- * OkHttp. It knows neither clusters nor particular systems; {@code ctl.chaos.launch} does.
- *
- * <p>{@link io.mq.ctl.chaos.ChaosRun} carries out a {@link io.mq.ctl.chaos.trial.Trial}: {@link
- * io.mq.ctl.chaos.nemesis.Nemesis} injects its faults, a {@link io.mq.ctl.chaos.trial.Driver} keeps
- * the system busy, {@link io.mq.ctl.chaos.Monitor} observes the nodes, and {@link
- * io.mq.ctl.chaos.nemesis.Recovery} waits for the system to serve again. {@link
- * io.mq.ctl.chaos.RunResult} then judges what they have written to the folder of the run.
+ * <p>Import rule: the JDK, {@code shared}, {@code ctl.support} and the wings {@code checker},
+ * {@code cluster} and {@code os}; never picocli, JLine or OkHttp.
  *
  * <h2>Plugging in</h2>
  *
  * <p><b>A system.</b> Implement {@link io.mq.ctl.chaos.system.SystemUnderTest}, and choose it in
- * {@code ctl.chaos.systems.Systems}:
+ * {@code ctl.chaos.adapters.Systems}:
  *
  * <ol>
  *   <li>{@link io.mq.ctl.chaos.system.SystemUnderTest#traits} says what it offers to faults.
@@ -25,7 +19,7 @@
  *       {@code UNKNOWN}.
  *   <li>{@code start}, {@code stop}, {@code pause}, {@code resume}, {@code inject} and {@code heal}
  *       carry out the faults. A system of processes extends {@code
- *       ctl.chaos.systems.base.ClusterSystem}, which has all of them.
+ *       ctl.chaos.adapters.base.ClusterSystem}, which has all of them.
  * </ol>
  *
  * <p><b>A fault.</b> See {@link io.mq.ctl.chaos.faults}.
@@ -34,6 +28,6 @@
  *
  * <p><b>A rule for verdicts.</b> See {@link io.mq.ctl.chaos.verdict}.
  *
- * <p><b>A workload.</b> See {@link io.mq.ctl.chaos.workload}.
+ * <p><b>A workload.</b> See {@link io.mq.ctl.checker.workload}.
  */
 package io.mq.ctl.chaos;

@@ -1,7 +1,6 @@
 package io.mq.ctl.cluster;
 
 import io.mq.ctl.cluster.config.OtherProgram;
-import io.mq.ctl.cluster.host.FolderProcesses;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.host.NodeProgram;
@@ -10,6 +9,7 @@ import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.os.process.FolderProcesses;
 import io.mq.ctl.os.sidecar.SidecarConfig;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.ExternalCommand;

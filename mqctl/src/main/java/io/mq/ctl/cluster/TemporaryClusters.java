@@ -1,8 +1,8 @@
 package io.mq.ctl.cluster;
 
-import io.mq.ctl.cluster.host.TemporaryFolder;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterLock;
+import io.mq.ctl.os.process.TemporaryFolder;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;

@@ -9,7 +9,7 @@ import io.mq.ctl.cluster.host.ThisMachine;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
-import io.mq.ctl.cluster.state.ProcessIdentity;
+import io.mq.ctl.os.process.ProcessIdentity;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.InitialState;
 import io.mq.shared.config.NodeTiming;

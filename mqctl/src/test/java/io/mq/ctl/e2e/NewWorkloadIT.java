@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
-import io.mq.ctl.chaos.workload.AdditionWorkload;
+import io.mq.ctl.checker.workload.AdditionWorkload;
 import io.mq.ctl.e2e.Tool.Ended;
 import java.nio.file.Files;
 import java.nio.file.Path;

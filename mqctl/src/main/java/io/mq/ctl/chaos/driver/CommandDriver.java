@@ -16,7 +16,7 @@ import io.mq.ctl.chaos.tests.TestHost;
 import io.mq.ctl.chaos.tests.TestPlan;
 import io.mq.ctl.chaos.tests.TestRun;
 import io.mq.ctl.chaos.trial.Driver;
-import io.mq.ctl.chaos.workload.TestsWorkload;
+import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;

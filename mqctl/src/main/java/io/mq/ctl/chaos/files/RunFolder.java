@@ -97,17 +97,6 @@ public record RunFolder(Path path) {
     return folder;
   }
 
-  /**
-   * Writes a file of results. A symbolic link in its place is replaced and not followed, because
-   * the folder may have come from another user.
-   */
-  public static void write(Path file, CharSequence text) throws IOException {
-    if (Files.isSymbolicLink(file)) {
-      Files.delete(file);
-    }
-    Files.writeString(file, text);
-  }
-
   public Path history() {
     return path.resolve("history.jsonl");
   }

@@ -1,15 +1,15 @@
 package io.mq.ctl.chaos.launch;
 
-import io.mq.ctl.chaos.ChaosRun;
-import io.mq.ctl.chaos.KeptData;
-import io.mq.ctl.chaos.RunResult;
-import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.UsualErrors;
 import io.mq.ctl.chaos.evidence.Witness;
 import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.report.Report;
+import io.mq.ctl.chaos.run.ChaosRun;
+import io.mq.ctl.chaos.run.KeptData;
+import io.mq.ctl.chaos.run.RunResult;
+import io.mq.ctl.chaos.run.RunSpec;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;

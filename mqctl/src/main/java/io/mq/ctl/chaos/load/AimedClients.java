@@ -1,6 +1,6 @@
 package io.mq.ctl.chaos.load;
 
-import io.mq.ctl.chaos.workload.Generator;
+import io.mq.ctl.checker.workload.Generator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

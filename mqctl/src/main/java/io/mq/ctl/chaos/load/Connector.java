@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.load;
 
-import io.mq.ctl.chaos.workload.Reply;
-import io.mq.ctl.chaos.workload.Request;
+import io.mq.ctl.checker.workload.Reply;
+import io.mq.ctl.checker.workload.Request;
 import java.util.Optional;
 
 /** Connects clients to a system under test. Thread-safe. */

@@ -1,8 +1,8 @@
 package io.mq.ctl.chaos.load;
 
 import io.mq.ctl.chaos.load.RecordedClient.Exchange;
-import io.mq.ctl.chaos.workload.FinalState;
-import io.mq.ctl.chaos.workload.Request;
+import io.mq.ctl.checker.workload.FinalState;
+import io.mq.ctl.checker.workload.Request;
 import io.mq.shared.check.Findings;
 import java.util.ArrayList;
 import java.util.List;

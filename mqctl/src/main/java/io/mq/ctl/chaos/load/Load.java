@@ -2,7 +2,7 @@ package io.mq.ctl.chaos.load;
 
 import io.mq.ctl.chaos.load.Connector.Client;
 import io.mq.ctl.chaos.load.RecordedClient.Counts;
-import io.mq.ctl.chaos.workload.Generator;
+import io.mq.ctl.checker.workload.Generator;
 import io.mq.shared.history.HistoryRecorder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

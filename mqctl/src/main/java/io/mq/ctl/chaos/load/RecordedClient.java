@@ -1,10 +1,10 @@
 package io.mq.ctl.chaos.load;
 
 import io.mq.ctl.chaos.load.Connector.Client;
-import io.mq.ctl.chaos.workload.Call;
-import io.mq.ctl.chaos.workload.Reply;
-import io.mq.ctl.chaos.workload.Request;
-import io.mq.ctl.chaos.workload.Session;
+import io.mq.ctl.checker.workload.Call;
+import io.mq.ctl.checker.workload.Reply;
+import io.mq.ctl.checker.workload.Request;
+import io.mq.ctl.checker.workload.Session;
 import io.mq.shared.history.HistoryRecorder;
 import io.mq.shared.history.Operation;
 import java.util.Map;

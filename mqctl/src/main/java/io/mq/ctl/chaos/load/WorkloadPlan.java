@@ -1,8 +1,8 @@
 package io.mq.ctl.chaos.load;
 
-import io.mq.ctl.chaos.workload.QueueWorkload;
-import io.mq.ctl.chaos.workload.Workload;
-import io.mq.ctl.chaos.workload.Workloads;
+import io.mq.ctl.checker.workload.QueueWorkload;
+import io.mq.ctl.checker.workload.Workload;
+import io.mq.ctl.checker.workload.Workloads;
 import io.mq.ctl.cluster.config.Durations;
 import java.util.LinkedHashMap;
 import java.util.List;

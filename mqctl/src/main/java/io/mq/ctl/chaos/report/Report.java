@@ -1,10 +1,10 @@
 package io.mq.ctl.chaos.report;
 
 import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.support.Escape;
+import io.mq.ctl.support.LocalFiles;
 import io.mq.shared.page.PageFile;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +23,7 @@ public final class Report {
     ReportData data = ReportData.read(folder);
     Map<String, String> embedded =
         Map.of("journal", inScript(data.journal()), "data", inScript(data.run()));
-    RunFolder.write(folder.report(), PageFile.of("report.html", embedded));
+    LocalFiles.writeResult(folder.report(), PageFile.of("report.html", embedded));
   }
 
   /**
@@ -38,27 +38,20 @@ public final class Report {
       rows.append("<tr>");
       grade.forEach(
           (name, value) -> {
-            String text = html(value.toString());
+            String text = Escape.html(value.toString());
             boolean isLink = name.equals("report") && !text.isEmpty();
             rows.append("<td>")
-                .append(isLink ? "<a href=\"" + url(value.toString()) + "\">report</a>" : text)
+                .append(
+                    isLink ? "<a href=\"" + Escape.url(value.toString()) + "\">report</a>" : text)
                 .append("</td>");
           });
       rows.append("</tr>\n");
     }
-    RunFolder.write(file, PageFile.of("grades.html", Map.of()).replace("<tbody>", rows));
+    LocalFiles.writeResult(file, PageFile.of("grades.html", Map.of()).replace("<tbody>", rows));
   }
 
   /** Escapes JSON, in which only strings contain this sign, so that no text ends its element. */
   private static String inScript(String json) {
     return json.replace("<", "\\u003c");
-  }
-
-  static String url(String path) {
-    return URLEncoder.encode(path, StandardCharsets.UTF_8).replace("+", "%20").replace("%2F", "/");
-  }
-
-  static String html(String text) {
-    return text.replace("&", "&amp;").replace("<", "&lt;").replace("\"", "&quot;");
   }
 }

@@ -1,14 +1,14 @@
 package io.mq.ctl.chaos.report;
 
-import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Evidence;
 import io.mq.ctl.chaos.evidence.ExitWatch;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.files.SentMessages;
-import io.mq.ctl.chaos.txn.Transactions;
-import io.mq.ctl.chaos.workload.TestsWorkload;
-import io.mq.ctl.chaos.workload.Workloads;
+import io.mq.ctl.chaos.run.RunSpec;
+import io.mq.ctl.checker.txn.Transactions;
+import io.mq.ctl.checker.workload.TestsWorkload;
+import io.mq.ctl.checker.workload.Workloads;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.support.ErrorLine;
 import io.mq.ctl.support.Excerpt;

@@ -1,11 +1,11 @@
 package io.mq.ctl.chaos.session;
 
+import io.mq.ctl.chaos.adapters.base.Messages;
+import io.mq.ctl.chaos.adapters.program.LeaderClient;
 import io.mq.ctl.chaos.load.Connector;
-import io.mq.ctl.chaos.systems.base.Messages;
-import io.mq.ctl.chaos.systems.program.LeaderClient;
-import io.mq.ctl.chaos.workload.Call;
-import io.mq.ctl.chaos.workload.Reply;
-import io.mq.ctl.chaos.workload.Request;
+import io.mq.ctl.checker.workload.Call;
+import io.mq.ctl.checker.workload.Reply;
+import io.mq.ctl.checker.workload.Request;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.shared.history.Operation.Outcome;
 import io.mq.shared.id.NodeId;

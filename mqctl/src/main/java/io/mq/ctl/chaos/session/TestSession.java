@@ -1,10 +1,10 @@
 package io.mq.ctl.chaos.session;
 
-import io.mq.ctl.chaos.RunResult;
+import io.mq.ctl.chaos.adapters.Systems;
 import io.mq.ctl.chaos.load.Connector;
+import io.mq.ctl.chaos.run.RunResult;
 import io.mq.ctl.chaos.system.SystemUnderTest;
-import io.mq.ctl.chaos.systems.Systems;
-import io.mq.ctl.chaos.workload.QueueWorkload;
+import io.mq.ctl.checker.workload.QueueWorkload;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.Clusters;
 import io.mq.ctl.cluster.config.ClusterFile;

@@ -2,7 +2,7 @@ package io.mq.ctl.chaos.tests;
 
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.EvidenceLog;
-import io.mq.ctl.chaos.workload.TestEnd;
+import io.mq.ctl.checker.workload.TestEnd;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -3,7 +3,7 @@ package io.mq.ctl.chaos.tests;
 import io.mq.ctl.chaos.tests.TestCase.Status;
 import io.mq.ctl.chaos.tests.TestCase.Window;
 import io.mq.ctl.chaos.tests.Traffic.View;
-import io.mq.ctl.chaos.workload.TestEnd;
+import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.os.sidecar.Contact;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -7,7 +7,7 @@ import io.mq.ctl.chaos.tests.HttpAnswers.Wait;
 import io.mq.ctl.chaos.tests.TestCase.Status;
 import io.mq.ctl.chaos.tests.TestCase.Window;
 import io.mq.ctl.chaos.tests.Traffic.View;
-import io.mq.ctl.chaos.workload.TestEnd;
+import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.os.sidecar.Contact;
 import java.net.HttpURLConnection;
 import java.util.HashSet;

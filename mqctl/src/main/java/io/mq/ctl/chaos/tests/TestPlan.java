@@ -1,6 +1,6 @@
 package io.mq.ctl.chaos.tests;
 
-import io.mq.ctl.chaos.workload.TestsWorkload;
+import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;

@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.tests;
 
-import io.mq.ctl.cluster.host.ChildProcess;
-import io.mq.ctl.cluster.host.Newcomers;
+import io.mq.ctl.os.process.ChildProcess;
+import io.mq.ctl.os.process.Newcomers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,11 +2,11 @@ package io.mq.ctl.chaos.tests;
 
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.load.RunClock;
-import io.mq.ctl.chaos.workload.Call;
-import io.mq.ctl.chaos.workload.TestEnd;
-import io.mq.ctl.chaos.workload.TestsWorkload;
-import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
-import io.mq.ctl.chaos.workload.TestsWorkload.State;
+import io.mq.ctl.checker.workload.Call;
+import io.mq.ctl.checker.workload.TestEnd;
+import io.mq.ctl.checker.workload.TestsWorkload;
+import io.mq.ctl.checker.workload.TestsWorkload.Phase;
+import io.mq.ctl.checker.workload.TestsWorkload.State;
 import io.mq.shared.history.HistoryRecorder;
 import io.mq.shared.json.Json;
 import java.util.ArrayList;

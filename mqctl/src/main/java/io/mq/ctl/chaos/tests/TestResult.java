@@ -3,7 +3,7 @@ package io.mq.ctl.chaos.tests;
 import io.mq.ctl.chaos.evidence.SeenFailure.Absence;
 import io.mq.ctl.chaos.evidence.SeenFailure.Sign;
 import io.mq.ctl.chaos.tests.TestCase.Status;
-import io.mq.ctl.chaos.workload.TestEnd;
+import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.support.ErrorLine;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,11 +2,11 @@
  * Job: runs the user's own commands as the workload of a chaos run, and records how they end and
  * which assertions they and the nodes report.
  *
- * <p>Import rule: the JDK, {@code shared}, {@code chaos.load}, {@code chaos.workload}, {@code
- * ctl.cluster.config}, {@code ctl.support}, {@code ctl.cluster.host}, {@code ctl.cluster.state},
- * the contacts of {@code ctl.os.sidecar}, the names of {@code ctl.os.point}, and of {@code
- * chaos.evidence} the records in which failures are reported; nothing of faults but an {@code
- * Outage}.
+ * <p>Import rule: the JDK, {@code shared}, {@code chaos.load}, {@code checker.workload}, {@code
+ * ctl.cluster.config}, {@code ctl.support}, {@code ctl.cluster.host}, {@code ctl.os.process},
+ * {@code ctl.cluster.state}, the contacts of {@code ctl.os.sidecar}, the names of {@code
+ * ctl.os.point}, and of {@code chaos.evidence} the records in which failures are reported; nothing
+ * of faults but an {@code Outage}.
  *
  * <p>{@link io.mq.ctl.chaos.tests.TestRun} decides what runs when, and a {@link
  * io.mq.ctl.chaos.tests.TestHost} where. The prefixes of a {@link io.mq.ctl.chaos.tests.Template}

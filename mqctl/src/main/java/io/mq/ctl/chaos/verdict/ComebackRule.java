@@ -5,7 +5,7 @@ import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.evidence.NodeWitness.MissingNode;
 import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.verdict.RunVerdict.Summary;
-import io.mq.ctl.chaos.workload.TestsWorkload;
+import io.mq.ctl.checker.workload.TestsWorkload;
 import java.util.List;
 import java.util.Optional;
 

@@ -2,7 +2,7 @@ package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.verdict.RunVerdict.Summary;
-import io.mq.ctl.chaos.workload.Availability;
+import io.mq.ctl.checker.workload.Availability;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.Operation;

@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.verdict;
 
-import io.mq.ctl.chaos.workload.TestsWorkload;
-import io.mq.ctl.chaos.workload.Workloads;
+import io.mq.ctl.checker.workload.TestsWorkload;
+import io.mq.ctl.checker.workload.Workloads;
 import io.mq.shared.check.Accounting;
 import io.mq.shared.check.CheckReport;
 import io.mq.shared.check.CheckSettings;

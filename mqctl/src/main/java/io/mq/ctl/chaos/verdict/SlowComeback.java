@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.chaos.evidence.Course.TestWait;
-import io.mq.ctl.chaos.workload.TestsWorkload;
+import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.shared.json.JsonObject;
 import java.util.Comparator;
 import java.util.HashSet;

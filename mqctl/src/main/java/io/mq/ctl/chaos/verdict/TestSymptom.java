@@ -2,9 +2,9 @@ package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.verdict.Symptom.Kind;
-import io.mq.ctl.chaos.workload.TestEnd;
-import io.mq.ctl.chaos.workload.TestsWorkload;
-import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
+import io.mq.ctl.checker.workload.TestEnd;
+import io.mq.ctl.checker.workload.TestsWorkload;
+import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.support.ErrorLine;
 import io.mq.shared.check.Violation;

@@ -1,9 +1,9 @@
 package io.mq.ctl.cli.base;
 
+import io.mq.ctl.chaos.adapters.Systems;
 import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
-import io.mq.ctl.chaos.systems.Systems;
-import io.mq.ctl.chaos.workload.QueueWorkload;
+import io.mq.ctl.checker.workload.QueueWorkload;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.support.ClusterException;

@@ -1,14 +1,14 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.files.RunFolder;
-import io.mq.ctl.chaos.jepsen.EdnParser;
-import io.mq.ctl.chaos.jepsen.HistoryFile;
 import io.mq.ctl.chaos.report.JunitFile.Case;
 import io.mq.ctl.chaos.report.JunitFile.Outcome;
+import io.mq.ctl.chaos.run.RunResult;
 import io.mq.ctl.chaos.verdict.HistoryVerdict;
-import io.mq.ctl.chaos.workload.Options;
-import io.mq.ctl.chaos.workload.Workloads;
+import io.mq.ctl.checker.jepsen.EdnParser;
+import io.mq.ctl.checker.jepsen.HistoryFile;
+import io.mq.ctl.checker.workload.Options;
+import io.mq.ctl.checker.workload.Workloads;
 import io.mq.ctl.cli.base.ErrorHandler;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.support.ClusterException;

@@ -1,8 +1,6 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.files.RunFolder;
-import io.mq.ctl.chaos.report.CrashPage;
 import io.mq.ctl.chaos.report.JunitFile.Case;
 import io.mq.ctl.chaos.report.JunitFile.Outcome;
 import io.mq.ctl.cli.base.BaseCommand;
@@ -17,12 +15,15 @@ import io.mq.ctl.crash.plan.CrashPlan.Kind;
 import io.mq.ctl.crash.plan.Event;
 import io.mq.ctl.crash.plan.Ignored;
 import io.mq.ctl.crash.plan.Places;
+import io.mq.ctl.crash.result.CrashPage;
 import io.mq.ctl.crash.result.CrashResult;
 import io.mq.ctl.crash.result.CrashText;
 import io.mq.ctl.crash.result.SavedStates;
 import io.mq.ctl.crash.run.CrashRun;
 import io.mq.ctl.os.disk.FileSystemKind;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Escape;
+import io.mq.ctl.support.LocalFiles;
 import io.mq.ctl.support.finding.AcceptReview;
 import io.mq.ctl.support.finding.AcceptedFindings;
 import io.mq.ctl.support.finding.Finding;
@@ -220,7 +221,7 @@ final class ChaosCrashCommand extends BaseCommand {
           RunFolder.create(parent, "crash", LocalDateTime.now(ZoneId.systemDefault())).path();
       new SavedStates(folder).write(result, rebuild(folder));
       CrashPage.write(result, folder, rebuild(folder));
-      RunFolder.write(folder.resolve(AcceptReview.DRAFTS), result.review().drafts());
+      LocalFiles.writeResult(folder.resolve(AcceptReview.DRAFTS), result.review().drafts());
       print(result, folder);
       addCases(result, folder);
       out().flush();
@@ -425,7 +426,7 @@ final class ChaosCrashCommand extends BaseCommand {
   }
 
   private static String rebuild(Path folder) {
-    return "mqctl chaos rebuild " + RunSpec.quoted(folder.toString());
+    return "mqctl chaos rebuild " + Escape.shell(folder.toString());
   }
 
   private List<String> lines(CrashResult result, Path folder) {

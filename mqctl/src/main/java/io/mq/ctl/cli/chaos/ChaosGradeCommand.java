@@ -1,11 +1,10 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.RunResult;
-import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.launch.Choices;
 import io.mq.ctl.chaos.report.JunitFile.Case;
 import io.mq.ctl.chaos.report.JunitFile.Outcome;
 import io.mq.ctl.chaos.report.Report;
+import io.mq.ctl.chaos.run.RunResult;
 import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.chaos.trial.Trial.Patience;
@@ -16,6 +15,7 @@ import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.output.Table;
 import io.mq.ctl.cluster.config.ClusterSource;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.LocalFiles;
 import io.mq.ctl.support.finding.Status;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.json.Json;
@@ -160,7 +160,7 @@ final class ChaosGradeCommand extends BaseCommand {
           .append('\n');
       table.add(cells.subList(0, 5).toArray());
     }
-    RunFolder.write(runs.resolve("grades.csv"), csv);
+    LocalFiles.writeResult(runs.resolve("grades.csv"), csv);
     Report.writeGrades(runs.resolve("grades.html"), List.copyOf(grades.values()));
     printer().rows(table);
     return ExitCode.OK;

@@ -1,6 +1,6 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.RunResult;
+import io.mq.ctl.chaos.adapters.maelstrom.MaelstromSystem;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultNames;
@@ -8,12 +8,12 @@ import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.launch.ChaosLauncher;
 import io.mq.ctl.chaos.launch.Choices;
 import io.mq.ctl.chaos.load.Connector;
+import io.mq.ctl.chaos.run.RunResult;
 import io.mq.ctl.chaos.schedule.ScheduleFile;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
-import io.mq.ctl.chaos.systems.maelstrom.MaelstromSystem;
 import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.chaos.trial.Trial;
-import io.mq.ctl.chaos.workload.Workload;
+import io.mq.ctl.checker.workload.Workload;
 import io.mq.ctl.cli.base.CurrentCluster;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.FileOptions;

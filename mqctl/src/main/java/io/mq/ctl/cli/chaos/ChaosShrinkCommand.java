@@ -1,23 +1,24 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.RunResult;
-import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.launch.ChaosLauncher;
 import io.mq.ctl.chaos.launch.Choices;
+import io.mq.ctl.chaos.run.RunResult;
+import io.mq.ctl.chaos.run.RunSpec;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.schedule.ScheduleFile;
 import io.mq.ctl.chaos.schedule.ScheduleShrinker;
 import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.chaos.verdict.HistoryVerdict;
-import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
+import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.host.SharedImages;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.LocalFiles;
 import io.mq.ctl.support.finding.Status;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.config.ConfigException;
@@ -119,12 +120,12 @@ final class ChaosShrinkCommand extends BaseCommand {
       try {
         result = shrinker.shrink(repeat);
       } catch (InterruptedException e) {
-        RunFolder.write(small, ScheduleFile.write(shrinker.smallest()));
+        LocalFiles.writeResult(small, ScheduleFile.write(shrinker.smallest()));
         note("Interrupted; " + small + " has the smallest failing schedule so far.");
         throw e;
       }
     }
-    RunFolder.write(small, ScheduleFile.write(result.schedule()));
+    LocalFiles.writeResult(small, ScheduleFile.write(result.schedule()));
     if (result.schedule().faults().isEmpty()) {
       note("No fault is needed: the violation appears without any.");
     }

@@ -1,6 +1,6 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.RunResult;
+import io.mq.ctl.chaos.run.RunResult;
 import io.mq.ctl.chaos.verdict.RunVerdict;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.support.finding.ResultText;

@@ -1,14 +1,14 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.RunSpec;
+import io.mq.ctl.chaos.adapters.maelstrom.Latency;
 import io.mq.ctl.chaos.load.WorkloadPlan;
-import io.mq.ctl.chaos.systems.maelstrom.Latency;
-import io.mq.ctl.chaos.txn.Level;
-import io.mq.ctl.chaos.workload.Topology;
-import io.mq.ctl.chaos.workload.Workloads;
+import io.mq.ctl.checker.txn.Level;
+import io.mq.ctl.checker.workload.Topology;
+import io.mq.ctl.checker.workload.Workloads;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Escape;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -165,7 +165,7 @@ final class MaelstromTestCommand extends BaseCommand {
   @Override
   protected ExitCode run() {
     List<String> words = translate();
-    note("Running mqctl " + words.stream().map(RunSpec::quoted).collect(Collectors.joining(" ")));
+    note("Running mqctl " + words.stream().map(Escape::shell).collect(Collectors.joining(" ")));
     if (logsOutput) {
       note("What the nodes print is in the folder of the run, as logs/n0.log and so on.");
     }
@@ -190,7 +190,7 @@ final class MaelstromTestCommand extends BaseCommand {
         words,
         "--maelstrom",
         Stream.concat(Stream.of(bin), arguments.stream())
-            .map(RunSpec::quoted)
+            .map(Escape::shell)
             .collect(Collectors.joining(" ")));
     add(words, "--workload", workload);
     add(words, "-n", size);

@@ -1,10 +1,10 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.launch.SeedRunner.Results;
 import io.mq.ctl.chaos.report.JunitFile.Case;
 import io.mq.ctl.chaos.report.JunitFile.Outcome;
+import io.mq.ctl.chaos.run.RunResult;
 import io.mq.ctl.chaos.verdict.RunVerdict;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ErrorHandler;

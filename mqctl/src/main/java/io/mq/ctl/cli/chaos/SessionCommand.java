@@ -1,7 +1,7 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.load.Connector;
+import io.mq.ctl.chaos.run.RunResult;
 import io.mq.ctl.chaos.session.TestSession;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.Context;

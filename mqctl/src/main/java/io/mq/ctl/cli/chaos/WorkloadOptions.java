@@ -1,10 +1,10 @@
 package io.mq.ctl.cli.chaos;
 
+import io.mq.ctl.chaos.adapters.maelstrom.Latency;
 import io.mq.ctl.chaos.load.WorkloadPlan;
-import io.mq.ctl.chaos.systems.maelstrom.Latency;
-import io.mq.ctl.chaos.txn.Level;
-import io.mq.ctl.chaos.workload.Options;
-import io.mq.ctl.chaos.workload.Topology;
+import io.mq.ctl.checker.txn.Level;
+import io.mq.ctl.checker.workload.Options;
+import io.mq.ctl.checker.workload.Topology;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.support.ClusterException;

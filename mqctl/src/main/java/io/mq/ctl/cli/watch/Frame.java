@@ -4,7 +4,7 @@ import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.explain.Vocabulary;
-import io.mq.ctl.cluster.state.ProcessIdentity;
+import io.mq.ctl.os.process.ProcessIdentity;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
 import io.mq.shared.wire.NodeEvent;

@@ -1,7 +1,7 @@
 package io.mq.ctl.cluster.compose;
 
 import io.mq.ctl.cluster.config.Container.Image;
-import io.mq.ctl.cluster.host.TemporaryFolder;
+import io.mq.ctl.os.process.TemporaryFolder;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.ExternalCommand.Result;
 import io.mq.shared.config.ConfigException;

@@ -1,9 +1,9 @@
 package io.mq.ctl.cluster.compose;
 
-import io.mq.ctl.cluster.host.ChildProcess;
-import io.mq.ctl.cluster.host.FolderProcesses;
-import io.mq.ctl.cluster.host.TemporaryFolder;
 import io.mq.ctl.cluster.state.NodeLog;
+import io.mq.ctl.os.process.ChildProcess;
+import io.mq.ctl.os.process.FolderProcesses;
+import io.mq.ctl.os.process.TemporaryFolder;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.ExternalCommand;
 import io.mq.ctl.support.ExternalCommand.Result;

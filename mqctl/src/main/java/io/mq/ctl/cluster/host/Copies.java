@@ -7,9 +7,8 @@ import io.mq.ctl.cluster.config.FileTree;
 import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
-import io.mq.ctl.cluster.state.DataFolder;
-import io.mq.ctl.cluster.state.NodeUser;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.LocalFiles;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import java.io.IOException;
@@ -111,7 +110,7 @@ public final class Copies {
       if (!isOutdated(name, original)) {
         return;
       }
-      DataFolder.deleteTree(copy);
+      LocalFiles.deleteTree(copy);
     }
     FileTree tree = read(original);
     // An interrupted copy must not be taken for a whole one.
@@ -146,8 +145,8 @@ public final class Copies {
 
   /** Leaves out the cluster's own folders, which may lie in the project. */
   private FileTree read(Path original) throws IOException {
-    List<Path> own = new ArrayList<>(List.of(NodeUser.realPath(folder.path())));
-    state.nodeIds().forEach(node -> own.add(NodeUser.realPath(folder.dataFolder(node))));
+    List<Path> own = new ArrayList<>(List.of(LocalFiles.realPath(folder.path())));
+    state.nodeIds().forEach(node -> own.add(LocalFiles.realPath(folder.dataFolder(node))));
     FileTree tree =
         FileTree.of(original, own)
             .orElseThrow(

@@ -1,8 +1,10 @@
 package io.mq.ctl.cluster.host;
 
-import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.os.process.ChildProcess;
+import io.mq.ctl.os.process.LocalProcess;
 import io.mq.ctl.os.sidecar.NodeStart;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.LocalFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
@@ -35,17 +37,6 @@ final class DetachedProcess {
       """
           .formatted(NodeStart.EXIT_FILE);
 
-  private static final String PERL = "/usr/bin/perl";
-
-  /** Does what setsid does. macOS lacks that program, but has Perl. */
-  static final List<String> WITH_PERL =
-      List.of(
-          PERL,
-          "-MPOSIX",
-          "-e",
-          "setsid(); exec {$ARGV[0]} @ARGV or die \"$ARGV[0]: $!\\n\"",
-          "--");
-
   private DetachedProcess() {}
 
   /**
@@ -74,8 +65,7 @@ final class DetachedProcess {
       Path folder,
       Path log) {
     List<String> shell = new ArrayList<>(List.of("/bin/sh", "-c", script));
-    shell.addAll(newSession());
-    shell.addAll(command);
+    shell.addAll(ChildProcess.inNewSession(command));
     ProcessBuilder builder = new ProcessBuilder(shell);
     builder.environment().putAll(environment);
     builder.directory(folder.toFile());
@@ -83,7 +73,7 @@ final class DetachedProcess {
     builder.redirectError(Redirect.appendTo(log.toFile()));
     try {
       if (!Files.exists(log)) {
-        ClusterFolder.createPrivately(log);
+        LocalFiles.createPrivately(log);
       }
       return ProcessHandle.of(readPid(builder.start()))
           .flatMap(LocalProcess::of)
@@ -105,18 +95,5 @@ final class DetachedProcess {
         throw new IOException("the shell printed no pid, but \"" + text + "\"", e);
       }
     }
-  }
-
-  /** The prefix that runs a command in a session of its own, with the same pid. */
-  static List<String> newSession() {
-    for (String setsid : List.of("/usr/bin/setsid", "/bin/setsid")) {
-      if (Files.isExecutable(Path.of(setsid))) {
-        return List.of(setsid);
-      }
-    }
-    if (Files.isExecutable(Path.of(PERL))) {
-      return WITH_PERL;
-    }
-    return List.of("/bin/sh", "-c", "trap '' HUP; exec \"$0\" \"$@\"");
   }
 }

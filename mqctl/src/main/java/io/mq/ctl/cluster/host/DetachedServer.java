@@ -1,9 +1,10 @@
 package io.mq.ctl.cluster.host;
 
-import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.os.process.LocalProcess;
+import io.mq.ctl.os.process.Signal;
 import io.mq.ctl.os.sidecar.Sockets;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.id.NodeId;

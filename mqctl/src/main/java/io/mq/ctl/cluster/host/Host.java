@@ -46,14 +46,6 @@ public interface Host {
     LOCAL_FILES
   }
 
-  /** Signals that nodes are sent. */
-  enum Signal {
-    TERM,
-    KILL,
-    STOP,
-    CONT
-  }
-
   /** Who provides the nodes when the members change. */
   enum Scaling {
     /** mqctl starts and removes any node, and no one else does. */

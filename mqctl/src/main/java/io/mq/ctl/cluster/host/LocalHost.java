@@ -2,13 +2,14 @@ package io.mq.ctl.cluster.host;
 
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Host.RunState;
-import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.host.ThisMachine.BusyPort;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
-import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.cluster.state.ProgramState;
+import io.mq.ctl.os.process.LocalProcess;
+import io.mq.ctl.os.process.ProcessIdentity;
+import io.mq.ctl.os.process.Signal;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.id.NodeId;

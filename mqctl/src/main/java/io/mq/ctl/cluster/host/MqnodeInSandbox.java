@@ -3,7 +3,7 @@ package io.mq.ctl.cluster.host;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
-import io.mq.ctl.cluster.state.ProcessIdentity;
+import io.mq.ctl.os.process.ProcessIdentity;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

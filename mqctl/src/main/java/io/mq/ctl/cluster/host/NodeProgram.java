@@ -9,11 +9,14 @@ import io.mq.ctl.cluster.state.MemberStatus;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.NodeSetup;
 import io.mq.ctl.cluster.state.NodeUser;
-import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.os.disk.Supervisor.Job;
+import io.mq.ctl.os.process.FolderProcesses;
+import io.mq.ctl.os.process.Launcher;
+import io.mq.ctl.os.process.ProcessIdentity;
 import io.mq.ctl.os.sidecar.SidecarConfig;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.LocalFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -103,27 +106,12 @@ public interface NodeProgram {
     }
     String named = environment.getOrDefault("MQNODE", "");
     Path program =
-        named.isEmpty() ? installed("mqnode").toAbsolutePath() : Path.of(named).toAbsolutePath();
+        named.isEmpty() ? Launcher.of("mqnode").toAbsolutePath() : Path.of(named).toAbsolutePath();
     if (!Files.isExecutable(program)) {
       throw ClusterException.failed(program + " does not exist or is not executable.");
     }
     Mqnode mqnode = new Mqnode(program, environment);
     return other.isPresent() ? new MqnodeInSandbox(mqnode, new Other(other.get())) : mqnode;
-  }
-
-  /**
-   * Returns the launcher of {@code mqctl} or {@code mqnode}.
-   *
-   * @throws ClusterException if mqctl was not started by its launcher
-   */
-  static Path installed(String name) {
-    String home = System.getProperty("mq.home", "");
-    if (home.isEmpty()) {
-      throw ClusterException.failed(
-          "cannot find mqnode; start mqctl with its launcher, or set MQNODE to the path of"
-              + " mqnode.");
-    }
-    return Path.of(home, name, "bin", name);
   }
 
   /** {@code mqnode CONFIG.json INDEX --data DIR}. */
@@ -217,7 +205,7 @@ public interface NodeProgram {
       values.put("index", Integer.toString(node.id().number() - 1));
       values.put("data", folder.dataFolder(node.id()).toString());
       if (NodeUser.of(program).isPresent()) {
-        Path data = NodeUser.realPath(folder.dataFolder(node.id()));
+        Path data = LocalFiles.realPath(folder.dataFolder(node.id()));
         values.put("config", data.resolve("config.json").toString());
         values.put("data", data.toString());
       }
@@ -297,7 +285,7 @@ public interface NodeProgram {
       List<String> words = new ArrayList<>(List.of("/bin/sh", "-c", SCRIPT, cwd));
       NodeUser.of(program).ifPresent(user -> words.addAll(user.launcher()));
       if (program.isSandboxed() && NodeUser.leavesRoot(program)) {
-        words.addAll(List.of("env", "HOME=" + NodeUser.realPath(Path.of(cwd))));
+        words.addAll(List.of("env", "HOME=" + LocalFiles.realPath(Path.of(cwd))));
       }
       return words;
     }

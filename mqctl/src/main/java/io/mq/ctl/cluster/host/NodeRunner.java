@@ -1,9 +1,9 @@
 package io.mq.ctl.cluster.host;
 
-import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.os.process.Signal;
 import io.mq.ctl.support.Progress;
 import io.mq.shared.id.NodeId;
 import java.util.Collection;

@@ -1,13 +1,14 @@
 package io.mq.ctl.cluster.host;
 
 import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.os.process.ChildProcess;
+import io.mq.ctl.os.process.LocalProcess;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -28,7 +29,7 @@ public final class PauseGuard implements AutoCloseable {
   }
 
   /** Registers a node and its child processes. Must be called before they are paused. */
-  void watch(NodeId node, LocalProcess running) {
+  public void watch(NodeId node, LocalProcess running) {
     try {
       if (process == null) {
         process = start();
@@ -45,9 +46,7 @@ public final class PauseGuard implements AutoCloseable {
 
   /** Uses a separate session, so that signals to this program's process group do not reach it. */
   private static Process start() throws IOException {
-    List<String> command = new ArrayList<>(DetachedProcess.newSession());
-    command.addAll(List.of("/bin/sh", "-c", SCRIPT));
-    return new ProcessBuilder(command)
+    return new ProcessBuilder(ChildProcess.inNewSession(List.of("/bin/sh", "-c", SCRIPT)))
         .redirectOutput(Redirect.DISCARD)
         .redirectError(Redirect.DISCARD)
         .start();

@@ -2,8 +2,9 @@ package io.mq.ctl.cluster.host;
 
 import io.mq.ctl.cluster.state.ClusterAccess.Tls;
 import io.mq.ctl.cluster.state.ClusterFolder;
-import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.cluster.state.TlsFolder;
+import io.mq.ctl.os.process.LocalProcess;
+import io.mq.ctl.os.process.ProcessIdentity;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.NodeAddress;
 import io.mq.shared.config.NodeConfig;

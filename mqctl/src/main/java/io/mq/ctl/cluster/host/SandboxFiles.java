@@ -6,7 +6,6 @@ import io.mq.ctl.cluster.config.PublishedPort;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
-import io.mq.ctl.cluster.state.NodeUser;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.os.sandbox.MachineSpec;
 import io.mq.ctl.os.sandbox.MachineSpec.File;
@@ -17,6 +16,7 @@ import io.mq.ctl.os.sandbox.SandboxConfig.Port;
 import io.mq.ctl.os.sandbox.SharedPaths;
 import io.mq.ctl.os.sandbox.net.Addresses;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.LocalFiles;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import java.io.IOException;
@@ -119,7 +119,7 @@ final class SandboxFiles {
 
   /** Writes what the sidecar reads when it starts a node. */
   void writeNode(NodeRecord node, Map<String, String> placeholders) {
-    String data = NodeUser.realPath(folder.dataFolder(node.id())).toString();
+    String data = LocalFiles.realPath(folder.dataFolder(node.id())).toString();
     write(
         node.id(),
         program.description().find(Fields.DATA_PATH).map(path -> new Mount(data, path)),
@@ -146,7 +146,7 @@ final class SandboxFiles {
 
   private void write(NodeId id, Optional<Mount> data, List<File> files) {
     List<Path> run = new ArrayList<>(List.of(folder.path().toAbsolutePath()));
-    state.nodeIds().forEach(node -> run.add(NodeUser.realPath(folder.dataFolder(node))));
+    state.nodeIds().forEach(node -> run.add(LocalFiles.realPath(folder.dataFolder(node))));
     if (hasContainers()) {
       Optional.of(new Containers(folder, state).store())
           .filter(store -> !store.startsWith(run.getFirst()))

@@ -6,6 +6,8 @@ import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.NodeUser;
 import io.mq.ctl.cluster.state.ProgramState;
+import io.mq.ctl.os.process.LocalProcess;
+import io.mq.ctl.os.process.Signal;
 import io.mq.ctl.os.sandbox.UserNamespace;
 import io.mq.ctl.support.Progress;
 import io.mq.shared.id.NodeId;

@@ -1,6 +1,7 @@
 package io.mq.ctl.cluster.host;
 
 import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.os.process.TemporaryFolder;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

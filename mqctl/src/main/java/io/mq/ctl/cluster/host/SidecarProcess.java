@@ -6,13 +6,16 @@ import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.ctl.cluster.config.OtherProgram.PeerPort;
 import io.mq.ctl.cluster.config.OtherSystem;
 import io.mq.ctl.cluster.host.Host.RunState;
-import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.os.disk.Supervisor;
+import io.mq.ctl.os.process.FolderProcesses;
+import io.mq.ctl.os.process.Launcher;
+import io.mq.ctl.os.process.LocalProcess;
+import io.mq.ctl.os.process.Signal;
 import io.mq.ctl.os.sidecar.NodeProbes;
 import io.mq.ctl.os.sidecar.SidecarConfig;
 import io.mq.ctl.os.sidecar.Sockets;
@@ -67,10 +70,7 @@ public final class SidecarProcess {
     NodeLog log = new NodeLog(folder.sidecarLogFile());
     long offset = log.size();
     List<String> command =
-        List.of(
-            NodeProgram.installed("mqctl").toString(),
-            "sidecar",
-            folder.sidecarConfigFile().toString());
+        List.of(Launcher.of("mqctl").toString(), "sidecar", folder.sidecarConfigFile().toString());
     if (state.isSandboxed()) {
       Needs.requireSandbox();
       Needs.requireIds(state.program().get().program());

@@ -2,6 +2,7 @@ package io.mq.ctl.cluster.state;
 
 import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.LocalFiles;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +18,7 @@ public record AssertionFolder(Path path) {
   public static AssertionFolder of(ClusterFolder folder, OtherProgram program, NodeId node) {
     return new AssertionFolder(
         NodeUser.of(program).isPresent()
-            ? NodeUser.realPath(folder.dataFolder(node))
+            ? LocalFiles.realPath(folder.dataFolder(node))
             : folder.nodeFolder(node).resolve("assertions"));
   }
 

@@ -1,7 +1,9 @@
 package io.mq.ctl.cluster.state;
 
 import io.mq.ctl.cluster.config.ClusterFile;
+import io.mq.ctl.os.process.TemporaryFolder;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.LocalFiles;
 import io.mq.ctl.support.Progress;
 import io.mq.shared.files.AtomicFile;
 import io.mq.shared.id.NodeId;
@@ -12,14 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * The files of one cluster. Only their owner can read them.
@@ -52,11 +50,6 @@ import java.util.stream.Stream;
  * </pre>
  */
 public final class ClusterFolder {
-
-  private static final Set<PosixFilePermission> PRIVATE_FILE =
-      PosixFilePermissions.fromString("rw-------");
-  private static final Set<PosixFilePermission> PRIVATE_FOLDER =
-      PosixFilePermissions.fromString("rwx------");
 
   private record Parsed(String text, ClusterState state) {}
 
@@ -96,8 +89,7 @@ public final class ClusterFolder {
 
   /** Returns true if the directory is missing, or holds nothing but the lock. */
   public boolean isEmpty() {
-    String[] names = folder.toFile().list();
-    return names == null || Stream.of(names).map(folder::resolve).allMatch(lockFile()::equals);
+    return TemporaryFolder.isEmpty(folder);
   }
 
   private Path stateFile() {
@@ -106,7 +98,7 @@ public final class ClusterFolder {
 
   /** Returns the file that names the owner of a temporary folder. */
   public Path ownerFile() {
-    return folder.resolve("mqctl-owner");
+    return folder.resolve(TemporaryFolder.OWNER_FILE);
   }
 
   public boolean isTemporary() {
@@ -123,7 +115,7 @@ public final class ClusterFolder {
   }
 
   public Path lockFile() {
-    return folder.resolve("lock");
+    return folder.resolve(TemporaryFolder.LOCK_FILE);
   }
 
   public TlsFolder tls() {
@@ -322,18 +314,7 @@ public final class ClusterFolder {
 
   /** Deletes the cluster, once its data is gone. */
   public void delete(Progress progress) {
-    try {
-      String[] names = folder.toFile().list();
-      for (String name : names == null || !isTemporary() ? new String[0] : names) {
-        // The owner's file goes last, so that another mqctl completes a deletion that was cut off.
-        if (!ownerFile().endsWith(name)) {
-          DataFolder.deleteTree(folder.resolve(name));
-        }
-      }
-      DataFolder.deleteTree(folder);
-    } catch (IOException e) {
-      throw ClusterException.failed("cannot delete " + e.getMessage() + ".");
-    }
+    TemporaryFolder.delete(folder);
     progress.deleted("Removed " + folder + ".");
   }
 
@@ -350,26 +331,19 @@ public final class ClusterFolder {
     }
   }
 
-  public static void createPrivately(Path file) throws IOException {
-    Files.createFile(file, PosixFilePermissions.asFileAttribute(PRIVATE_FILE));
-  }
-
-  public static void createPrivateFolder(Path path) throws IOException {
-    Files.createDirectory(path, PosixFilePermissions.asFileAttribute(PRIVATE_FOLDER));
-  }
-
   /** Restricts the permissions of files that earlier versions created. */
   void makePrivate() throws IOException {
-    Files.setPosixFilePermissions(folder, PRIVATE_FOLDER);
+    Files.setPosixFilePermissions(folder, LocalFiles.PRIVATE_FOLDER);
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
       for (Path entry : entries) {
         if (Files.isSymbolicLink(entry) || entry.equals(backupFile())) {
           continue; // Links, whose permissions are those of a user's file.
         }
         boolean isNode = Files.isDirectory(entry);
-        Files.setPosixFilePermissions(entry, isNode ? PRIVATE_FOLDER : PRIVATE_FILE);
+        Files.setPosixFilePermissions(
+            entry, isNode ? LocalFiles.PRIVATE_FOLDER : LocalFiles.PRIVATE_FILE);
         if (isNode && Files.exists(entry.resolve("log"))) {
-          Files.setPosixFilePermissions(entry.resolve("log"), PRIVATE_FILE);
+          Files.setPosixFilePermissions(entry.resolve("log"), LocalFiles.PRIVATE_FILE);
         }
       }
     }

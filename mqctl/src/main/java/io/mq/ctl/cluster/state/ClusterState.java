@@ -3,6 +3,7 @@ package io.mq.ctl.cluster.state;
 import io.mq.ctl.cluster.config.Description;
 import io.mq.ctl.cluster.config.DiskSettings;
 import io.mq.ctl.cluster.config.Fields;
+import io.mq.ctl.os.process.ProcessIdentity;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.Credentials;

@@ -3,6 +3,7 @@ package io.mq.ctl.cluster.state;
 import io.mq.ctl.cluster.config.ClusterFile.NodeOverrides;
 import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.ctl.cluster.config.OtherProgram.PeerPort;
+import io.mq.ctl.os.process.ProcessIdentity;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;

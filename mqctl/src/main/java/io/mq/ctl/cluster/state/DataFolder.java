@@ -1,6 +1,7 @@
 package io.mq.ctl.cluster.state;
 
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.LocalFiles;
 import io.mq.shared.id.NodeId;
 import java.io.Closeable;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +78,7 @@ public final class DataFolder {
       Path target = Path.of(node.overrides().data().get()).toAbsolutePath();
       Origin origin = Origin.CREATED;
       if (Files.exists(target)) {
-        origin = entries(target).isEmpty() ? Origin.EMPTY : Origin.SHARED;
+        origin = LocalFiles.entries(target).isEmpty() ? Origin.EMPTY : Origin.SHARED;
       }
       link(Files.createDirectories(target), origin);
     } else if (state.kind() instanceof NodeKind.Other other
@@ -135,7 +135,7 @@ public final class DataFolder {
     if (Files.exists(data) && !Files.isDirectory(data)) {
       throw ClusterException.usage(data + " is a file" + advice);
     }
-    for (Path file : Files.exists(data) ? entries(data) : List.<Path>of()) {
+    for (Path file : Files.exists(data) ? LocalFiles.entries(data) : List.<Path>of()) {
       if (runsMqnode ? isOfMqnode(file) || isCleanedUp(file) : file.endsWith(CONFIG)) {
         throw ClusterException.usage(
             "%s already holds a file %s, which a new node would take for its own%s"
@@ -199,7 +199,7 @@ public final class DataFolder {
     if (elsewhere.isPresent()) {
       deleteFrom(elsewhere.get(), report);
     }
-    deleteTree(path);
+    LocalFiles.deleteTree(path);
     deleteSandboxFiles();
     Files.deleteIfExists(originFile);
     Files.deleteIfExists(earlierFiles);
@@ -208,7 +208,7 @@ public final class DataFolder {
   /** In a sandbox, a node may also keep data in its own {@code /var/lib} or {@code /tmp}. */
   private void deleteSandboxFiles() throws IOException {
     if (state.isSandboxed()) {
-      deleteTree(path.resolveSibling("root"));
+      LocalFiles.deleteTree(path.resolveSibling("root"));
     }
   }
 
@@ -236,7 +236,7 @@ public final class DataFolder {
   }
 
   private static boolean holdsOtherFiles(Path folder, List<Path> given) throws IOException {
-    for (Path entry : entries(folder)) {
+    for (Path entry : LocalFiles.entries(folder)) {
       boolean holdsGiven = given.stream().anyMatch(file -> file.startsWith(entry));
       if (!holdsGiven || (Files.isDirectory(entry) && holdsOtherFiles(entry, given))) {
         return true;
@@ -248,9 +248,9 @@ public final class DataFolder {
   /** Deletes the data of another program. The folder stays, because it may be mounted. */
   public void erase() {
     try {
-      for (Path entry : entries(ownFolder())) {
+      for (Path entry : LocalFiles.entries(ownFolder())) {
         if (!entry.endsWith(CONFIG)) {
-          deleteTree(entry);
+          LocalFiles.deleteTree(entry);
         }
       }
       deleteSandboxFiles();
@@ -299,9 +299,9 @@ public final class DataFolder {
     Origin origin = origin(folder);
     List<Path> own = ownFiles(folder, origin);
     for (Path file : own) {
-      deleteTree(file);
+      LocalFiles.deleteTree(file);
     }
-    List<Path> kept = entries(folder);
+    List<Path> kept = LocalFiles.entries(folder);
     if (kept.isEmpty() && origin == Origin.CREATED) {
       Files.delete(folder);
       report.accept("Removed " + folder + ", the data folder of " + node.id() + ".");
@@ -329,7 +329,7 @@ public final class DataFolder {
     if (runsMqnode()) {
       return belongsToAnotherCluster() ? List.of() : mqnodeFiles(folder);
     }
-    return entries(folder).stream()
+    return LocalFiles.entries(folder).stream()
         .filter(file -> origin != Origin.SHARED || file.endsWith(CONFIG))
         .toList();
   }
@@ -354,7 +354,7 @@ public final class DataFolder {
   }
 
   private static List<Path> mqnodeFiles(Path folder) throws IOException {
-    return entries(folder).stream()
+    return LocalFiles.entries(folder).stream()
         .filter(file -> isOfMqnode(file) && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
         .toList();
   }
@@ -368,12 +368,6 @@ public final class DataFolder {
     return file.getFileName().toString().matches("(damaged|snapshot|kept)-.*");
   }
 
-  private static List<Path> entries(Path folder) throws IOException {
-    try (Stream<Path> entries = Files.list(folder)) {
-      return entries.sorted().toList();
-    }
-  }
-
   private static String names(List<Path> files) {
     int shown = Math.min(files.size(), 8);
     return files.stream()
@@ -381,19 +375,5 @@ public final class DataFolder {
             .map(file -> file.getFileName().toString())
             .collect(Collectors.joining(", "))
         + (shown < files.size() ? " and " + (files.size() - shown) + " more" : "");
-  }
-
-  /** Deletes a file or directory if it exists. Follows no symbolic link. */
-  public static void deleteTree(Path root) throws IOException {
-    if (Files.isDirectory(root, LinkOption.NOFOLLOW_LINKS)) {
-      if (!Files.isReadable(root) || !Files.isWritable(root) || !Files.isExecutable(root)) {
-        // Programs protect folders of their own, as Go does with its modules.
-        Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
-      }
-      for (Path entry : entries(root)) {
-        deleteTree(entry);
-      }
-    }
-    Files.deleteIfExists(root);
   }
 }

@@ -1,6 +1,7 @@
 package io.mq.ctl.cluster.state;
 
 import io.mq.ctl.cluster.config.ClusterFile.NodeOverrides;
+import io.mq.ctl.os.process.ProcessIdentity;
 import io.mq.shared.id.NodeId;
 import java.util.Optional;
 

@@ -95,15 +95,6 @@ public record NodeUser(UserPrincipal principal) {
     return Files.createTempDirectory(SHARED_FOLDER, "mqctl-" + cluster + "-");
   }
 
-  /** Returns the path by which this user reaches a data folder, which need not exist yet. */
-  public static Path realPath(Path data) {
-    try {
-      return data.toRealPath();
-    } catch (IOException e) {
-      return data;
-    }
-  }
-
   /** Returns the words before a command that run it as this user. */
   public List<String> launcher() {
     return List.of("/bin/sh", "-c", SCRIPT, principal.getName());

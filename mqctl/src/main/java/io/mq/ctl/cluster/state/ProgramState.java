@@ -2,6 +2,7 @@ package io.mq.ctl.cluster.state;
 
 import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.ctl.cluster.config.OtherProgram.PeerPort;
+import io.mq.ctl.os.process.ProcessIdentity;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import java.util.Optional;

@@ -5,6 +5,7 @@ import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.config.ServersFile;
 import io.mq.ctl.cluster.state.ClusterAccess.Tls;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.LocalFiles;
 import io.mq.shared.client.Credentials;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.NodeAddress;
@@ -155,7 +156,7 @@ public final class ServerFiles {
   private static void distribute(Path backup, List<Written> nodes) {
     Path first = nodes.getFirst().folder().resolve(BACKUP);
     try (InputStream in = Files.newInputStream(backup)) {
-      ClusterFolder.createPrivately(first);
+      LocalFiles.createPrivately(first);
       try (OutputStream out = Files.newOutputStream(first)) {
         in.transferTo(out);
       }

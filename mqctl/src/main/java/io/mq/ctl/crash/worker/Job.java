@@ -1,7 +1,7 @@
 package io.mq.ctl.crash.worker;
 
-import io.mq.ctl.cluster.host.ChildProcess;
 import io.mq.ctl.os.linux.Linux;
+import io.mq.ctl.os.process.ChildProcess;
 import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -1,8 +1,5 @@
 package io.mq.ctl.crash.worker;
 
-import io.mq.ctl.cluster.host.ChildProcess;
-import io.mq.ctl.cluster.host.FolderProcesses;
-import io.mq.ctl.cluster.host.TemporaryFolder;
 import io.mq.ctl.crash.model.CallLog;
 import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.model.Folder.Entry;
@@ -13,6 +10,9 @@ import io.mq.ctl.crash.record.Roots;
 import io.mq.ctl.crash.record.Setting;
 import io.mq.ctl.os.disk.Blocks;
 import io.mq.ctl.os.linux.MountTable;
+import io.mq.ctl.os.process.ChildProcess;
+import io.mq.ctl.os.process.FolderProcesses;
+import io.mq.ctl.os.process.TemporaryFolder;
 import io.mq.ctl.os.sandbox.UserNamespace;
 import io.mq.ctl.os.sandbox.view.Inheritance;
 import io.mq.ctl.os.sandbox.view.View;

@@ -2,13 +2,13 @@ package io.mq.ctl.chaos.launch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.mq.ctl.chaos.adapters.Systems;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.schedule.ScheduleGenerator;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
-import io.mq.ctl.chaos.systems.Systems;
 import io.mq.ctl.chaos.trial.SchedulePlan;
 import io.mq.ctl.chaos.trial.Subject;
-import io.mq.ctl.chaos.workload.QueueWorkload;
+import io.mq.ctl.checker.workload.QueueWorkload;
 import io.mq.ctl.cluster.config.ClusterFileReader;
 import io.mq.ctl.cluster.config.ClusterSource;
 import io.mq.shared.config.ConfigException;

@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.launch;
 
-import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.chaos.run.RunResult;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.support.finding.Status;

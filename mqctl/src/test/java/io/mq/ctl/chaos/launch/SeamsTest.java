@@ -3,12 +3,12 @@ package io.mq.ctl.chaos.launch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.ChaosRun;
-import io.mq.ctl.chaos.FakeSystem;
-import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.evidence.Witness;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.load.WorkloadPlan;
+import io.mq.ctl.chaos.run.ChaosRun;
+import io.mq.ctl.chaos.run.FakeSystem;
+import io.mq.ctl.chaos.run.RunResult;
 import io.mq.ctl.chaos.trial.Site;
 import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.chaos.trial.Trial;

@@ -3,8 +3,8 @@ package io.mq.ctl.chaos.launch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.load.WorkloadPlan;
+import io.mq.ctl.chaos.run.RunSpec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

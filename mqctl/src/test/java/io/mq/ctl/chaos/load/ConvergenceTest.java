@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.workload.Generator;
-import io.mq.ctl.chaos.workload.Reply;
-import io.mq.ctl.chaos.workload.Request;
-import io.mq.ctl.chaos.workload.Workload;
-import io.mq.ctl.chaos.workload.Workloads;
+import io.mq.ctl.checker.workload.Generator;
+import io.mq.ctl.checker.workload.Reply;
+import io.mq.ctl.checker.workload.Request;
+import io.mq.ctl.checker.workload.Workload;
+import io.mq.ctl.checker.workload.Workloads;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryBuilder;

@@ -4,12 +4,12 @@ import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.FakeSystem;
 import io.mq.ctl.chaos.load.WorkloadPlan.Sessions;
-import io.mq.ctl.chaos.workload.Generator;
-import io.mq.ctl.chaos.workload.QueueWorkload;
-import io.mq.ctl.chaos.workload.Reply;
-import io.mq.ctl.chaos.workload.Request;
+import io.mq.ctl.chaos.run.FakeSystem;
+import io.mq.ctl.checker.workload.Generator;
+import io.mq.ctl.checker.workload.QueueWorkload;
+import io.mq.ctl.checker.workload.Reply;
+import io.mq.ctl.checker.workload.Request;
 import io.mq.shared.history.HistoryEvent;
 import io.mq.shared.history.HistoryEvent.OperationEvent;
 import io.mq.shared.history.HistoryRecorder;

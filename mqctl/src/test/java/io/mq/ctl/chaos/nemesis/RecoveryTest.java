@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.FakeSystem;
-import io.mq.ctl.chaos.FakeSystem.Bug;
 import io.mq.ctl.chaos.load.Load;
 import io.mq.ctl.chaos.load.RunClock;
 import io.mq.ctl.chaos.load.WorkloadPlan;
-import io.mq.ctl.chaos.workload.Generator;
-import io.mq.ctl.chaos.workload.QueueWorkload;
+import io.mq.ctl.chaos.run.FakeSystem;
+import io.mq.ctl.chaos.run.FakeSystem.Bug;
+import io.mq.ctl.checker.workload.Generator;
+import io.mq.ctl.checker.workload.QueueWorkload;
 import io.mq.shared.history.HistoryRecorder;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

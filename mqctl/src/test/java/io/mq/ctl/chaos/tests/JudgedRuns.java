@@ -3,11 +3,11 @@ package io.mq.ctl.chaos.tests;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.mq.ctl.chaos.evidence.EvidenceLog;
-import io.mq.ctl.chaos.shops.SuiteRun;
-import io.mq.ctl.chaos.workload.TestEnd;
-import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
+import io.mq.ctl.checker.workload.TestEnd;
+import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.os.sidecar.ContactLog;
 import io.mq.ctl.os.sidecar.KeptRequests;
+import io.mq.ctl.search.shops.SuiteRun;
 import java.io.StringReader;
 import java.util.List;
 import java.util.Map;

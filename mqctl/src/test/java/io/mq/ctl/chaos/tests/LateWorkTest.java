@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.workload.TestsWorkload;
-import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
+import io.mq.ctl.checker.workload.TestsWorkload;
+import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.os.sidecar.Contact;
 import io.mq.ctl.os.sidecar.KeptRequests.Reply;
 import java.util.ArrayList;

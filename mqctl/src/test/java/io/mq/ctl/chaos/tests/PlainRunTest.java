@@ -4,7 +4,7 @@ import static io.mq.ctl.chaos.tests.TestResultTest.failed;
 import static io.mq.ctl.chaos.tests.TestResultTest.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.mq.ctl.chaos.workload.TestEnd;
+import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.os.sidecar.Contact;
 import java.util.List;
 import java.util.Optional;

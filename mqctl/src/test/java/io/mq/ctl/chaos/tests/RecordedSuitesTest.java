@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.evidence.SeenFailure.Sign;
-import io.mq.ctl.chaos.workload.TestEnd;
-import io.mq.ctl.chaos.workload.TestsWorkload;
-import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
+import io.mq.ctl.checker.workload.TestEnd;
+import io.mq.ctl.checker.workload.TestsWorkload;
+import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.os.sidecar.Contact;
 import io.mq.ctl.os.sidecar.ContactLog;
 import io.mq.ctl.os.sidecar.KeptRequests;

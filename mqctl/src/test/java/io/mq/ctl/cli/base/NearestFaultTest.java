@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.Cases;
+import io.mq.ctl.chaos.adapters.maelstrom.MaelstromSystem;
+import io.mq.ctl.chaos.adapters.mqnode.Mqnode;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultNames;
@@ -13,8 +15,6 @@ import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.system.Need;
 import io.mq.ctl.chaos.system.Offers;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
-import io.mq.ctl.chaos.systems.maelstrom.MaelstromSystem;
-import io.mq.ctl.chaos.systems.mqnode.Mqnode;
 import io.mq.ctl.cli.CommandTree;
 import io.mq.ctl.cli.output.Terminals;
 import io.mq.ctl.support.ClusterException;

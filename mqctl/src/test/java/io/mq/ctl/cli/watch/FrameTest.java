@@ -11,7 +11,7 @@ import io.mq.ctl.cluster.explain.Connections;
 import io.mq.ctl.cluster.explain.Diagnosis;
 import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cluster.state.NodeRecord;
-import io.mq.ctl.cluster.state.ProcessIdentity;
+import io.mq.ctl.os.process.ProcessIdentity;
 import io.mq.ctl.os.sidecar.ProgramStatus;
 import io.mq.ctl.support.NodeNames;
 import io.mq.shared.fault.Direction;

@@ -9,6 +9,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterLock;
+import io.mq.ctl.os.process.ChildProcess;
+import io.mq.ctl.os.process.LocalProcess;
+import io.mq.ctl.os.process.Signal;
 import io.mq.ctl.support.ClusterException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,7 +42,7 @@ class DetachedProcessTest {
       List<String> expected = List.of("before", folder.toRealPath().toString(), "of mq two words");
       waitFor("its output").until(() -> Files.readAllLines(log), expected::equals);
     } finally {
-      assertTrue(process.signal(Host.Signal.KILL));
+      assertTrue(process.signal(Signal.KILL));
     }
   }
 
@@ -52,7 +55,7 @@ class DetachedProcessTest {
           List.of(),
           ProcessHandle.current().children().filter(each -> each.pid() == process.pid()).toList());
     } finally {
-      assertTrue(process.signal(Host.Signal.KILL));
+      assertTrue(process.signal(Signal.KILL));
     }
     assertTrue(process.awaitEnd(LONGEST_MILLIS));
   }
@@ -71,7 +74,7 @@ class DetachedProcessTest {
 
     assertTrue(process.isAlive());
 
-    assertTrue(process.signal(Host.Signal.KILL));
+    assertTrue(process.signal(Signal.KILL));
     assertTrue(process.awaitEnd(LONGEST_MILLIS));
   }
 
@@ -85,7 +88,7 @@ class DetachedProcessTest {
     waitFor("the orphan").until(() -> Files.exists(pid));
     ProcessHandle orphan =
         ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).orElseThrow();
-    assertTrue(process.signal(Host.Signal.KILL));
+    assertTrue(process.signal(Signal.KILL));
     assertTrue(process.awaitEnd(LONGEST_MILLIS));
 
     process.killGroup();
@@ -104,7 +107,7 @@ class DetachedProcessTest {
       assertEquals("rw-------", permissions(log));
       assertEquals("rw-------", permissions(written));
     } finally {
-      assertTrue(process.signal(Host.Signal.KILL));
+      assertTrue(process.signal(Signal.KILL));
     }
   }
 
@@ -143,8 +146,8 @@ class DetachedProcessTest {
 
   @Test
   void without_setsid_perl_gives_a_process_its_own_session() throws Exception {
-    assumeTrue(Files.isExecutable(Path.of(DetachedProcess.WITH_PERL.getFirst())), "no perl");
-    List<String> command = new ArrayList<>(DetachedProcess.WITH_PERL);
+    assumeTrue(Files.isExecutable(Path.of(ChildProcess.WITH_PERL.getFirst())), "no perl");
+    List<String> command = new ArrayList<>(ChildProcess.WITH_PERL);
     command.addAll(List.of("perl", "-e", "exit(getpgrp() == $$ ? 7 : 1)"));
 
     assertEquals(7, new ProcessBuilder(command).start().waitFor());

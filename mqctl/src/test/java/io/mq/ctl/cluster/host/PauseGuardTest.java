@@ -3,7 +3,8 @@ package io.mq.ctl.cluster.host;
 import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.cluster.host.Host.Signal;
+import io.mq.ctl.os.process.LocalProcess;
+import io.mq.ctl.os.process.Signal;
 import io.mq.shared.id.NodeId;
 import org.junit.jupiter.api.Test;
 

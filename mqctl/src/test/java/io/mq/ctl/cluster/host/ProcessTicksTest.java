@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.cluster.state.ProcessIdentity;
+import io.mq.ctl.os.process.LocalProcess;
+import io.mq.ctl.os.process.ProcessIdentity;
+import io.mq.ctl.os.process.Signal;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +32,7 @@ class ProcessTicksTest {
       Path log = Path.of("no-such-log");
 
       assertFalse(earlier.isAlive());
-      assertFalse(earlier.signal(Host.Signal.KILL));
+      assertFalse(earlier.signal(Signal.KILL));
       assertEquals(Optional.empty(), earlier.recognize(log));
       assertTrue(real.isAlive());
       assertEquals(Optional.of(identity), real.recognize(log));

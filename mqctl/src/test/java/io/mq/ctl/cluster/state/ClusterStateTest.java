@@ -11,7 +11,9 @@ import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.config.ClusterFile.NodeOverrides;
 import io.mq.ctl.cluster.config.Description;
 import io.mq.ctl.cluster.config.Fields;
+import io.mq.ctl.os.process.ProcessIdentity;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.LocalFiles;
 import io.mq.shared.config.NodeSnapshots;
 import io.mq.shared.config.NodeTiming;
 import io.mq.shared.id.NodeId;
@@ -201,7 +203,7 @@ class ClusterStateTest {
     make("b", 1);
     home().use("b");
     home().use("a");
-    DataFolder.deleteTree(home().folder("a").path());
+    LocalFiles.deleteTree(home().folder("a").path());
 
     assertEquals("b", home().choose(Optional.empty()).name(), "the only one there is");
     assertEquals(Optional.of("a"), home().forgetIfGone());

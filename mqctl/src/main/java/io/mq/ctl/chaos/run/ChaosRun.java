@@ -1,0 +1,354 @@
+package io.mq.ctl.chaos.run;
+
+import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.EvidenceLog;
+import io.mq.ctl.chaos.evidence.ExitWatch;
+import io.mq.ctl.chaos.evidence.LogWatch;
+import io.mq.ctl.chaos.evidence.NodeWitness;
+import io.mq.ctl.chaos.evidence.Witness;
+import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.chaos.faults.Target;
+import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.load.Load;
+import io.mq.ctl.chaos.load.RunClock;
+import io.mq.ctl.chaos.load.WorkloadPlan;
+import io.mq.ctl.chaos.nemesis.Nemesis;
+import io.mq.ctl.chaos.nemesis.Recovery;
+import io.mq.ctl.chaos.nemesis.Replicas;
+import io.mq.ctl.chaos.schedule.Schedule;
+import io.mq.ctl.chaos.schedule.ScheduleFile;
+import io.mq.ctl.chaos.system.Need;
+import io.mq.ctl.chaos.system.SystemUnderTest;
+import io.mq.ctl.chaos.trial.Driver;
+import io.mq.ctl.chaos.trial.Site;
+import io.mq.ctl.chaos.trial.Subject;
+import io.mq.ctl.chaos.trial.Trial;
+import io.mq.ctl.chaos.trial.Trial.Patience;
+import io.mq.ctl.chaos.verdict.DiskFindings;
+import io.mq.ctl.checker.workload.Availability;
+import io.mq.ctl.cluster.admin.SystemStatus;
+import io.mq.ctl.cluster.fault.Disks;
+import io.mq.ctl.support.NodeNames;
+import io.mq.ctl.support.Threads;
+import io.mq.shared.history.History;
+import io.mq.shared.history.HistoryRecorder;
+import io.mq.shared.history.HistoryWriter;
+import io.mq.shared.id.NodeId;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Carries out one trial and records it in a folder: injects faults while the driver works, clears
+ * them, and waits for the system to recover. After an interrupt, clears all faults and ends early.
+ * It judges nothing.
+ */
+public final class ChaosRun {
+
+  private static final long PROGRESS_MILLIS = 2_000;
+
+  private final Driver.Context run;
+  private final SystemUnderTest system;
+  private final RunClock clock;
+  private final EvidenceLog evidence;
+  private final Driver driver;
+  private final ExitWatch exits;
+  private final Nemesis nemesis;
+  private final Replicas replicas;
+  private boolean wasInterrupted;
+
+  private ChaosRun(Driver.Context run, Schedule schedule, Driver driver, Monitor monitor) {
+    this.run = run;
+    this.system = run.site().system();
+    this.clock = run.clock();
+    this.evidence = run.evidence();
+    this.driver = driver;
+    this.replicas = monitor.replicas;
+    this.exits = new ExitWatch(system, clock, evidence, run.log());
+    Target target = new Target(system, driver.load(), new Random(run.seed()), monitor::changeLinks);
+    if (run.site().keepsData() && system.disks().isPresent()) {
+      KeptData data = new KeptData(run.folder());
+      target.beforeStart(
+          nodes -> data.copy(system.disks().orElseThrow()::folderOf, nodes, clock.nanos()));
+    }
+    this.nemesis =
+        new Nemesis(
+            schedule,
+            target,
+            clock,
+            run.history(),
+            evidence,
+            exits,
+            condition -> condition.holds(monitor.facts()),
+            run.log());
+  }
+
+  /**
+   * Runs a trial.
+   *
+   * @param schedule drawn from the trial's plan
+   * @param log receives progress messages from several threads
+   * @throws IOException if the folder cannot be written
+   */
+  public static RunFolder record(
+      Trial trial, Schedule schedule, Site site, List<Witness> witnesses, Consumer<String> log)
+      throws IOException {
+    long seed = schedule.seed().orElse(1);
+    LocalDateTime now = LocalDateTime.now(ZoneId.systemDefault());
+    RunFolder folder = RunFolder.create(trial.runs(), trial.name(), seed, now);
+    Files.writeString(folder.schedule(), ScheduleFile.write(schedule));
+    SystemUnderTest system = site.system();
+    Course.Plan plan = plan(trial, schedule, seed, system.version());
+    RunClock clock = RunClock.startNow();
+    // Closed last, so that its end shows that all other files are complete.
+    try (EvidenceLog evidence = new EvidenceLog(folder)) {
+      evidence.add(plan);
+      if (system.traits().storesTerms()) {
+        evidence.add(new Course.StoredTerms(0));
+      }
+      NodeNames names = recordNames(system, evidence);
+      int comparisons;
+      try (HistoryWriter history =
+              new HistoryWriter(
+                  new BufferedOutputStream(Files.newOutputStream(folder.history())),
+                  header(trial, seed));
+          Monitor monitor = new Monitor(system, clock, folder.events())) {
+        Driver.Context run =
+            new Driver.Context(
+                trial,
+                site,
+                seed,
+                folder,
+                clock,
+                new HistoryRecorder(history),
+                evidence,
+                monitor::hasProgramFailed,
+                monitor::leadership,
+                line ->
+                    log.accept(
+                        String.format(
+                            Locale.ROOT, "%6.1f s  %s", clock.millis() / 1e3, names.in(line))));
+        try (Driver driver = trial.driver().open(run)) {
+          monitor.start();
+          new ChaosRun(run, schedule, driver, monitor).breakAndRecover();
+          monitor.finish();
+          monitor.breaches().forEach(evidence::add);
+          witnesses.forEach(witness -> witness.report(system, clock, evidence));
+        }
+        comparisons = monitor.comparisons();
+        system.keepLogs(folder.logs());
+      }
+      system.ownFailure().ifPresent(why -> evidence.add(new Course.OwnFailure(clock.nanos(), why)));
+      system.distortion().ifPresent(how -> evidence.add(new Course.Distortion(clock.nanos(), how)));
+      evidence.add(new Course.End(clock.nanos(), comparisons));
+    }
+    return folder;
+  }
+
+  private static NodeNames recordNames(SystemUnderTest system, EvidenceLog evidence) {
+    List<Course.Name> names =
+        system.nodes().stream()
+            .map(node -> new Course.Name(0, node.toString(), system.nameOf(node)))
+            .filter(name -> !name.name().equals(name.node()))
+            .toList();
+    names.forEach(evidence::add);
+    return Course.Name.all(names);
+  }
+
+  private static Course.Plan plan(
+      Trial trial, Schedule schedule, long seed, Optional<String> version) {
+    return new Course.Plan(
+        0,
+        seed,
+        schedule.durationMillis(),
+        schedule.faults().stream().map(PlannedFault::name).toList(),
+        schedule.needs(Need.DISKS),
+        trial.limits().minimum(),
+        trial.limits().patience().idleMillis(),
+        version);
+  }
+
+  private static History.Header header(Trial trial, long seed) {
+    WorkloadPlan plan = trial.driver().workload();
+    Map<String, String> options = plan.optionsByName();
+    options.putAll(plan.workload().impliedOptions());
+    if (trial.system() instanceof Subject.Maelstrom nodes) {
+      options.put(Availability.MAELSTROM, nodes.command());
+    }
+    return History.Header.of(plan.workload().nameInHistory(), seed).with(options);
+  }
+
+  private void breakAndRecover() {
+    try (LogWatch logs =
+        new LogWatch(
+            system.logs(),
+            run.site().usualErrors(),
+            run.site().isUnharmed(),
+            this::faultsSoFar,
+            clock,
+            evidence)) {
+      breakAndRecover(logs);
+    }
+  }
+
+  private LogWatch.Faults faultsSoFar() {
+    List<Nemesis.Span> spans = nemesis.spans();
+    return new LogWatch.Faults(
+        spans.size(),
+        spans.stream()
+            .filter(
+                span ->
+                    span.kind().has(Impact.RESTARTS)
+                        || span.kind().has(Impact.RESTARTS_OTHER_PROGRAMS))
+            .flatMap(span -> span.victims().stream())
+            .collect(Collectors.toSet()));
+  }
+
+  private void breakAndRecover(LogWatch logs) {
+    try {
+      injectFaults(logs);
+    } finally {
+      run.log().accept("clearing all faults");
+      Threads.finish(
+          () -> {
+            nemesis.clearAll();
+            Recovery.heal(system, exits);
+          });
+    }
+    long healedNanos = clock.nanos();
+    if (!isDecided() && system.ownFailure().isEmpty()) {
+      recover(healedNanos);
+    }
+    // One failed start does not show that data can never be read again.
+    int nodes = system.targets().size();
+    if (!isDecided() && refusingNodes() == nodes && Recovery.startAgain(system)) {
+      exits.forget();
+      evidence.add(new Course.Retry(clock.nanos(), nodes));
+      recover(healedNanos);
+    }
+    exits.poll();
+  }
+
+  /** Returns true if some node will not come back. */
+  private boolean isHopeless() {
+    return nemesis.hasEscape() || !exits.down().isEmpty() || refusingNodes() > 0;
+  }
+
+  private boolean isDecided() {
+    return wasInterrupted || run.hasProgramFailed().getAsBoolean();
+  }
+
+  /** Counts the nodes that have exited again after a fault changed their files. */
+  private int refusingNodes() {
+    return system.disks().isEmpty()
+        ? 0
+        : DiskFindings.refusing(NodeWitness.missing(system, clock), nemesis.results()).size();
+  }
+
+  private void injectFaults(LogWatch logs) {
+    Thread progress = Thread.ofVirtual().name("progress").unstarted(this::logProgress);
+    try {
+      if (driver.prepare()) {
+        // Scripts that set a node up rarely sync, and are not what the run tests.
+        system.disks().ifPresent(Disks::sync);
+        logs.poll();
+        progress.start();
+        driver.work(nemesis);
+      }
+    } catch (InterruptedException e) {
+      noteInterrupt("interrupted while faults were injected");
+      driver.cancel();
+    } finally {
+      progress.interrupt();
+    }
+  }
+
+  private void recover(long healedNanos) {
+    Patience patience = run.trial().limits().patience();
+    try (ExitWatch.Polling _ = exits.inBackground(driver::giveUp)) {
+      Recovery recovery =
+          Recovery.await(
+              system,
+              driver.probe(),
+              this::straggler,
+              patience.recoveryMillis(),
+              2 * patience.idleMillis(),
+              this::isHopeless);
+      evidence.add(new Recovery.Healed(healedNanos, recovery));
+
+      String success =
+          run.trial().driver().tests().isPresent() ? "all nodes are ready" : "recovered";
+      run.log().accept(recovery.succeeded() ? success : "did not recover: " + recovery.problem());
+      driver.finish(recovery);
+    } catch (InterruptedException e) {
+      noteInterrupt("interrupted after the faults were cleared");
+    }
+  }
+
+  /**
+   * Returns a clause about a replica that kept up or answered before the faults, and does not now.
+   */
+  private Optional<String> straggler() {
+    List<Nemesis.Span> faults = nemesis.spans();
+    // A node with damaged files may rightly wait for an operator. mqnode has a check of its own,
+    // and Maelstrom's nodes keep Maelstrom's rules.
+    if (driver.load().isEmpty()
+        || faults.isEmpty()
+        || faults.stream().anyMatch(it -> it.kind().has(Impact.DAMAGES))
+        || system.traits().messages() != SystemUnderTest.Selectable.NONE) {
+      return Optional.empty();
+    }
+    Load load = driver.load().get();
+    List<NodeId> nodes = system.targets();
+    SystemStatus status = system.status();
+    Optional<String> behind = replicas.behind(status);
+    if (behind.isPresent()) {
+      status.leader().ifPresent(it -> load.operateAt(Math.max(0, nodes.indexOf(it.id()))));
+      return behind;
+    }
+    long first =
+        faults.stream()
+            .mapToLong(Nemesis.Span::fromNanos)
+            .reduce(replicas.firstChangeNanos(), Math::min);
+    long last = faults.stream().mapToLong(Nemesis.Span::toNanos).max().orElseThrow();
+    // Unless all have answered under one leader, only a leader may be meant to answer.
+    if (nodes.size() < 3
+        || !nodes.stream().allMatch(it -> load.counts().hasServedBefore(it.toString(), first))) {
+      return Optional.empty();
+    }
+    Predicate<NodeId> isSilent = it -> !load.counts().hasServedSince(it.toString(), last);
+    nodes.stream().filter(isSilent).forEach(it -> load.operateAt(nodes.indexOf(it)));
+    return nodes.stream()
+        .filter(isSilent)
+        .findFirst()
+        .map(it -> it + " acknowledged requests before the faults, but none since");
+  }
+
+  private void noteInterrupt(String reason) {
+    wasInterrupted = true;
+    evidence.add(new Course.Interrupt(clock.nanos(), reason));
+  }
+
+  private void logProgress() {
+    try {
+      while (true) {
+        TimeUnit.MILLISECONDS.sleep(PROGRESS_MILLIS);
+        run.log().accept(driver.progress());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

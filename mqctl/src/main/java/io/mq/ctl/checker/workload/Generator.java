@@ -1,0 +1,93 @@
+package io.mq.ctl.checker.workload;
+
+import io.mq.ctl.support.ClusterException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.random.RandomGenerator;
+
+/** Performs the operations of one run. Thread-safe. */
+public interface Generator {
+
+  /**
+   * Creates what the clients need.
+   *
+   * @return true if that has shown that the system serves; else the run waits for {@link #isServed}
+   * @throws ClusterException if that fails
+   */
+  default boolean prepare(Session client) throws InterruptedException {
+    return false;
+  }
+
+  /** Performs the next operation of a client. */
+  void operate(Session client, RandomGenerator random);
+
+  /** Performs a write, or any operation if the workload does not tell them apart. */
+  default void write(Session client, RandomGenerator random) {
+    operate(client, random);
+  }
+
+  /** The same for a read, which a leader without a majority might answer by itself. */
+  default void read(Session client, RandomGenerator random) {
+    operate(client, random);
+  }
+
+  /** Performs the next operation of a client that takes nothing. */
+  default void look(Session reader) {}
+
+  /** Returns true if the system has just acknowledged a change and returned data. */
+  boolean isServed(Session client);
+
+  /** Returns what the nodes must converge to before {@link #drain}, if they may lag behind. */
+  default Optional<FinalState> finalState() {
+    return Optional.empty();
+  }
+
+  /**
+   * Reads everything that is left, so that data which is missing after that is provably lost.
+   *
+   * @param clients connects a client to the node with that index
+   * @param idleMillis after which to give up if no operation succeeds
+   */
+  default Drained drain(IntFunction<Session> clients, long idleMillis) throws InterruptedException {
+    return Drained.COMPLETE;
+  }
+
+  /**
+   * What was left.
+   *
+   * @param problem why something could not be read; empty if all was
+   */
+  record Drained(int messages, String problem) {
+
+    public static final Drained COMPLETE = new Drained(0, "");
+
+    Drained plus(Drained other) {
+      return new Drained(messages + other.messages, problem.isEmpty() ? other.problem : problem);
+    }
+  }
+
+  /** Returns the keys that the clients use. */
+  List<String> keys();
+
+  /** Returns a generator whose clients repeat one operation on one key. */
+  static Generator repeating(String key, Function<Session, Reply> operation) {
+    return new Generator() {
+      @Override
+      public void operate(Session client, RandomGenerator random) {
+        var _ = operation.apply(client);
+      }
+
+      @Override
+      public boolean isServed(Session client) {
+        return operation.apply(client).isOk();
+      }
+
+      @Override
+      public List<String> keys() {
+        return List.of(key);
+      }
+    };
+  }
+}

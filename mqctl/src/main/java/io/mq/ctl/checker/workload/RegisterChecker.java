@@ -1,0 +1,179 @@
+package io.mq.ctl.checker.workload;
+
+import static io.mq.shared.check.Findings.at;
+import static io.mq.shared.check.LinearizationSearch.newValue;
+import static io.mq.shared.check.LinearizationSearch.seenValue;
+
+import io.mq.shared.check.CheckSettings;
+import io.mq.shared.check.Findings;
+import io.mq.shared.check.LinearizationSearch;
+import io.mq.shared.check.LinearizationSearch.Result;
+import io.mq.shared.check.Model.Register;
+import io.mq.shared.check.Violation;
+import io.mq.shared.check.Violation.Kind;
+import io.mq.shared.history.Operation;
+import io.mq.shared.history.Operation.Outcome;
+import io.mq.shared.history.Values;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Checks that a register is linearizable. */
+public final class RegisterChecker {
+
+  private static final List<Operation.Kind> KINDS =
+      List.of(Operation.Kind.READ, Operation.Kind.WRITE, Operation.Kind.CAS);
+
+  private final CheckSettings settings;
+  private final Register start;
+  private final boolean isStartKnown;
+
+  /**
+   * Creates a checker with these limits, for registers that begin with a value or with null.
+   *
+   * @param isStartKnown false if that value is a guess, so that a proof need not go back to it
+   */
+  public RegisterChecker(CheckSettings settings, Object initial, boolean isStartKnown) {
+    this.isStartKnown = isStartKnown;
+    this.settings = settings;
+    this.start = new Register(true, initial);
+  }
+
+  /** Checks the operations on one key, which must be in the order of their calls. */
+  public void check(String key, List<Operation> operations, Findings findings) {
+    for (Operation operation : operations) {
+      if (!KINDS.contains(operation.kind())) {
+        findings.undecided("a register has no operation " + operation.f());
+        return;
+      }
+    }
+    List<Operation> effective =
+        operations.stream().filter(operation -> operation.outcome() != Outcome.FAIL).toList();
+    Optional<Violation> phantom = phantom(key, operations, effective);
+    if (phantom.isPresent()) {
+      findings.violation(phantom.get());
+      return;
+    }
+    switch (new LinearizationSearch(effective, start, settings).run()) {
+      case Result.Linearizable _ -> {}
+      case Result.Impossible found ->
+          findings.violation(explain(key, effective, found.operation()));
+      case Result.GaveUp _ ->
+          findings.undecided(
+              "the search for a valid order of the operations on "
+                  + key
+                  + " reached its limit; use more keys or fewer clients");
+    }
+  }
+
+  /** Finds a value that was seen before anything could write it. */
+  private Optional<Violation> phantom(
+      String key, List<Operation> operations, List<Operation> effective) {
+    Map<Object, Long> firstCalls = new HashMap<>();
+    firstCalls.put(start.value(), -1L);
+    effective.forEach(o -> firstCalls.putIfAbsent(newValue(o), o.callIndex()));
+    return effective.stream()
+        .filter(o -> o.outcome() == Outcome.OK && seenValue(o) != null)
+        .filter(o -> firstCalls.getOrDefault(seenValue(o), Operation.NEVER) > o.returnIndex())
+        .findFirst()
+        .map(reader -> phantom(key, seenValue(reader), reader, operations));
+  }
+
+  private static Violation phantom(
+      String key, Object value, Operation reader, List<Operation> operations) {
+    Optional<Operation> writer =
+        operations.stream()
+            .filter(o -> o.op() != reader.op() && value.equals(newValue(o)))
+            .findFirst();
+    String although =
+        writer
+            .map(
+                write ->
+                    write.outcome() == Outcome.FAIL
+                        ? "although its write was refused " + at(write.returnNanos())
+                        : "before its write began " + at(write.callNanos()))
+            .orElse("but it was never written");
+    return new Violation(
+        Kind.PHANTOM,
+        key,
+        "%s found %s in %s %s, %s."
+            .formatted(reader.process(), show(value), key, at(reader.returnNanos()), although),
+        Stream.concat(writer.stream(), Stream.of(reader)).toList());
+  }
+
+  private Violation explain(String key, List<Operation> operations, Operation failed) {
+    RegisterProof proof = new RegisterProof(operations, start, failed, settings);
+    List<Operation> conflict = proof.conflict();
+    List<Operation> shown = proof.operations(isStartKnown ? start : Register.ANY);
+    List<Operation> suspects = proof.suspects().stream().filter(shown::contains).toList();
+    suspects = suspects.isEmpty() ? List.of(failed) : suspects;
+    Operation first = suspects.getFirst();
+    String held = seenValue(first) == null ? "been empty" : "contained " + show(seenValue(first));
+    String impossible = key + " cannot have " + held + " then";
+    String contradiction;
+    if (suspects.size() > 1) {
+      contradiction =
+          "no order of the operations allows " + (suspects.size() == 2 ? "both" : "all that");
+    } else if (first.equals(failed)) {
+      contradiction = impossible + reason(first, shown);
+    } else {
+      contradiction =
+          "the later answers, from the one %s on, show that %s"
+              .formatted(at(failed.returnNanos()), impossible);
+    }
+    String deeds = String.join(", and ", suspects.stream().map(o -> did(o, key)).toList());
+    // A stale read can fix an order of concurrent writes that only a later compare-and-set
+    // contradicts. So an update is lost only if the updates contradict each other.
+    boolean hasRead = conflict.stream().anyMatch(o -> o.kind() == Operation.Kind.READ);
+    Kind ofUpdate = hasRead ? Kind.NOT_LINEARIZABLE : Kind.LOST_UPDATE;
+    return new Violation(
+        failed.kind() == Operation.Kind.READ ? Kind.STALE_READ : ofUpdate,
+        key,
+        "%s, but %s.".formatted(deeds, contradiction),
+        suspects,
+        shown);
+  }
+
+  private static String did(Operation finder, String key) {
+    String found = show(seenValue(finder));
+    return "%s %s %s"
+        .formatted(
+            finder.process(),
+            finder.kind() == Operation.Kind.READ
+                ? "read " + found + " from " + key
+                : "changed %s from %s to %s".formatted(key, found, show(newValue(finder))),
+            at(finder.returnNanos()));
+  }
+
+  /** Names the operation that contradicts the suspect most directly. */
+  private static String reason(Operation suspect, List<Operation> proof) {
+    return proof.stream()
+        .filter(o -> o.returnIndex() < suspect.callIndex())
+        .max(Comparator.comparingLong(Operation::callIndex))
+        .filter(o -> !Objects.equals(leftBehind(o), seenValue(suspect)))
+        .map(
+            o ->
+                ": %s %s had ended %s".formatted(noun(o), show(leftBehind(o)), at(o.returnNanos())))
+        .orElse(", in any order of the operations");
+  }
+
+  private static String noun(Operation operation) {
+    return switch (operation.kind()) {
+      case READ -> "a read of";
+      case CAS -> "the change to";
+      default -> "the write of";
+    };
+  }
+
+  private static Object leftBehind(Operation operation) {
+    return operation.kind() == Operation.Kind.READ ? seenValue(operation) : newValue(operation);
+  }
+
+  private static String show(Object value) {
+    return value == null ? "nothing" : Values.show(value);
+  }
+}

@@ -1,0 +1,118 @@
+package io.mq.ctl.search;
+
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.faults.OutagePart.Open;
+import io.mq.ctl.chaos.faults.OutagePart.Returns;
+import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.search.loop.Cell;
+import io.mq.ctl.search.loop.Progress;
+import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Service;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Sentences about the user's tests: what they miss, and how they were run and judged. */
+final class Notes {
+
+  private Notes() {}
+
+  /** Returns what the tests say nothing about, the services first. */
+  static List<String> blindSpots(Progress progress) {
+    List<String> unreached = progress.unreached().stream().map(Service::name).toList();
+    List<String> skipped = progress.topology().skipped();
+    List<String> notes = new ArrayList<>();
+    if (!unreached.isEmpty()) {
+      notes.add(
+          "No test reaches "
+              + SearchResult.some(unreached)
+              + ", so only an exit or a failed start would show there.");
+    }
+    if (!unreached.isEmpty() && progress.topology().startsContainers()) {
+      notes.add(
+          "The tests seem to start their own containers, which mqctl cannot break; point them at"
+              + " the services instead.");
+    }
+    if (!skipped.isEmpty()) {
+      notes.add("These tests skip themselves: " + SearchResult.some(skipped) + ".");
+    }
+    return notes;
+  }
+
+  static List<String> all(Progress progress) {
+    List<String> notes = new ArrayList<>(blindSpots(progress));
+
+    List<String> flaky =
+        progress.flaky().stream().map(it -> it.isEmpty() ? "the command" : it).toList();
+    if (!flaky.isEmpty()) {
+      notes.add(
+          "Flaky without any fault, so only lasting failures count: "
+              + SearchResult.some(flaky)
+              + ".");
+    }
+    if (!progress.spared().isEmpty()) {
+      notes.add(
+          "The files of dependencies (%s) were left alone; --deep tries them too."
+              .formatted(
+                  SearchResult.some(progress.spared().stream().map(Service::name).toList())));
+    }
+    if (!progress.sampled().isEmpty()) {
+      notes.add(
+          "Of the many files of %s, one stood for each kind of call; --deep tries them all."
+              .formatted(
+                  SearchResult.some(progress.sampled().stream().map(Service::name).toList())));
+    }
+    unasked(progress).ifPresent(notes::add);
+    if (progress.runsTestsAlone()) {
+      notes.add(
+          "One cluster worked at a time, because two runs of the tests get in each other's way.");
+    }
+    if (progress.passesOnce() && progress.pace().isPresent()) {
+      notes.add(
+          "The tests pass only once on a cluster, so each trial got a new one, and ran them only"
+              + " after its outage.");
+    }
+    progress.cells().stream()
+        .filter(cell -> cell.is(Outcome.Kind.BACK) && cell.outcome().notes().forgotTerm())
+        .map(cell -> cell.outcome().reason())
+        .findFirst()
+        .ifPresent(notes::add);
+    if (onlyDeadConnectionsHurt(progress.cells())) {
+      // No cure is named: a client may lack a timeout, or may have given up because of one.
+      notes.add("The system got over a kill, but not over an outage that closes no connection.");
+    }
+    progress.cells().stream()
+        .filter(
+            cell ->
+                cell.outage().has(Returns.WITH_ONLY_VOLUMES)
+                    && cell.is(Outcome.Kind.IDLE)
+                    && cell.outcome().failures() > 0)
+        .filter(cell -> !progress.unreached().contains(cell.service()))
+        .map(cell -> cell.outcome().reason())
+        .distinct()
+        .forEach(notes::add);
+    return notes;
+  }
+
+  private static Optional<String> unasked(Progress progress) {
+    return progress.unasked().stream()
+        .map(it -> it.attempt() + it.outcome().map(run -> " (" + run.text() + ")").orElse(""))
+        .reduce((some, more) -> some + ", " + more)
+        .map(
+            all ->
+                "The trials at points needed these outages too, which are not judged here: "
+                    + all
+                    + ".");
+  }
+
+  private static boolean onlyDeadConnectionsHurt(List<Cell> cells) {
+    List<Service> killed =
+        cells.stream()
+            .filter(it -> it.outage() == Outage.plainest(Open.CLOSED) && it.is(Outcome.Kind.BACK))
+            .map(Cell::service)
+            .toList();
+    return cells.stream()
+        .filter(it -> it.isViolation() && it.outcome().shows(Symptom.Kind::isLateness))
+        .anyMatch(it -> it.outage().leavesDeadConnections() && killed.contains(it.service()));
+  }
+}

@@ -1,0 +1,111 @@
+package io.mq.ctl.search;
+
+import io.mq.ctl.support.Escape;
+import io.mq.ctl.support.LocalFiles;
+import io.mq.ctl.support.finding.Finding;
+import io.mq.shared.page.PageFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The report of a search: its verdict, its table, and then the evidence of each finding.
+ *
+ * @param storms a table that comes first; empty unless the system elects a leader
+ * @param rows the headings first
+ * @param sections the verdict first
+ * @param tables further ones, each with its headings first
+ */
+public record SearchPage(
+    List<List<String>> storms,
+    List<List<Cell>> rows,
+    List<String> legend,
+    List<Finding> sections,
+    List<List<List<String>>> tables) {
+  /** The class of a cell in the page's style. */
+  public enum Look {
+    PLAIN,
+    PASSED,
+    /** No fault has acted there, so nothing is known. */
+    UNTRIED,
+    UNDECIDED,
+    VIOLATION
+  }
+
+  /** A cell of the table, with the folder of its trial if it has one. */
+  public record Cell(String text, String folder, Look look) {
+    public static Cell plain(String text) {
+      return new Cell(text, "", Look.PLAIN);
+    }
+  }
+
+  /** Writes the page, which works offline. */
+  public void write(Path file) throws IOException {
+    StringBuilder html = new StringBuilder(heading(sections.getFirst()) + table(storms));
+    html.append("<div class=\"sides\"><div><table>\n<tr>");
+    rows.getFirst().forEach(cell -> html.append(element("th", cell.text())));
+    for (List<Cell> row : rows.subList(1, rows.size())) {
+      html.append("</tr>\n<tr>");
+      row.forEach(
+          cell ->
+              html.append(
+                  "<td class=\""
+                      + cell.look()
+                      + "\">"
+                      + link(cell.text(), cell.folder())
+                      + "</td>"));
+    }
+    html.append("</tr>\n</table>\n");
+    legend.forEach(line -> html.append(element("p", line)));
+    html.append("</div><div>\n");
+    for (Finding section : sections) {
+      html.append(section.equals(sections.getFirst()) ? "" : heading(section));
+      if (!section.details().isEmpty()) {
+        html.append(element("pre", String.join("\n", section.details())));
+      }
+      if (!section.evidence().folder().isEmpty()) {
+        html.append(
+            "<p>"
+                + link("The trial, with its timeline and output", section.evidence().folder())
+                + "</p>\n");
+      }
+    }
+    html.append("</div></div>");
+    tables.forEach(table -> html.append(table(table)));
+    LocalFiles.writeResult(
+        file,
+        PageFile.of("search.html", Map.of())
+            .replace(
+                "{question}", storms.isEmpty() ? "Does it come back?" : "Do the replicas agree?")
+            .replace("<table></table>", html));
+  }
+
+  private static String table(List<List<String>> table) {
+    StringBuilder html = new StringBuilder();
+    for (List<String> row : table) {
+      String tag = html.isEmpty() ? "th" : "td";
+      html.append("\n<tr>");
+      row.forEach(text -> html.append(element(tag, text)));
+      html.append("</tr>");
+    }
+    return table.isEmpty() ? "" : "\n<table>" + html + "\n</table>";
+  }
+
+  private String heading(Finding section) {
+    return "<h2><b class=\"%s\">%1$s</b> %s</h2>\n"
+        .formatted(
+            section.label(sections.getFirst().status()).replace(":", ""),
+            Escape.html(section.reason()));
+  }
+
+  private static String link(String text, String folder) {
+    return folder.isEmpty()
+        ? Escape.html(text)
+        : "<a href=\"" + Escape.url(folder + "/report.html") + "\">" + Escape.html(text) + "</a>";
+  }
+
+  private static String element(String name, String text) {
+    return "<" + name + ">" + Escape.html(text) + "</" + name + ">";
+  }
+}

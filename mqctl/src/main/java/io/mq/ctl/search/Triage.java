@@ -1,0 +1,211 @@
+package io.mq.ctl.search;
+
+import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.search.judge.Ledger.State;
+import io.mq.ctl.search.judge.Ledger.Tally;
+import io.mq.ctl.search.judge.Oddities;
+import io.mq.ctl.search.judge.Proof;
+import io.mq.ctl.search.judge.Site;
+import io.mq.ctl.search.judge.Suspicion;
+import io.mq.ctl.search.loop.Progress;
+import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Selection;
+import io.mq.ctl.search.model.Service;
+import io.mq.ctl.support.Excerpt;
+import io.mq.ctl.support.NodeNames;
+import io.mq.ctl.support.finding.AcceptReview;
+import io.mq.ctl.support.finding.Finding;
+import io.mq.ctl.support.finding.FindingKey;
+import io.mq.ctl.support.finding.Status;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Turns what the trials of a search have shown into findings: one for each bug, and each entry. */
+final class Triage {
+
+  /** What has gone wrong at one place. */
+  private record Item(FindingKey key, Outcome outcome, Optional<Suspicion> suspicion) {
+
+    boolean covers(Item other) {
+      return (suspicion.isPresent() && other.suspicion.isPresent())
+          ? suspicion.get().hasCauseOf(other.suspicion.get())
+          : outcome.covers(other.outcome);
+    }
+  }
+
+  private final TrialKeys keys;
+  private final NodeNames names;
+  private final List<Item> items = new ArrayList<>();
+  private final List<Finding> findings;
+  private final AcceptReview review;
+
+  /**
+   * Takes a search.
+   *
+   * @param cutOff the doubt that there were too many points
+   */
+  Triage(TrialKeys keys, Progress progress, Selection selection, Optional<Outcome> cutOff) {
+    this.keys = keys;
+    names =
+        new NodeNames(
+            progress.layout().services().stream()
+                .collect(Collectors.toMap(Service::node, Service::name)));
+    // Wrong answers and exits come before expired limits, and what has shown most before the rest.
+    progress.allFindings().stream()
+        .sorted(
+            Comparator.comparing((Suspicion it) -> !it.isProven())
+                .thenComparing(it -> it.outcome().shows(Symptom.Kind::dependsOnTime))
+                .thenComparingInt(it -> -it.outcome().signature().size())
+                .thenComparing(it -> !it.subject().isCell())
+                .thenComparing(it -> !it.isAtPoint())
+                .thenComparing(it -> it.subject().outage()))
+        .forEach(
+            it ->
+                items.add(
+                    new Item(
+                        keys.key(progress.site(it), it.outcome()), it.outcome(), Optional.of(it))));
+    for (Tally tally : progress.tallies()) {
+      tally
+          .outcome()
+          .filter(it -> tally.state() == State.FAILED && it.kind() == Outcome.Kind.FAILED)
+          .ifPresent(it -> items.add(new Item(keys.key(Site.of(tally), it), it, Optional.empty())));
+    }
+    Stream.concat(
+            progress.doubts().stream(),
+            cutOff.stream().map(it -> new Oddities.Doubt(Optional.empty(), it)))
+        .forEach(it -> items.add(new Item(keys.key(it), it.outcome(), Optional.empty())));
+    List<List<Item>> groups = new ArrayList<>();
+    for (Item item : items) {
+      groups.stream()
+          .filter(
+              group ->
+                  group.getFirst().covers(item)
+                      && keys.reason(group.getFirst().key()).equals(keys.reason(item.key())))
+          .findFirst()
+          .ifPresentOrElse(
+              group -> group.add(item), () -> groups.add(new ArrayList<>(List.of(item))));
+    }
+    findings = groups.stream().map(this::finding).toList();
+    review =
+        keys.file()
+            .review(
+                findings.stream().map(Finding::keys).toList(), keys.wasTried(progress, selection));
+  }
+
+  AcceptReview review() {
+    return review;
+  }
+
+  List<Finding> findings() {
+    return findings;
+  }
+
+  /** Returns a finding for each place, except for those with these outcomes. */
+  List<Finding> apartFrom(List<Outcome> outcomes) {
+    return items.stream()
+        .filter(
+            it ->
+                !outcomes.contains(it.outcome())
+                    && (it.suspicion().isPresent() || it.outcome().kind() != Outcome.Kind.FAILED))
+        .map(it -> finding(List.of(it)))
+        .toList();
+  }
+
+  /** Returns what one run has shown by itself. */
+  Finding of(Outcome outcome) {
+    Status status =
+        outcome.kind() == Outcome.Kind.BACK
+            ? Status.OK
+            : outcome.shows(Symptom.Kind::isWrongResult) ? Status.VIOLATION : Status.UNDECIDED;
+    return items.stream()
+        .filter(it -> it.outcome().equals(outcome))
+        .findFirst()
+        .map(it -> finding(List.of(it)))
+        .orElseGet(
+            () ->
+                new Finding(
+                    code(outcome),
+                    status,
+                    outcome.reason(),
+                    List.of(),
+                    evidence(outcome, outcome.notes().brief()),
+                    Optional.empty()));
+  }
+
+  private Finding finding(List<Item> alike) {
+    Item first = alike.getFirst();
+    Outcome outcome = first.outcome();
+    List<FindingKey> all = alike.stream().map(Item::key).distinct().toList();
+    Optional<String> accepted = keys.reason(first.key());
+    if (accepted.isPresent()) {
+      String places = SearchResult.some(all.stream().map(FindingKey::place).distinct().toList());
+      return new Finding(
+          code(outcome),
+          Status.OK,
+          places + ": " + accepted.get() + " (" + outcome.reason() + ")",
+          all,
+          evidence(outcome, List.of()),
+          accepted);
+    }
+    List<String> brief = new ArrayList<>(outcome.notes().brief());
+    List<String> failures = FindingKey.failures(List.of(first.key()));
+    if (failures.size() > 1
+        && outcome.symptom().isPresent()
+        && !outcome.shows(Symptom.Kind.WRONG_RESULT::equals)) {
+      brief.addFirst(
+          "its failures: "
+              + Excerpt.some(
+                  failures.stream().map(it -> '"' + it + '"').toList(),
+                  3)); // The headline quotes only one.
+    }
+    return new Finding(
+        code(outcome),
+        first.suspicion().filter(Suspicion::isProven).isPresent()
+            ? Status.VIOLATION
+            : Status.UNDECIDED,
+        first
+            .suspicion()
+            .map(it -> it.reason() + " " + rate(it))
+            .orElse(names.in(outcome.reason())),
+        all,
+        evidence(outcome, brief),
+        accepted);
+  }
+
+  private static String code(Outcome outcome) {
+    return outcome.symptom().map(Symptom::code).orElse(outcome.kind().name());
+  }
+
+  private static Finding.Evidence evidence(Outcome outcome, List<String> brief) {
+    return new Finding.Evidence(
+        brief, outcome.run().details(), outcome.run().command(), outcome.run().folder());
+  }
+
+  private static String rate(Suspicion finding) {
+    Proof proof = finding.proof();
+    if (proof.tries() == 0) {
+      return "Not yet tried on a new cluster.";
+    }
+    String rate = "%d of %d new clusters".formatted(proof.repeats(), proof.tries());
+    if (finding.isProven()) {
+      return rate + (proof.repeats() == 0 ? ", but one wrong result is proof enough." : ".");
+    }
+    if (proof.repeats() == 0) {
+      return rate
+          + (finding.first().wasAlone()
+              ? "."
+              : ". It failed beside other trials, which --jobs 1 rules out.");
+    }
+    if (proof.isShort() && proof.watchedMillis() == 0) {
+      return rate + ", but none has had the full limit.";
+    }
+    return rate
+        + (proof.controlMillis() > 0 && finding.mayBeChance()
+            ? ", which a flaky test could also give."
+            : ", but no run without faults has passed.");
+  }
+}

@@ -1,0 +1,142 @@
+package io.mq.ctl.search;
+
+import io.mq.ctl.chaos.launch.Testbed;
+import io.mq.ctl.search.Trials.Habits;
+import io.mq.ctl.search.model.Job;
+import io.mq.ctl.search.model.Result;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Threads;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+
+/** One lane of a search: a thread, and the cluster on which it does its jobs in order. */
+final class Worker implements AutoCloseable {
+
+  /** How a job has ended. */
+  sealed interface End {
+
+    /** It had no run to do. */
+    record Started() implements End {}
+
+    record Ran(Result result) implements End {}
+
+    /** Its run has met the data of an earlier one. */
+    record Spoilt() implements End {}
+
+    record Failed(Throwable problem) implements End {}
+  }
+
+  /** The end of a job, and how long it took. */
+  record Report(Job job, End end, long millis) {}
+
+  private final Trials trials;
+  private final Consumer<Report> reports;
+  private final Consumer<String> log;
+  private final ExecutorService thread = Executors.newSingleThreadExecutor();
+
+  /** Used by the thread alone. */
+  private Optional<Testbed> testbed = Optional.empty();
+
+  private volatile boolean isStopping;
+
+  /** The thread, while it may be interrupted. Guarded by this object. */
+  private Optional<Thread> working = Optional.empty();
+
+  Worker(Trials trials, Consumer<Report> reports, Consumer<String> log) {
+    this.log = log;
+    this.trials = trials;
+    this.reports = reports;
+  }
+
+  /** Begins a job, whose end is reported later. */
+  void begin(Job job, String name, Habits habits) {
+    thread.execute(
+        () -> {
+          long startNanos = System.nanoTime();
+          End end;
+          try {
+            end = perform(job, name, habits);
+          } catch (IOException | InterruptedException | RuntimeException | Error e) {
+            end = new End.Failed(e);
+          }
+          reports.accept(new Report(job, end, (System.nanoTime() - startNanos) / 1_000_000));
+        });
+  }
+
+  private End perform(Job job, String name, Habits habits)
+      throws IOException, InterruptedException {
+    if (job.isFresh()) {
+      discard();
+    }
+    setWorking(true);
+    try {
+      if (isStopping) {
+        throw new InterruptedException();
+      }
+      if (job.isFresh()) {
+        testbed = Optional.of(trials.open(job.isSupervised()));
+      }
+      if (job.task().run().isEmpty()) {
+        trials.warmUp(testbed.orElseThrow(), habits);
+        return new End.Started();
+      }
+      Optional<Result> result = trials.run(testbed.orElseThrow(), job.task(), name, habits);
+      return result.isEmpty()
+          ? new End.Spoilt()
+          : new End.Ran(trials.checkTests(result.get(), job.task(), habits, this::renew));
+    } finally {
+      setWorking(false);
+    }
+  }
+
+  private Testbed renew() throws IOException, InterruptedException {
+    setWorking(false);
+    discard();
+    setWorking(true);
+    if (isStopping) {
+      throw new InterruptedException();
+    }
+    testbed = Optional.of(trials.open(false));
+    return testbed.get();
+  }
+
+  /** The removal of a cluster is never interrupted, or its processes would stay. */
+  private synchronized void setWorking(boolean isWorking) {
+    working = Optional.of(Thread.currentThread()).filter(_ -> isWorking);
+    var _ = Thread.interrupted();
+  }
+
+  /** Removes the cluster once the current job has ended. */
+  void release() {
+    thread.execute(
+        () -> {
+          try {
+            discard();
+          } catch (ClusterException e) {
+            log.accept("A cluster could not be removed: " + e.getMessage());
+          }
+        });
+  }
+
+  private void discard() {
+    Optional<Testbed> old = testbed;
+    testbed = Optional.empty();
+    old.ifPresent(Testbed::close);
+  }
+
+  /** Interrupts the current job, and begins to remove the cluster. */
+  synchronized void stop() {
+    isStopping = true;
+    working.ifPresent(Thread::interrupt);
+    release();
+  }
+
+  /** Waits until the cluster is gone. */
+  @Override
+  public void close() {
+    Threads.finish(thread::close);
+  }
+}

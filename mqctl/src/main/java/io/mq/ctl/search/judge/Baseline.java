@@ -1,0 +1,266 @@
+package io.mq.ctl.search.judge;
+
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.search.model.Layout;
+import io.mq.ctl.search.model.Options;
+import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Pace;
+import io.mq.ctl.search.model.Result;
+import io.mq.ctl.search.model.Service;
+import io.mq.ctl.search.model.Task;
+import io.mq.ctl.search.model.Topology;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** What the runs without faults have shown, and which of them are still needed. */
+public final class Baseline {
+
+  /** Long enough for a built-in workload to show that it is served. */
+  private static final long SHORT_MILLIS = 1_000;
+
+  private static final long POINTS_MILLIS = 4_000;
+
+  /** Long enough for a server to do its steps of every few seconds twice. */
+  private static final long SECOND_MILLIS = 16_000;
+
+  /** Servers like to do their rare work once a minute. */
+  private static final long MINUTE_MILLIS = 70_000;
+
+  /**
+   * If the tests fail without supervisors too, the user should not have to wait twice to hear it.
+   */
+  private static final long RETRY_LIMIT_MILLIS = 10_000;
+
+  /**
+   * The saved form.
+   *
+   * @param pace empty until the load has passed
+   * @param nextMillis the length of the next such run; 0 if none is left
+   * @param hasRoles whether three or more nodes have elected one of themselves
+   * @param ended the nodes that are jobs, and have done their work
+   * @param empty the nodes that write nothing to their volumes
+   * @param passesOnce whether the tests fail when they run again on the same cluster
+   * @param supervisorProblem why no cluster works under supervisors, or empty
+   * @param obstacle the run that has failed, and so has ended the search
+   */
+  public record Saved(
+      Optional<Pace> pace,
+      long nextMillis,
+      boolean hasRoles,
+      List<String> ended,
+      List<String> empty,
+      Topology topology,
+      boolean passesOnce,
+      String supervisorProblem,
+      Optional<Outcome> obstacle) {}
+
+  private final Layout layout;
+  private final Options options;
+  private final SortedSet<String> ended;
+  private final SortedSet<String> empty;
+  private Optional<Pace> pace;
+  private long nextMillis;
+  private boolean hasRoles;
+  private Topology topology;
+  private boolean passesOnce;
+  private String supervisorProblem;
+  private Optional<Outcome> obstacle;
+
+  /** Set from a failure under supervisors until a run without them has shown who is to blame. */
+  private Optional<Outcome> supervisedFailure = Optional.empty();
+
+  Baseline(Saved saved, Layout layout, Options options) {
+    this.layout = layout;
+    this.options = options;
+    pace = saved.pace();
+    nextMillis = saved.nextMillis();
+    hasRoles = saved.hasRoles();
+    ended = new TreeSet<>(saved.ended());
+    empty = new TreeSet<>(saved.empty());
+    topology = saved.topology();
+    passesOnce = saved.passesOnce();
+    supervisorProblem = saved.supervisorProblem();
+    obstacle = saved.obstacle();
+  }
+
+  public Saved saved() {
+    return new Saved(
+        pace,
+        nextMillis,
+        hasRoles,
+        List.copyOf(ended),
+        List.copyOf(empty),
+        topology,
+        passesOnce,
+        supervisorProblem,
+        obstacle);
+  }
+
+  public Optional<Pace> pace() {
+    return pace;
+  }
+
+  public Optional<Outcome> obstacle() {
+    return obstacle;
+  }
+
+  public boolean hasRoles() {
+    return hasRoles;
+  }
+
+  public Topology topology() {
+    return topology;
+  }
+
+  void noteNeeded(List<String> nodes) {
+    topology = topology.needing(nodes);
+  }
+
+  public boolean passesOnce() {
+    return passesOnce;
+  }
+
+  public boolean hasEnded(String node) {
+    return ended.contains(node);
+  }
+
+  /**
+   * Tests that pass only once run after the fault, so no fault can wait for one of their points.
+   */
+  public boolean seeksPoints() {
+    return !passesOnce && layout.hasPoints() && options.selection().hasPoints();
+  }
+
+  public boolean canSupervise() {
+    return supervisorProblem.isEmpty() && supervisedFailure.isEmpty();
+  }
+
+  /** Returns true if new clusters get supervisors unless a job says otherwise. */
+  public boolean prefersSupervisors() {
+    return seeksPoints() && canSupervise() && layout.targets().stream().anyMatch(Service::hasDisk);
+  }
+
+  /** Returns true if nothing else can be tried before the next run without faults. */
+  public boolean isUrgent() {
+    return pace.isEmpty() || supervisedFailure.isPresent();
+  }
+
+  public boolean isSecondNext() {
+    return nextMillis == SECOND_MILLIS;
+  }
+
+  /** Returns the next run without faults, if one is left. */
+  public Optional<Task.Script> next() {
+    if (!isUrgent() && (nextMillis == 0 || !seeksPoints())) {
+      return Optional.empty();
+    }
+    long firstMillis = seeksPoints() ? POINTS_MILLIS : layout.hasTests() ? 0 : SHORT_MILLIS;
+    long limitMillis =
+        supervisedFailure.isPresent()
+            ? Math.min(RETRY_LIMIT_MILLIS, options.backWithinMillis())
+            : 0;
+    return Optional.of(
+        Task.Script.withoutFaults(
+            pace.isEmpty() ? firstMillis : nextMillis, limitMillis, seeksPoints()));
+  }
+
+  /** Takes a run that has passed. */
+  void passed(long millis, Result result) {
+    if (pace.isEmpty()) {
+      pace = Optional.of(Pace.of(result.tests().usualMillis(), options.outageMillis()));
+      hasRoles =
+          result.sights().hasOneLeader() && layout.hasOneProgram() && layout.targetCount() >= 3;
+      empty.addAll(result.sights().empty());
+      topology = result.sights().topology();
+    }
+    topology = topology.plus(result.sights().topology());
+    empty.retainAll(result.sights().empty());
+    supervisedFailure.ifPresent(failure -> supervisorProblem = failure.reason());
+    supervisedFailure = Optional.empty();
+    // A user who has named a point that comes again and again need not wait for rarer ones.
+    boolean hasNamedPoint =
+        result.sights().points().stream()
+            .anyMatch(
+                it ->
+                    it.count() > 1
+                        && it.lastTime() > result.sights().readyNanos()
+                        && options.selection().names(it.point()));
+    boolean wantsMinute = seeksPoints() && !hasNamedPoint;
+    nextMillis = wantsMinute && millis < MINUTE_MILLIS ? MINUTE_MILLIS : 0;
+    if (nextMillis > 0 && millis < SECOND_MILLIS && !layout.hasTests()) {
+      nextMillis = SECOND_MILLIS;
+    }
+  }
+
+  /**
+   * Takes a run without faults that has failed. If the tests passed at first, they may only need a
+   * new cluster for each of their runs.
+   *
+   * @return true if that is tried next
+   */
+  boolean tryEachRunAnew(Result result) {
+    boolean fits =
+        layout.load() == Layout.Load.TESTS
+            && pace.isEmpty()
+            && !passesOnce
+            && result.tests().usualMillis() > 0
+            && result.outcome().shows(Symptom.Kind.KEEPS_FAILING::equals);
+    passesOnce |= fits;
+    return fits;
+  }
+
+  /** A program may not work under a supervisor, which must not cost the trials that need none. */
+  void failed(Outcome outcome, boolean wasSupervised) {
+    if (wasSupervised && !outcome.shows(Symptom.Kind::isWrongResult)) {
+      supervisedFailure = Optional.of(outcome);
+    } else {
+      boolean isWorse = outcome.shows(Symptom.Kind::isWrongResult);
+      obstacle = Optional.of(isWorse ? outcome : supervisedFailure.orElse(outcome));
+    }
+  }
+
+  void giveUpSupervisors(String problem) {
+    supervisorProblem = problem;
+  }
+
+  void noteEnded(List<String> nodes) {
+    ended.addAll(nodes);
+  }
+
+  /** Returns the outcome of a cell that needs no run, or can have none. */
+  public Optional<Outcome> idle(Service service, Outage outage) {
+    boolean needsDisk = outage.needsDisk();
+    if (ended.contains(service.node())) {
+      return Optional.of(
+          Outcome.without(Outcome.Kind.IDLE, "done", service.name() + " is a job that has ended."));
+    }
+    if (outage.status().isPresent()
+        && topology.withoutHttp().contains(service.node())
+        && !options.selection().names(outage)) {
+      return Optional.of(
+          Outcome.without(
+              Outcome.Kind.IDLE,
+              Outcome.MISFIT,
+              "No service has sent " + service.name() + " a request in plain HTTP/1."));
+    }
+    if (needsDisk && empty.contains(service.node())) {
+      String reason = service.name() + " has written nothing to its volumes.";
+      return Optional.of(Outcome.without(Outcome.Kind.IDLE, "no data", reason));
+    }
+    return supervisorDoubt().filter(_ -> needsDisk);
+  }
+
+  /** Returns why faults of the disk and points on files are not tried, if so. */
+  public Optional<Outcome> supervisorDoubt() {
+    String reason = "Faults of the disk were not tried, because they need a supervisor, and: ";
+    return Optional.of(supervisorProblem)
+        .filter(problem -> !problem.isEmpty())
+        .map(
+            problem ->
+                Outcome.without(Outcome.Kind.DOUBT, "unclear", reason + problem)
+                    .signed(List.of("unclear: NO_SUPERVISOR")));
+  }
+}

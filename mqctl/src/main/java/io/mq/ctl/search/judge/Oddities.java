@@ -1,0 +1,235 @@
+package io.mq.ctl.search.judge;
+
+import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.SeenFailure;
+import io.mq.ctl.chaos.evidence.SeenFailure.Absence;
+import io.mq.ctl.os.point.StableText;
+import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Result;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * All failures of the tests in a search. Those that met no error are questions, and all others are
+ * only listed. Bounded.
+ */
+public final class Oddities {
+
+  private static final int MAX_SHAPES = 500;
+  private static final int MAX_SITES = 50;
+
+  /** What a failure means for the verdict. Saved searches have these names. */
+  public enum Standing {
+    /** It came without any fault, so no failure with its message is a question. */
+    FLAKY,
+    /** It is not judged. */
+    SHOWN,
+    /** It is a question. */
+    UNEXPLAINED,
+    /** Releases up to 0.8.0 wrote this and the next. Both are not judged. */
+    EXPLAINED,
+    IN_DOUBT
+  }
+
+  /**
+   * The failures that are alike.
+   *
+   * @param place of the first trial that showed one; empty for a run without faults
+   * @param outcome of that trial, as a doubt; kept only if it may become one
+   * @param doubts the same for each trial that showed one; none up to release 0.8.0
+   */
+  public record Seen(
+      SeenFailure failure,
+      Standing standing,
+      String place,
+      Optional<Outcome> outcome,
+      List<Doubt> doubts) {
+
+    private Seen plus(Seen other) {
+      Map<Optional<Site>, Outcome> all = new LinkedHashMap<>();
+      Stream.concat(placed().stream(), other.doubts.stream())
+          .forEach(
+              it ->
+                  all.merge(
+                      it.site()
+                          .filter(
+                              site ->
+                                  site.point().isEmpty()
+                                      || all.size() < MAX_SITES
+                                      || all.containsKey(it.site())),
+                      it.outcome(),
+                      Outcome::alsoSigned));
+      return new Seen(
+          failure.plus(other.failure),
+          standing,
+          place,
+          outcome,
+          all.keySet().stream().map(it -> new Doubt(it, all.get(it))).toList());
+    }
+
+    private List<Doubt> placed() {
+      return doubts.isEmpty()
+          ? outcome.stream().map(it -> new Doubt(Optional.empty(), it)).toList()
+          : doubts;
+    }
+  }
+
+  /** A question, and where it came, if that is known. */
+  public record Doubt(Optional<Site> site, Outcome outcome) {}
+
+  /**
+   * A question in a saved search of release 0.7.
+   *
+   * @param cause the same for all that differ only in numbers and ids
+   * @param outcome of the first trial that showed it
+   */
+  public record Oddity(String cause, Outcome outcome) {}
+
+  /**
+   * The saved form.
+   *
+   * @param usual the causes that releases up to 0.7 took for those of plain outages
+   * @param odd the failures that those releases could not explain
+   */
+  public record Saved(
+      List<String> usual, List<Oddity> odd, List<Seen> seen, Optional<Course.Asked> asked) {}
+
+  /** A failure, and the first trial that showed it. */
+  public record Shown(SeenFailure failure, String place, boolean isQuestion) {}
+
+  private final Saved earlier;
+  private final Map<String, List<Seen>> byShape = new LinkedHashMap<>();
+
+  private Course.Asked asked;
+
+  Oddities(Saved saved) {
+    asked = saved.asked().orElse(Course.Asked.NONE);
+    earlier = saved;
+    saved.seen().forEach(this::add);
+  }
+
+  public Saved saved() {
+    return new Saved(earlier.usual(), earlier.odd(), seen().toList(), Optional.of(asked));
+  }
+
+  public Course.Asked asked() {
+    return asked;
+  }
+
+  private Stream<Seen> seen() {
+    return byShape.values().stream().flatMap(List::stream);
+  }
+
+  /** Takes a run without faults. Beside another run, the tests may only have been in its way. */
+  void calm(Result result, boolean wasAlone) {
+    for (SeenFailure it : result.tests().failures()) {
+      boolean isFlaky = wasAlone && !it.sign().isExcuse();
+      add(new Seen(it, isFlaky ? Standing.FLAKY : Standing.SHOWN, "", Optional.empty(), List.of()));
+    }
+  }
+
+  /** Takes a trial that has ended with an attempt. */
+  void tried(Attempt last, Result result, Predicate<SeenFailure> isQuestion) {
+    asked = asked.plus(result.tests().asked());
+    Optional<Site> site = Optional.of(new Site(last.key(), last.point(), last.outage()));
+    for (SeenFailure it : result.tests().failures()) {
+      Optional<Outcome> doubt =
+          Optional.of(it)
+              .filter(isQuestion)
+              .map(
+                  _ ->
+                      result
+                          .outcome()
+                          .doubted("In the trial " + last.place() + ", " + it.question())
+                          .signed(lines("doubt", it)));
+      add(
+          new Seen(
+              it,
+              doubt.isPresent() ? Standing.UNEXPLAINED : Standing.SHOWN,
+              last.place(),
+              doubt,
+              doubt.stream().map(run -> new Doubt(site, run)).toList()));
+    }
+  }
+
+  static List<String> lines(String label, SeenFailure failure) {
+    return failure.names().stream()
+        .map(name -> Outcome.line(label, name, failure.quote()))
+        .toList();
+  }
+
+  private void add(Seen seen) {
+    SeenFailure failure = seen.failure();
+    String shape = failure.shape();
+    if (byShape.size() >= MAX_SHAPES && !byShape.containsKey(shape) && !shape.isEmpty()) {
+      SeenFailure rest =
+          new SeenFailure(0, failure.cases(), "", failure.sign(), Absence.NONE, failure.count());
+      add(new Seen(rest, seen.standing(), seen.place(), seen.outcome(), seen.doubts()));
+      return;
+    }
+    List<Seen> rows = byShape.computeIfAbsent(shape, _ -> new ArrayList<>());
+    List<Seen> variants =
+        rows.stream()
+            .filter(it -> it.standing() == seen.standing() && it.failure().sign() == failure.sign())
+            .toList();
+    variants.stream()
+        .filter(it -> it.failure().numbers().equals(failure.numbers()))
+        .findFirst()
+        .or(() -> variants.stream().skip(SeenFailure.MAX_VARIANTS - 1).findFirst())
+        .ifPresentOrElse(old -> rows.set(rows.indexOf(old), old.plus(seen)), () -> rows.add(seen));
+  }
+
+  /** A message that came with several different numbers without faults stands for all numbers. */
+  private boolean isQuestion(Seen seen) {
+    if (seen.standing() != Standing.UNEXPLAINED) {
+      return false;
+    }
+    List<List<String>> flaky =
+        byShape.get(seen.failure().shape()).stream()
+            .filter(it -> it.standing() == Standing.FLAKY && !it.failure().quote().isEmpty())
+            .map(it -> it.failure().numbers())
+            .distinct()
+            .toList();
+    return !flaky.contains(seen.failure().numbers()) && flaky.size() < SeenFailure.MAX_VARIANTS;
+  }
+
+  /**
+   * Returns true if a run that met an error has failed with the same message. An outage behind the
+   * node that the tests call says nothing about one of that node.
+   */
+  boolean cameWithError(SeenFailure failure) {
+    return byShape.getOrDefault(failure.shape(), List.of()).stream()
+        .map(Seen::failure)
+        .filter(it -> failure.absence() != Absence.NONE || it.absence() == Absence.NONE)
+        .anyMatch(it -> it.sign().isExcuse() && it.numbers().equals(failure.numbers()));
+  }
+
+  /** Returns all failures, in the order in which their messages first came. */
+  public List<Shown> shown() {
+    return seen().map(it -> new Shown(it.failure(), it.place(), isQuestion(it))).toList();
+  }
+
+  /** Returns the questions, once for each place. */
+  public List<Doubt> doubts() {
+    List<Doubt> all = new ArrayList<>();
+    earlier.odd().forEach(it -> all.add(new Doubt(Optional.empty(), it.outcome())));
+    seen().filter(this::isQuestion).forEach(it -> all.addAll(it.placed()));
+    return all;
+  }
+
+  /** Returns the first trial of each of those failures. */
+  Stream<Outcome> firstTrials() {
+    Set<List<String>> seen = new HashSet<>();
+    return doubts().stream()
+        .map(Doubt::outcome)
+        .filter(it -> seen.add(it.signature().stream().map(StableText::of).distinct().toList()));
+  }
+}

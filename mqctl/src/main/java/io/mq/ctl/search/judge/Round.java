@@ -1,0 +1,100 @@
+package io.mq.ctl.search.judge;
+
+import io.mq.ctl.chaos.evidence.Cued.FaultBegun;
+import io.mq.ctl.chaos.evidence.Cued.FaultMissed;
+import io.mq.ctl.search.judge.Ledger.State;
+import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Result;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads from the result of one run what became of each of its attempts. */
+public record Round(List<Attempt> attempts, Result result) {
+
+  /** Returns the position in the run of the first move of an attempt. */
+  public int first(int attempt) {
+    int moves = 0;
+    for (int i = 0; i < attempt; i++) {
+      moves += attempts.get(i).moves().size();
+    }
+    return moves;
+  }
+
+  /** Returns the position of the attempt to which a move belongs. */
+  public int owner(int move) {
+    int attempt = 0;
+    for (int rest = move; rest >= attempts.get(attempt).moves().size(); attempt++) {
+      rest -= attempts.get(attempt).moves().size();
+    }
+    return attempt;
+  }
+
+  /** Returns how many attempts the run has got to. One that breaks the system ends it. */
+  public int reached() {
+    if (result.isWell() || attempts.isEmpty()) {
+      return attempts.size();
+    }
+    return 1 + result.faults().begun().stream().mapToInt(it -> owner(it.index())).max().orElse(0);
+  }
+
+  Optional<FaultMissed> missed(int attempt) {
+    return result.faults().missed().stream().filter(it -> owner(it.index()) == attempt).findFirst();
+  }
+
+  /**
+   * Returns the attempts that have begun, the last one without the moves that it did not get to.
+   */
+  public List<Attempt> begun() {
+    List<FaultBegun> faults = result.faults().begun();
+    List<Attempt> begun =
+        new ArrayList<>(
+            faults.stream().map(it -> owner(it.index())).distinct().map(attempts::get).toList());
+    if (!begun.isEmpty()) {
+      int last = faults.getLast().index();
+      Attempt cut = begun.removeLast();
+      begun.add(cut.with(List.copyOf(cut.moves().subList(0, last - first(owner(last)) + 1))));
+    }
+    return List.copyOf(begun);
+  }
+
+  /** Returns the state of an attempt in a run that accuses no one. */
+  State state(int attempt) {
+    Optional<FaultMissed> missed = missed(attempt);
+    if (result.isWell() && missed.filter(FaultMissed::wasArmed).isPresent()) {
+      return State.MISSED;
+    }
+    boolean isGood =
+        switch (result.outcome().kind()) {
+          case BACK, BLOCKED -> true;
+          case IDLE -> attempts.get(attempt).point().isEmpty();
+          case UNTRIED, DOUBT, FAILED -> false;
+        };
+    if (isGood
+        && (missed.isEmpty() || result.outcome().kind() == Outcome.Kind.BLOCKED)
+        && !result.faults().begun().isEmpty()) {
+      return State.PASSED;
+    }
+    return result.isStarved() ? State.STARVED : State.UNCLEAR;
+  }
+
+  /** Returns the outcome of an attempt that proves nothing. */
+  Outcome doubt(int attempt) {
+    String why =
+        missed(attempt)
+            .filter(_ -> result.isWell())
+            .map(missed -> missed.reason() + ".")
+            .orElse(result.outcome().reason());
+    Outcome doubt =
+        result
+            .outcome()
+            .doubted(
+                attempts.get(attempt).place()
+                    + " proves nothing: "
+                    + why
+                    + (result.isStarved() ? " The machine was too busy to time it." : ""));
+    // What a busy machine could not time stays a suspicion until another run has settled it.
+    return result.isStarved() ? doubt.suspecting(result.outcome()) : doubt;
+  }
+}

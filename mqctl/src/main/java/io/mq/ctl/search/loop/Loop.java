@@ -1,0 +1,197 @@
+package io.mq.ctl.search.loop;
+
+import io.mq.ctl.search.judge.Judge;
+import io.mq.ctl.search.judge.Knowledge;
+import io.mq.ctl.search.judge.ParallelSafety;
+import io.mq.ctl.search.judge.Round;
+import io.mq.ctl.search.judge.Site;
+import io.mq.ctl.search.judge.Suspicion;
+import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.Job;
+import io.mq.ctl.search.model.Layout;
+import io.mq.ctl.search.model.Options;
+import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Result;
+import io.mq.ctl.search.model.Task;
+import io.mq.ctl.search.order.Heuristic;
+import io.mq.ctl.search.order.Lanes;
+import io.mq.ctl.search.order.Order;
+import io.mq.ctl.search.plan.Plan;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+
+/**
+ * A search as a state machine. Its caller asks for {@link #next} jobs, carries them out, and
+ * reports the end of each, in any order. Not thread-safe.
+ *
+ * <p>Invariant: while no job runs and there is time, {@link #next} returns a job unless {@link
+ * Progress#isFinished}. So a search that has run out of jobs has nothing left.
+ */
+public final class Loop {
+
+  private final Knowledge known;
+  private final Plan plan;
+  private final Judge judge;
+  private final Order order;
+  private final Lanes lanes;
+  private boolean hasSupervised;
+
+  /** Begins or continues a search. */
+  public Loop(Layout layout, Options options, Lanes.Capacity capacity, Saved saved) {
+    this(layout, options, capacity, saved, EnumSet.allOf(Heuristic.class));
+  }
+
+  public Loop(
+      Layout layout,
+      Options options,
+      Lanes.Capacity capacity,
+      Saved saved,
+      Set<Heuristic> heuristics) {
+    known = new Knowledge(layout, options, saved);
+    plan = new Plan(known, saved.catalog(), saved.fruitful());
+    judge = new Judge(known, plan);
+    lanes = new Lanes(mustRunAlone() ? new Lanes.Capacity(1, true) : capacity);
+    order = new Order(known, plan, lanes, saved.spentMillis(), heuristics);
+    hasSupervised = known.baseline.pace().isPresent() && known.baseline.prefersSupervisors();
+  }
+
+  /** Says which failures the team has accepted. The caller does so before the first job. */
+  public void accept(BiPredicate<Site, Outcome> test) {
+    known.findings.accept(test);
+    replan();
+  }
+
+  private boolean mustRunAlone() {
+    return known.safety.answer() == ParallelSafety.Answer.NO;
+  }
+
+  public Saved saved() {
+    return new Saved(
+        known.baseline.saved(),
+        known.safety.answer(),
+        plan.catalog.saved(),
+        known.ledger.all(),
+        known.trust.saved(),
+        known.oddities.saved(),
+        known.findings.all(),
+        plan.fruitful(),
+        known.slowestMillis(),
+        order.spentMillis(),
+        Optional.of(known.outdated).filter(_ -> known.hasChanged));
+  }
+
+  /** See {@link Order#next}. */
+  public List<Job> next(long leftMillis) {
+    return order.next(leftMillis);
+  }
+
+  /** Returns a view of what is known now. */
+  public Progress progress() {
+    return new Progress(known, plan, order.forecast);
+  }
+
+  /** Returns true while a lane has a cluster. The caller removes those of the others. */
+  public boolean isUp(int lane) {
+    return lanes.isUp(lane);
+  }
+
+  /**
+   * Takes a look at the machine. The caller does so every few seconds.
+   *
+   * @return true if one more cluster may work now
+   */
+  public boolean sense(Lanes.Machine machine) {
+    int limit = lanes.limit();
+    lanes.sense(machine);
+    return lanes.limit() > limit;
+  }
+
+  /** Takes the end of a job that only had to start its cluster. */
+  public void started(Job job, long millis) {
+    hasSupervised |= job.isSupervised();
+    order.end(job, List.of(), millis, true);
+  }
+
+  /** Takes a run whose client has met the data of an earlier run. Its job is simply open again. */
+  public void spoilt(Job job, long millis) {
+    order.end(job, List.of(), millis, false);
+    lanes.stopSharing();
+  }
+
+  /**
+   * Takes a job whose cluster did not start.
+   *
+   * @return false if the search cannot continue
+   */
+  public boolean notStarted(Job job, String problem, long millis) {
+    boolean wasAlone = lanes.wasAlone(job);
+    order.end(job, List.of(), millis, false);
+    if (lanes.most() > 1 && (lanes.up() > 0 || job.task() instanceof Task.Start)) {
+      // The clusters may want the same port, or more memory than there is.
+      lanes.keepOne();
+      judge.secondClusterFailed();
+      return true;
+    }
+    if (job.isSupervised() && !hasSupervised) {
+      judge.supervisorsFailed(problem);
+      replan();
+      return job.task() instanceof Task.Baseline || job.task() instanceof Task.Try;
+    }
+    return job.task() instanceof Task.Start || !wasAlone;
+  }
+
+  /**
+   * Takes the result of a run.
+   *
+   * @param millis the time of the whole job
+   * @return the attempts that it has tried
+   */
+  public List<Attempt> observe(Job job, Result result, long millis) {
+    hasSupervised |= job.isSupervised();
+    boolean wasAlone = lanes.wasAlone(job);
+    List<Job.Step> past = lanes.past(job);
+    Round round = new Round(job.task().attempts(), result);
+    order.end(
+        job,
+        round.begun(),
+        millis,
+        result.isWell()
+            && !(job.task() instanceof Task.Watch)
+            && known.mayReuseAfter(Attempt.moves(round.attempts())));
+    boolean hasPassed = result.outcome().kind() == Outcome.Kind.BACK;
+    if (job.task() instanceof Task.Baseline && hasPassed) {
+      plan.catalog.addBaseline(result, judge::forgetMisses);
+      if (result.tests().shareReports() && !lanes.isFixed()) {
+        judge.testsShareFiles();
+      }
+    }
+    boolean isRoutine =
+        job.task() instanceof Task.Try task
+            && !task.attempts().getFirst().isCell()
+            && !task.attempts().getFirst().isStorm()
+            && !plan.learn(round)
+            && hasPassed
+            && result.tests().failedCases().isEmpty()
+            && result.sights().ended().isEmpty();
+    List<Integer> earlier = known.findings.all().stream().map(Suspicion::id).toList();
+    judge.take(job, round, past, wasAlone);
+    known.findings.open().stream()
+        .filter(it -> !earlier.contains(it.id()))
+        .forEach(it -> order.suspected(job, it));
+    if (mustRunAlone() && lanes.most() > 1) {
+      lanes.keepOne();
+    }
+    if (!isRoutine) {
+      replan();
+    }
+    return round.attempts().subList(0, round.reached());
+  }
+
+  private void replan() {
+    plan.changed();
+    order.planChanged();
+  }
+}

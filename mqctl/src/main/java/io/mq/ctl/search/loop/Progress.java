@@ -1,0 +1,356 @@
+package io.mq.ctl.search.loop;
+
+import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.Cued;
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.os.point.Point;
+import io.mq.ctl.search.judge.Knowledge;
+import io.mq.ctl.search.judge.Ledger;
+import io.mq.ctl.search.judge.Ledger.Tally;
+import io.mq.ctl.search.judge.Oddities;
+import io.mq.ctl.search.judge.Oddities.Doubt;
+import io.mq.ctl.search.judge.ParallelSafety;
+import io.mq.ctl.search.judge.Site;
+import io.mq.ctl.search.judge.Suspicion;
+import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.KnownPoint;
+import io.mq.ctl.search.model.Layout;
+import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Pace;
+import io.mq.ctl.search.model.Service;
+import io.mq.ctl.search.model.Topology;
+import io.mq.ctl.search.order.Forecast;
+import io.mq.ctl.search.plan.Plan;
+import io.mq.ctl.search.plan.PointCatalog;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** A view of what a search has shown, and of what it has left. */
+public final class Progress {
+
+  /**
+   * A point, and what has been tried there.
+   *
+   * @param tallies the attempts that have run, with the state that a finding gives them
+   * @param left how many more attempts it will get at most
+   */
+  public record Place(KnownPoint point, List<Tally> tallies, long left) {
+
+    /** Returns true if a fault has struck there, and a check has followed. */
+    public boolean wasTried() {
+      return tallies.stream().anyMatch(it -> it.state().hasStruck());
+    }
+  }
+
+  private final Knowledge known;
+  private final Plan plan;
+  private final Forecast forecast;
+
+  Progress(Knowledge known, Plan plan, Forecast forecast) {
+    this.forecast = forecast;
+    this.plan = plan;
+    this.known = known;
+  }
+
+  public Layout layout() {
+    return known.layout;
+  }
+
+  /** Returns the times of the trials; empty until the load has passed without faults. */
+  public Optional<Pace> pace() {
+    return known.baseline.pace();
+  }
+
+  /** Returns the run without faults that has failed, and so has ended the search. */
+  public Optional<Outcome> obstacle() {
+    return known.baseline.obstacle();
+  }
+
+  /** Returns true if nothing at all is left to try. Only then can a search be OK. */
+  public boolean isFinished() {
+    return obstacle().isPresent()
+        || (!needsBaseline() && open().isEmpty() && unsettled().isEmpty());
+  }
+
+  /** Returns true if a run without faults is left, which may show more points. */
+  public boolean needsBaseline() {
+    return known.baseline.next().isPresent();
+  }
+
+  /** Returns the attempts that are left, also those of the second pass. */
+  public List<Attempt> open() {
+    return plan.attempts().filter(known::isOpen).toList();
+  }
+
+  /** Returns the attempts that failed before the inputs changed, and have not run since. */
+  public List<Attempt> formerFailures() {
+    return open().stream().filter(known.outdated::hasFailed).toList();
+  }
+
+  /** Returns the storms of the plan, also those that have run. */
+  public List<Attempt> storms() {
+    return plan.attempts().filter(Attempt::isStorm).toList();
+  }
+
+  public List<Cued.Stormed> passedStorms() {
+    return known.storms().toList();
+  }
+
+  /** See {@link Forecast#leftMillis}. */
+  public OptionalLong leftMillis() {
+    return forecast.leftMillis();
+  }
+
+  /** Returns the services with so many files that one call of each kind stands for the others. */
+  public List<Service> sampled() {
+    return plan.catalog.all().stream()
+        .filter(plan::isSampled)
+        .flatMap(it -> it.nodes().stream())
+        .distinct()
+        .map(known.layout::service)
+        .toList();
+  }
+
+  /** Returns the findings that are not accepted. */
+  public List<Suspicion> findings() {
+    return known.findings.open();
+  }
+
+  public List<Suspicion> allFindings() {
+    return known.findings.all();
+  }
+
+  public boolean isAccepted(Suspicion finding) {
+    return known.findings.isAccepted(finding);
+  }
+
+  /** Returns the place that an entry for a finding names. */
+  public Site site(Suspicion finding) {
+    return known.findings.site(finding);
+  }
+
+  /** Returns the findings that need more runs. */
+  public List<Suspicion> unsettled() {
+    return findings().stream().filter(it -> known.findings.need(it).isPresent()).toList();
+  }
+
+  public boolean seeksPoints() {
+    return known.baseline.seeksPoints();
+  }
+
+  public PointCatalog.Saved catalog() {
+    return plan.catalog.saved();
+  }
+
+  public Topology topology() {
+    return known.baseline.topology();
+  }
+
+  /** Returns true if each run of the tests gets a new cluster, because they fail on a used one. */
+  public boolean passesOnce() {
+    return known.baseline.passesOnce();
+  }
+
+  public Course.Asked asked() {
+    return known.oddities.asked();
+  }
+
+  /** Returns every way in which the tests have failed. */
+  public List<Oddities.Shown> testFailures() {
+    return known.oddities.shown();
+  }
+
+  /**
+   * Returns the services that faults can hit, and that no test has reached, or missed in an outage.
+   */
+  public List<Service> unreached() {
+    return known.layout.targets().stream()
+        .filter(it -> topology().isUnseen(it.node()) && !known.baseline.hasEnded(it.node()))
+        .filter(
+            it ->
+                topology().unreached().contains(it.node())
+                    || Outage.ofTable().stream()
+                        .anyMatch(outage -> known.ledger.is(it.cell(outage), Ledger.State.PASSED)))
+        .toList();
+  }
+
+  /** Returns the test cases that have failed without any fault; an empty name is the command. */
+  public List<String> flaky() {
+    return known.trust.saved().flaky();
+  }
+
+  /** Returns true if the user's tests are not run side by side, because they may collide. */
+  public boolean runsTestsAlone() {
+    return known.layout.hasTests() && known.safety.answer() == ParallelSafety.Answer.NO;
+  }
+
+  /** Returns the tally of an attempt, which has failed if it has a finding to itself. */
+  public Optional<Tally> tally(String key) {
+    return known.ledger.tally(key).map(it -> known.findings.blames(key) ? it.failed() : it);
+  }
+
+  public List<Tally> tallies() {
+    return known.ledger.all().stream().flatMap(it -> tally(it.attempt()).stream()).toList();
+  }
+
+  /**
+   * Returns the questions about failed tests, the trials that were given up, and the suspicions
+   * that a busy machine could not time.
+   */
+  public List<Doubt> doubts() {
+    List<Doubt> all = new ArrayList<>(known.oddities.doubts());
+    tallies().stream()
+        .filter(it -> it.isDoubt() && !known.findings.suspects(it.attempt()))
+        .forEach(
+            it -> it.outcome().ifPresent(run -> all.add(new Doubt(Optional.of(Site.of(it)), run))));
+    known.baseline.supervisorDoubt().ifPresent(it -> all.add(new Doubt(Optional.empty(), it)));
+    return all;
+  }
+
+  /** Returns the cells of the table, row by row. */
+  public List<Cell> cells() {
+    List<Cell> cells = new ArrayList<>();
+    for (Service service : known.layout.targets()) {
+      Outage.ofTable().stream()
+          .filter(outage -> plan.hasCell(service, outage))
+          .forEach(outage -> cells.add(cell(service, outage)));
+    }
+    return cells;
+  }
+
+  private Cell cell(Service service, Outage outage) {
+    Optional<Outcome> idle = known.baseline.idle(service, outage);
+    List<Cell> all =
+        pace().isEmpty()
+            ? List.of()
+            : plan.covering(service, outage).stream()
+                .map(attempt -> cell(service, outage, attempt))
+                .filter(
+                    cell ->
+                        idle.isEmpty() || cell.finding().isPresent() || cell.is(Outcome.Kind.BACK))
+                .toList();
+    Comparator<Cell> byWeight = Comparator.comparingInt(Cell::weight);
+    return all.stream()
+        .filter(cell -> cell.twin().isEmpty() && !cell.is(Outcome.Kind.UNTRIED))
+        .max(byWeight)
+        .or(() -> all.stream().max(byWeight))
+        .orElse(
+            new Cell(
+                service,
+                outage,
+                idle.orElse(Outcome.UNTRIED),
+                Optional.empty(),
+                Optional.empty(),
+                0,
+                false));
+  }
+
+  private Cell cell(Service service, Outage outage, Attempt attempt) {
+    Optional<Suspicion> finding = known.findings.of(attempt);
+    Optional<Tally> tally = known.ledger.tally(attempt.key());
+    Outcome outcome =
+        finding
+            .map(Suspicion::outcome)
+            .or(() -> tally.filter(it -> it.isFinal() || it.isDoubt()).flatMap(Tally::outcome))
+            .orElse(Outcome.UNTRIED);
+    if (outcome.kind() == Outcome.Kind.BACK
+        && attempt.nodes().stream().allMatch(topology()::isUnseen)) {
+      outcome = outcome.unseen(service.name());
+    }
+    if (outcome.kind() == Outcome.Kind.BACK) {
+      // The system came back, but a cell is no better than its worst trial.
+      outcome =
+          known.oddities.doubts().stream()
+              .filter(
+                  it -> it.site().filter(site -> site.attempt().equals(attempt.key())).isPresent())
+              .min(
+                  Comparator.comparing(
+                      it -> known.findings.accepts(it.site().orElseThrow(), it.outcome())))
+              .map(Doubt::outcome)
+              .orElse(outcome);
+    }
+    List<String> hit = attempt.nodes().size() == 1 ? attempt.nodes() : outcome.run().victims();
+    boolean wasTried = outcome.kind() != Outcome.Kind.UNTRIED;
+    Optional<Service> twin =
+        Optional.of(hit)
+            .filter(_ -> wasTried && !hit.isEmpty())
+            .map(nodes -> known.layout.service(nodes.getLast()))
+            .filter(other -> !other.equals(service));
+    long millis = twin.isPresent() ? 0 : tally.map(Tally::spentMillis).orElse(0L);
+    return new Cell(
+        service,
+        outage,
+        outcome,
+        finding,
+        twin,
+        millis,
+        finding.filter(this::isAccepted).isPresent());
+  }
+
+  /** Returns all points that have been seen. */
+  public List<Place> places() {
+    Map<String, List<Tally>> tallies =
+        tallies().stream().collect(Collectors.groupingBy(Tally::point));
+    Map<String, Long> left =
+        open().stream().collect(Collectors.groupingBy(Attempt::point, Collectors.counting()));
+    return plan.catalog.all().stream()
+        .map(
+            it ->
+                new Place(
+                    it, tallies.getOrDefault(it.key(), List.of()), left.getOrDefault(it.key(), 0L)))
+        .toList();
+  }
+
+  public List<Outage> pointless() {
+    return plan.pointless();
+  }
+
+  /** Returns the cells that the user has left out, but that a trial at a point needed first. */
+  public List<Tally> unasked() {
+    return tallies().stream()
+        .filter(it -> it.isCell() && plan.attempt(it.attempt()).isEmpty())
+        .toList();
+  }
+
+  /** Returns the dependencies that have points on files, which are not planned. */
+  public List<Service> spared() {
+    return plan.catalog.all().stream()
+        .filter(it -> it.point().kind() == Point.Kind.FILE)
+        .flatMap(it -> it.nodes().stream())
+        .distinct()
+        .filter(plan::sparesFiles)
+        .map(known.layout::service)
+        .toList();
+  }
+
+  /** Returns the services that no fault has struck, neither them nor an equal replica. */
+  public List<Service> untriedServices() {
+    Set<String> tried = new HashSet<>();
+    cells().stream().filter(Cell::hasMetFault).forEach(cell -> tried.add(cell.service().node()));
+    places().stream().filter(Place::wasTried).forEach(it -> tried.addAll(it.point().nodes()));
+    storms().stream()
+        .filter(it -> tally(it.key()).filter(run -> run.state().hasStruck()).isPresent())
+        .forEach(it -> tried.addAll(it.nodes()));
+    return known.layout.services().stream().filter(it -> !tried.contains(it.node())).toList();
+  }
+
+  /** Returns the outages that have struck nowhere. */
+  public List<Outage> untriedOutages() {
+    Set<Outage> untried = EnumSet.allOf(Outage.class);
+    cells().stream().filter(Cell::hasMetFault).map(Cell::outage).forEach(untried::remove);
+    places().stream()
+        .flatMap(place -> place.tallies().stream())
+        .filter(it -> it.state().hasStruck())
+        .map(Tally::outage)
+        .forEach(untried::remove);
+    return List.copyOf(untried);
+  }
+}

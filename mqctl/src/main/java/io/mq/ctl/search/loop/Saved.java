@@ -1,0 +1,117 @@
+package io.mq.ctl.search.loop;
+
+import io.mq.ctl.search.judge.Baseline;
+import io.mq.ctl.search.judge.Findings;
+import io.mq.ctl.search.judge.Knowledge;
+import io.mq.ctl.search.judge.Ledger;
+import io.mq.ctl.search.judge.Ledger.Tally;
+import io.mq.ctl.search.judge.Oddities;
+import io.mq.ctl.search.judge.ParallelSafety;
+import io.mq.ctl.search.judge.Site;
+import io.mq.ctl.search.judge.Suspicion;
+import io.mq.ctl.search.judge.Trust;
+import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.KnownPoint;
+import io.mq.ctl.search.model.Layout;
+import io.mq.ctl.search.model.Move;
+import io.mq.ctl.search.model.Options;
+import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Outdated;
+import io.mq.ctl.search.model.Service;
+import io.mq.ctl.search.model.Topology;
+import io.mq.ctl.search.plan.PointCatalog;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+
+/**
+ * All that a later call needs to continue a search. The jobs that were running are simply open.
+ *
+ * @param fruitful the long outages that have brought new points
+ * @param slowestMillis the longest time that the system has needed to come back
+ * @param spentMillis by the names of the shares
+ * @param outdated absent unless the inputs of the search have changed
+ */
+public record Saved(
+    Baseline.Saved calm,
+    ParallelSafety.Answer company,
+    PointCatalog.Saved catalog,
+    List<Tally> tallies,
+    Trust.Saved trust,
+    Oddities.Saved oddities,
+    List<Suspicion> findings,
+    List<Attempt> fruitful,
+    long slowestMillis,
+    Map<String, Long> spentMillis,
+    Optional<Outdated> outdated)
+    implements Knowledge.Saved {
+
+  /** A search that has not begun. */
+  public static final Saved START = start(List.of(), Optional.empty());
+
+  private static Saved start(List<KnownPoint> points, Optional<Outdated> outdated) {
+    return new Saved(
+        new Baseline.Saved(
+            Optional.empty(),
+            0,
+            false,
+            List.of(),
+            List.of(),
+            Topology.UNKNOWN,
+            false,
+            "",
+            Optional.empty()),
+        ParallelSafety.Answer.UNKNOWN,
+        new PointCatalog.Saved(points, List.of(), Map.of(), false),
+        List.of(),
+        new Trust.Saved(Map.of(), List.of(), false),
+        new Oddities.Saved(List.of(), List.of(), List.of(), Optional.empty()),
+        List.of(),
+        List.of(),
+        0,
+        Map.of(),
+        outdated);
+  }
+
+  /**
+   * Returns the search after a change of its inputs. It has no results, but knows what to try
+   * first, and the way to each point at which something has failed.
+   */
+  public Saved afterChange(Layout layout, Options options, BiPredicate<Site, Outcome> accepts) {
+    Findings old = new Knowledge(layout, options, this).findings;
+    old.accept(accepts);
+    List<String> tried = new ArrayList<>();
+    for (Tally tally : tallies) {
+      tried.add(tally.attempt());
+      if (tally.state() == Ledger.State.MISSED && !tally.point().isEmpty()) {
+        tried.add(tally.point()); // Its other attempts never run, and must not stay first.
+      }
+    }
+    findings.forEach(it -> tried.add(it.subject().key()));
+    List<String> failed =
+        old.open().stream()
+            .flatMap(it -> it.recipe().steps().stream())
+            .flatMap(it -> Stream.of(it.key(), it.follows()))
+            .filter(key -> !key.isEmpty())
+            .toList();
+    Outdated all = outdated.orElse(Outdated.NONE).plus(tried, failed);
+    List<String> nodes = layout.targets().stream().map(Service::node).toList();
+    Set<String> selectors =
+        new HashSet<>(List.of(Move.SAME, Move.OTHERS, "leader", "follower", "all"));
+    layout.targets().forEach(it -> selectors.add(it.selector()));
+    return start(
+        catalog.points().stream()
+            .filter(it -> all.hasFailedAt(it.key()) && nodes.containsAll(it.nodes()))
+            .filter(
+                it ->
+                    it.prefix().stream()
+                        .allMatch(move -> selectors.containsAll(List.of(move.nodes().split(" ")))))
+            .toList(),
+        Optional.of(all));
+  }
+}

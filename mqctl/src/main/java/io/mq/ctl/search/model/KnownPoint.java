@@ -1,0 +1,148 @@
+package io.mq.ctl.search.model;
+
+import io.mq.ctl.os.point.Point;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A point that the search has seen, and the way to it. Nodes of one program share it.
+ *
+ * @param service the group of services that shows it; empty for the nodes of a cluster file
+ * @param nodes the ids of those that have shown it
+ * @param prefix the faults after which it first came; empty if it comes without any
+ * @param selector {@code same} or {@code others}, as seen from the prefix
+ * @param waitMillis how long to wait for it
+ * @param occasion what its node is doing. One name is a point of its own on each occasion
+ */
+public record KnownPoint(
+    String service,
+    Point point,
+    List<String> nodes,
+    long count,
+    Origin origin,
+    List<Move> prefix,
+    String selector,
+    long waitMillis,
+    Occasion occasion) {
+
+  /** Each so many unsynced bytes make a point seem rarer, because more is at stake there. */
+  private static final double BYTES_AT_STAKE = 64 << 10;
+
+  private static final long MUCH_BYTES = 256 << 10;
+
+  /** What brings a point about. */
+  public enum Origin {
+    WORK("at work"),
+    /** It has come once, early in the life of a cluster. A fault waits for it only on a new one. */
+    NEW_CLUSTER("on a new cluster"),
+    RECOVERY("after a restart"),
+    LONG_OUTAGE("after a long outage"),
+    FAULT_AT_POINT("after a fault at a point"),
+    /** A third fault would be needed, so it is not tried. */
+    TWO_FAULTS("after two faults at points"),
+    /** It has come only before a fault can strike, such as a greeting. Nothing waits for it. */
+    FIRST_USE("as the load began");
+
+    public final String words;
+
+    Origin(String words) {
+      this.words = words;
+    }
+  }
+
+  /** What a node is doing when it reaches a point. */
+  public enum Occasion {
+    WORK("at work"),
+    /** It does not serve yet, after it was stopped gracefully. */
+    STARTING("starting"),
+    /** The same after a crash. */
+    RECOVERING("recovering"),
+    /** It is back among replicas that have gone on without it. */
+    CATCHING_UP("catching up");
+
+    public final String words;
+
+    Occasion(String words) {
+      this.words = words;
+    }
+
+    public boolean isOfStart() {
+      return this == STARTING || this == RECOVERING;
+    }
+  }
+
+  /** A recovery does what a start does and more, so those two share their points. */
+  public String key() {
+    String key = service + ":" + point.name();
+    return switch (occasion) {
+      case WORK -> key;
+      case STARTING, RECOVERING -> point.isOfStart() ? key : key + "|start";
+      case CATCHING_UP -> key + "|long";
+    };
+  }
+
+  /** Returns true if a fault cannot wait for a later occurrence. */
+  public boolean comesOnce() {
+    return point.isOfStart() || occasion.isOfStart() || origin == Origin.NEW_CLUSTER;
+  }
+
+  public boolean hasWay() {
+    return origin != Origin.TWO_FAULTS && origin != Origin.FIRST_USE;
+  }
+
+  /** Returns true if so much is unsynced here that it matters how the node got there. */
+  boolean risksMuch() {
+    return point.unsyncedBytes() > MUCH_BYTES;
+  }
+
+  /**
+   * Returns how much must be unsynced for a fault to strike here. A node that catches up reaches
+   * its points first with nothing at stake. The amount is well below the peak, which differs from
+   * run to run, and a power of two, so that similar points can be waited for together.
+   */
+  public int stakeBytes() {
+    return occasion == Occasion.CATCHING_UP && risksMuch()
+        ? Integer.highestOneBit((int) Math.min(point.unsyncedBytes() / 3, Integer.MAX_VALUE))
+        : 0;
+  }
+
+  public boolean isRequest() {
+    return point.verb().equals("request");
+  }
+
+  /**
+   * Returns the order of magnitude of its count; smaller differences are chance. A request counts
+   * as rarer than the calls and replies that come with it.
+   */
+  public int frequency() {
+    int magnitude = Math.getExponent(count / (1 + point.unsyncedBytes() / BYTES_AT_STAKE)) >> 1;
+    return 2 * magnitude - (isRequest() ? 3 : 0);
+  }
+
+  public KnownPoint waiting(long millis) {
+    return new KnownPoint(service, point, nodes, count, origin, prefix, selector, millis, occasion);
+  }
+
+  public KnownPoint from(Origin other) {
+    return new KnownPoint(
+        service, point, nodes, count, other, prefix, selector, waitMillis, occasion);
+  }
+
+  /** Adds further occurrences. It keeps its way, and what was unsynced on that way. */
+  public KnownPoint plus(KnownPoint other) {
+    long unsynced = Math.min(1, other.point.unsyncedBytes());
+    return new KnownPoint(
+        service,
+        point.merge(new Point("", other.point.syncs(), other.point.grows(), unsynced)),
+        Stream.concat(nodes.stream(), other.nodes.stream()).distinct().sorted().toList(),
+        count + other.count,
+        origin,
+        prefix,
+        selector,
+        // A later run without faults is longer, and so knows the distance better.
+        other.origin == Origin.WORK && origin == Origin.WORK && other.waitMillis > 0
+            ? other.waitMillis
+            : waitMillis,
+        occasion);
+  }
+}

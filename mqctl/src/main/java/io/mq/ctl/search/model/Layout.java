@@ -1,0 +1,53 @@
+package io.mq.ctl.search.model;
+
+import io.mq.ctl.chaos.faults.Situation;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What is known about a system before it has run.
+ *
+ * @param services all nodes; those on which faults act come first
+ * @param targetCount how many of them those are
+ * @param keepsData whether a node that is started again still has its data
+ * @param hasPoints whether a supervisor or a packet switch can see points
+ * @param hasOneProgram whether all nodes are started with the same command
+ * @param situations those that storms can try, should the nodes turn out to elect a leader
+ */
+public record Layout(
+    List<Service> services,
+    int targetCount,
+    Load load,
+    boolean keepsData,
+    boolean hasPoints,
+    boolean hasOneProgram,
+    List<Situation> situations) {
+
+  /** What uses the system while it is broken. */
+  public enum Load {
+    /** Built-in clients, whose history is checked when a run ends. */
+    WORKLOAD,
+    /** The user's command, which runs again and again. */
+    TESTS,
+    /** The user's folder of commands, whose first and last expect a cluster of their own. */
+    TEMPLATE
+  }
+
+  /** Returns the services on which faults act. */
+  public List<Service> targets() {
+    return services.subList(0, targetCount);
+  }
+
+  /** Returns the service of a node, such as n2. A node that a storm has added is in no table. */
+  public Service service(String node) {
+    return services.stream()
+        .filter(each -> each.node().equals(node))
+        .findFirst()
+        .orElseGet(() -> new Service(node, node, node, node, false, Set.of(), false));
+  }
+
+  /** Returns true if the user's own commands run, which share one working directory. */
+  public boolean hasTests() {
+    return load != Load.WORKLOAD;
+  }
+}

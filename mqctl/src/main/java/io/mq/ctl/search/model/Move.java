@@ -1,0 +1,216 @@
+package io.mq.ctl.search.model;
+
+import io.mq.ctl.chaos.faults.Cue;
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.faults.Situation;
+import io.mq.ctl.os.point.Point;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * One outage in a trial. It follows those before it, and has no time of its own, so lists of moves
+ * can be joined and cut.
+ *
+ * @param nodes selectors, as in a schedule
+ * @param overlaps whether it waits only until the moves before it have begun
+ * @param delayMillis how long it waits after that
+ * @param aim empty for a move that does not wait for a point
+ * @param count see {@link #times}; absent for once
+ * @param storm present if it is a series of faults, of which its outage is the harshest
+ */
+public record Move(
+    Outage outage,
+    String nodes,
+    boolean overlaps,
+    long delayMillis,
+    Optional<Aim> aim,
+    long forMillis,
+    Form form,
+    Optional<Integer> count,
+    Optional<Storm> storm) {
+
+  public static final String SAME = Cue.SAME;
+  public static final String OTHERS = Cue.OTHERS;
+
+  /** How much of its outage a move does. */
+  public enum Form {
+    /** The first of its faults. */
+    PLAIN,
+    /** All its faults, as in a cell of the table. */
+    WHOLE,
+    /** The same, for longer than the timeouts of most clients. */
+    LONG,
+    /** A power loss that keeps a part of what was not synced. */
+    PARTIAL
+  }
+
+  /**
+   * A pattern of points, the occurrence to strike at, what must be unsynced there, and how long to
+   * wait for it.
+   */
+  public record Aim(
+      String point, int times, int unsyncedBytes, long withinMillis, FaultVariant manner) {
+
+    private static final long MAX_EXTRA_MILLIS = 15_000;
+
+    /** Waits longer, and for less data, since the amount differs from run to run. */
+    public Aim relaxed() {
+      return new Aim(
+          point,
+          times,
+          unsyncedBytes / 4,
+          withinMillis + Math.min(withinMillis, MAX_EXTRA_MILLIS),
+          manner);
+    }
+
+    /** A new cluster may need longer to get to the point. */
+    public Aim onNewCluster(long startMillis) {
+      return new Aim(point, times, unsyncedBytes, 2 * withinMillis + startMillis, manner);
+    }
+  }
+
+  /** Returns a move that begins some time after the system has served again. */
+  public static Move after(long delayMillis, Outage outage, String nodes, long forMillis) {
+    return new Move(
+        outage,
+        nodes,
+        false,
+        delayMillis,
+        Optional.empty(),
+        forMillis,
+        Form.PLAIN,
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  /** Returns a move that begins some time after the one before it has begun. */
+  public static Move during(long delayMillis, Outage outage, String nodes, long forMillis) {
+    return new Move(
+        outage,
+        nodes,
+        true,
+        delayMillis,
+        Optional.empty(),
+        forMillis,
+        Form.PLAIN,
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  /** The settings of a storm. */
+  public record Storm(Situation situation, long variant) {}
+
+  public static Move of(Storm storm, long forMillis) {
+    return new Move(
+        storm.situation().outages().getFirst(),
+        "all",
+        false,
+        Pace.SETTLE_MILLIS,
+        Optional.empty(),
+        forMillis,
+        Form.PLAIN,
+        Optional.empty(),
+        Optional.of(storm));
+  }
+
+  public Move before(Aim other) {
+    return new Move(
+        outage, nodes, overlaps, delayMillis, Optional.of(other), forMillis, form, count, storm);
+  }
+
+  public Move in(Form other) {
+    return new Move(outage, nodes, overlaps, delayMillis, aim, forMillis, other, count, storm);
+  }
+
+  public Move on(String other) {
+    return new Move(outage, other, overlaps, delayMillis, aim, forMillis, form, count, storm);
+  }
+
+  public Move times(int other) {
+    return new Move(
+        outage, nodes, overlaps, delayMillis, aim, forMillis, form, Optional.of(other), storm);
+  }
+
+  /**
+   * Returns how often it strikes. At a point, it takes so many occurrences in a row. Otherwise the
+   * system serves again in between, and each time has another {@link #delayMillis(int) delay}.
+   */
+  public int times() {
+    return count.orElse(1);
+  }
+
+  /** Spreads the times evenly around its delay, so that they meet different moments of a test. */
+  public long delayMillis(int time) {
+    return delayMillis * (2L * time + 1) / times();
+  }
+
+  /** Returns true if it has all faults of its outage. */
+  public boolean isWhole() {
+    return form == Form.WHOLE || form == Form.LONG;
+  }
+
+  /** Returns the same move with a changed aim, if it has one. */
+  public Move aiming(UnaryOperator<Aim> change) {
+    return aim.map(change).map(this::before).orElse(this);
+  }
+
+  /** Returns true if it kills a node while one of its threads is held at a call. */
+  public boolean hasThreads() {
+    return outage.stopsNodes() && outage.error().isEmpty() && isAtCall();
+  }
+
+  /** Returns true for an error of the disk that ends as soon as its step has come again. */
+  public boolean runsOn() {
+    return aim.filter(it -> it.manner().runsOn()).isPresent();
+  }
+
+  private boolean isAtCall() {
+    return aim.flatMap(it -> Point.Kind.of(it.point()))
+        .filter(kind -> kind != Point.Kind.MESSAGE)
+        .isPresent();
+  }
+
+  /** Returns true if it needs a cluster under supervisors. */
+  public boolean needsDisk() {
+    return outage.needsDisk() || isAtCall();
+  }
+
+  /** Returns the longest time that it takes, apart from the wait for the system to serve. */
+  public long millis() {
+    return times()
+        * (delayMillis + aim.map(Aim::withinMillis).orElse(0L) + outage.beginMillis() + forMillis);
+  }
+
+  /** Returns true if the system gets the longer limit for coming back from it. */
+  public boolean isSlowToEnd() {
+    // A storm cuts links until a leader is replaced, which can take as long as a long outage.
+    return storm.isPresent() || form == Form.LONG || (form == Form.WHOLE && outage.isSlowToEnd());
+  }
+
+  boolean isRelative() {
+    return nodes.equals(SAME) || nodes.equals(OTHERS);
+  }
+
+  /**
+   * Returns a list without one of its moves. Those that took their nodes from it go too, except for
+   * a move at a point, which then takes any node. Empty if no such list is worth a run.
+   */
+  static Optional<List<Move>> without(List<Move> moves, int index) {
+    List<Move> rest = new ArrayList<>(moves);
+    Move dropped = rest.remove(index);
+    while ((dropped.aim.isPresent() || !dropped.isRelative())
+        && index < rest.size()
+        && rest.get(index).isRelative()) {
+      Move next = rest.remove(index);
+      if (next.aim.isPresent()) {
+        rest.add(index, next.on(next.nodes.equals(SAME) ? dropped.nodes : "all"));
+        break;
+      }
+    }
+    boolean hasAim = rest.stream().anyMatch(move -> move.aim.isPresent());
+    return Optional.of(List.copyOf(rest))
+        .filter(_ -> hasAim || (dropped.aim.isEmpty() && !rest.isEmpty()));
+  }
+}

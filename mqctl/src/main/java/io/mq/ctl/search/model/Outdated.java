@@ -1,0 +1,52 @@
+package io.mq.ctl.search.model;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * What a search had tried before its files or variables changed. None of it counts for a verdict.
+ * It only orders the work, so that a search that meets a change in each call still gets everywhere.
+ *
+ * @param ranks by the key of an attempt or of a missed point; the higher, the more recent
+ */
+public record Outdated(Map<String, Long> ranks) {
+
+  public static final Outdated NONE = new Outdated(Map.of());
+
+  private static final long FAILED = -1;
+  private static final long NEVER_TRIED = 0;
+
+  /** Beyond so many, the oldest count as never tried. */
+  private static final int MAX_KEYS = 50_000;
+
+  /** Returns when an attempt is due: former failures first, then new ones, then the oldest. */
+  public long rank(Attempt attempt) {
+    return ranks.getOrDefault(attempt.key(), ranks.getOrDefault(attempt.point(), NEVER_TRIED));
+  }
+
+  public boolean hasFailed(Attempt attempt) {
+    return rank(attempt) == FAILED;
+  }
+
+  /** Adds the keys of the results that a change has just outdated. */
+  public Outdated plus(Collection<String> tried, Collection<String> failed) {
+    long latest = 1 + ranks.values().stream().reduce(NEVER_TRIED, Math::max);
+    Map<String, Long> all = new TreeMap<>(ranks);
+    tried.forEach(key -> all.put(key, latest));
+    all.keySet().stream()
+        .sorted(Comparator.<String, Long>comparing(all::get).reversed())
+        .skip(MAX_KEYS)
+        .toList()
+        .forEach(all::remove);
+    failed.forEach(key -> all.put(key, FAILED));
+    return new Outdated(all);
+  }
+
+  /** Returns true if a fault at a point has failed, and has not been tried since. */
+  public boolean hasFailedAt(String point) {
+    return ranks.entrySet().stream()
+        .anyMatch(it -> it.getValue() == FAILED && it.getKey().startsWith(point + "|"));
+  }
+}

@@ -1,0 +1,256 @@
+package io.mq.ctl.search.model;
+
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.faults.Situation;
+import io.mq.ctl.os.point.Point;
+import io.mq.ctl.os.point.PointPattern;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * The values of {@code --only} and {@code --skip}. Each is a service, a fault, both with a colon
+ * between them, the word {@code points}, or a pattern of points, which has a blank in it. With
+ * services and faults, {@code --only} means each of those with each of these.
+ */
+public record Selection(List<String> only, List<String> skip) {
+
+  private static final String POINTS = "points";
+  private static final String STORM = "storm";
+  private static final String BEFORE = " before ";
+  private static final List<String> FAULTS = Stream.of(Outage.values()).map(Outage::word).toList();
+
+  private static final List<String> STORMS =
+      Stream.of(Situation.values()).map(Situation::storm).toList();
+
+  /** An empty part matches everything. */
+  private record Term(String service, String fault) {
+    boolean matches(Service other, String kind) {
+      return List.of("", other.name(), other.group()).contains(service)
+          && List.of("", kind).contains(fault);
+    }
+  }
+
+  /** A pattern of points, such as {@code kill before sync *}; the fault may be empty. */
+  private record Place(String fault, PointPattern pattern) {
+    boolean matches(String kind, Point point) {
+      return List.of("", kind).contains(fault) && pattern.matches(point.name());
+    }
+  }
+
+  /** Returns true if a cell is chosen. */
+  public boolean includes(Service service, Outage outage) {
+    return !choosesPoints()
+        && !isOnlyOfStorms()
+        && !skips(service, outage)
+        && wants(service, outage.word());
+  }
+
+  /** Returns true if a fault at a point of a service is chosen. */
+  public boolean includes(Service service, Outage outage, Point point) {
+    if (only.isEmpty() && skip.isEmpty()) {
+      return true;
+    }
+    List<Place> wanted = places(only);
+    return !skips(service, outage)
+        && wants(service, outage.word())
+        && (wanted.isEmpty() || wanted.stream().anyMatch(it -> it.matches(outage.word(), point)))
+        && places(skip).stream().noneMatch(it -> it.matches(outage.word(), point));
+  }
+
+  /**
+   * Returns true if the storms of a situation are chosen. Like points, they lie beyond the table.
+   */
+  public boolean includes(Situation situation) {
+    List<String> names = List.of(STORM, situation.storm());
+    return Collections.disjoint(skip, names)
+        && (only.isEmpty() ? !skip.contains(POINTS) : !Collections.disjoint(only, names));
+  }
+
+  private boolean isOnlyOfStorms() {
+    return !only.isEmpty() && only.stream().allMatch(Selection::isStorm);
+  }
+
+  private static boolean isStorm(String word) {
+    return word.equals(STORM) || STORMS.contains(word);
+  }
+
+  /** Returns true unless a value singles a node out, which then cannot stand for its replicas. */
+  public boolean isLikeOthers(Service service, Outage outage) {
+    return Stream.concat(terms(only).stream(), terms(skip).stream())
+        .noneMatch(
+            term -> term.service().equals(service.name()) && term.matches(service, outage.word()));
+  }
+
+  /** Returns true if the search also tries points. A value like {@code db:kill} names one cell. */
+  public boolean hasPoints() {
+    return !skip.contains(POINTS)
+        && !isOnlyOfStorms()
+        && (choosesPoints()
+            || terms(only).stream()
+                .allMatch(term -> term.service().isEmpty() || term.fault().isEmpty()));
+  }
+
+  /** Returns true unless {@code --only} leaves out some points or faults. */
+  public boolean isOfAllPoints() {
+    return only.stream().allMatch(POINTS::equals);
+  }
+
+  /** Returns true if {@code --only} has a pattern for a point. */
+  public boolean names(Point point) {
+    return places(only).stream().anyMatch(place -> place.pattern().matches(point.name()));
+  }
+
+  /** Returns true if {@code --only} asks for calls on files, or for errors of them. */
+  public boolean namesFiles() {
+    return places(only).stream().anyMatch(place -> place.pattern().kind() == Point.Kind.FILE)
+        || Stream.of(Outage.values()).anyMatch(it -> it.error().isPresent() && names(it));
+  }
+
+  /** Returns true if {@code --only} names an outage. */
+  public boolean names(Outage outage) {
+    return terms(only).stream().anyMatch(term -> term.fault().equals(outage.word()));
+  }
+
+  /** Returns true if {@code --only} names an outage, also as that of a point. */
+  public boolean asksFor(Outage outage) {
+    return names(outage) || places(only).stream().anyMatch(it -> it.fault().equals(outage.word()));
+  }
+
+  /** Returns true if {@code --only} allows no fault but those that it names. */
+  public boolean isOnlyOfNamedFaults() {
+    return terms(only).stream().anyMatch(it -> it.service().isEmpty())
+        || (terms(only).stream().noneMatch(it -> it.fault().isEmpty())
+            && places(only).stream().noneMatch(it -> it.fault().isEmpty()));
+  }
+
+  private boolean choosesPoints() {
+    return only.contains(POINTS) || !places(only).isEmpty();
+  }
+
+  public boolean skips(Service service, Outage outage) {
+    return terms(skip).stream().anyMatch(term -> term.matches(service, outage.word()));
+  }
+
+  private boolean wants(Service service, String fault) {
+    Predicate<Term> matches = term -> term.matches(service, fault);
+    List<Term> wanted = terms(only);
+    List<Term> services = wanted.stream().filter(term -> term.fault().isEmpty()).toList();
+    List<Term> faults = wanted.stream().filter(term -> term.service().isEmpty()).toList();
+    return (services.isEmpty() || faults.isEmpty())
+        ? wanted.isEmpty() || wanted.stream().anyMatch(matches)
+        : (services.stream().anyMatch(matches) && faults.stream().anyMatch(matches))
+            || wanted.contains(new Term(service.name(), fault))
+            || wanted.contains(new Term(service.group(), fault));
+  }
+
+  /**
+   * Returns the same values, with a colon after each service that has the name of a fault.
+   *
+   * @param outage translates any name of a fault to that of its outage, and keeps other words
+   */
+  public Selection among(List<Service> all, UnaryOperator<String> outage) {
+    UnaryOperator<List<String>> marked =
+        words ->
+            words.stream()
+                .map(
+                    word ->
+                        names(all).contains(word) && (FAULTS.contains(word) || isStorm(word))
+                            ? word + ":"
+                            : word)
+                .map(word -> names(all).contains(word) ? word : translated(word, outage))
+                .toList();
+    return new Selection(marked.apply(only), marked.apply(skip));
+  }
+
+  private static String translated(String word, UnaryOperator<String> outage) {
+    int end = word.contains(BEFORE) ? word.indexOf(BEFORE) : word.length();
+    int start = word.contains(" ") ? 0 : word.indexOf(':') + 1;
+    String fault = word.substring(start, end);
+    return FAULTS.contains(fault)
+        ? word
+        : word.substring(0, start) + outage.apply(fault) + word.substring(end);
+  }
+
+  private static List<String> names(List<Service> all) {
+    return all.stream().flatMap(each -> Stream.of(each.group(), each.name())).distinct().toList();
+  }
+
+  private static List<Term> terms(List<String> words) {
+    return words.stream()
+        .filter(word -> !word.equals(POINTS) && !isStorm(word) && !word.contains(" "))
+        .map(Selection::term)
+        .toList();
+  }
+
+  private static Term term(String word) {
+    int colon = word.indexOf(':');
+    if (colon >= 0) {
+      return new Term(word.substring(0, colon), word.substring(colon + 1));
+    }
+    return FAULTS.contains(word) ? new Term("", word) : new Term(word, "");
+  }
+
+  private static List<Place> places(List<String> words) {
+    return words.stream()
+        .filter(word -> word.contains(" ") && !isStorm(word))
+        .map(Selection::place)
+        .toList();
+  }
+
+  private static Place place(String word) {
+    String[] parts = word.split(BEFORE, 2);
+    return parts.length == 2 && FAULTS.contains(parts[0])
+        ? new Place(parts[0], new PointPattern(parts[1]))
+        : new Place("", new PointPattern(word));
+  }
+
+  /**
+   * Returns a sentence about the first value that names nothing, if there is one.
+   *
+   * @param ending ends the sentence, given that value and the names of the services
+   */
+  public Optional<String> mistake(
+      List<Service> all, BiFunction<String, List<String>, String> ending) {
+    return mistake("--only", only, all, ending).or(() -> mistake("--skip", skip, all, ending));
+  }
+
+  private static Optional<String> mistake(
+      String option,
+      List<String> words,
+      List<Service> all,
+      BiFunction<String, List<String>, String> ending) {
+    for (String word : words) {
+      if (word.startsWith(STORM + " ") && !isStorm(word)) {
+        return Optional.of(
+            "%s: there is no \"%s\"; choose from %s."
+                .formatted(option, word, List.of(Situation.values())));
+      }
+    }
+    try {
+      var _ = places(words);
+    } catch (IllegalArgumentException e) {
+      return Optional.of(option + ": " + e.getMessage() + ".");
+    }
+    Predicate<Term> isUnknown =
+        term ->
+            term.equals(new Term("", ""))
+                || !(term.service().isEmpty() || names(all).contains(term.service()))
+                || !(term.fault().isEmpty() || FAULTS.contains(term.fault()));
+    return words.stream()
+        .filter(word -> terms(List.of(word)).stream().anyMatch(isUnknown))
+        .findFirst()
+        .map(
+            word ->
+                "%s takes a service (%s), a fault, SERVICE:FAULT, points, or the name of a point; got \"%s\"%s"
+                    .formatted(
+                        option,
+                        String.join(", ", names(all)),
+                        word,
+                        ending.apply(word, names(all))));
+  }
+}

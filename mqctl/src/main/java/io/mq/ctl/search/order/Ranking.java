@@ -1,0 +1,96 @@
+package io.mq.ctl.search.order;
+
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.os.disk.DiskError;
+import io.mq.ctl.os.disk.Loss;
+import io.mq.ctl.search.judge.Knowledge;
+import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.KnownPoint;
+import io.mq.ctl.search.plan.Plan;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Sorts the attempts of the plan. Within each share of the time, the likeliest come first. */
+record Ranking(Knowledge known, Plan plan, Set<Heuristic> heuristics) {
+  /** An attempt at a point. */
+  private record Slot(Attempt attempt, KnownPoint point) {
+    /** A kill before a sync leaves the same files as one after it. */
+    boolean addsLittle() {
+      return attempt.outage().stopsNodes()
+          && !attempt.outage().needsDisk()
+          && point.point().syncs();
+    }
+
+    /** Returns the order of magnitude of what a failed sync loses; 0 for other faults. */
+    int riskedPages() {
+      boolean failsSync = attempt.outage().error().filter(DiskError::failsSync).isPresent();
+      long pages = failsSync ? Math.ceilDiv(point.point().syncedBytes(), Loss.PAGE) : 0;
+      return Long.SIZE - Long.numberOfLeadingZeros(pages);
+    }
+
+    /** Returns what the slots have in common that share a turn. */
+    List<Object> line() {
+      return List.of(attempt.share(), attempt.outage(), attempt.aim().manner(), addsLittle());
+    }
+
+    /** Returns how many turns its kind of fault gets, compared with the others. */
+    double turns() {
+      Outage outage = attempt.outage();
+      if (outage.error().isPresent()) {
+        // While a node catches up, each error needs a long outage of its own. Dozens of crashes
+        // share one.
+        return attempt.isLong() ? 0.1 : 1;
+      }
+      return addsLittle() ? 0.5 : outage.needsDisk() ? 2 : 4;
+    }
+  }
+
+  List<Attempt> attempts() {
+    Stream<Attempt> plain =
+        plan.attempts()
+            .filter(it -> it.point().isEmpty())
+            .sorted(
+                Comparator.comparing((Attempt it) -> !it.follows().isEmpty())
+                    .thenComparing(it -> !hitsDependency(it)));
+    return Stream.of(plain, atPoints(true), atPoints(false)).flatMap(some -> some).toList();
+  }
+
+  boolean hitsDependency(Attempt attempt) {
+    return heuristics.contains(Heuristic.DEPENDENCIES_FIRST)
+        && attempt.isCell()
+        && attempt.nodes().stream().anyMatch(known.baseline.topology()::isCalled);
+  }
+
+  private Stream<Attempt> atPoints(boolean isFirstPass) {
+    List<Slot> slots = new ArrayList<>();
+    plan.attempts()
+        .filter(it -> it.follows().isEmpty() == isFirstPass)
+        .forEach(
+            it -> plan.catalog.get(it.point()).ifPresent(point -> slots.add(new Slot(it, point))));
+    if (heuristics.contains(Heuristic.RISKIEST_FIRST)) {
+      slots.sort(
+          Comparator.comparingInt(Slot::riskedPages)
+              .reversed()
+              .thenComparingInt(it -> it.point().frequency()));
+      plan.catalog
+          .surestStake()
+          .ifPresent(surest -> slots.sort(Comparator.comparing(it -> !surest.equals(it.point()))));
+    }
+    if (heuristics.contains(Heuristic.FAULTS_IN_TURN)) {
+      Map<List<Object>, Integer> lengths = new HashMap<>();
+      Map<String, Double> turns = new HashMap<>();
+      slots.forEach(
+          it ->
+              turns.put(
+                  it.attempt().key(),
+                  (lengths.merge(it.line(), 1, Integer::sum) - 0.5) / it.turns()));
+      slots.sort(Comparator.comparing(it -> turns.get(it.attempt().key())));
+    }
+    return slots.stream().map(Slot::attempt);
+  }
+}

@@ -1,0 +1,321 @@
+package io.mq.ctl.search.order;
+
+import io.mq.ctl.search.judge.Knowledge;
+import io.mq.ctl.search.judge.Ledger.State;
+import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.Attempt.Share;
+import io.mq.ctl.search.model.KnownPoint;
+import io.mq.ctl.search.model.Move;
+import io.mq.ctl.search.model.Task;
+import io.mq.ctl.search.plan.Plan;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Packs the attempts that are open into runs. With the user's tests, a run has one attempt, and
+ * runs share a cluster. The checker of a built-in workload sees only the keys of its own run, so
+ * there a run is a round of many attempts on a cluster that has seen no fault.
+ */
+final class Rounds {
+
+  private static final int MAX_ROUND = 24;
+  private static final long ROUND_MILLIS = 40_000;
+
+  /** One doubt voids a whole round, so its attempts run again in small ones, and then singly. */
+  private static final int SECOND_ROUND = 4;
+
+  private static final long RESTART_MILLIS = 1_000;
+  private static final long QUICK_ANSWER_MILLIS = 60_000;
+
+  private final Knowledge known;
+  private final Lanes lanes;
+  private final Plan plan;
+  private final Ranking ranking;
+  private List<Attempt> ranked;
+  private long everydayMillis;
+
+  Rounds(Ranking ranking, Lanes lanes) {
+    this.lanes = lanes;
+    this.ranking = ranking;
+    known = ranking.known();
+    plan = ranking.plan();
+    rank();
+  }
+
+  void rank() {
+    ranked = ranking.attempts();
+    everydayMillis =
+        ranked.stream()
+            .filter(it -> it.share() == Share.EVERYDAY)
+            .mapToLong(it -> millis(it.moves()))
+            .sum();
+  }
+
+  /** Returns the next run of each share that has one. */
+  List<Shares.Offer> offers(long leftMillis) {
+    Set<String> running =
+        lanes
+            .tasks()
+            .filter(Task.Try.class::isInstance)
+            .flatMap(it -> it.attempts().stream())
+            .map(Attempt::key)
+            .collect(Collectors.toSet());
+    Predicate<Attempt> isFree =
+        it -> !running.contains(it.key()) && !known.findings.suspects(it.key());
+    Set<String> struck = known.ledger.struckPoints();
+    Set<String> awaited =
+        lanes
+            .tasks()
+            .flatMap(it -> it.attempts().stream())
+            .map(Attempt::point)
+            .filter(point -> known.layout.hasTests() && !point.isEmpty() && !struck.contains(point))
+            .collect(Collectors.toSet());
+    Map<Share, List<Attempt>> ready = new EnumMap<>(Share.class);
+    for (Attempt attempt : ranked) {
+      // One trial is enough to learn that a point does not come again.
+      if (known.isOpen(attempt)
+          && known.isDue(attempt)
+          && isFree.test(attempt)
+          && !awaited.contains(attempt.point())) {
+        ready.computeIfAbsent(attempt.share(), _ -> new ArrayList<>()).add(attempt);
+      }
+    }
+    long due =
+        ready.values().stream()
+            .flatMap(List::stream)
+            .mapToLong(known.outdated::rank)
+            .min()
+            .orElse(0);
+    ready.values().forEach(attempts -> attempts.removeIf(it -> known.outdated.rank(it) > due));
+    for (Predicate<Attempt> first :
+        List.<Predicate<Attempt>>of(this::holdsUpOthers, this::goesFirst)) {
+      if (ready.values().stream().flatMap(List::stream).anyMatch(first)) {
+        ready.values().forEach(attempts -> attempts.removeIf(first.negate()));
+        break;
+      }
+    }
+    List<Shares.Offer> offers = new ArrayList<>();
+    ready.forEach(
+        (share, attempts) -> {
+          // What has missed its point once is likely to miss it again.
+          attempts.sort(Comparator.comparing(it -> known.ledger.is(it.key(), State.MISSED)));
+          attempts.stream()
+              .map(it -> orWhatItNeeds(it, isFree))
+              .flatMap(Optional::stream)
+              .findFirst()
+              .ifPresent(first -> offers.add(offer(share, first, attempts, leftMillis)));
+        });
+    return offers;
+  }
+
+  /**
+   * Returns an attempt, or the cell that must first show whether the tests can be believed during
+   * it. Empty while that cell is being tried.
+   */
+  private Optional<Attempt> orWhatItNeeds(Attempt attempt, Predicate<Attempt> isFree) {
+    List<Attempt> unsettled = plan.prerequisites(attempt);
+    return unsettled.isEmpty()
+        ? Optional.of(attempt)
+        : unsettled.stream().filter(isFree).findFirst();
+  }
+
+  /** Returns true while the everyday answer has the machine to itself. */
+  boolean isEverydayNext() {
+    return ranked.stream().anyMatch(it -> holdsUpOthers(it) && known.isOpen(it));
+  }
+
+  /** The everyday answer for a small system comes soon enough beside other trials. */
+  private boolean holdsUpOthers(Attempt attempt) {
+    return (attempt.share() == Share.EVERYDAY && everydayMillis > QUICK_ANSWER_MILLIS)
+        || (attempt.isStorm() && attempt.follows().isEmpty());
+  }
+
+  /**
+   * With a slow suite, there is time for only a few dozen trials. Most reported bugs need no more
+   * than an outage of a service on which others depend.
+   */
+  private boolean goesFirst(Attempt attempt) {
+    return ranking.hitsDependency(attempt) && attempt.isPlain() && known.pace().isSlowSuite();
+  }
+
+  private Shares.Offer offer(Share share, Attempt first, List<Attempt> ready, long leftMillis) {
+    return new Shares.Offer(
+        first.leavesNodeBehind() ? Share.LEARNING : share,
+        millis(first.moves()) + 2 * known.pace().usualMillis(),
+        () -> demand(mayChain(first) ? chain(first, ready) : pack(first, ready, leftMillis)));
+  }
+
+  /** A wait for a point allows for twice its usual distance, and begins halfway on average. */
+  long millis(List<Move> moves) {
+    long millis = 0;
+    for (Move move : moves) {
+      // The time of an error that runs on allows twice for its step to come again.
+      millis +=
+          move.forMillis() / (move.runsOn() ? 2 : 1)
+              + RESTART_MILLIS
+              + move.times() * (move.delayMillis() + known.pace().usualMillis());
+      millis += move.aim().map(aim -> aim.withinMillis() / 4).orElse(0L);
+    }
+    return millis;
+  }
+
+  private boolean isForRounds(Attempt attempt) {
+    return !attempt.isCell() && !attempt.isStorm() && !known.layout.hasTests();
+  }
+
+  private boolean needsNewCluster(Attempt attempt) {
+    return plan.catalog
+        .get(attempt.point())
+        .filter(it -> it.origin() == KnownPoint.Origin.NEW_CLUSTER)
+        .isPresent();
+  }
+
+  /** Returns how many attempts may share a run with one. */
+  private int room(Attempt attempt) {
+    int doubts =
+        known.ledger.is(attempt.key(), State.MISSED) ? 0 : known.ledger.runs(attempt.key());
+    // A long outage leaves the most behind when it begins on a new cluster.
+    if (!isForRounds(attempt) || attempt.isLong() || needsNewCluster(attempt) || doubts > 1) {
+      return 1;
+    }
+    return doubts > 0 ? SECOND_ROUND : MAX_ROUND;
+  }
+
+  private List<Attempt> pack(Attempt first, List<Attempt> ready, long leftMillis) {
+    List<Attempt> round = new ArrayList<>(List.of(retried(first)));
+    long millis = millis(unchecked(first).moves());
+    int room = room(first);
+    for (Iterator<Attempt> rest = ready.iterator(); rest.hasNext() && round.size() < room; ) {
+      Attempt other = rest.next();
+      long more = millis(unchecked(other).moves());
+      if (!other.equals(first)
+          && room(other) == room
+          && millis + more <= Math.min(ROUND_MILLIS, leftMillis)) {
+        round.add(retried(other));
+        millis += more;
+      }
+    }
+    Attempt last = round.removeLast();
+    boolean isShared = !round.isEmpty() && !unchecked(last).equals(last);
+    round.replaceAll(it -> isShared && it.nodes().equals(last.nodes()) ? unchecked(it) : it);
+    List<Move> moves = new ArrayList<>(last.moves());
+    if (isShared) {
+      // The shared check must not depend on whether the last point has come.
+      moves.add(moves.removeLast().on(known.selectors(last.nodes())));
+    }
+    round.add(last.with(List.copyOf(moves)));
+    return round;
+  }
+
+  /**
+   * Returns an attempt without the restart that checks it, if it may leave that to the last one of
+   * its round. They must hit one node. The second pass checks each fault by itself.
+   */
+  private Attempt unchecked(Attempt attempt) {
+    boolean mayShare =
+        ranking.heuristics().contains(Heuristic.SHARED_RESTARTS)
+            && attempt.follows().isEmpty()
+            && attempt.nodes().size() == 1
+            && attempt.aimed() >= 0
+            && attempt.aimed() == attempt.moves().size() - 2;
+    return mayShare
+        ? attempt.with(List.copyOf(attempt.moves().subList(0, attempt.aimed() + 1)))
+        : attempt;
+  }
+
+  private boolean mayChain(Attempt attempt) {
+    return ranking.heuristics().contains(Heuristic.SHARED_RESTARTS)
+        && isForRounds(attempt)
+        && attempt.follows().isEmpty()
+        && known.ledger.runs(attempt.key()) == 0
+        && plan.catalog
+            .get(attempt.point())
+            .filter(it -> it.occasion() == KnownPoint.Occasion.CATCHING_UP)
+            // After the restarts before it, the node would have too little left to fetch.
+            .filter(it -> !plan.catalog.surestStake().equals(Optional.of(it)))
+            .isPresent()
+        && attempt.moves().get(attempt.aimed()).hasThreads();
+  }
+
+  /**
+   * Returns attempts that share one outage. They strike in the order in which their points came,
+   * each as soon as the node has started again, and only the last is followed by a check.
+   */
+  private List<Attempt> chain(Attempt first, List<Attempt> ready) {
+    List<String> order = plan.catalog.all().stream().map(KnownPoint::key).toList();
+    List<Move> way = first.moves().subList(0, first.aimed());
+    List<Attempt> links =
+        ready.stream()
+            .filter(it -> mayChain(it) && it.moves().subList(0, it.aimed()).equals(way))
+            .limit(MAX_ROUND)
+            .sorted(Comparator.comparingInt(it -> order.indexOf(it.point())))
+            .toList();
+    List<Attempt> chain = new ArrayList<>();
+    for (Attempt link : links) {
+      List<Move> moves =
+          new ArrayList<>(
+              link.moves().subList(chain.isEmpty() ? 0 : link.aimed(), link.aimed() + 1));
+      if (chain.size() == links.size() - 1) {
+        // The check must come even if the chain has ended early, and then has no node of its own.
+        link.moves().stream()
+            .skip(link.aimed() + 1L)
+            .forEach(
+                check ->
+                    moves.add(
+                        check.on(
+                            known.selectors(
+                                known.targets().stream()
+                                    .filter(node -> plan.mayUse(node, check.outage()))
+                                    .toList()))));
+      }
+      chain.add(link.with(List.copyOf(moves)));
+    }
+    return chain;
+  }
+
+  private Attempt retried(Attempt attempt) {
+    return known.ledger.is(attempt.key(), State.MISSED)
+        ? attempt.changing(move -> move.aiming(Move.Aim::relaxed))
+        : attempt;
+  }
+
+  private Lanes.Demand demand(List<Attempt> round) {
+    Attempt first = round.getFirst();
+    List<Move> moves = Attempt.moves(round);
+    boolean needsDisk = moves.stream().anyMatch(Move::needsDisk);
+    Optional<Boolean> isSupervised =
+        first.isStorm()
+            ? Optional.of(needsDisk)
+            : Optional.of(true)
+                .filter(_ -> needsDisk || (!first.isCell() && plan.prefersSupervisors()));
+    int runs = known.ledger.runs(first.key());
+    Task.Script script =
+        new Task.Script(
+            moves,
+            first.isCell() ? 0 : known.lingerMillis(first.isLong()),
+            known.comebackMillis() * (runs + 1),
+            plan.fragile(round),
+            // The longer limit is needed to convict a system, but not to suspect it.
+            runs == 0 && known.options.limitMillis(moves) > known.options.backWithinMillis()
+                ? known.options.backWithinMillis()
+                : 0,
+            known.baseline.seeksPoints() && !first.isStorm(),
+            false);
+    return new Lanes.Demand(
+        new Task.Try(round, script),
+        // On an older cluster, a node would fetch more than it does in the trials that follow.
+        needsNewCluster(first) || (isForRounds(first) && first.leavesNodeBehind())
+            ? Lanes.Age.NEW
+            : isForRounds(first) ? Lanes.Age.UNHARMED : Lanes.Age.ANY,
+        isSupervised,
+        runs > 1 && known.ledger.is(first.key(), State.STARVED));
+  }
+}

@@ -1,0 +1,166 @@
+package io.mq.ctl.search.plan;
+
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.faults.OutagePart.Open;
+import io.mq.ctl.chaos.faults.OutagePart.Returns;
+import io.mq.ctl.os.point.Point;
+import io.mq.ctl.search.judge.Knowledge;
+import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.Attempt.Share;
+import io.mq.ctl.search.model.KnownPoint;
+import io.mq.ctl.search.model.KnownPoint.Origin;
+import io.mq.ctl.search.model.Move;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Plans the plain outages that lead to more code: restarts show the points of a recovery, and long
+ * outages those of catching up. A long one that has brought new points is extended by another.
+ */
+record Sequences(Knowledge known, Plan plan) {
+
+  private static final long LONG_MILLIS = 12_000;
+  private static final long MAX_AWAY_MILLIS = 24_000;
+  private static final long RESTART_MILLIS = 4_000;
+  private static final int MAX_MOVES = 3;
+  private static final int MAX_SEQUENCES = 200;
+
+  private static final Outage CRASH = Outage.plainest(Open.CLOSED);
+  private static final Outage STOP = Outage.plainest(Open.DRAINED);
+  private static final Outage LOSS = Outage.plainest(Returns.WITH_ONLY_SYNCED);
+
+  List<Attempt> attempts() {
+    if (!known.baseline.seeksPoints()) {
+      return List.of();
+    }
+    List<String> replicas = replicas();
+    List<Attempt> attempts = new ArrayList<>(restarts(replicas));
+    fallingBehind(replicas).ifPresent(attempts::add);
+    // An application has its long outages in the table. Only replicas have more to catch up on.
+    if (known.options.selection().isOfAllPoints()
+        && (!known.layout.hasTests() || known.options.isDeep() || !replicas.isEmpty())) {
+      List<Move> next = longOutages(replicas);
+      Stream.concat(Stream.of(List.<Move>of()), plan.fruitful().stream().map(Attempt::moves))
+          .filter(start -> start.size() < MAX_MOVES)
+          .flatMap(
+              start ->
+                  next.stream()
+                      .filter(move -> !start.isEmpty() || !move.nodes().equals(Move.SAME))
+                      .map(move -> Stream.concat(start.stream(), Stream.of(move)).toList()))
+          .limit(MAX_SEQUENCES)
+          .forEach(moves -> attempts.add(attempt(Share.SEQUENCES, moves, known.targets())));
+    }
+    return attempts;
+  }
+
+  /** A node without files recovers in one way, and one replica stands for all. */
+  private List<Attempt> restarts(List<String> replicas) {
+    List<Attempt> attempts = new ArrayList<>();
+    for (String node : known.targets()) {
+      boolean hasFiles = files().anyMatch(point -> point.nodes().contains(node));
+      boolean isOwnKind = hasFiles && (!replicas.contains(node) || replicas.getLast().equals(node));
+      Stream.of(CRASH, LOSS, STOP)
+          .filter(outage -> plan.mayUse(node, outage) && (outage == CRASH || isOwnKind))
+          .map(outage -> after(outage, known.selectors(List.of(node)), 0))
+          .forEach(move -> attempts.add(attempt(Share.RECOVERY, List.of(move), List.of(node))));
+    }
+    return attempts;
+  }
+
+  private Optional<Attempt> fallingBehind(List<String> replicas) {
+    // How long it must stay away is known only after the second run without faults.
+    if (replicas.isEmpty()
+        || known.baseline.isSecondNext()
+        || !plan.mayUse(replicas.getLast(), CRASH)) {
+      return Optional.empty();
+    }
+    boolean areAll = replicas.equals(known.targets());
+    // Killing a follower causes no election, so it misses more writes than a leader would.
+    String behind =
+        areAll && plan.mayUseAll(CRASH) ? "follower" : known.selectors(List.of(replicas.getLast()));
+    // The others must get through their rarest step, which tends to be the one that trims their
+    // log.
+    long rarestMillis =
+        files()
+            .filter(it -> it.origin() == Origin.WORK)
+            .mapToLong(KnownPoint::waitMillis)
+            .max()
+            .orElse(0);
+    long awayMillis =
+        Math.max(longMillis(), Math.min(rarestMillis + RESTART_MILLIS, MAX_AWAY_MILLIS));
+    List<Move> moves = new ArrayList<>(List.of(Move.after(0, CRASH, behind, awayMillis)));
+    if (areAll && plan.mayUseAll(STOP)) {
+      // Many programs take a snapshot when they stop, and then cannot send their log any more.
+      moves.add(Move.during(awayMillis - RESTART_MILLIS, STOP, Move.OTHERS, 0));
+    }
+    return Optional.of(attempt(Share.LONG_OUTAGES, moves, replicas));
+  }
+
+  /** Returns the moves of which sequences consist. */
+  private List<Move> longOutages(List<String> replicas) {
+    List<Move> moves = new ArrayList<>();
+    boolean isByRole = replicas.equals(known.targets());
+    for (Outage outage :
+        List.of(CRASH, Outage.plainest(Open.SILENT), Outage.plainest(Open.FROZEN))) {
+      if (isByRole && plan.mayUseAll(outage)) {
+        moves.add(after(outage, "leader", longMillis()));
+        moves.add(after(outage, Move.SAME, longMillis()));
+      } else if (known.layout.services().size() > 1 && !outage.has(Open.FROZEN)) {
+        known.targets().stream()
+            .filter(node -> plan.mayUse(node, outage))
+            .map(node -> after(outage, known.selectors(List.of(node)), longMillis()))
+            .forEach(moves::add);
+      }
+    }
+    if (isByRole && plan.mayUseAll(LOSS)) {
+      moves.add(after(LOSS, "all", 0));
+    }
+    return moves;
+  }
+
+  private Stream<KnownPoint> files() {
+    return plan.catalog.all().stream()
+        .filter(each -> each.point().kind() == Point.Kind.FILE && !plan.isOfDependency(each));
+  }
+
+  /** Returns three or more nodes that write the same files, or none. */
+  private List<String> replicas() {
+    Map<String, Set<String>> writers = new TreeMap<>();
+    files()
+        .filter(each -> each.origin() == Origin.WORK)
+        .forEach(
+            it ->
+                writers
+                    .computeIfAbsent(it.point().name(), _ -> new HashSet<>())
+                    .addAll(it.nodes()));
+    return writers.values().stream()
+        .filter(nodes -> nodes.size() >= 3)
+        .max(Comparator.comparingInt(Set::size))
+        .map(nodes -> known.targets().stream().filter(nodes::contains).toList())
+        .orElse(List.of());
+  }
+
+  private Move after(Outage outage, String nodes, long forMillis) {
+    return Move.after(known.pace().settleMillis(), outage, nodes, forMillis);
+  }
+
+  private long longMillis() {
+    return Math.max(LONG_MILLIS, 2 * known.pace().forMillis());
+  }
+
+  private static Attempt attempt(Share share, List<Move> moves, List<String> nodes) {
+    String key =
+        moves.stream()
+            .map(move -> move.outage().faults().getFirst().kind() + " " + move.nodes())
+            .collect(Collectors.joining(", ", share != Share.RECOVERY ? "long " : "", ""));
+    return new Attempt(key, "", share, moves, nodes, "");
+  }
+}

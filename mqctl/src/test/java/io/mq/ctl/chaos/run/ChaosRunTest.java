@@ -1,0 +1,249 @@
+package io.mq.ctl.chaos.run;
+
+import static io.mq.ctl.Waits.waitFor;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.chaos.evidence.Witness;
+import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.chaos.load.WorkloadPlan;
+import io.mq.ctl.chaos.load.WorkloadPlan.Sessions;
+import io.mq.ctl.chaos.run.FakeSystem.Bug;
+import io.mq.ctl.chaos.schedule.Schedule;
+import io.mq.ctl.chaos.schedule.ScheduleShrinker;
+import io.mq.ctl.chaos.trial.SchedulePlan;
+import io.mq.ctl.chaos.trial.Site;
+import io.mq.ctl.chaos.trial.Subject;
+import io.mq.ctl.chaos.trial.Trial;
+import io.mq.ctl.chaos.trial.Trial.Limits;
+import io.mq.ctl.chaos.trial.Trial.Patience;
+import io.mq.ctl.chaos.verdict.RunVerdict;
+import io.mq.ctl.support.finding.Status;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Whole runs on a system in memory. */
+@Timeout(180)
+class ChaosRunTest {
+
+  private static final WorkloadPlan PLAN = new WorkloadPlan(4, 4_000, 2, Sessions.NONE, 1_000);
+  private static final PlannedFault KILL = PlannedFault.at(10, "kill", "n1", 5);
+  private static final PlannedFault CUT = PlannedFault.at(5, "partition", "n1 | rest", 5);
+
+  private static final long HOUR_MILLIS = 3_600_000;
+  private static final Patience PATIENT = new Patience(HOUR_MILLIS, HOUR_MILLIS);
+
+  /** For systems that never make progress, however long a run waits. */
+  private static final Patience SHORT_IDLE = new Patience(HOUR_MILLIS, 60);
+
+  @TempDir Path folder;
+
+  private final List<String> log = new CopyOnWriteArrayList<>();
+
+  private RunResult run(FakeSystem system, long durationMillis, PlannedFault... faults)
+      throws Exception {
+    Schedule schedule = new Schedule(OptionalLong.of(1), durationMillis, List.of(faults));
+    return run(system, schedule);
+  }
+
+  private RunResult run(FakeSystem system, Schedule schedule) throws Exception {
+    return run(system, schedule, PATIENT);
+  }
+
+  private RunResult run(FakeSystem system, Schedule schedule, Patience patience) throws Exception {
+    Trial trial =
+        new Trial(
+            new Subject.Selected(),
+            new QuickQueues(PLAN),
+            new SchedulePlan.Fixed(schedule),
+            new Limits(1, patience),
+            folder,
+            "test");
+    Site site = new Site(system, Optional.empty(), true);
+    return RunResult.judge(ChaosRun.record(trial, schedule, site, Witness.ALL, log::add));
+  }
+
+  private RunResult interruptWhen(
+      Callable<Boolean> condition, FakeSystem system, PlannedFault fault) throws Exception {
+    FutureTask<RunResult> run = new FutureTask<>(() -> run(system, HOUR_MILLIS, fault));
+    Thread thread = Thread.ofVirtual().start(run);
+    try {
+      waitFor("the moment to interrupt").until(condition);
+    } finally {
+      thread.interrupt();
+    }
+    return run.get();
+  }
+
+  @Test
+  void a_sound_system_is_ok_and_left_undisturbed() throws Exception {
+    FakeSystem system = new FakeSystem(true);
+
+    RunResult result = run(system, 30, CUT, KILL, PlannedFault.at(20, "pause", "n2 n3", 10_000));
+
+    assertEquals(Status.OK, result.verdict().status(), result.verdict().reason());
+    assertEquals(
+        "{partition=1, kill=1, pause=1}",
+        result.verdict().facts().effectiveFaults().toString(),
+        log.toString());
+    assertTrue(system.isUndisturbed());
+    assertEquals(0, system.topics());
+  }
+
+  @Test
+  void lost_messages_are_proven_without_an_empty_answer() throws Exception {
+    FakeSystem system = new FakeSystem(true, Bug.FORGETS_MESSAGES_WHEN_A_NODE_STOPS);
+
+    RunVerdict verdict = run(system, 30, KILL).verdict();
+
+    assertEquals(List.of("LOST"), verdict.kinds(), verdict.reason());
+    assertEquals(
+        verdict.history().report().accounting().unaccounted(),
+        verdict.history().report().accounting().lost());
+  }
+
+  @Test
+  void a_topic_that_is_gone_is_a_violation() throws Exception {
+    FakeSystem system = new FakeSystem(true, Bug.FORGETS_TOPICS_WHEN_A_NODE_STOPS);
+
+    RunVerdict verdict = run(system, 30, KILL).verdict();
+
+    assertTrue(verdict.kinds().contains("TOPIC_CREATED_TWICE"), verdict.reason());
+  }
+
+  @Test
+  void messages_that_come_twice_are_a_violation() throws Exception {
+    RunVerdict verdict = run(new FakeSystem(true, Bug.DELIVERS_TWICE), 30).verdict();
+
+    assertTrue(verdict.kinds().contains("DUPLICATE"), verdict.reason());
+  }
+
+  @Test
+  void a_drain_ends_even_if_messages_come_forever() throws Exception {
+    RunVerdict verdict = run(new FakeSystem(true, Bug.DELIVERS_FOREVER), 30).verdict();
+
+    assertTrue(verdict.kinds().contains("DUPLICATE"), verdict.reason());
+  }
+
+  @Test
+  void a_system_that_stops_serving_without_a_fault_has_stalled() throws Exception {
+    Schedule schedule = new Schedule(OptionalLong.of(1), HOUR_MILLIS, List.of());
+
+    RunVerdict verdict =
+        run(new FakeSystem(true, Bug.STOPS_SERVING), schedule, SHORT_IDLE).verdict();
+
+    assertEquals(List.of("STALLED"), verdict.kinds(), verdict.reason());
+    assertTrue(log.toString().contains("ending the run"), log.toString());
+  }
+
+  @Test
+  void a_system_that_serves_without_one_node_has_not_stalled() throws Exception {
+    FakeSystem system = new FakeSystem(true, Bug.N1_DOES_NOT_START_AGAIN);
+    Schedule schedule = new Schedule(OptionalLong.of(1), 30, List.of(KILL));
+
+    RunVerdict verdict = run(system, schedule, new Patience(100, 60)).verdict();
+
+    assertEquals(Status.UNDECIDED, verdict.status(), verdict.reason());
+    assertTrue(verdict.reason().contains("n1 does not answer"), verdict.reason());
+    assertEquals(
+        "topic t-q1 no longer accepts messages: not acknowledged",
+        verdict.facts().drained().orElseThrow().problem());
+  }
+
+  @Test
+  void a_drain_without_progress_ends() throws Exception {
+    FakeSystem system = new FakeSystem(true, Bug.BLOCKS_A_TOPIC_AFTER_A_FAULT);
+
+    Schedule schedule = new Schedule(OptionalLong.of(1), 30, List.of(CUT));
+
+    RunVerdict verdict = run(system, schedule, SHORT_IDLE).verdict();
+
+    assertEquals("no progress while draining topic t-q2", verdict.reason());
+  }
+
+  @Test
+  void a_fault_that_cannot_be_cleared_is_cleared_later() throws Exception {
+    FakeSystem system = new FakeSystem(true, Bug.KEEPS_FAULTS_AT_FIRST);
+
+    RunVerdict verdict = run(system, 30, PlannedFault.at(5, "partition", "n1 | rest", 0)).verdict();
+
+    assertEquals(Status.OK, verdict.status(), verdict.reason());
+    assertTrue(log.toString().contains("cannot clear partition yet: not yet"), log.toString());
+    assertTrue(system.isUndisturbed());
+  }
+
+  @Test
+  void the_schedule_begins_when_slow_clients_have_connected() throws Exception {
+    FakeSystem system = new FakeSystem(true);
+    system.setupMillis = 100;
+
+    var _ = run(system, 30, CUT);
+
+    assertEquals(1 + PLAN.clients(), system.clientsAtFault, "one more creates the topics");
+  }
+
+  @Test
+  void a_fault_that_is_slow_to_inject_lasts_as_long_as_planned() throws Exception {
+    FakeSystem system = new FakeSystem(true);
+    system.setupMillis = 100;
+
+    PlannedFault cut = PlannedFault.at(0, "partition", "n1 | rest", 100);
+    var _ = interruptWhen(() -> log.toString().contains(" ended"), system, cut);
+
+    assertTrue(system.faultMillis >= 99, "in effect for " + system.faultMillis + " ms");
+  }
+
+  @Test
+  void only_a_minority_is_stopped_if_the_nodes_forget() throws Exception {
+    FakeSystem system = new FakeSystem(false);
+
+    RunVerdict verdict = run(system, 30, PlannedFault.at(5, "kill", "all", 5), KILL).verdict();
+
+    assertEquals(Status.OK, verdict.status(), verdict.reason());
+    assertEquals(2, system.mostStopped);
+    assertEquals(1, verdict.facts().effectiveFaults().get("kill"), "no time to catch up");
+  }
+
+  @Test
+  void an_interrupt_clears_all_faults_and_keeps_what_was_recorded() throws Exception {
+    FakeSystem system = new FakeSystem(true);
+    PlannedFault pause = PlannedFault.at(0, "pause", "n1", HOUR_MILLIS);
+
+    RunResult result = interruptWhen(() -> !system.isUndisturbed(), system, pause);
+
+    assertTrue(result.wasInterrupted());
+    assertEquals(Status.UNDECIDED, result.verdict().status());
+    assertTrue(system.isUndisturbed());
+    assertEquals(0, system.topics());
+  }
+
+  @Test
+  void a_schedule_shrinks_to_the_fault_that_matters() throws Exception {
+    Schedule schedule =
+        new Schedule(
+            OptionalLong.of(1), 30, List.of(CUT, KILL, PlannedFault.at(20, "pause", "n2", 5)));
+
+    ScheduleShrinker.Result small =
+        new ScheduleShrinker(
+                schedule,
+                candidate ->
+                    run(new FakeSystem(true, Bug.FORGETS_MESSAGES_WHEN_A_NODE_STOPS), candidate)
+                        .verdict()
+                        .kinds()
+                        .contains("LOST"),
+                1,
+                HOUR_MILLIS,
+                log::add)
+            .shrink(1);
+
+    assertEquals(List.of(KILL), small.schedule().faults());
+  }
+}

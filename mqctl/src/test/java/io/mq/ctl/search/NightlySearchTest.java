@@ -1,0 +1,76 @@
+package io.mq.ctl.search;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.search.judge.Ledger.Tally;
+import io.mq.ctl.search.loop.Saved;
+import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.Options;
+import io.mq.ctl.support.finding.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** A search whose inputs change before each of its calls. */
+class NightlySearchTest {
+
+  private static final Options OPTIONS = SimulatedSearch.options("", "points");
+  private static final long NIGHT = 45_000;
+  private static final long HOURS = 36_000_000;
+
+  private static SimulatedSearch night(Model model, Options options, Saved before, long millis) {
+    return new SimulatedSearch(model, 1, options)
+        .withJobs(1)
+        .from(before.afterChange(model.layout(), options, (_, _) -> false))
+        .call(millis);
+  }
+
+  private static List<String> cells(SimulatedSearch search) {
+    return search.saved().tallies().stream()
+        .map(Tally::attempt)
+        .filter(key -> !key.endsWith(Attempt.SECOND))
+        .toList();
+  }
+
+  @Test
+  void it_tries_each_cell_before_it_repeats_the_oldest_and_is_never_ok() {
+    Model model = Stories.soundShop();
+    List<String> all = cells(night(model, OPTIONS, Saved.START, HOURS));
+    SimulatedSearch search = night(model, OPTIONS, Saved.START, NIGHT);
+    List<String> first = cells(search);
+    List<String> tried = new ArrayList<>(first);
+    for (int nights = 0; tried.size() <= all.size() && nights < 200; nights++) {
+      search = night(model, OPTIONS, search.saved(), NIGHT);
+      tried.addAll(cells(search));
+      assertTrue(search.result().isOnlyUnfinished(), search.verdict());
+    }
+
+    assertEquals(Set.copyOf(all), Set.copyOf(tried.subList(0, all.size())));
+    assertTrue(first.contains(tried.get(all.size())), tried.toString());
+    assertEquals(Status.OK, search.call(HOURS).status());
+  }
+
+  @Test
+  void a_finding_is_tried_again_first_and_is_gone_after_its_fix() {
+    Model broken = Stories.shop(Model.Effect.EXITS, (hit, _, _) -> hit.stops());
+    Saved found =
+        new SimulatedSearch(broken, 1, OPTIONS).withJobs(1).callUntilViolation(HOURS).saved();
+
+    assertEquals(
+        Status.VIOLATION, night(broken, OPTIONS, found, 1).status(), "however short the night is");
+    assertEquals(Status.OK, night(Stories.soundShop(), OPTIONS, found, HOURS).status());
+  }
+
+  @Test
+  void a_point_that_failed_is_not_forgotten_although_only_a_recovery_shows_it() {
+    Model model = Models.named("crash in recovery");
+    Options options = SimulatedSearch.options("", "");
+    Saved found = new SimulatedSearch(model, 1, options).callUntilViolation(HOURS).saved();
+
+    assertFalse(night(model, options, found, 1).result().isOnlyUnfinished());
+    assertEquals(Status.VIOLATION, night(model, options, found, 4 * NIGHT).status());
+  }
+}

@@ -1,0 +1,248 @@
+package io.mq.ctl.search;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.search.judge.Suspicion;
+import io.mq.ctl.search.loop.Loop;
+import io.mq.ctl.search.loop.Progress;
+import io.mq.ctl.search.loop.Saved;
+import io.mq.ctl.search.model.Job;
+import io.mq.ctl.search.model.Layout;
+import io.mq.ctl.search.model.Options;
+import io.mq.ctl.search.model.Pace;
+import io.mq.ctl.search.model.Result;
+import io.mq.ctl.search.model.Selection;
+import io.mq.ctl.search.model.Task;
+import io.mq.ctl.search.order.Heuristic;
+import io.mq.ctl.search.order.Lanes;
+import io.mq.ctl.support.finding.AcceptedFindings;
+import io.mq.ctl.support.finding.Status;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/** Does for the loop what {@link Search} does, with the clusters of a model on two processors. */
+final class SimulatedSearch {
+
+  private static final long LOOK_MILLIS = 2_000;
+  private static final double PROCESSORS = 2;
+
+  record Running(Job job, Optional<Result> result, long millis, long endMillis) {
+
+    long startMillis() {
+      return endMillis - millis;
+    }
+  }
+
+  /** The jobs that have ended, in that order. */
+  final List<Running> jobs = new ArrayList<>();
+
+  private final Model model;
+  private final Layout layout;
+  private final Options options;
+  private final Random random;
+  private Lanes.Capacity capacity = new Lanes.Capacity(8, false);
+  private BiFunction<Task.Script, Result, Result> distortion = (_, result) -> result;
+  private final Set<Heuristic> heuristics = EnumSet.allOf(Heuristic.class);
+  private Consumer<Progress> watcher = _ -> {};
+  private TrialKeys acceptance;
+  private Loop loop;
+  private long now;
+  private int mostAtOnce;
+
+  SimulatedSearch(Model model, long seed, Options options) {
+    this.model = model;
+    this.layout = model.layout();
+    this.options = options;
+    acceptance = new TrialKeys(AcceptedFindings.none("search"), layout);
+    // The first numbers of generators with close seeds are close, too.
+    random = new Random(new SplittableRandom(seed).nextLong());
+    loop = new Loop(layout, options, capacity, Saved.START);
+  }
+
+  /** Returns the default options, apart from those given. */
+  static Options options(String only, String skip) {
+    Function<String, List<String>> words =
+        text -> text.isEmpty() ? List.of() : List.of(text.split(","));
+    return new Options(
+        new Selection(words.apply(only), words.apply(skip)),
+        0,
+        Outage.LONG_MILLIS,
+        3,
+        SimulatedCluster.BACK_WITHIN_MILLIS,
+        SimulatedCluster.PATIENT_MILLIS,
+        false);
+  }
+
+  SimulatedSearch without(Heuristic... some) {
+    List.of(some).forEach(heuristics::remove);
+    return this;
+  }
+
+  SimulatedSearch withJobs(int count) {
+    capacity = new Lanes.Capacity(count, true);
+    return this;
+  }
+
+  /** Changes each result before the loop gets it. */
+  SimulatedSearch distorting(UnaryOperator<Result> change) {
+    return rewriting((_, result) -> change.apply(result));
+  }
+
+  /** Does the same, knowing what was run. */
+  SimulatedSearch rewriting(BiFunction<Task.Script, Result, Result> change) {
+    distortion = change;
+    return this;
+  }
+
+  /** Shows the progress after each job. */
+  SimulatedSearch watching(Consumer<Progress> other) {
+    watcher = other;
+    return this;
+  }
+
+  /** Continues with a saved search. */
+  SimulatedSearch from(Saved saved) {
+    loop = new Loop(layout, options, capacity, saved, heuristics);
+    loop.accept(acceptance::accepts);
+    return this;
+  }
+
+  /** Uses these entries from now on, as a new call would. */
+  SimulatedSearch accepting(AcceptedFindings file) {
+    acceptance = new TrialKeys(file, layout);
+    return from(saved());
+  }
+
+  /** Makes one call of the command. */
+  SimulatedSearch call(long timeMillis) {
+    return call(timeMillis, () -> false);
+  }
+
+  /** Makes one call, and leaves it as soon as there is a violation. */
+  SimulatedSearch callUntilViolation(long timeMillis) {
+    return call(timeMillis, () -> progress().findings().stream().anyMatch(Suspicion::isProven));
+  }
+
+  private SimulatedSearch call(long timeMillis, Supplier<Boolean> isEnough) {
+    from(loop.saved());
+    long endMillis = now + timeMillis;
+    long lookMillis = now + LOOK_MILLIS;
+    Map<Integer, SimulatedCluster> clusters = new HashMap<>();
+    List<Running> running = new ArrayList<>();
+    while (!isEnough.get()) {
+      List<Job> next = loop.next(endMillis - now);
+      int count = running.size() + next.size();
+      next.forEach(job -> running.add(begin(job, clusters, count)));
+      mostAtOnce = Math.max(mostAtOnce, count);
+      if (running.isEmpty()) {
+        assertTrue(
+            now >= endMillis || progress().isFinished(), model.name + " has no job, but work left");
+        break;
+      }
+      Running first = Collections.min(running, Comparator.comparingLong(Running::endMillis));
+      // The loop is asked again only if a look at the machine may have changed its answer.
+      boolean hasRoom = false;
+      boolean isStarting = first.job().task() instanceof Task.Start;
+      while (lookMillis < first.endMillis() && !hasRoom) {
+        now = lookMillis;
+        lookMillis += LOOK_MILLIS;
+        hasRoom =
+            loop.sense(
+                new Lanes.Machine(
+                    isStarting ? 1 : Math.min(1, load(count)), load(count) > 3, true));
+      }
+      if (!hasRoom) {
+        now = first.endMillis();
+        running.remove(first);
+        end(first);
+        watcher.accept(progress());
+        clusters.keySet().removeIf(lane -> !loop.isUp(lane));
+      }
+    }
+    return this;
+  }
+
+  private double load(int clusters) {
+    return (model.otherLoad + clusters * model.processors) / PROCESSORS;
+  }
+
+  private Running begin(Job job, Map<Integer, SimulatedCluster> clusters, int count) {
+    if (job.isFresh()) {
+      clusters.put(job.lane(), new SimulatedCluster(model, random));
+    }
+    Optional<Result> result =
+        job.task()
+            .run()
+            .map(_ -> clusters.get(job.lane()).run(job.task(), count > 1, progress().passesOnce()));
+    long millis =
+        (job.isFresh() ? model.startMillis : 0)
+            + result.map(Result::tookMillis).orElseGet(this::warmUpMillis);
+    // Half of a run is waiting, which a busy machine does not make longer.
+    long slowed =
+        Math.round(millis * (1 + Math.max(1, load(count))) / 2 * random.nextDouble(0.9, 1.1));
+    return new Running(
+        job,
+        result.map(it -> distortion.apply(job.task().run().orElseThrow(), it)),
+        slowed,
+        now + slowed);
+  }
+
+  private long warmUpMillis() {
+    return progress().pace().filter(Pace::outlastsOutage).isPresent() ? 0 : model.suiteMillis;
+  }
+
+  private void end(Running ended) {
+    jobs.add(ended);
+    if (ended.result().isPresent()) {
+      var _ = loop.observe(ended.job(), ended.result().get(), ended.millis());
+    } else {
+      loop.started(ended.job(), ended.millis());
+    }
+  }
+
+  long millis() {
+    return now;
+  }
+
+  int mostAtOnce() {
+    return mostAtOnce;
+  }
+
+  Saved saved() {
+    return loop.saved();
+  }
+
+  Progress progress() {
+    return loop.progress();
+  }
+
+  SearchResult result() {
+    return new SearchResult(
+        Path.of("runs"), progress(), options, acceptance, Optional.of("60s"), Optional.empty());
+  }
+
+  Status status() {
+    return result().entries().getFirst().status();
+  }
+
+  /** Returns the first line of the result, without the questions that follow an OK. */
+  String verdict() {
+    return status() + " " + result().entries().getFirst().reason().split(" Asked: ", 2)[0];
+  }
+}

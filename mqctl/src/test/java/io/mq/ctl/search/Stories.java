@@ -1,0 +1,100 @@
+package io.mq.ctl.search;
+
+import static io.mq.ctl.search.SimulatedSearch.options;
+
+import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.SeenFailure;
+import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.search.Model.Effect;
+import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Result;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/** The searches and the made-up results that the stories about simulated systems share. */
+final class Stories {
+
+  static final long HOURS = 10 * 3_600_000L;
+
+  private Stories() {}
+
+  static SimulatedSearch search(Model model, String only, String skip) {
+    return new SimulatedSearch(model, 1, options(only, skip));
+  }
+
+  /** A database and a web service, with a suite of a second. */
+  static Model shop(Effect effect, Model.Trigger trigger) {
+    return Models.named("gives up after 10 s").bug(effect, trigger);
+  }
+
+  static Model soundShop() {
+    return Models.named("gives up after 10 s").fixed();
+  }
+
+  /** Returns the name of a service, and its cells. */
+  static List<String> column(SimulatedSearch search, int service) {
+    return search.result().table().rows().stream().map(row -> row.get(service + 1).text()).toList();
+  }
+
+  /** Lets each run with a fault have one failure. */
+  static UnaryOperator<Result> failing(
+      String words, SeenFailure.Sign sign, SeenFailure.Absence absence) {
+    List<SeenFailure> failures =
+        List.of(new SeenFailure(0, List.of("test_pay"), words, sign, absence, 1));
+    return it ->
+        it.faults().haveActed()
+            ? new Result(
+                it.outcome(),
+                it.isWell(),
+                false,
+                it.tookMillis(),
+                it.faults(),
+                new Result.Tests(
+                    1_000,
+                    1_000,
+                    5,
+                    it.tests().failedCases(),
+                    failures,
+                    false,
+                    false,
+                    Course.FailedRuns.NONE,
+                    Course.Asked.NONE),
+                it.sights())
+            : it;
+  }
+
+  static Result changed(Result result, Outcome outcome, boolean isStarved) {
+    return new Result(
+        outcome,
+        false,
+        isStarved,
+        result.tookMillis(),
+        result.faults(),
+        result.tests(),
+        result.sights());
+  }
+
+  static Outcome failure(Result result, Symptom.Kind kind) {
+    Symptom symptom = new Symptom(kind, "it", "FAILS", "it fails", Optional.empty(), 1_000);
+    return new Outcome(
+        Outcome.Kind.FAILED,
+        Optional.of(symptom),
+        "FAILS",
+        "It fails.",
+        result.outcome().run(),
+        0,
+        0);
+  }
+
+  /** Makes the first run with a fault fail in this way, and no other. */
+  static UnaryOperator<Result> failingOnce(Symptom.Kind kind) {
+    Set<Symptom.Kind> left = EnumSet.of(kind);
+    return result ->
+        result.faults().haveActed() && left.remove(kind)
+            ? changed(result, failure(result, kind), false)
+            : result;
+  }
+}

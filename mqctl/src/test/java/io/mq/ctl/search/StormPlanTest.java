@@ -1,0 +1,97 @@
+package io.mq.ctl.search;
+
+import static io.mq.ctl.search.Stories.HOURS;
+import static io.mq.ctl.search.Stories.search;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.chaos.faults.Situation;
+import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.Move;
+import io.mq.ctl.support.finding.Status;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Which storms a search plays, and what it says of them. */
+class StormPlanTest {
+
+  private final Model raft = Models.named("stale leader after a long cut").fixed();
+
+  private static List<Attempt> tried(SimulatedSearch search) {
+    return search.jobs.stream().flatMap(it -> it.job().task().attempts().stream()).toList();
+  }
+
+  private List<Situation> planned(String only, String skip) {
+    return search(raft, only, skip).call(1).progress().storms().stream()
+        .map(Attempt::situation)
+        .distinct()
+        .toList();
+  }
+
+  @Test
+  void each_situation_comes_before_any_other_trial_and_an_ok_counts_the_elections() {
+    SimulatedSearch search = search(raft, "", "").withJobs(1).call(HOURS);
+
+    assertEquals(
+        List.of(Situation.values()),
+        tried(search).stream().limit(Situation.values().length).map(Attempt::situation).toList());
+    assertTrue(
+        search
+            .verdict()
+            .matches(
+                "OK .*72 elections in the 36 storms without a finding; reached: cut-leader, .*"),
+        search.verdict());
+    assertFalse(search.result().table().lines(true).toString().contains("overloaded"));
+  }
+
+  @Test
+  void a_primary_that_is_never_replaced_is_cut_off_once_and_such_storms_prove_nothing() {
+    raft.failsOver = false;
+
+    SimulatedSearch search = search(raft, "storm", "").withJobs(1).call(HOURS);
+
+    assertTrue(
+        search
+            .verdict()
+            .matches(
+                "UNDECIDED .* 0 elections .*; not reached: cut-leader, blackout, staggered-stops;"
+                    + " not tried: quick-leaders, .*"),
+        search.verdict());
+  }
+
+  @Test
+  void a_search_that_was_narrowed_gets_no_fault_that_it_did_not_ask_for() {
+    assertEquals(List.of(), planned("kill", ""));
+    assertEquals(List.of(), planned("", "points"));
+    assertEquals(List.of(), planned("", "storm"));
+    assertEquals(List.of(Situation.BLACKOUT), planned("", "n2:cut-off,kill"));
+    assertEquals(List.of(Situation.SHORT_LOG), planned("storm short-log", ""));
+  }
+
+  @Test
+  void a_wrong_result_is_repeated_by_one_longer_storm() {
+    SimulatedSearch search =
+        search(raft, "storm short-log", "")
+            .distorting(Stories.failingOnce(Symptom.Kind.WRONG_RESULT))
+            .call(HOURS);
+
+    assertEquals(Status.VIOLATION, search.status());
+    assertEquals(List.of("storm short-log"), search.result().entries().getFirst().places());
+    assertEquals(
+        List.of(30_000L),
+        search.jobs.getLast().job().task().run().orElseThrow().moves().stream()
+            .map(Move::forMillis)
+            .toList());
+  }
+
+  @Test
+  void a_cluster_whose_members_have_changed_serves_no_further_trial() {
+    SimulatedSearch search = search(raft, "storm member-change", "").withJobs(1).call(HOURS);
+
+    assertEquals(
+        List.of(true, true), search.jobs.stream().skip(2).map(it -> it.job().isFresh()).toList());
+    assertEquals("n4", raft.layout().service("n4").name());
+  }
+}
