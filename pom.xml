@@ -16,10 +16,11 @@
   <modules>
     <module>shared</module>
     <module>scripts/picocli</module>
-    <module>mqnode</module>
     <module>junit</module>
-    <module>client</module>
     <module>mqctl</module>
+    <module>mqnode</module>
+    <module>client</module>
+    <module>scripts/assemble</module>
   </modules>
 
   <properties>
@@ -66,8 +67,7 @@
     <maven-toolchains-plugin.version>3.3.0</maven-toolchains-plugin.version>
     <exec-maven-plugin.version>3.6.4</exec-maven-plugin.version>
 
-    <output.directory>target</output.directory>
-    <!-- Where a module's jar and its libraries go: the same place with and without -Dquick. -->
+    <!-- Where a module's jar and its libraries go. -->
     <product.directory>${project.basedir}/target</product.directory>
 
     <!-- Which files scripts/lint checks: "changed" or "all". "format" rewrites them (see .ci/format). -->
@@ -325,7 +325,6 @@
   </dependencies>
 
   <build>
-    <directory>${project.basedir}/${output.directory}</directory>
     <pluginManagement>
       <plugins>
         <plugin>
@@ -543,7 +542,7 @@
       </modules>
       <properties>
         <e2e.tests>**/*IT.java</e2e.tests>
-        <!-- The tests tagged idle run after the others, one at a time: here, and in the POM of mqctl. -->
+        <!-- The tests tagged idle run after the others, one at a time: here, and in scripts/assemble. -->
         <tests.left.out>idle</tests.left.out>
         <cases.stride>1</cases.stride>
         <unit.compilers>${both.compilers}</unit.compilers>
@@ -593,7 +592,7 @@
       </modules>
     </profile>
     <profile>
-      <!-- Warnings are errors, and the linters run. -Dquick leaves this out for inner loops and a launcher's first build. -->
+      <!-- -Dquick leaves out the linters, for inner loops and a launcher's first build. -->
       <id>checked</id>
       <activation>
         <property>
@@ -603,35 +602,6 @@
       <modules>
         <module>scripts/lint</module>
       </modules>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <!-- processing: no annotation processor runs, so it would warn of every annotation.
-                       serial: nothing here is ever serialized by Java, exceptions included. -->
-                  <arg>-Xlint:all,-processing,-serial</arg>
-                  <arg>-Werror</arg>
-                </compilerArgs>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
-    </profile>
-    <profile>
-      <!-- Its classes are kept apart: other builds must not take unchecked ones as up to date. -->
-      <id>quick</id>
-      <activation>
-        <property>
-          <name>quick</name>
-        </property>
-      </activation>
-      <properties>
-        <output.directory>target/quick</output.directory>
-      </properties>
     </profile>
     <profile>
       <!-- -Dquick=test leaves the tests in. -->

@@ -16,11 +16,6 @@
 
   <properties>
     <main.class>io.mq.ctl.main.MqCtl</main.class>
-    <!-- "forbidden" fails the build if a test was skipped, as .ci/run does. -->
-    <skipping>allowed</skipping>
-    <!-- -Dtrain.skip leaves out the training runs behind the caches for a fast start. -->
-    <train.skip>false</train.skip>
-    <soak.messages>2000000</soak.messages>
   </properties>
 
   <dependencies>
@@ -114,96 +109,12 @@
         </executions>
       </plugin>
       <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <version>${maven-surefire.version}</version>
-        <configuration>
-          <!--
-            Many tests run mqctl inside their JVM, and so in this folder. It would take a report that appears here
-            meanwhile for one of the command that it is testing.
-          -->
-          <reportsDirectory>${maven.multiModuleProjectDirectory}/target/failsafe-reports</reportsDirectory>
-          <failIfNoTests>${tests.required}</failIfNoTests>
-          <includes>
-            <include>${e2e.tests}</include>
-          </includes>
-          <argLine>${test.jvm}</argLine>
-          <trimStackTrace>false</trimStackTrace>
-          <excludedGroups>${tests.left.out}</excludedGroups>
-          <systemPropertyVariables>
-            <!-- The tests find the launchers there. -->
-            <mq.home>${maven.multiModuleProjectDirectory}</mq.home>
-            <mq.soak.messages>${soak.messages}</mq.soak.messages>
-            <!-- The runs and logs of a test that has failed are its only evidence. -->
-            <junit.jupiter.tempdir.cleanup.mode.default>ON_SUCCESS</junit.jupiter.tempdir.cleanup.mode.default>
-          </systemPropertyVariables>
-          <environmentVariables>
-            <!-- A launcher that saw a source newer than the jars would replace them under the tests. -->
-            <MQ_BUILT>${maven.multiModuleProjectDirectory}</MQ_BUILT>
-          </environmentVariables>
-        </configuration>
-        <executions>
-          <execution>
-            <id>end-to-end</id>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-            <configuration>
-              <forkCount>${e2e.forks}</forkCount>
-              <!-- The nodes do the work; the test JVMs need no second compiler. -->
-              <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
-              <properties>
-                <configurationParameters>${test.concurrency}</configurationParameters>
-              </properties>
-              <!-- This order ends with short tests, so that no core idles while the last long one runs. -->
-              <runOrder>reversealphabetical</runOrder>
-              <environmentVariables>
-                <MQ_JAVA_OPTS>${e2e.java.options}</MQ_JAVA_OPTS>
-              </environmentVariables>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
             <id>commit</id>
             <phase>prepare-package</phase>
-          </execution>
-          <execution>
-            <id>train</id>
-            <phase>package</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>${maven.multiModuleProjectDirectory}/scripts/train</executable>
-              <skip>${train.skip}</skip>
-              <arguments>
-                <argument>${maven.multiModuleProjectDirectory}</argument>
-              </arguments>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- In the last module, after all tests. -->
-            <id>skipped</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>java</executable>
-              <arguments>
-                <argument>-XX:+UseSerialGC</argument>
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>${maven.multiModuleProjectDirectory}/scripts/Skipped.java</argument>
-                <argument>${skipping}</argument>
-                <argument>${maven.multiModuleProjectDirectory}</argument>
-                <argument>${maven.build.timestamp}</argument>
-              </arguments>
-            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -221,11 +132,10 @@
       </activation>
       <properties>
         <product.directory>${stage}/mqctl/target</product.directory>
-        <train.skip>true</train.skip>
       </properties>
     </profile>
     <profile>
-      <!-- A staged build has no tests, and its launcher does the training. So it compiles both programs side by side. -->
+      <!-- A staged build has no tests, so a first start need not download their libraries. -->
       <id>in-place</id>
       <activation>
         <property>
@@ -234,21 +144,8 @@
       </activation>
       <dependencies>
         <dependency>
-          <!-- The training run and the end-to-end tests start mqnode as a process. -->
-          <groupId>io.mq</groupId>
-          <artifactId>mqnode</artifactId>
-          <type>pom</type>
-        </dependency>
-        <dependency>
-          <!-- For end-to-end tests. It also has the jar built before the archive is made. -->
           <groupId>io.mq</groupId>
           <artifactId>mq-junit</artifactId>
-        </dependency>
-        <dependency>
-          <!-- The archive and an end-to-end test need its jar. -->
-          <groupId>io.mq</groupId>
-          <artifactId>mq-client</artifactId>
-          <type>pom</type>
         </dependency>
         <dependency>
           <groupId>org.jetbrains.pty4j</groupId>
@@ -266,164 +163,6 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
-    </profile>
-    <profile>
-      <id>e2e</id>
-      <dependencies>
-        <dependency>
-          <groupId>io.mq</groupId>
-          <artifactId>mq-page</artifactId>
-          <type>pom</type>
-        </dependency>
-      </dependencies>
-    </profile>
-    <profile>
-      <id>soak</id>
-      <dependencies>
-        <dependency>
-          <groupId>io.mq</groupId>
-          <artifactId>mq-page</artifactId>
-          <type>pom</type>
-        </dependency>
-      </dependencies>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <!-- A class that -Dit.test names may have tests for only one of the two executions. -->
-              <failIfNoTests>false</failIfNoTests>
-            </configuration>
-            <executions>
-              <execution>
-                <!-- Tests that measure time run alone, with the nodes as users run them. -->
-                <id>alone</id>
-                <goals>
-                  <goal>integration-test</goal>
-                  <goal>verify</goal>
-                </goals>
-                <configuration>
-                  <groups>idle</groups>
-                  <excludedGroups combine.self="override"/>
-                  <reportNameSuffix>alone</reportNameSuffix>
-                  <summaryFile>${project.build.directory}/failsafe-reports/alone-summary.xml</summaryFile>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <id>dist</id>
-      <properties>
-        <!-- The archive's own Java runtime needs caches of its own. -->
-        <train.skip>true</train.skip>
-      </properties>
-      <dependencies>
-        <dependency>
-          <groupId>io.mq</groupId>
-          <artifactId>mq-page</artifactId>
-          <type>pom</type>
-        </dependency>
-        <dependency>
-          <!-- For the list of licenses, which covers the libraries of both programs. -->
-          <groupId>io.mq</groupId>
-          <artifactId>mqnode</artifactId>
-          <version>${project.version}</version>
-          <scope>provided</scope>
-        </dependency>
-        <dependency>
-          <!-- For the same list: mq-picocli is this library. -->
-          <groupId>info.picocli</groupId>
-          <artifactId>picocli</artifactId>
-          <version>${picocli.version}</version>
-          <scope>provided</scope>
-        </dependency>
-      </dependencies>
-      <build>
-        <plugins>
-          <plugin>
-            <!-- scripts/dist adds the licenses and notices that the jars contain themselves. -->
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>license-maven-plugin</artifactId>
-            <version>${license-maven-plugin.version}</version>
-            <executions>
-              <execution>
-                <id>libraries</id>
-                <phase>prepare-package</phase>
-                <goals>
-                  <goal>add-third-party</goal>
-                </goals>
-                <configuration>
-                  <includedScopes>compile,runtime,provided</includedScopes>
-                  <excludedGroups>io\.mq</excludedGroups>
-                  <failOnMissing>true</failOnMissing>
-                  <outputDirectory>${project.basedir}/target/licenses</outputDirectory>
-                </configuration>
-              </execution>
-              <execution>
-                <id>servlet-api</id>
-                <phase>prepare-package</phase>
-                <goals>
-                  <goal>update-project-license</goal>
-                </goals>
-                <configuration>
-                  <licenseName>epl_only_v2</licenseName>
-                  <licenseFile>${project.basedir}/target/licenses/EPL-2.0.txt</licenseFile>
-                </configuration>
-              </execution>
-              <execution>
-                <id>jline</id>
-                <phase>prepare-package</phase>
-                <goals>
-                  <goal>update-project-license</goal>
-                </goals>
-                <configuration>
-                  <licenseName>bsd_3</licenseName>
-                  <inceptionYear>2002</inceptionYear>
-                  <copyrightOwners>the original authors of JLine</copyrightOwners>
-                  <licenseFile>${project.basedir}/target/licenses/BSD-3-Clause.txt</licenseFile>
-                </configuration>
-              </execution>
-              <execution>
-                <id>most-libraries</id>
-                <phase>prepare-package</phase>
-                <goals>
-                  <goal>update-project-license</goal>
-                </goals>
-                <configuration>
-                  <licenseName>apache_v2</licenseName>
-                  <licenseFile>${project.basedir}/target/licenses/Apache-2.0.txt</licenseFile>
-                </configuration>
-              </execution>
-            </executions>
-            <configuration>
-              <organizationName>mq</organizationName>
-              <inceptionYear>2026</inceptionYear>
-            </configuration>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>archive</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>${maven.multiModuleProjectDirectory}/scripts/dist</executable>
-                  <arguments>
-                    <argument>${project.version}</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

@@ -18,8 +18,8 @@ import javax.tools.JavaFileObject;
 import javax.tools.StandardJavaFileManager;
 
 /**
- * Runs Error Prone on the files of all modules in one JVM. As a plugin of each module's compiler,
- * it would start ten times, and could not leave files out.
+ * Runs Error Prone, with all warnings of javac, on the files of all modules in one JVM. As a plugin
+ * of each module's compiler, it would start ten times, and could not leave files out.
  */
 final class ErrorProne {
 
@@ -29,7 +29,10 @@ final class ErrorProne {
   private static final List<String> OPTIONS =
       List.of(
           "-proc:none",
-          "-Xlint:none",
+          // processing: no annotation processor runs, so it would warn of every annotation.
+          // serial: nothing here is ever serialized by Java, exceptions included.
+          // path, classfile: the libraries of all modules and of the linters are on the class path.
+          "-Xlint:all,-processing,-serial,-path,-classfile",
           "-Xmaxwarns",
           "1000",
           "-XDcompilePolicy=simple",

@@ -12,7 +12,6 @@ import java.lang.classfile.constantpool.ClassEntry;
 import java.lang.classfile.constantpool.MemberRefEntry;
 import java.lang.classfile.constantpool.PoolEntry;
 import java.lang.reflect.AccessFlag;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,9 +26,10 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Finds classes and methods of the programs that neither a program nor a test refers to. Error
- * Prone sees one file at a time, and so finds only private ones.
+ * Prone sees one file at a time, and so finds only private ones. This runs with the end-to-end
+ * tests, because it needs the classes of all modules.
  */
-class DeadCodeTest {
+class DeadCodeIT {
 
   /** Users call these, or the JVM does. */
   private static final Pattern CALLED_FROM_OUTSIDE =
@@ -69,13 +69,10 @@ class DeadCodeTest {
     assertEquals("", String.join("\n", dead), "nothing uses these; remove them");
   }
 
-  /** Reads the classes of this build, which lie in another folder with {@code -Dquick}. */
-  private List<ClassModel> read(String module, String kind) throws IOException, URISyntaxException {
-    Path own = Path.of(getClass().getProtectionDomain().getCodeSource().getLocation().toURI());
-    Path target = SourceTree.root().resolve("mqctl").relativize(own.getParent());
+  private List<ClassModel> read(String module, String kind) throws IOException {
     List<ClassModel> found = new ArrayList<>();
     try (Stream<Path> files =
-        Files.walk(SourceTree.root().resolve(module).resolve(target).resolve(kind))) {
+        Files.walk(SourceTree.root().resolve(module).resolve("target").resolve(kind))) {
       for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
         found.add(ClassFile.of().parse(file));
       }
