@@ -45,6 +45,7 @@ import io.mq.ctl.cli.node.StopCommand;
 import io.mq.ctl.cli.node.TransferLeaderCommand;
 import io.mq.ctl.cli.node.WipeCommand;
 import io.mq.ctl.cli.observe.DoctorCommand;
+import io.mq.ctl.cli.observe.EntriesCommand;
 import io.mq.ctl.cli.observe.EventsCommand;
 import io.mq.ctl.cli.observe.ExplainCommand;
 import io.mq.ctl.cli.observe.LogsCommand;
@@ -60,6 +61,7 @@ import io.mq.ctl.cli.queue.GetCommand;
 import io.mq.ctl.cli.queue.PeekCommand;
 import io.mq.ctl.cli.queue.PutCommand;
 import io.mq.ctl.cli.queue.TopicCommand;
+import io.mq.ctl.cli.script.DemoCommand;
 import io.mq.ctl.cli.script.ReplCommand;
 import io.mq.ctl.cli.script.RunCommand;
 import io.mq.ctl.cli.script.WaitCommand;
@@ -99,10 +101,11 @@ public final class CommandTree implements Commands {
   private static final List<String> NAMES =
       List.of(
           ("cluster start stop restart node tls user topic put get consume peek status watch ui"
-               + " logs exec events explain doctor kill pause resume power-loss crash-loop wipe"
-               + " elect transfer-leader kill-leader pause-leader isolate-leader isolate block"
-               + " unblock partition fault heal chaos maelstrom bench playground run repl wait when"
-               + " select help man completion complete values sidecar clean-up session version")
+               + " logs entries exec events explain doctor kill pause resume power-loss crash-loop"
+               + " wipe elect transfer-leader kill-leader pause-leader isolate-leader isolate block"
+               + " unblock partition fault heal chaos maelstrom bench playground run demo repl wait"
+               + " when select help man completion complete values sidecar clean-up session"
+               + " version")
               .split(" "));
 
   private final Context context;
@@ -124,6 +127,7 @@ public final class CommandTree implements Commands {
       case "status" -> new StatusCommand();
       case "wait" -> new WaitCommand();
       case "logs" -> new LogsCommand();
+      case "entries" -> new EntriesCommand();
       case "watch" -> new WatchCommand();
       case "ui" -> new UiCommand();
       case "playground" -> new PlaygroundCommand();
@@ -161,6 +165,7 @@ public final class CommandTree implements Commands {
       case "consume" -> new ConsumeCommand();
       case "peek" -> new PeekCommand();
       case "run" -> new RunCommand();
+      case "demo" -> new DemoCommand();
       case "repl" -> new ReplCommand();
       case "chaos" -> ChaosCommand.create();
       case "maelstrom" -> MaelstromCommand.create();

@@ -49,6 +49,8 @@ public final class Cluster {
   private final ClusterFolder folder;
   private final Map<String, String> environment;
   private Consumer<Cluster> confirmation = _ -> {};
+  private Runnable beforeElection = () -> {};
+  private Runnable afterElection = () -> {};
   private AdminClient admin;
   private Credentials adminCredentials;
   private boolean hasFollowedMembers;
@@ -64,6 +66,12 @@ public final class Cluster {
    */
   public void confirmSignalsWith(Consumer<Cluster> confirmation) {
     this.confirmation = confirmation;
+  }
+
+  /** Sets what runs before and after {@link #leader} waits for an election. */
+  public void showElectionsWith(Runnable before, Runnable after) {
+    beforeElection = before;
+    afterElection = after;
   }
 
   /** Returns the cluster's files. */
@@ -148,12 +156,18 @@ public final class Cluster {
    * @throws ClusterException if no leader is elected in time
    */
   public NodeHealth leader() {
-    return Threads.poll(
-            POLL_MILLIS,
-            ELECTION_WAIT_MILLIS,
-            () -> Optional.of(health()).filter(now -> !now.mayElect()))
-        .orElseGet(this::health)
-        .requireLeader();
+    ClusterHealth health = health();
+    if (health.mayElect()) {
+      beforeElection.run();
+      health =
+          Threads.poll(
+                  POLL_MILLIS,
+                  ELECTION_WAIT_MILLIS,
+                  () -> Optional.of(health()).filter(now -> !now.mayElect()))
+              .orElseGet(this::health);
+      afterElection.run();
+    }
+    return health.requireLeader();
   }
 
   /** Returns true if the node serves linearizable reads. */

@@ -68,11 +68,24 @@ public final class Clusters {
       Optional<Path> backup,
       long timeoutMillis,
       Progress progress) {
+    return up(name, file, backup, true, timeoutMillis, progress);
+  }
+
+  /** Does the same, or without {@code awaitsLeader} returns as soon as the nodes answer. */
+  public Cluster up(
+      String name,
+      Optional<ClusterFile> file,
+      Optional<Path> backup,
+      boolean awaitsLeader,
+      long timeoutMillis,
+      Progress progress) {
     ClusterFolder folder = home.folder(name);
     return file.filter(ClusterFile::isTemporary).isPresent()
         ? new TemporaryClusters(this)
-            .start(folder, claim -> up(folder, claim, file, backup, timeoutMillis, progress))
-        : up(folder, folder::disown, file, backup, timeoutMillis, progress);
+            .start(
+                folder,
+                claim -> up(folder, claim, file, backup, awaitsLeader, timeoutMillis, progress))
+        : up(folder, folder::disown, file, backup, awaitsLeader, timeoutMillis, progress);
   }
 
   private Cluster up(
@@ -80,6 +93,7 @@ public final class Clusters {
       Runnable setOwner,
       Optional<ClusterFile> file,
       Optional<Path> backup,
+      boolean awaitsLeader,
       long timeoutMillis,
       Progress progress) {
     String name = folder.name();
@@ -123,7 +137,10 @@ public final class Clusters {
             .ifPresent(data -> SeededData.fill(data, folder, state, progress));
       }
       Cluster cluster = open(folder);
-      start(cluster, timeoutMillis, progress);
+      start(cluster, awaitsLeader, timeoutMillis, progress);
+      if (!awaitsLeader) {
+        return cluster; // Only a commit shows that the files below are no longer needed.
+      }
       folder.dropBackup();
       OldData.deleteKeptFiles(cluster, progress);
       file.ifPresent(
@@ -134,7 +151,8 @@ public final class Clusters {
     }
   }
 
-  private static void start(Cluster cluster, long timeoutMillis, Progress progress) {
+  private static void start(
+      Cluster cluster, boolean awaitsLeader, long timeoutMillis, Progress progress) {
     NodeNames names = Containers.names(cluster.folder());
     Progress named =
         new Progress() {
@@ -149,7 +167,8 @@ public final class Clusters {
           }
         };
     try {
-      new NodeProcesses(cluster, named).startWithLeader(cluster.state().nodes(), timeoutMillis);
+      new NodeProcesses(cluster, named)
+          .startCluster(cluster.state().nodes(), awaitsLeader, timeoutMillis);
     } catch (ClusterException e) {
       throw names.in(e);
     }

@@ -22,6 +22,7 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.AdminState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -47,6 +48,7 @@ public final class NodeProcesses {
   private static final long KILL_TIMEOUT_MILLIS = 5_000;
   private static final int MAX_PAUSE_ATTEMPTS = 10;
   private static final long FOLLOW_MILLIS = 3_000;
+  private static final long LINK_MILLIS = 30_000;
   private static final int LOG_LINES = 8;
 
   private final Cluster cluster;
@@ -64,8 +66,11 @@ public final class NodeProcesses {
     this.progress = progress;
   }
 
-  /** Starts nodes and waits until they answer and a leader has committed an entry of its term. */
-  void startWithLeader(List<NodeRecord> nodes, long timeoutMillis) {
+  /**
+   * Starts nodes and waits until they answer, and if wanted until a leader has committed in its
+   * term.
+   */
+  void startCluster(List<NodeRecord> nodes, boolean withLeader, long timeoutMillis) {
     new SidecarProcess(cluster.folder(), cluster.state()).start(progress, timeoutMillis);
     List<NodeRecord> running = new ArrayList<>();
     ClusterState state = cluster.state();
@@ -88,8 +93,27 @@ public final class NodeProcesses {
           "most nodes are paused, so no leader can be elected; run mqctl resume all.");
     }
     FileCommands.setUp(cluster, progress, timeoutMillis);
-    await(running, true, timeoutMillis);
-    awaitFollowers();
+    await(running, withLeader, timeoutMillis);
+    if (withLeader) {
+      awaitFollowers();
+    } else {
+      awaitLinks(Math.min(timeoutMillis, LINK_MILLIS));
+    }
+  }
+
+  /** A request for votes that is sent sooner would be lost. A fault may keep a link down. */
+  private void awaitLinks(long millis) {
+    var _ =
+        Threads.await(
+            POLL_MILLIS,
+            millis,
+            () ->
+                cluster.health().nodes().stream()
+                    .flatMap(node -> node.state().stream())
+                    .allMatch(
+                        state ->
+                            state.links().stream().filter(AdminState.Link::outgoing).count()
+                                >= state.members().size() - 1));
   }
 
   /**

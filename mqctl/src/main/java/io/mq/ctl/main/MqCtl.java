@@ -5,8 +5,10 @@ import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.output.StandardStream;
 import io.mq.ctl.cli.output.Terminals;
+import io.mq.ctl.cli.shell.LineLimit;
 import io.mq.shared.wire.Version;
 import java.io.FileDescriptor;
+import java.io.FileInputStream;
 import java.net.ProxySelector;
 import java.nio.charset.CharacterCodingException;
 import java.util.List;
@@ -36,7 +38,7 @@ public final class MqCtl {
     Context context =
         new Context(
             System.getenv(),
-            System.in,
+            terminals.in() ? new LineLimit(new FileInputStream(FileDescriptor.in)) : System.in,
             new StandardStream(FileDescriptor.out, terminals.out()),
             new StandardStream(FileDescriptor.err, terminals.err()),
             terminals);

@@ -54,7 +54,7 @@ public final class ClusterException extends RuntimeException {
     return hasProcessExited;
   }
 
-  ClusterException withMessage(String message) {
+  public ClusterException withMessage(String message) {
     ClusterException reworded = new ClusterException(kind, message);
     reworded.hasProcessExited = hasProcessExited;
     reworded.setStackTrace(getStackTrace());

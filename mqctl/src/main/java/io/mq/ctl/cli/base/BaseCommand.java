@@ -11,6 +11,7 @@ import io.mq.ctl.cluster.compose.ComposeFile;
 import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.config.ClusterSource;
 import io.mq.ctl.cluster.host.Containers;
+import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.state.Attachment;
 import io.mq.ctl.cluster.state.ClusterFolder;
@@ -51,6 +52,9 @@ public abstract class BaseCommand implements Callable<Integer> {
   /** Those of the cluster that the command has opened. All its errors and notes use them. */
   private NodeNames nodeNames = NO_NAMES;
 
+  private Optional<ClusterFolder> opened = Optional.empty();
+  private volatile Optional<WaitNotice> notice = Optional.empty();
+
   /** Runs the command. {@link ErrorHandler} reports the exceptions. */
   protected abstract ExitCode run() throws Exception;
 
@@ -61,17 +65,78 @@ public abstract class BaseCommand implements Callable<Integer> {
     style = null;
     hasConfirmedFaults = false;
     nodeNames = NO_NAMES;
+    opened = Optional.empty();
     boolean outerConsent = context().consents();
     context().setConsent(outerConsent || root().yes);
     try {
       ExitCode code = run();
       out().flush();
       return code.status();
+    } catch (RequestException e) {
+      endWait();
+      throw e.explained(opened.flatMap(Host::load), unconfirmed(), unanswered(), isVerbose());
     } catch (ClusterException e) {
-      throw nodeNames.in(e);
+      endWait();
+      throw nodeNames.in(withCause(e));
     } finally {
+      endWait();
       context().setConsent(outerConsent);
     }
+  }
+
+  /** Says what an unknown outcome of this command's request means. */
+  protected String unconfirmed() {
+    return "the request was not confirmed, and may still take effect.";
+  }
+
+  /** Says what it means that no leader has taken this command's request. */
+  protected String unanswered() {
+    return "no leader answered in time, so the request had no effect.";
+  }
+
+  private ClusterException withCause(ClusterException failure) {
+    String message = failure.getMessage();
+    return switch (failure.kind()) {
+      case USAGE, FAILED -> failure;
+      case UNREACHABLE, UNKNOWN ->
+          opened
+              .flatMap(Host::load)
+              .flatMap(FailureCause::find)
+              .map(
+                  why -> failure.withMessage(message + (message.contains("\n") ? "\n" : " ") + why))
+              .orElse(failure);
+    };
+  }
+
+  /**
+   * Shows a person at a terminal what the command waits for, unless it prints a note, ends or calls
+   * {@link #endWait} within a second.
+   */
+  protected final void beginWait(Cluster cluster, String what) {
+    endWait();
+    boolean isWatched =
+        context().terminals().err()
+            && err().equals(context().err())
+            && (!context().isShared() || context().isTyped());
+    if (isWatched && !isQuiet()) {
+      ClusterState state = cluster.state();
+      notice =
+          Optional.of(
+              new WaitNotice(
+                  () ->
+                      "Waiting for "
+                          + what
+                          + "."
+                          + FailureCause.diagnose(state)
+                              .filter(found -> !found.serves())
+                              .map(found -> " " + found.paragraph())
+                              .orElse(""),
+                  text -> say(style().wrapped(text, 0))));
+    }
+  }
+
+  protected final void endWait() {
+    notice.ifPresent(WaitNotice::end);
   }
 
   private Root root() {
@@ -105,6 +170,15 @@ public abstract class BaseCommand implements Callable<Integer> {
 
   protected Optional<String> clusterName() {
     return Optional.ofNullable(root().cluster).or(context()::cluster);
+  }
+
+  /** Returns the cluster that an argument names, which {@code --cluster} must not contradict. */
+  protected final Optional<String> clusterArgument(String argument) {
+    if (argument != null && isClusterNamed() && !argument.equals(root().cluster)) {
+      throw ClusterException.usage(
+          "name only one cluster; got " + argument + " and " + root().cluster + ".");
+    }
+    return Optional.ofNullable(argument);
   }
 
   /** Returns whether {@code --cluster} was given. */
@@ -173,6 +247,7 @@ public abstract class BaseCommand implements Callable<Integer> {
    * @throws ClusterException if the user declines
    */
   protected void confirm(String question) {
+    endWait();
     if (!root().noInput && !context().consents() && !context().confirm(question + " [y/N] ")) {
       throw ClusterException.failed("cancelled; nothing was changed.");
     }
@@ -215,6 +290,7 @@ public abstract class BaseCommand implements Callable<Integer> {
   }
 
   private void say(String message) {
+    endWait();
     out().flush(); // A terminal shows both streams.
     err().println(forAudience(Style.escaped(nodeNames.inMessage(message))));
     err().flush();
@@ -287,6 +363,8 @@ public abstract class BaseCommand implements Callable<Integer> {
     clusterName().ifPresent(this::rejectMistypedCluster);
     Cluster cluster = context().clusters().open(context().clusters().home().choose(clusterName()));
     cluster.confirmSignalsWith(this::confirmFaults);
+    cluster.showElectionsWith(() -> beginWait(cluster, "a leader"), this::endWait);
+    opened = Optional.of(cluster.folder());
     nodeNames = Containers.names(cluster.folder());
     return cluster;
   }

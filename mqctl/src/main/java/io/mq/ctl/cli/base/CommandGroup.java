@@ -10,7 +10,11 @@ public abstract class CommandGroup extends BaseCommand {
   @Override
   protected ExitCode run() {
     List<String> names =
-        spec.subcommands().values().stream().map(CommandLine::getCommandName).distinct().toList();
+        spec.subcommands().values().stream()
+            .filter(it -> !it.getCommandSpec().usageMessage().hidden())
+            .map(CommandLine::getCommandName)
+            .distinct()
+            .toList();
     throw new ParameterException(
         spec.commandLine(), "missing command: expected one of " + String.join(", ", names) + ".");
   }

@@ -1,5 +1,7 @@
 package io.mq.ctl.cli.base;
 
+import io.mq.ctl.cluster.explain.Diagnosis;
+import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.support.Suggestions;
 import io.mq.shared.client.Outcome;
 import io.mq.shared.wire.ErrorCode;
@@ -32,6 +34,30 @@ public final class RequestException extends RuntimeException {
         ? this
         : new RequestException(
             code, "there is no topic " + unknownTopic.orElseThrow() + Suggestions.ending(near));
+  }
+
+  /**
+   * Returns an exception for people. If no leader has answered, it says whether the request may
+   * have had an effect, and why.
+   *
+   * @param state empty if mqctl knows only the URLs of the cluster
+   * @param unconfirmed the sentence for an unknown outcome
+   * @param unanswered the sentence for a request that had no effect
+   * @param isVerbose whether to quote the client's last error even if the cause is known
+   */
+  public RequestException explained(
+      Optional<ClusterState> state, String unconfirmed, String unanswered, boolean isVerbose) {
+    String detail = state.map(it -> FailureCause.withNames(getMessage(), it)).orElse(getMessage());
+    if (code.isPresent() && code.get() != ErrorCode.NO_LEADER) {
+      return new RequestException(code, detail);
+    }
+    Optional<Diagnosis> found = state.flatMap(FailureCause::diagnose);
+    boolean hasCause = found.filter(it -> !it.serves()).isPresent();
+    return new RequestException(
+        code,
+        (code.isEmpty() ? unconfirmed : unanswered)
+            + (hasCause && !isVerbose ? "" : " The client reports: " + detail)
+            + found.map(it -> " " + FailureCause.describe(it)).orElse(""));
   }
 
   /** Returns why the request was refused; empty if the outcome is unknown. */
@@ -69,8 +95,7 @@ public final class RequestException extends RuntimeException {
       case Outcome.Refused<T>(ErrorCode refusal, String detail) ->
           throw new RequestException(Optional.of(refusal), sentence(detail));
       case Outcome.Unknown<T>(String detail) ->
-          throw new RequestException(
-              Optional.empty(), "outcome unknown, it may have happened: " + sentence(detail));
+          throw new RequestException(Optional.empty(), sentence(detail));
     };
   }
 

@@ -14,6 +14,8 @@ public final class ClusterCommand extends CommandGroup {
 
   /** Returns the command with its subcommands. */
   public static CommandLine create() {
+    CommandLine status = new CommandLine(new StatusCommand());
+    status.getCommandSpec().usageMessage().hidden(true); // An alias of mqctl status.
     return group(
         new ClusterCommand(),
         new ClusterUpCommand(),
@@ -32,6 +34,6 @@ public final class ClusterCommand extends CommandGroup {
         new ClusterRemoveCommand(),
         new ClusterScaleCommand(),
         new ClusterAdoptCommand(),
-        new StatusCommand());
+        status);
   }
 }

@@ -8,18 +8,28 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code mqctl cluster down}. */
 @Command(
     name = "down",
     description = "Stop all nodes but keep their data",
-    footer = {"  mqctl cluster down", "  mqctl cluster down --purge --cluster demo"})
+    footer = {"  mqctl cluster down", "  mqctl cluster down demo --purge"})
 final class ClusterDownCommand extends BaseCommand {
 
   @Option(names = "--purge", description = "Also remove the cluster with all its data")
   boolean purge;
+
+  @Parameters(arity = "0..1", paramLabel = "CLUSTER", description = "Name of the cluster")
+  String argument;
+
+  @Override
+  protected Optional<String> clusterName() {
+    return clusterArgument(argument).or(super::clusterName);
+  }
 
   @Override
   protected ExitCode run() {

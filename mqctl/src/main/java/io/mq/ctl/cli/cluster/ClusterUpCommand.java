@@ -43,6 +43,7 @@ import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code mqctl cluster up}. */
 @Command(
@@ -55,12 +56,15 @@ import picocli.CommandLine.Option;
     },
     footer = {
       "  mqctl cluster up -n 5",
-      "  mqctl cluster up -f examples/clusters/five.yaml --name demo",
+      "  mqctl cluster up demo -f examples/clusters/five.yaml",
       "  mqctl cluster up -f examples/clusters/figure7.yaml --dry-run",
       "  mqctl cluster up --from orders.backup --name restored",
       "  mqctl cluster up -n 5 --kube kind-test/shop --name orders"
     })
 final class ClusterUpCommand extends BaseCommand {
+
+  @Parameters(arity = "0..1", paramLabel = "CLUSTER", description = "Name of the cluster")
+  String argument;
 
   @Option(
       names = {"-n", "--nodes"},
@@ -79,7 +83,7 @@ final class ClusterUpCommand extends BaseCommand {
   @Option(names = "--tls", description = "Encrypt all traffic, with a new CA and certificates")
   boolean tls;
 
-  @Option(names = "--name", paramLabel = "NAME", description = "Name of the cluster")
+  @Option(names = "--name", paramLabel = "NAME", description = "The same as CLUSTER")
   String name;
 
   @Option(
@@ -113,6 +117,9 @@ final class ClusterUpCommand extends BaseCommand {
           "With -n: followers wait this long for a silent leader, or up to twice (default: 300ms)")
   TimeSpan electionTimeout;
 
+  @Option(names = "--no-wait", description = "Return once the nodes answer, even without a leader")
+  boolean noWait;
+
   @Mixin KubeOptions kube = new KubeOptions();
 
   @Override
@@ -124,6 +131,12 @@ final class ClusterUpCommand extends BaseCommand {
     Optional<ClusterFile> settings = settings();
     String cluster = chooseName(settings);
     Optional<HelmRelease> release = kube.release(context().clusters().home().folder(cluster));
+    boolean hasTopics =
+        settings.filter(it -> !it.description().get(Fields.TOPICS).isEmpty()).isPresent();
+    if (noWait && (release.isPresent() || backup != null || hasTopics)) {
+      throw ClusterException.usage(
+          "--from, --kube and the topics of a cluster file need a leader; leave out --no-wait.");
+    }
     if (release.isPresent()) {
       return upOnKubernetes(release.get());
     }
@@ -169,7 +182,7 @@ final class ClusterUpCommand extends BaseCommand {
         () ->
             context()
                 .clusters()
-                .up(cluster, settings, Optional.ofNullable(backup), millis, progress());
+                .up(cluster, settings, Optional.ofNullable(backup), !noWait, millis, progress());
     // The script removes a temporary cluster.
     return temporary ? up.get() : tellingInterrupt(up, () -> leftRunning(cluster));
   }
@@ -325,6 +338,9 @@ final class ClusterUpCommand extends BaseCommand {
   }
 
   private String chooseName(Optional<ClusterFile> settings) {
+    if (clusterArgument(argument).isPresent()) {
+      return checkedArgument();
+    }
     if (name != null) {
       return name;
     }
@@ -338,6 +354,22 @@ final class ClusterUpCommand extends BaseCommand {
         .or(this::clusterName)
         .or(this::defaultCluster)
         .orElse(StateHome.DEFAULT_NAME);
+  }
+
+  /** A forgotten option must not start a cluster with the name 5, or five.yaml. */
+  private String checkedArgument() {
+    if (name != null && !name.equals(argument)) {
+      throw ClusterException.usage("name only one cluster; got " + argument + " and " + name + ".");
+    }
+    boolean isNumber = argument.matches("[0-9]+");
+    boolean exists =
+        ClusterFolder.isName(argument) && context().clusters().home().folder(argument).exists();
+    if (!exists && (isNumber || argument.matches("(?i).*\\.(ya?ml|json)"))) {
+      throw ClusterException.usage(
+          "%s looks like a %s; write %s before it, or --name if it is the name of a cluster."
+              .formatted(argument, isNumber ? "number of nodes" : "file", isNumber ? "-n" : "-f"));
+    }
+    return argument;
   }
 
   private Optional<String> defaultCluster() {

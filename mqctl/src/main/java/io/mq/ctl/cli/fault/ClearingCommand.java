@@ -3,9 +3,11 @@ package io.mq.ctl.cli.fault;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.fault.FaultSummary;
 import io.mq.ctl.cluster.fault.Faults;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.shared.id.NodeId;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Base class of commands that clear faults. */
@@ -29,10 +31,7 @@ abstract class ClearingCommand extends BaseCommand {
               }
             });
     if (!result.succeeded().isEmpty()) {
-      note(
-          result.count() == 0
-              ? "Found no fault to clear."
-              : "Cleared " + count(result.count(), "fault") + ".");
+      noteCleared(cluster, result);
     }
     if (!down.isEmpty()) {
       remind(are(down, "still down; run mqctl start " + arguments(down) + "."), down, result);
@@ -47,6 +46,28 @@ abstract class ClearingCommand extends BaseCommand {
           result);
     }
     return result.succeeded().isEmpty() ? ExitCode.UNREACHABLE : ExitCode.OK;
+  }
+
+  private void noteCleared(Cluster cluster, Faults.Outcome result) {
+    List<NodeId> all = cluster.state().nodeIds();
+    List<NodeId> others = new ArrayList<>(all);
+    others.removeAll(result.succeeded().keySet());
+    if (result.count() == 0) {
+      note("Found no fault to clear.");
+    } else if (!inState(cluster, others, RunState.DOWN).equals(others)) {
+      // Both ends block a link, so a partition may last.
+      note(
+          "Cleared %s on %s."
+              .formatted(
+                  count(result.count(), "fault"), names(List.copyOf(result.succeeded().keySet()))));
+    } else {
+      for (FaultSummary fault : FaultSummary.of(result.succeeded(), all)) {
+        note(
+            fault.isPartition()
+                ? "Healed the " + fault.text() + "."
+                : "Cleared the fault \"" + fault.text() + "\".");
+      }
+    }
   }
 
   /** Says it even with {@code --quiet} if one of the nodes was not reached. */

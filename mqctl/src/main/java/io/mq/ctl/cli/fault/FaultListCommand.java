@@ -3,7 +3,10 @@ package io.mq.ctl.cli.fault;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.output.Table;
+import io.mq.ctl.cluster.config.Durations;
+import io.mq.ctl.cluster.fault.FaultSummary;
 import io.mq.ctl.cluster.fault.Faults;
+import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.fault.PacketCount;
@@ -15,7 +18,11 @@ import picocli.CommandLine.Option;
 /** {@code mqctl fault list}. */
 @Command(
     name = "list",
-    description = "List active faults, as reported by the nodes",
+    description = {
+      "List active faults, as reported by the nodes",
+      "",
+      "A partition or a blocked link is one row. -v and -o list the part of each node."
+    },
     footer = {"  mqctl fault list", "  mqctl fault list --links -o json"})
 final class FaultListCommand extends BaseCommand {
 
@@ -33,13 +40,29 @@ final class FaultListCommand extends BaseCommand {
         byLink
             ? (node, view) -> addLinks(table, node, view)
             : (node, view) -> add(table, node, view);
-    try (Faults faults = new Faults(cluster().currentState())) {
+    ClusterState state = cluster().currentState();
+    try (Faults faults = new Faults(state)) {
       Faults.Outcome result = faults.list();
       result.succeeded().forEach((node, views) -> views.forEach(view -> add.accept(node, view)));
-      printer().rows(byLink ? table : table.optional("lease_ms", "effect"));
+      if (isTable() && !byLink && !isVerbose()) {
+        printer().rows(summary(result, state));
+      } else {
+        printer().rows(byLink ? table : table.optional("lease_ms", "effect"));
+      }
       result.failed().forEach((node, why) -> warn("cannot reach " + node + ": " + why + "."));
       return result.succeeded().isEmpty() ? ExitCode.UNREACHABLE : ExitCode.OK;
     }
+  }
+
+  private static Table summary(Faults.Outcome listed, ClusterState state) {
+    Table table = new Table("fault", "ends_in", "affected");
+    for (FaultSummary fault : FaultSummary.of(listed.succeeded(), state.nodeIds())) {
+      table.add(
+          fault.text(),
+          Durations.readable(fault.remainingMillis()),
+          fault.evidence().map(FaultEvidence::describe).orElse(null));
+    }
+    return table;
   }
 
   private static void add(Table table, NodeId node, FaultView fault) {

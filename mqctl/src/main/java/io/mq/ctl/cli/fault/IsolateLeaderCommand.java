@@ -8,6 +8,7 @@ import picocli.CommandLine.Command;
 /** {@code mqctl isolate-leader}. */
 @Command(
     name = "isolate-leader",
+    hidden = true,
     description = "Disconnect the leader from all others, but not from clients",
     footer = {"  mqctl isolate-leader", "  mqctl isolate-leader --lease 10s"})
 public final class IsolateLeaderCommand extends InjectingCommand {

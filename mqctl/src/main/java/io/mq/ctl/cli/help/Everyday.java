@@ -14,29 +14,20 @@ final class Everyday {
       List.of(
           new Group(
               "Run a cluster",
-              List.of("cluster up", "cluster down", "status", "watch", "ui", "logs")),
+              List.of("cluster up", "kill-leader", "repl", "run", "demo", "cluster down")),
+          new Group("Watch it", List.of("status", "explain", "entries", "logs", "watch", "ui")),
           new Group("Use its queues", List.of("topic", "put", "get")),
           new Group(
               "Break it",
               List.of(
-                  "kill-leader",
-                  "kill",
-                  "start",
-                  "pause",
-                  "resume",
-                  "block",
-                  "unblock",
-                  "isolate",
-                  "partition",
-                  "fault add",
-                  "heal")),
-          new Group("Test a system", List.of("chaos search", "chaos run", "chaos crash", "run")));
+                  "kill", "start", "pause", "resume", "block", "partition", "fault add", "heal")),
+          new Group("Test a system", List.of("chaos search", "chaos run", "chaos crash")));
 
   /** The options by command. Other commands have so few that they show all. */
   static final Map<String, String> OPTIONS =
       Map.of(
           "mqctl", "--cluster --output --quiet --verbose --help",
-          "mqctl cluster up", "--nodes --file --name --tls --users --dry-run",
+          "mqctl cluster up", "--nodes --file --tls --users --dry-run",
           "mqctl chaos run",
               "--nodes --file --faults --schedule --duration --interval --seed --workload --junit",
           "mqctl chaos search",

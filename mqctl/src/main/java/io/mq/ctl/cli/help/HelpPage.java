@@ -110,8 +110,7 @@ public final class HelpPage extends Help {
         }
         // A tree that was built for one command line has only that branch.
         if (command != null) {
-          String summary = command.getCommandSpec().usageMessage().description()[0];
-          list.append("  %-17s%s%n".formatted(name, summary));
+          list.append(row(command.getCommandSpec()));
         }
       }
     }
@@ -150,13 +149,32 @@ public final class HelpPage extends Help {
 
   @Override
   public String commandList() {
-    String list = isFrontPage() ? "" : super.commandList();
-    if (commandSpec().parent() == null) {
-      for (Map.Entry<String, String> heading : HEADINGS.entrySet()) {
-        String line = "(?m)^(?=  (\\x1b\\[[0-9;]*m)*" + heading.getKey() + "(?![\\w-]))";
-        list = list.replaceFirst(line, "%n%s:%n".formatted(heading.getValue()));
-      }
+    if (commandSpec().parent() != null) {
+      return super.commandList();
     }
-    return list;
+    StringBuilder list = new StringBuilder();
+    for (CommandSpec command : isBrief ? List.<CommandSpec>of() : visibleBelow(commandSpec())) {
+      if (HEADINGS.containsKey(command.name())) {
+        list.append("%n%s:%n".formatted(HEADINGS.get(command.name())));
+      }
+      list.append(row(command));
+      visibleBelow(command).forEach(subcommand -> list.append(row(subcommand)));
+    }
+    return list.toString();
+  }
+
+  private static List<CommandSpec> visibleBelow(CommandSpec parent) {
+    return parent.subcommands().values().stream()
+        .distinct()
+        .map(CommandLine::getCommandSpec)
+        .filter(command -> !command.usageMessage().hidden())
+        .toList();
+  }
+
+  private static String row(CommandSpec command) {
+    return "  %-15s  %s%n"
+        .formatted(
+            command.qualifiedName().replaceFirst("^mqctl ", ""),
+            command.usageMessage().description()[0]);
   }
 }

@@ -10,6 +10,7 @@ import picocli.CommandLine.Command;
 /** {@code mqctl pause-leader}. */
 @Command(
     name = "pause-leader",
+    hidden = true,
     description = "Suspend the leader (SIGSTOP)",
     footer = "  mqctl pause-leader")
 public final class PauseLeaderCommand extends BaseCommand {

@@ -4,10 +4,18 @@ import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.cluster.explain.Diagnosis;
 import io.mq.ctl.cluster.explain.Vocabulary;
+import io.mq.ctl.cluster.fault.FaultSummary;
 import io.mq.ctl.cluster.fault.Faults;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.shared.fault.FaultView;
+import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 
 /** {@code mqctl explain}. */
@@ -25,14 +33,24 @@ public final class ExplainCommand extends BaseCommand {
   @Override
   protected ExitCode run() {
     Cluster cluster = cluster();
-    Diagnosis diagnosis;
     ClusterHealth health = cluster.health();
-    try (Faults faults = new Faults(cluster.state())) {
-      diagnosis = Diagnosis.of(health, faults.list().succeeded(), Vocabulary.of(cluster.state()));
+    ClusterState state = cluster.state();
+    Map<NodeId, List<FaultView>> active;
+    try (Faults faults = new Faults(state)) {
+      active = faults.list().succeeded();
     }
+    Vocabulary words = Vocabulary.of(state);
+    Diagnosis diagnosis = Diagnosis.of(health, active, words);
     if (isTable()) {
+      List<String> reasons = new ArrayList<>(diagnosis.reasonsWithout(active, words));
+      for (FaultSummary fault : FaultSummary.of(active, state.nodeIds())) {
+        reasons.add(
+            "The fault \"%s\" ends in %s; mqctl heal clears it."
+                .formatted(
+                    words.names().in(fault.text()), Durations.readable(fault.remainingMillis())));
+      }
       out().println(style().sentence(diagnosis.verdict(), 0));
-      diagnosis.reasons().forEach(reason -> out().println("- " + style().sentence(reason, 2)));
+      reasons.forEach(reason -> out().println("- " + style().sentence(reason, 2)));
     } else {
       printer().record(Json.fields(diagnosis));
     }

@@ -36,7 +36,7 @@ import picocli.CommandLine.Command;
       "",
       "Exit code 3 if there is no leader that serves."
     },
-    footer = {"  mqctl status", "  mqctl status -o json", "  mqctl cluster status"})
+    footer = {"  mqctl status", "  mqctl status -o json"})
 public final class StatusCommand extends BaseCommand {
 
   @Override

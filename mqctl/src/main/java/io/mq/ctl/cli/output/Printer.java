@@ -1,5 +1,6 @@
 package io.mq.ctl.cli.output;
 
+import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.Yaml;
 import java.io.PrintWriter;
@@ -119,7 +120,10 @@ public abstract class Printer {
     }
 
     private static String heading(String column) {
-      return column.toUpperCase(Locale.ROOT).replace('_', ' ');
+      // The id of a node is written as commands take it.
+      return NodeId.parse(column).isPresent()
+          ? column
+          : column.toUpperCase(Locale.ROOT).replace('_', ' ');
     }
 
     private String text(Object value) {

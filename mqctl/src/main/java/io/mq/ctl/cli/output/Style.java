@@ -96,13 +96,13 @@ public record Style(boolean colored, boolean terminal, IntSupplier columns) {
     return color("[36m", wrapped(text, 0));
   }
 
-  /** Colors words that describe the state of a node or check. */
+  /** Colors words that describe the state of a node or check, and cells with a leading star. */
   public String state(String word) {
     return switch (word) {
       case "leader", "ok", "passed" -> color("[32m", word);
       case "down", "silent", "unreachable", "problem", "failed" -> color("[31m", word);
       case "paused", "candidate", "pre-candidate", "warning" -> color("[33m", word);
-      default -> word;
+      default -> word.startsWith("*") ? color("[33m", word) : word;
     };
   }
 

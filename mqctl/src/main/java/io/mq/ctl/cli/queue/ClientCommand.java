@@ -27,12 +27,25 @@ abstract class ClientCommand extends BaseCommand {
       description = "Send requests only to this node and follow no redirects")
   String node;
 
+  private Cluster cluster;
+
   abstract ExitCode run(MqSession session) throws Exception;
+
+  /** Marks the start of a request. A command that first waits for its user calls this again. */
+  final void beginRequest() {
+    beginWait(cluster, node == null ? "the leader" : node);
+  }
+
+  @Override
+  protected final void confirm(String question) {
+    super.confirm(question);
+    beginRequest();
+  }
 
   @Override
   protected final ExitCode run() throws Exception {
     int deadlineMillis = (int) timeout.millis();
-    Cluster cluster = cluster();
+    cluster = cluster();
     if (cluster.state().kind() instanceof NodeKind.WithClient) {
       throw ClusterException.usage(
           "the nodes do not speak mqnode's API; mqctl chaos run uses them through their"
@@ -58,6 +71,7 @@ abstract class ClientCommand extends BaseCommand {
 
   private ExitCode runSuggesting(MqSession session) throws Exception {
     try {
+      beginRequest();
       return run(session);
     } catch (RequestException e) {
       throw e.suggesting(

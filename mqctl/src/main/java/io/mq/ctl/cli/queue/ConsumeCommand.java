@@ -1,9 +1,11 @@
 package io.mq.ctl.cli.queue;
 
 import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.FailureCause;
 import io.mq.ctl.cli.base.RequestException;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
+import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.client.MqSession;
@@ -74,6 +76,7 @@ public final class ConsumeCommand extends ReceiveCommand {
       throw ClusterException.usage("--lease must be 100ms to 12h; got " + lease + ".");
     }
     remaining = count;
+    beginWait(cluster(), "a message in " + topic);
     if (!whileRead(() -> consume(session)) && remaining > 0) {
       throw unread();
     }
@@ -88,6 +91,7 @@ public final class ConsumeCommand extends ReceiveCommand {
         if (Thread.currentThread().isInterrupted()) {
           Threads.finish(() -> giveBack(session, messages));
         } else if (!messages.isEmpty()) {
+          endWait();
           boolean[] succeeded = {true};
           Threads.finish(() -> succeeded[0] = process(session, messages));
           if (succeeded[0]) {
@@ -114,7 +118,11 @@ public final class ConsumeCommand extends ReceiveCommand {
           case Outcome.Unknown<?> _ -> true;
         };
     if (mayPass && !Thread.currentThread().isInterrupted()) {
-      warn(outcome.detail() + "; retrying.");
+      ClusterState state = cluster().state();
+      warn(
+          FailureCause.find(state)
+              .map(why -> "no leader answers; retrying. " + why)
+              .orElse(FailureCause.withNames(outcome.detail(), state) + "; retrying."));
     }
     return mayPass || isEmpty(outcome) ? List.of() : RequestException.require(topic, outcome);
   }

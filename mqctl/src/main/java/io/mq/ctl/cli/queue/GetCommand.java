@@ -61,7 +61,18 @@ public final class GetCommand extends ReceiveCommand {
     return ExitCode.OK;
   }
 
+  @Override
+  protected String unconfirmed() {
+    // Only mqnode has leases. Another program removes a message at once.
+    return cluster().state().runsMqnode()
+        ? "the get was not confirmed, and may still lease messages for a minute."
+        : "the get was not confirmed, and may still take a message.";
+  }
+
   private void receive(MqSession session) throws InterruptedException {
+    if (wait.millis() > 0) {
+      beginWait(cluster(), "a message in " + topic);
+    }
     long start = System.nanoTime();
     try (ShutdownGuard _ = new ShutdownGuard()) {
       while (remaining > 0 && !Thread.currentThread().isInterrupted()) {
@@ -89,6 +100,7 @@ public final class GetCommand extends ReceiveCommand {
 
   private void received(MqSession session, Outcome<List<LeasedBytes>> outcome) {
     if (outcome instanceof Outcome.Done<List<LeasedBytes>>(List<LeasedBytes> messages)) {
+      endWait();
       leased.addAll(messages);
       remaining -= messages.size();
       // Other formats print all messages as one document.

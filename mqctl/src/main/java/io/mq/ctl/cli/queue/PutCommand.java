@@ -108,11 +108,14 @@ public final class PutCommand extends ClientCommand {
       throw ClusterException.usage("--id requires a single message.");
     }
     count = 0;
+    endWait(); // Stdin may take any time.
     try {
       if (readsStdin) {
         putLines(session);
       } else {
-        put(session, file == null ? messages : List.of(readFile()));
+        List<String> batch = file == null ? messages : List.of(readFile());
+        beginRequest();
+        put(session, batch);
       }
     } catch (RequestException | IOException e) {
       if (count > 0) {
@@ -129,6 +132,16 @@ public final class PutCommand extends ClientCommand {
       printer().record(record);
     }
     return ExitCode.OK;
+  }
+
+  @Override
+  protected String unconfirmed() {
+    return "the " + (count == 0 ? "" : "next ") + "put was not confirmed, and may still be stored.";
+  }
+
+  @Override
+  protected String unanswered() {
+    return "no leader answered in time, so nothing " + (count == 0 ? "" : "more ") + "was stored.";
   }
 
   private String readFile() throws IOException {
@@ -196,6 +209,7 @@ public final class PutCommand extends ClientCommand {
 
   /** Puts lines up to the first that fails, so that the user can continue there. */
   private void putInOrder(MqSession session, List<String> lines) {
+    beginRequest();
     int done = 0;
     // An interrupt ends a blocking put, but not the asynchronous ones.
     while (lines.size() - done > 1
@@ -211,6 +225,7 @@ public final class PutCommand extends ClientCommand {
       }
     }
     put(session, lines.subList(done, lines.size()));
+    endWait();
   }
 
   private void put(MqSession session, List<String> batch) {

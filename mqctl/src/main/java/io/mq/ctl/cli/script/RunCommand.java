@@ -1,26 +1,17 @@
 package io.mq.ctl.cli.script;
 
-import io.mq.ctl.cli.base.BaseCommand;
-import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.base.ErrorHandler;
 import io.mq.ctl.cli.base.ExitCode;
-import io.mq.ctl.cli.base.ScriptCluster;
 import io.mq.ctl.cli.output.Style;
 import io.mq.ctl.cli.output.Table;
-import io.mq.ctl.cluster.script.Interpreter;
-import io.mq.ctl.cluster.script.LineReader;
 import io.mq.ctl.cluster.script.LineReader.Line;
 import io.mq.ctl.cluster.script.Recording;
 import io.mq.ctl.cluster.script.Script;
 import io.mq.ctl.cluster.script.ScriptException;
-import io.mq.ctl.cluster.script.TextLines;
 import io.mq.ctl.support.ClusterException;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -29,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.regex.PatternSyntaxException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -66,9 +56,7 @@ import picocli.CommandLine.Parameters;
       "  mqctl run --step examples/demos/partition.mq     waits before each command",
       "  mqctl run -                                      reads from stdin"
     })
-public final class RunCommand extends BaseCommand {
-
-  private static final String STDIN = "-";
+public final class RunCommand extends ScriptCommand {
 
   @Parameters(arity = "1..*", paramLabel = "SCRIPT", description = "Files, or - for stdin")
   List<String> names;
@@ -95,8 +83,7 @@ public final class RunCommand extends BaseCommand {
           "stdin and --record take a single script; got " + scripts.size() + ".");
     }
     passOptionsOn();
-    BufferedReader keys =
-        new BufferedReader(new InputStreamReader(context().in(), StandardCharsets.UTF_8));
+    BufferedReader keys = keys();
     if (scripts.size() > 1) {
       return runAll(scripts, keys);
     }
@@ -175,8 +162,6 @@ public final class RunCommand extends BaseCommand {
   /** Returns false if the user has ended the script early. */
   private boolean run(String script, BufferedReader keys, PrintWriter out, PrintWriter err)
       throws IOException {
-    InputStream file =
-        script.equals(STDIN) ? context().in() : Files.newInputStream(requireFile(Path.of(script)));
     Consumer<String> echo =
         line -> {
           if (step || !isQuiet()) {
@@ -185,41 +170,12 @@ public final class RunCommand extends BaseCommand {
           }
         };
     Script.Pause pause = line -> !step || waitForEnter(keys, err, line);
-    // Scripts run without confirmation.
-    Function<String, Optional<String>> outerPrompt = context().setPrompt(Context.UNATTENDED);
-    Optional<ScriptCluster> outerCluster = context().scriptCluster();
-    try (ScriptCluster cluster = new ScriptCluster(context());
-        LineReader lines = new TextLines(file, script, this::warn);
-        Interpreter interpreter =
-            new Interpreter(commands(context()), out, err, style()::narration)) {
-      context().setScriptCluster(Optional.of(cluster));
-      interpreter.set("here", folder(script));
-      Script whole = new Script(interpreter, echo, pause);
-      // A pipe can be read only once, and its writer may wait for the results of its first lines.
-      if (!script.equals(STDIN) && Files.isRegularFile(Path.of(script))) {
-        try (LineReader ahead =
-            new TextLines(Files.newInputStream(Path.of(script)), script, _ -> {})) {
-          whole.check(ahead);
-        }
-      }
-      return whole.run(lines);
-    } finally {
-      context().setScriptCluster(outerCluster);
-      context().setPrompt(outerPrompt);
-      out.flush();
-      err.flush();
-    }
-  }
-
-  private static String folder(String script) {
-    Path file = script.equals(STDIN) ? Path.of("stdin") : Path.of(script);
-    return file.toAbsolutePath().getParent().toString();
+    return play(script, commands(context()), echo, pause, out, err);
   }
 
   private static boolean waitForEnter(BufferedReader in, PrintWriter err, Line line)
       throws IOException {
-    String answer = in.readLine();
-    boolean stop = answer == null || answer.strip().equals("q");
+    boolean stop = !proceeds(in);
     if (stop) {
       err.println("Stopped before " + line.place() + ".");
     }

@@ -35,6 +35,7 @@ public final class WaitCommand extends BaseCommand {
       throw ClusterException.usage("expected wait leader; got \"wait " + what + "\".");
     }
     Cluster cluster = cluster();
+    beginWait(cluster, "a leader");
     NodeHealth leader =
         Threads.poll(
                 POLL_MILLIS,
@@ -43,11 +44,7 @@ public final class WaitCommand extends BaseCommand {
             .orElseThrow(
                 () ->
                     ClusterException.unreachable(
-                        "timed out after "
-                            + timeout
-                            + " waiting for a leader"
-                            + cluster.health().whyNoLeader()
-                            + "."));
+                        "timed out after " + timeout + " waiting for a leader."));
     note(leader.id() + " leads term " + leader.term() + ".");
     return ExitCode.OK;
   }

@@ -2,7 +2,9 @@ package io.mq.ctl.cli.script;
 
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.FailureCause;
 import io.mq.ctl.cli.base.TimeSpan;
+import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.trigger.Condition;
 import io.mq.ctl.cluster.trigger.Facts;
 import io.mq.ctl.cluster.trigger.Observer;
@@ -51,17 +53,25 @@ public final class WhenCommand extends BaseCommand {
   @Override
   protected ExitCode run() throws ConfigException {
     Condition wanted = Condition.parse(condition);
-    try (Observer observer = new Observer(cluster())) {
+    Cluster cluster = cluster();
+    try (Observer observer = new Observer(cluster)) {
+      beginWait(cluster, "\"" + condition + "\"");
       Optional<Facts> facts = observer.await(wanted, timeout.millis());
       if (facts.isEmpty()) {
         throw ClusterException.failed(
-            "timed out after %s waiting for \"%s\"; now: %s"
+            "timed out after %s waiting for \"%s\"; now: %s.%s"
                 .formatted(
                     timeout,
                     condition,
-                    observer.look().describe() + cluster().health().whyNoLeader()));
+                    observer.look().describe(),
+                    FailureCause.find(cluster.state()).map(it -> " " + it).orElse("")));
       }
-      note(facts.get().describe() + ".");
+      note(
+          facts
+              .get()
+              .leader()
+              .map(node -> "The condition holds; " + node + " is the leader.")
+              .orElse("The condition holds; there is no leader."));
     }
     if (command.isEmpty()) {
       return ExitCode.OK;

@@ -30,13 +30,13 @@ public final class Shell {
       """
       Type any command of mqctl. To begin:
         cluster up -n 5          start a cluster; cluster down stops it
-        status, watch            show its nodes, once or live
+        status, watch            show its nodes; also explain, entries and logs
         topic create orders      then: put orders hello, get orders
         kill-leader              or kill n2; start all starts them again
         pause n2                 resume all resumes them
         block n1 n2              unblock n1 n2 reconnects them
         partition leader         heal reconnects them
-        run FILE                 run a script of such commands
+        run FILE                 run a script of such commands; demo lists ours
 
       In this shell:
         help                     list the everyday commands; help --all lists all
@@ -125,22 +125,37 @@ public final class Shell {
     return between.indexOf("\n") >= 0;
   }
 
+  private void checkTyped(String text) {
+    if (LineLimit.mayBeCut(text)) {
+      throw new ScriptException(LineLimit.REFUSAL + ".");
+    }
+    if (hasSeveralLines(text)) {
+      throw new ScriptException(
+          "this entry has several lines, so nothing was done; enter them one by one.");
+    }
+    Pitfalls.operator(text)
+        .ifPresent(
+            word -> {
+              throw new ScriptException(
+                  "this shell has no pipes, redirections or lists, so nothing was done.\n"
+                      + "Run the line in your system's shell, or quote \"%s\" if it is text."
+                          .formatted(word));
+            });
+    if (Pitfalls.breaksJson(text)) {
+      throw new ScriptException(
+          "this JSON would lose its quotes or be split at its spaces, so nothing was done; put"
+              + " single quotes around it, as in '{\"id\": 1}'.");
+    }
+    Pitfalls.changesOfMessages(text).forEach(warning -> err.println("mqctl: " + warning));
+    err.flush();
+  }
+
   private int run(String text, LineReader lines) {
     try {
       // A person can type the line again, but a program relies on what earlier releases did.
-      if (lines.isTyped() && hasSeveralLines(text)) {
-        throw new ScriptException(
-            "this entry has several lines, so nothing was done; enter them one by one.");
+      if (lines.isTyped()) {
+        checkTyped(text);
       }
-      Pitfalls.operator(text)
-          .filter(_ -> lines.isTyped())
-          .ifPresent(
-              word -> {
-                throw new ScriptException(
-                    "this shell has no pipes, redirections or lists, so nothing was done.\n"
-                        + "Run the line in your system's shell, or quote \"%s\" if it is text."
-                            .formatted(word));
-              });
       String[] words = text.strip().split("\\s+", 2);
       String rest = words.length == 1 ? "" : words[1];
       switch (words[0]) {

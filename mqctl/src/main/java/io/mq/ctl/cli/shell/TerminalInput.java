@@ -1,5 +1,6 @@
 package io.mq.ctl.cli.shell;
 
+import io.mq.ctl.cluster.script.Utf8Lines;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -41,6 +42,9 @@ final class TerminalInput extends InputStream {
         break;
       }
       text.append((char) next);
+    }
+    if (pasted.isEmpty() && LineLimit.mayBeCut(text.toString().replace("\n", ""))) {
+      throw new Utf8Lines.InvalidLineException(LineLimit.REFUSAL);
     }
     return text.toString();
   }

@@ -30,7 +30,6 @@ import io.mq.shared.wire.AdminState;
 import io.mq.shared.wire.NodeEvent;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -312,12 +311,7 @@ final class ClusterObserver implements AutoCloseable {
 
   private Map<String, Object> summary(Observation found, List<NodeId> ids, Instant now) {
     Diagnosis diagnosis = Diagnosis.of(found.health(), found.faults(), words);
-    List<String> reasons = new ArrayList<>(diagnosis.reasons());
-    found
-        .faults()
-        .forEach(
-            (node, all) ->
-                all.forEach(f -> reasons.remove(words.names().in(Diagnosis.reason(node, f)))));
+    List<String> reasons = diagnosis.reasonsWithout(found.faults(), words);
     long remaining =
         found.faults().values().stream()
             .flatMap(List::stream)

@@ -92,15 +92,6 @@ public record ClusterHealth(List<NodeHealth> nodes) {
         && states.stream().allMatch(state -> state.lastTerm() == 0);
   }
 
-  /**
-   * Returns what to add to the end of a clause that says that there is no leader; often nothing.
-   */
-  public String whyNoLeader() {
-    return awaitsInit()
-        ? "; the data directories are empty, and a new cluster waits for mqctl cluster init"
-        : "";
-  }
-
   /** Returns true if there is no leader, but enough nodes answer to elect one. */
   public boolean mayElect() {
     return leader().isEmpty() && 2 * countUp() > nodes.size();
@@ -163,16 +154,6 @@ public record ClusterHealth(List<NodeHealth> nodes) {
    * @throws ClusterException if the cluster has no leader
    */
   public NodeHealth requireLeader() {
-    return leader()
-        .orElseThrow(
-            () ->
-                ClusterException.unreachable(
-                    "there is no leader; "
-                        + countUp()
-                        + " of "
-                        + nodes.size()
-                        + " nodes answer"
-                        + whyNoLeader()
-                        + "."));
+    return leader().orElseThrow(() -> ClusterException.unreachable("there is no leader."));
   }
 }

@@ -92,7 +92,7 @@ public final class Backup {
       ClusterHealth health = ClusterHealth.of(state, admin);
       Optional<NodeHealth> leader = health.leader();
       if (leader.isEmpty()) {
-        trouble = "there is no leader" + health.whyNoLeader();
+        trouble = "there is no leader";
       } else {
         progress.node(leader.get().id(), "sends the backup");
         try (FileChannel out = FileChannel.open(part, StandardOpenOption.WRITE)) {

@@ -2,7 +2,6 @@ package io.mq.ctl.cluster.change;
 
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.AdminClient;
-import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
@@ -94,11 +93,8 @@ final class MembershipChange {
   private void request(String action, Request request) {
     String reason = "there is no leader";
     do {
-      ClusterHealth health = cluster.health();
-      Optional<NodeHealth> leader = health.leader();
-      if (health.awaitsInit()) {
-        reason = "there is no leader" + health.whyNoLeader();
-      } else if (leader.isPresent()) {
+      Optional<NodeHealth> leader = cluster.health().leader();
+      if (leader.isPresent()) {
         try {
           request.send(leader.get().node());
           return;

@@ -42,4 +42,11 @@ public final class Durations {
       throw new ConfigException("expected a duration in whole milliseconds; got \"" + text + "\"");
     }
   }
+
+  /** Returns a duration for people, rounded up to whole seconds, such as {@code 9m57s}. */
+  public static String readable(long millis) {
+    long seconds = Math.ceilDiv(millis, 1_000L);
+    String minutes = seconds < 60 ? "" : seconds / 60 + "m";
+    return minutes + (seconds >= 60 && seconds % 60 == 0 ? "" : seconds % 60 + "s");
+  }
 }

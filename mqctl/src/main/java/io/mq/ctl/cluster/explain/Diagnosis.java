@@ -51,12 +51,30 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
         found.serves, words.names().in(found.verdict), words.names().in(found.reasons));
   }
 
+  /** Returns the reasons without those that describe these faults, for a view that has its own. */
+  public List<String> reasonsWithout(Map<NodeId, List<FaultView>> faults, Vocabulary words) {
+    List<String> rest = new ArrayList<>(reasons);
+    faults.forEach(
+        (node, all) -> all.forEach(fault -> rest.remove(words.names().in(reason(node, fault)))));
+    return rest;
+  }
+
+  /** Returns a diagnosis of a few short sentences, for an error or a note on a wait. */
+  public static Diagnosis brief(ClusterHealth health, Map<NodeId, List<FaultView>> faults) {
+    return new Reasoning(health, faults).summarize();
+  }
+
+  /** Returns the verdict and the reasons as one paragraph. */
+  public String paragraph() {
+    return (verdict + " " + String.join(" ", reasons)).strip();
+  }
+
   private static String names(Collection<NodeId> nodes) {
     return nodes.stream().map(NodeId::toString).collect(Collectors.joining(" "));
   }
 
   /** Returns the reason for a fault in force. */
-  public static String reason(NodeId node, FaultView fault) {
+  private static String reason(NodeId node, FaultView fault) {
     return "%s has fault %s: %s, for another %s s; mqctl heal clears it."
         .formatted(
             node,
@@ -106,10 +124,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
     }
 
     Diagnosis conclude() {
-      List<SortedSet<NodeId>> groups = connections.groups();
-      groups.forEach(group -> group.retainAll(voters));
-      groups.removeIf(SortedSet::isEmpty);
-      groups.sort(Comparator.comparingInt(group -> -group.size()));
+      List<SortedSet<NodeId>> groups = groupsOfVoters();
       int answering = groups.stream().mapToInt(SortedSet::size).sum();
       health.pendingUpgrade().ifPresent(reasons::add);
       reasons.add(
@@ -132,6 +147,56 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
               ? leader.get().id() + " leads term " + leader.get().term() + " and can commit."
               : withoutLeader(answering, groups);
       return new Diagnosis(serves, verdict, reasons);
+    }
+
+    private List<SortedSet<NodeId>> groupsOfVoters() {
+      List<SortedSet<NodeId>> groups = connections.groups();
+      groups.forEach(group -> group.retainAll(voters));
+      groups.removeIf(SortedSet::isEmpty);
+      groups.sort(Comparator.comparingInt(group -> -group.size()));
+      return groups;
+    }
+
+    Diagnosis summarize() {
+      Diagnosis whole = conclude();
+      List<SortedSet<NodeId>> groups = groupsOfVoters();
+      int answering = groups.stream().mapToInt(SortedSet::size).sum();
+      String count =
+          "%s of %s %s answer%s"
+              .formatted(
+                  answering,
+                  voters.size(),
+                  voters.size() == health.nodes().size() ? "nodes" : "voters",
+                  answering == 1 ? "s" : "");
+      String verdict = whole.verdict.replace(RESCUE, "");
+      if (!health.awaitsInit() && answering < majority) {
+        verdict = count + ", but " + majority + (majority == 1 ? " is" : " are") + " needed.";
+      } else if (!health.awaitsInit() && groups.getFirst().size() < majority) {
+        verdict = count + ", but " + majority + " must also reach each other.";
+      }
+      List<String> facts = new ArrayList<>();
+      for (NodeHealth.Condition condition : NodeHealth.Condition.values()) {
+        List<String> nodes =
+            health.nodes().stream()
+                .filter(node -> !node.answers() && node.condition() == condition)
+                .map(node -> node.id().toString())
+                .toList();
+        if (!nodes.isEmpty()) {
+          facts.add(
+              String.join(", ", nodes)
+                  + (nodes.size() == 1 ? " is " : " are ")
+                  + condition.word()
+                  + ".");
+        }
+      }
+      partition(groups).ifPresent(facts::add);
+      return new Diagnosis(whole.serves, verdict, facts);
+    }
+
+    private static Optional<String> partition(List<SortedSet<NodeId>> groups) {
+      String sides = groups.stream().map(Diagnosis::names).collect(Collectors.joining(" | "));
+      return Optional.of("The network is partitioned: " + sides + ".")
+          .filter(_ -> groups.size() > 1);
     }
 
     private boolean serves() {
@@ -250,12 +315,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
     }
 
     private void addConnections(List<SortedSet<NodeId>> groups) {
-      if (groups.size() > 1) {
-        reasons.add(
-            "The network is partitioned: %s."
-                .formatted(
-                    groups.stream().map(Diagnosis::names).collect(Collectors.joining(" | "))));
-      }
+      partition(groups).ifPresent(reasons::add);
       for (NodeId from : voters) {
         for (NodeId to : voters) {
           if (connections.passes(from, to)

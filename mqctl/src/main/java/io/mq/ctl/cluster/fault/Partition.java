@@ -6,6 +6,7 @@ import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 
@@ -60,13 +61,18 @@ public record Partition(List<List<NodeId>> groups) {
 
   /** Returns the faults that block all links between the groups. */
   public FaultPlan plan(long leaseMillis) {
+    return FaultPlan.ofLinks(new Block(), links(), FaultPlan.Options.lease(leaseMillis));
+  }
+
+  /** Returns the links between the groups. */
+  SortedSet<Link> links() {
     TreeSet<Link> links = new TreeSet<>();
     for (List<NodeId> one : groups) {
       groups.stream()
           .filter(other -> !other.equals(one))
           .forEach(other -> links.addAll(Link.between(one, other, false)));
     }
-    return FaultPlan.ofLinks(new Block(), links, FaultPlan.Options.lease(leaseMillis));
+    return links;
   }
 
   /** Returns the partition in the format that {@link #parse} accepts. */

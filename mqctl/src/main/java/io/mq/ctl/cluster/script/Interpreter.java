@@ -66,7 +66,7 @@ public final class Interpreter implements AutoCloseable {
   public static final class CapturedOutput extends PrintWriter {
     private long chars;
 
-    CapturedOutput(Writer out) {
+    public CapturedOutput(Writer out) {
       super(out);
     }
 

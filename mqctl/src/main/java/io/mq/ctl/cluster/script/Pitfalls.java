@@ -41,6 +41,48 @@ public final class Pitfalls {
     return warnings;
   }
 
+  /** Returns true if a line has JSON that would lose its quotes, or be put in pieces. */
+  public static boolean breaksJson(String line) {
+    return (!line.strip().startsWith("say ") && losesQuotes(line, Words.scan(line).words()))
+        || wordsOfPut(line).stream()
+            .map(word -> line.substring(word.start(), word.end()))
+            .anyMatch(
+                typed ->
+                    JSON_START.matcher(typed).lookingAt()
+                        && count(typed, "[{") > count(typed, "]}"));
+  }
+
+  /** Returns a sentence for each way in which the messages of a put differ from what was typed. */
+  public static List<String> changesOfMessages(String line) {
+    List<Word> words = wordsOfPut(line);
+    List<String> warnings = new ArrayList<>();
+    if (!words.isEmpty() && Words.scan(line).comment() < line.length()) {
+      warnings.add(
+          "# begins a comment, so the rest of the line is not put; to keep it, put single quotes"
+              + " around the message.");
+    }
+    for (Word word : words) {
+      // Before a quote, a space, a brace or a #, a backslash can only be meant as an escape.
+      String typed = line.substring(word.start(), word.end()).replaceAll("\\\\[\"' {#]", "");
+      if (count(typed, "\\") > count(word.text(), "\\")) {
+        warnings.add(
+            "a backslash escapes the next character, and is not put; to keep it, put single quotes"
+                + " around the message.");
+        break;
+      }
+    }
+    return warnings;
+  }
+
+  /** Returns the words from {@code put} on; none for another command. */
+  private static List<Word> wordsOfPut(String line) {
+    List<Word> words = Words.scan(line).words();
+    return words.stream()
+        .skip(Keywords.commandIndex(words.stream().map(Word::text).toList()))
+        .dropWhile(word -> !word.text().equals("put"))
+        .toList();
+  }
+
   /** Returns an addition to an error, if its line looks right but is not. */
   static String invisibleCause(String line) {
     return line.contains("\u00A0")
@@ -52,7 +94,7 @@ public final class Pitfalls {
     boolean followsBracket = false;
     for (Word word : words) {
       String typed = line.substring(word.start(), word.end());
-      long removed = quotes(typed) - quotes(word.text());
+      long removed = count(typed, "\"") - count(word.text(), "\"");
       boolean isJson = JSON_START.matcher(word.text()).lookingAt();
       if ((followsBracket && removed > 0)
           || (isJson && removed > (typed.startsWith("\"") ? 2 : 0))) {
@@ -63,8 +105,8 @@ public final class Pitfalls {
     return false;
   }
 
-  private static long quotes(String text) {
-    return text.chars().filter(c -> c == '"').count();
+  private static long count(String text, String characters) {
+    return text.chars().filter(c -> characters.indexOf(c) >= 0).count();
   }
 
   /**

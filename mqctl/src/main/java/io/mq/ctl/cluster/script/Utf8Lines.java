@@ -24,7 +24,7 @@ public final class Utf8Lines implements Closeable {
   public static final class InvalidLineException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    InvalidLineException(String message) {
+    public InvalidLineException(String message) {
       super(message);
     }
   }

@@ -1,7 +1,6 @@
 package io.mq.ctl.cluster.state;
 
 import io.mq.ctl.support.ClusterException;
-import io.mq.ctl.support.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
@@ -9,8 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
@@ -21,7 +18,6 @@ public final class NodeLog {
 
   private static final int MAX_TAIL_BYTES = 256 * 1024;
   private static final int MAX_COPY = 8 << 20;
-  private static final long POLL_MILLIS = 100;
 
   private static final Pattern JVM_OPTIONS =
       Pattern.compile("(Picked up (?:JAVA_TOOL|JDK_JAVA|_JAVA)_OPTIONS: )([^\\n]*)");
@@ -96,18 +92,9 @@ public final class NodeLog {
         .getBytes(StandardCharsets.ISO_8859_1);
   }
 
-  /** Follows the output from {@code offset} on, in whole lines, until {@code stop}. */
-  public void follow(long offset, Consumer<String> text, BooleanSupplier stop) {
-    long at = offset;
-    while (!stop.getAsBoolean()) {
-      Lines next = read(at, size());
-      if (next.end() == at) {
-        Threads.sleep(POLL_MILLIS);
-      } else {
-        text.accept(next.text());
-      }
-      at = next.end();
-    }
+  /** Returns the next whole lines behind {@code offset}, and skips none. */
+  public Lines next(long offset) {
+    return read(offset, size());
   }
 
   /** Whole lines, and the offset behind them. */

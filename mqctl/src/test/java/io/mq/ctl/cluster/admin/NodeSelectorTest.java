@@ -142,7 +142,7 @@ class NodeSelectorTest {
     assertTrue(word.getMessage().endsWith("got \"boss\"."), word.getMessage());
 
     ClusterException none = assertThrows(ClusterException.class, () -> select(3, 0, "leader"));
-    assertEquals("there is no leader; 3 of 3 nodes answer.", none.getMessage());
+    assertEquals("there is no leader.", none.getMessage());
     assertEquals(ClusterException.Kind.UNREACHABLE, none.kind());
   }
 

@@ -1,0 +1,146 @@
+package io.mq.ctl.cluster.fault;
+
+import io.mq.shared.fault.Direction;
+import io.mq.shared.fault.FaultEvidence;
+import io.mq.shared.fault.FaultSpec;
+import io.mq.shared.fault.FaultView;
+import io.mq.shared.id.NodeId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Faults of several nodes that a person sees as one, such as the five blocks of a partition.
+ *
+ * <p>The nodes do not know which command has injected a fault. So this describes the links that are
+ * blocked now: two blocks that together cut off a node are a partition, too.
+ *
+ * @param remainingMillis until the first part of it ends
+ */
+public record FaultSummary(
+    String text, boolean isPartition, long remainingMillis, Optional<FaultEvidence> evidence) {
+
+  /** A fault that lets nothing pass on some links between nodes. */
+  private record Cut(NodeId node, FaultView fault, SortedSet<NodeId> peers, SortedSet<Link> links) {
+
+    static Cut of(NodeId node, FaultView fault, Collection<NodeId> all) {
+      FaultSpec spec = fault.spec();
+      SortedSet<NodeId> peers = new TreeSet<>(spec.peers().isEmpty() ? all : spec.peers());
+      peers.remove(node);
+      return new Cut(
+          node,
+          fault,
+          peers,
+          spec.direction() == Direction.IN
+              ? Link.between(peers, List.of(node), false)
+              : Link.between(List.of(node), peers, spec.direction() == Direction.BOTH));
+    }
+
+    String text() {
+      String others = peers.stream().map(NodeId::toString).collect(Collectors.joining(" "));
+      return switch (fault.spec().direction()) {
+        case BOTH -> node + " <-> " + others + " blocked";
+        case OUT -> node + " -> " + others + " blocked";
+        case IN -> others + " -> " + node + " blocked";
+      };
+    }
+  }
+
+  /**
+   * Sums up faults: a partition first, then other blocked links, then all other faults.
+   *
+   * @param faults those of each node that has answered
+   */
+  public static List<FaultSummary> of(Map<NodeId, List<FaultView>> faults, List<NodeId> all) {
+    List<Cut> cuts = new ArrayList<>();
+    List<FaultSummary> others = new ArrayList<>();
+    new TreeMap<>(faults)
+        .forEach(
+            (node, active) -> {
+              for (FaultView fault : active) {
+                Cut cut = Cut.of(node, fault, all);
+                if (fault.spec().cutsAllTraffic() && !cut.links.isEmpty()) {
+                  cuts.add(cut);
+                } else {
+                  others.add(
+                      new FaultSummary(
+                          node + ": " + fault.spec().describe(),
+                          false,
+                          fault.remainingMillis(),
+                          fault.evidence()));
+                }
+              }
+            });
+    Map<Link, Long> blockedMillis = new TreeMap<>();
+    for (Cut cut : cuts) {
+      cut.links.forEach(link -> blockedMillis.merge(link, cut.fault.remainingMillis(), Math::max));
+    }
+    cuts.sort(Comparator.comparingInt(cut -> -cut.links.size()));
+
+    List<FaultSummary> summaries = new ArrayList<>();
+    Partition partition = sides(blockedMillis.keySet(), faults.keySet(), all);
+    if (partition.groups().size() > 1) {
+      summaries.add(
+          take("partition " + partition.describe(), true, partition.links(), cuts, blockedMillis));
+    }
+    while (!cuts.isEmpty()) {
+      summaries.add(
+          take(cuts.getFirst().text(), false, cuts.getFirst().links, cuts, blockedMillis));
+    }
+    summaries.addAll(others);
+    return summaries;
+  }
+
+  /** Sums up the cuts that block nothing but these links, and removes them from their list. */
+  private static FaultSummary take(
+      String text,
+      boolean isPartition,
+      Set<Link> links,
+      List<Cut> cuts,
+      Map<Link, Long> blockedMillis) {
+    List<Cut> parts = cuts.stream().filter(cut -> links.containsAll(cut.links)).toList();
+    cuts.removeAll(parts);
+    long remaining =
+        links.stream()
+            .filter(blockedMillis::containsKey)
+            .mapToLong(blockedMillis::get)
+            .min()
+            .orElse(0);
+    return new FaultSummary(
+        text, isPartition, remaining, FaultView.total(parts.stream().map(Cut::fault).toList()));
+  }
+
+  /** Returns the groups between which no message passes in either direction. */
+  private static Partition sides(Set<Link> blocked, Set<NodeId> answering, List<NodeId> all) {
+    BiPredicate<NodeId, NodeId> isCut =
+        (a, b) -> blocked.containsAll(List.of(new Link(a, b), new Link(b, a)));
+    // Nothing is known of the link between two silent nodes, except how the others treat them.
+    BiPredicate<NodeId, NodeId> isJoined =
+        (a, b) ->
+            answering.contains(a) || answering.contains(b)
+                ? !isCut.test(a, b)
+                : answering.stream().allMatch(it -> isCut.test(it, a) == isCut.test(it, b));
+    List<List<NodeId>> groups = new ArrayList<>();
+    for (NodeId node : all) {
+      List<List<NodeId>> joined =
+          groups.stream()
+              .filter(group -> group.stream().anyMatch(it -> isJoined.test(it, node)))
+              .toList();
+      groups.removeAll(joined);
+      groups.add(
+          Stream.concat(Stream.of(node), joined.stream().flatMap(List::stream)).sorted().toList());
+    }
+    groups.sort(Comparator.comparing(List::getFirst));
+    return new Partition(groups);
+  }
+}
