@@ -329,7 +329,7 @@ public final class SearchResult {
     return new SearchPage(
         storms.table(),
         table().rows(),
-        Stream.of(table().legend(), List.of(notTried()), notes(), review().staleNotes())
+        Stream.of(table().legend(), List.of(notTried()), notes(), review().notes())
             .flatMap(List::stream)
             .toList(),
         all(),
@@ -491,7 +491,7 @@ public final class SearchResult {
         before.add("-v shows " + Outlook.count(notes.size(), "more note") + ".");
       }
     }
-    before.addAll(review().staleNotes());
+    before.addAll(review().notes());
     before.addAll(before.isEmpty() ? List.of() : List.of(""));
     List<String> after = new ArrayList<>(review().offer(folder, isVerbose));
     after.add("report: " + report());

@@ -244,7 +244,7 @@ final class ChaosSearchCommand extends BaseCommand {
           Stream.of(
                   result.table().lines(false),
                   result.blindSpots(),
-                  result.review().staleNotes(),
+                  result.review().notes(),
                   List.of(verdict.status() + " " + verdict.reason()))
               .flatMap(List::stream)
               .toList();

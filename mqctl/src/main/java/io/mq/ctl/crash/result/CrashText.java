@@ -230,7 +230,7 @@ public final class CrashText {
               + " If the command buffers it, the check missed earlier promises; flush each line.");
     }
     untested(result).ifPresent(lines::add);
-    lines.addAll(result.review().staleNotes());
+    lines.addAll(result.review().notes());
     return lines;
   }
 

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,14 +25,38 @@ public record AcceptReview(
   public static final String DRAFTS = "to-accept.yaml";
 
   private static final int MAX_PRINTED = 10;
+  private static final int MAX_NEAR_MISSES = 3;
 
   public List<FindingKey> open() {
     return unaccepted.stream().flatMap(List::stream).distinct().toList();
   }
 
-  /** Returns a sentence for each stale entry, or for the first of very many. */
-  public List<String> staleNotes() {
-    List<String> notes = new ArrayList<>();
+  /** Returns a sentence for each entry that nearly accepts an open failure, by its line. */
+  private Map<Integer, String> nearMisses() {
+    Map<Integer, String> notes = new TreeMap<>();
+    for (FindingKey key : open().stream().limit(MAX_PRINTED).toList()) {
+      for (String failure : key.failures().stream().limit(MAX_PRINTED).toList()) {
+        for (AcceptedEntry entry : source.entries()) {
+          entry
+              .nearMiss(key.place(), failure)
+              .filter(_ -> notes.size() < MAX_NEAR_MISSES)
+              .ifPresent(
+                  why ->
+                      notes.putIfAbsent(
+                          entry.line(),
+                          "The entry in %s, line %d, does not accept \"%s\" at %s, because %s."
+                              .formatted(source.file(), entry.line(), failure, key.place(), why)));
+        }
+      }
+    }
+    return notes;
+  }
+
+  /**
+   * Returns a sentence for each entry that nearly matches or is stale, or for the first of many.
+   */
+  public List<String> notes() {
+    List<String> notes = new ArrayList<>(nearMisses().values());
     for (AcceptedEntry entry : stale.stream().limit(MAX_PRINTED).toList()) {
       boolean failsOtherwise = open().stream().anyMatch(key -> entry.names(key.place()));
       notes.add(

@@ -8,6 +8,7 @@ import io.mq.shared.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,7 +27,6 @@ public record AcceptedEntry(
    */
   public static final String ANY_TRIAL = "any trial";
 
-  private static final int OLD_MAX_CHARS = 240;
   private static final String FINDING = "finding";
   private static final String REASON = "reason";
   private static final List<String> COMMANDS = List.of("search", "crash");
@@ -137,21 +137,29 @@ public record AcceptedEntry(
   }
 
   boolean covers(String otherPlace, String failure) {
-    // A team that has answered a question has also accepted what a later release can prove about
-    // it. With placeholders, and at any place, it would accept other bugs too.
-    String question = failure.replaceFirst("^TEST FAILS", "doubt");
-    if (!question.equals(failure)
-        && (names(otherPlace) || failures.contains(question))
-        && covers(otherPlace, question)) {
-      return true;
+    return failures.stream()
+        .anyMatch(it -> holdsAt(otherPlace, it, failure) && FailureMatch.accepts(it, failure));
+  }
+
+  private boolean holdsAt(String otherPlace, String written, String failure) {
+    return names(otherPlace)
+        || (place.equals(ANY_TRIAL)
+            && (written.startsWith("doubt") || failure.startsWith("doubt")));
+  }
+
+  /** Says why it does not cover a failure, if only the place, the kind or a number differs. */
+  Optional<String> nearMiss(String otherPlace, String failure) {
+    for (String written : failures) {
+      Optional<String> why =
+          holdsAt(otherPlace, written, failure)
+              ? FailureMatch.difference(written, failure)
+              : Optional.of("it is only for other places")
+                  .filter(_ -> FailureMatch.accepts(written, failure));
+      if (why.isPresent()) {
+        return why;
+      }
     }
-    return (names(otherPlace) || (place.equals(ANY_TRIAL) && failure.startsWith("doubt")))
-        && failures.stream()
-            .anyMatch(
-                it ->
-                    FindingKey.matches(it, failure)
-                        || isOlderFormOf(it, failure)
-                        || isSameAnswer(it, failure));
+    return Optional.empty();
   }
 
   /**
@@ -174,24 +182,5 @@ public record AcceptedEntry(
                       default -> FindingKey.pattern(part, "[^/]*");
                     })
             .collect(Collectors.joining()));
-  }
-
-  /**
-   * Release 0.8.0 cut long lines sooner, quoted only the class of an error of Node.js, and told
-   * unclear trials apart by its sentences. Those entries keep matching.
-   */
-  private static boolean isOlderFormOf(String written, String failure) {
-    String start =
-        written.replaceFirst("name: '(\\w+)'$", "$1: ").replaceFirst("^(unclear): .* .*", "$1");
-    return (!start.equals(written) || written.length() >= OLD_MAX_CHARS)
-        && failure.matches(FindingKey.pattern(start, "\\S*") + ".*");
-  }
-
-  /** A test that keeps failing with some words may already have said them during the outage. */
-  private static boolean isSameAnswer(String written, String failure) {
-    return Stream.of(
-            written.replaceFirst("^(NOT BACK|TEST FAILS):", "wrong answer:"),
-            written.replaceFirst("^TEST FAILS:", "doubt:"))
-        .anyMatch(it -> FindingKey.matches(it, failure));
   }
 }

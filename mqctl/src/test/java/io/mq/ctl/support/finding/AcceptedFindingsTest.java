@@ -19,6 +19,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AcceptedFindingsTest {
 
@@ -130,14 +132,14 @@ class AcceptedFindingsTest {
     AcceptedFindings file = read(FILE, "search");
     String start = "Stale entry: " + file.file() + ", line 2, matches nothing at redis:failover";
 
-    assertEquals(List.of(), file.review(List.of(), _ -> false).staleNotes());
-    assertEquals(List.of(), file.review(List.of(List.of(TIMEOUT)), _ -> true).staleNotes());
+    assertEquals(List.of(), file.review(List.of(), _ -> false).notes());
+    assertEquals(List.of(), file.review(List.of(List.of(TIMEOUT)), _ -> true).notes());
     assertEquals(
         List.of(start + "; remove it if that is fixed."),
-        file.review(List.of(), _ -> true).staleNotes());
+        file.review(List.of(), _ -> true).notes());
     assertEquals(
         List.of(start + ", which now fails in another way."),
-        file.review(List.of(List.of(key("redis:failover", "app EXITS"))), _ -> true).staleNotes());
+        file.review(List.of(List.of(key("redis:failover", "app EXITS"))), _ -> true).notes());
   }
 
   @Test
@@ -271,14 +273,34 @@ class AcceptedFindingsTest {
   }
 
   @Test
-  void a_doubt_in_any_trial_accepts_a_proven_failure_only_with_its_exact_values() throws Exception {
+  void a_doubt_in_any_trial_accepts_the_same_words_until_the_test_keeps_failing() throws Exception {
     AcceptedFindings file =
-        read(
-            "- {search: any trial, finding: ['doubt: got #', 'doubt: got 0'], reason: known}",
-            "search");
+        read("- {search: any trial, finding: 'doubt: expected #, got 0', reason: known}", "search");
 
-    assertTrue(file.reason(key("db:kill", "doubt: got 2")).isPresent());
-    assertTrue(file.reason(key("db:kill", "TEST FAILS: got 0")).isPresent());
-    assertEquals(Optional.empty(), file.reason(key("db:kill", "TEST FAILS: got 2")));
+    assertTrue(file.reason(key("db:kill", "doubt: expected 1999, got 0")).isPresent());
+    assertTrue(file.reason(key("db:kill", "TEST FAILS: expected 1999, got 0")).isPresent());
+    assertEquals(Optional.empty(), file.reason(key("db:kill", "TEST FAILS: expected 1999, got 2")));
+    assertEquals(Optional.empty(), file.reason(key("db:kill", "NOT BACK: expected 1999, got 0")));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          db:pause | doubt: got 0    | it is only for other places
+          db:kill  | NOT BACK: got 0 | it accepts these words only as "doubt"
+          db:kill  | doubt: got 2    | a number differs; write # for a number that may vary
+          """)
+  void an_entry_that_nearly_matches_is_named_with_the_reason(
+      String place, String failure, String why) throws Exception {
+    AcceptedFindings file =
+        read("- {search: 'db:kill', finding: 'doubt: got 0', reason: known}", "search");
+
+    assertEquals(
+        List.of(
+            "The entry in %s, line 1, does not accept \"%s\" at %s, because %s."
+                .formatted(file.file(), failure, place, why)),
+        file.review(List.of(List.of(key(place, failure))), _ -> false).notes());
   }
 }

@@ -1,0 +1,112 @@
+package io.mq.ctl.support.finding;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Compares a line of an accepted entry with a failure. Any release may have printed the line, so
+ * this also knows how earlier ones wrote the same failure.
+ */
+final class FailureMatch {
+
+  /**
+   * The other labels that an entry accepts with the same words. Which label a failed test gets
+   * depends on the release, and on whether it has failed during the outage or after it.
+   */
+  private static final Map<String, Set<String>> ALSO_ACCEPTED =
+      Map.of(
+          "doubt", Set.of("TEST FAILS", "wrong answer"),
+          "TEST FAILS", Set.of("doubt", "wrong answer"),
+          "NOT BACK", Set.of("wrong answer"));
+
+  /** Release 0.8.0 cut lines there. */
+  private static final int OLD_MAX_CHARS = 240;
+
+  private static final Pattern CUT = Pattern.compile(": .{239,240}$");
+
+  /** Small numbers that 0.8.0 kept, and that now count as a part of an id, a path or a date. */
+  private static final Pattern NOW_MASKED =
+      Pattern.compile(
+          "(?<=[#/]|#[,"
+              + " ]|(?i:(?:[\\W_]id|pid|\\b(?:port|line|mon|tue|wed|thu|fri|sat|sun|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))\\W{1,3}))[0-9]{1,3}\\b"
+              + "|\\b[0-9]{1,3}(?=-[\\w#]|]:)");
+
+  /** Masked numbers that stand together become a single #. */
+  private static final Pattern NUMBERS =
+      Pattern.compile("(?:#|[0-9]+)(?:[-:.,_ ]{1,2}(?:#|[0-9]+))*");
+
+  private FailureMatch() {}
+
+  static boolean accepts(String written, String failure) {
+    boolean isRelabelled =
+        ALSO_ACCEPTED.getOrDefault(label(written), Set.of()).contains(label(failure));
+    return hasSameWords(isRelabelled ? withLabelOf(failure, written) : written, failure);
+  }
+
+  /** Says how a line that does not accept a failure differs from it, if that is only a little. */
+  static Optional<String> difference(String written, String failure) {
+    if (written.contains(":") && hasSameWords(withLabelOf(failure, written), failure)) {
+      return Optional.of("it accepts these words only as \"" + label(written) + "\"");
+    }
+    return Optional.of("a number differs; write # for a number that may vary")
+        .filter(_ -> accepts(written.replaceAll("[0-9]+([.,][0-9]+)*", "#"), failure));
+  }
+
+  private static String label(String line) {
+    return line.split(":", 2)[0];
+  }
+
+  private static String withLabelOf(String failure, String written) {
+    return label(failure) + written.substring(label(written).length());
+  }
+
+  /**
+   * Release 0.8.0 cut long lines sooner, quoted only the class of an error of Node.js, told unclear
+   * trials apart by its sentences, and kept other numbers.
+   */
+  private static boolean hasSameWords(String written, String failure) {
+    if (FindingKey.matches(written, failure)) {
+      return true;
+    }
+    String start =
+        written.replaceFirst("name: '(\\w+)'$", "$1: ").replaceFirst("^(unclear): .* .*", "$1");
+    if (CUT.matcher(start).find()) {
+      start = start.replaceFirst("[-#0-9:.,_ \\]]+$", ""); // The cut may have split a number.
+    }
+    boolean isCut = !start.equals(written) || written.length() >= OLD_MAX_CHARS;
+    return failure.startsWith(start.split("[#*0-9]", 2)[0])
+        && failure.matches(withOlderNumbers(start) + (isCut ? ".*" : ""));
+  }
+
+  /**
+   * Returns the pattern of a line in which each {@link #NOW_MASKED} number may also be hidden by a
+   * #. Another visible number does not match in its place.
+   */
+  private static String withOlderNumbers(String written) {
+    StringBuilder pattern = new StringBuilder();
+    int end = 0;
+    for (MatchResult run : NUMBERS.matcher(written).results().toList()) {
+      StringBuilder masked = new StringBuilder(run.group());
+      Matcher numbers =
+          NOW_MASKED.matcher(written).region(run.start(), run.end()).useTransparentBounds(true);
+      pattern.append(FindingKey.pattern(written.substring(end, run.start()), "\\S*"));
+      pattern.append("(?:").append(FindingKey.pattern(run.group(), ""));
+      while (numbers.find()) {
+        masked.replace(
+            numbers.start() - run.start(),
+            numbers.end() - run.start(),
+            "#".repeat(numbers.group().length()));
+        pattern
+            .append('|')
+            .append(Pattern.quote(masked.toString().replaceAll("#([-:.,_ ]{0,2}#)+", "#")));
+      }
+      pattern.append(')');
+      end = run.end();
+    }
+    return pattern + FindingKey.pattern(written.substring(end), "\\S*");
+  }
+}
