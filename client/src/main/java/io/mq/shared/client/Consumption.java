@@ -8,6 +8,7 @@ import io.mq.shared.client.Call.Retry;
 import io.mq.shared.client.Leases.Update;
 import io.mq.shared.json.Json;
 import io.mq.shared.wire.ErrorCode;
+import io.mq.shared.wire.Headers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,7 @@ final class Consumption {
   private final RetryPauses pauses;
   private final Fetches fetches;
   private final Map<Call<?>, Sent> updates = new HashMap<>();
-  private Call<Map<String, Object>> describing;
+  private Call<Description> describing;
   private long describedAt;
   private long maxDeliveries;
   private boolean knowsTopic;
@@ -177,14 +178,20 @@ final class Consumption {
     }
   }
 
+  private record Description(Map<String, Object> settings, long retryRoom) {}
+
   private Call<?> nextToFetch(long now) {
-    if (describing == null && (!knowsTopic || now - describedAt > DESCRIBE_NANOS)) {
+    if (describing == null
+        && (!knowsTopic || now - describedAt > DESCRIBE_NANOS || pauses.needsRoom(now))) {
       describing =
           new Call<>(
               route,
-              Change.alone(topicRequest()),
+              Change.alone(topicRequest().with(Headers.RETRY_ROOM, "true")),
               Retry.IDEMPOTENT,
-              response -> Replies.info(response.json()).settings(),
+              response ->
+                  new Description(
+                      Replies.info(response.json()).settings(),
+                      response.json().number("retryRoom", 0)),
               route.deadline(now, 0));
       return describing;
     }
@@ -312,7 +319,9 @@ final class Consumption {
     } else if (fetched != null) {
       fetched(call, fetched, now);
     } else if (call.equals(describing)) {
-      if (describing.outcome() instanceof Outcome.Done<Map<String, Object>>(var its)) {
+      if (describing.outcome()
+          instanceof Outcome.Done<Description>(Description(var its, long room))) {
+        pauses.allow(room, now);
         if (!knowsTopic) {
           leases.setOrdered(Boolean.TRUE.equals(its.get("ordered")));
         }

@@ -13,9 +13,9 @@ import java.util.PriorityQueue;
  * failure also books twice its cost in a calendar, and a retry waits for the bookings before it.
  * That leaves half of the time to other messages. A pause that the user has set stays as it is.
  *
- * <p>A message waits for its retry on a lease, which takes memory in the nodes. So when many wait,
- * the consumer stops prefetching, and rests after each failure. It does not stop, because it has to
- * notice when its handler works again.
+ * <p>A message waits for its retry on a lease, which takes memory in the nodes. The leader says how
+ * many more it has room for. When that room is used up, the consumer stops prefetching, and rests
+ * after each failure. It does not stop, because it has to notice when its handler works again.
  */
 final class RetryPauses {
 
@@ -28,14 +28,23 @@ final class RetryPauses {
    */
   private static final int STRETCH_BITS = 3;
 
-  static final int MANY_WAITING = 4_000;
+  /** So many may always wait, also at a node of a release that does not tell its room. */
+  private static final int LEAST_WAITING = 4_000;
+
+  private static final int MOST_WAITING = 1_000_000;
+
+  /** All consumers hear of the same room, so each takes only a part, and then asks again. */
+  private static final int PARTS = 8;
+
   static final long REST_NANOS = MILLISECONDS.toNanos(100);
 
   private final long delayMillis;
   private long bookedUntil;
   private long restsUntil;
+  private int maxWaiting = LEAST_WAITING;
+  private int part;
 
-  /** When the pauses end. Has only the last {@link #MANY_WAITING}, which is enough to count. */
+  /** When the pauses end. It does not grow beyond {@link #maxWaiting}, which is enough to count. */
   private final PriorityQueue<Long> ends = new PriorityQueue<>();
 
   /** Takes the delay of the settings, which may be {@link ConsumerSettings#GROWING}. */
@@ -55,7 +64,19 @@ final class RetryPauses {
     while (!ends.isEmpty() && ends.peek() <= now) {
       ends.remove();
     }
-    return MANY_WAITING - ends.size();
+    return maxWaiting - ends.size();
+  }
+
+  /** Takes the leader's word on how many more messages may wait. */
+  void allow(long leadersRoom, long now) {
+    int waiting = maxWaiting - room(now);
+    part = Math.clamp(leadersRoom / PARTS, 0, Math.min(LEAST_WAITING, MOST_WAITING - waiting));
+    maxWaiting = Math.max(LEAST_WAITING, waiting + part);
+  }
+
+  /** Returns true if it is time to ask the leader for more room. */
+  boolean needsRoom(long now) {
+    return room(now) < part / 2;
   }
 
   /** Returns the time before which the consumer asks for no messages. */

@@ -12,6 +12,9 @@ public final class Headers {
   /** {@code true} asks a follower to forward a request to the leader, instead of redirecting it. */
   public static final String FORWARD = "Mq-Forward";
 
+  /** With "true", the statistics of a topic include {@code retryRoom}. */
+  public static final String RETRY_ROOM = "Mq-Retry-Room";
+
   /** The session of a command that must take effect exactly once. */
   public static final String SESSION = "Mq-Session";
 

@@ -141,4 +141,13 @@ public record ReplicaSettings(
         other,
         build);
   }
+
+  /**
+   * Returns how many more failed messages may wait for a retry, each on a lease. They leave a third
+   * of the queues' memory free, so that other topics still take puts.
+   */
+  public static long retryRoom(long maxQueueBytes, long queueBytes) {
+    long largestLeaseBytes = 800; // In a topic with dead letters.
+    return Math.max(0, maxQueueBytes / 3 * 2 - queueBytes) / largestLeaseBytes;
+  }
 }

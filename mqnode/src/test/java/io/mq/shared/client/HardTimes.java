@@ -8,7 +8,7 @@ import io.mq.shared.json.Json;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Two stories of a worker that has been through something, with the link and topic of a seed. */
+/** Stories of a worker that has been through something, with the link and topic of a seed. */
 final class HardTimes implements SimulatedConsumer.Handler {
 
   private static final long HOUR = 3_600 * SECOND;
@@ -27,6 +27,22 @@ final class HardTimes implements SimulatedConsumer.Handler {
     cluster = new SimulatedCluster(time, scenario);
     cluster.createTopics(0);
     producer = new SimulatedProducer(time, new SimulatedProcess(time, cluster));
+  }
+
+  HardTimes withQueuesOf(int mebibytes) {
+    cluster.api.maxQueueBytes = (long) mebibytes << 20;
+    return this;
+  }
+
+  /** Good messages wait behind many that always fail. */
+  void playPoison(int failing) {
+    for (int left = failing; left > 0; left -= 10_000) {
+      put(Math.min(left, 10_000), "bad");
+    }
+    put(100, "good");
+    handler = message -> new Work(0, message.id() <= failing ? End.THROWS : End.RETURNS);
+    worker(4);
+    Promises.require(time.runUntil(() -> successes == 100, 120 * SECOND), "good messages starve");
   }
 
   private void put(int count, String text) {

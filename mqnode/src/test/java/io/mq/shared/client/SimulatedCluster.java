@@ -51,7 +51,7 @@ final class SimulatedCluster {
 
   private final Timeline time;
   private final Scenario scenario;
-  private final SocketlessApi api;
+  final SocketlessApi api;
   private String leader = URLS.getLast();
   private String failed = "";
   private boolean isHanging;

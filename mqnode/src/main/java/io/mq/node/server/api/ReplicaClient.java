@@ -369,4 +369,8 @@ public final class ReplicaClient {
       default -> "internal error";
     };
   }
+
+  long retryRoom() {
+    return replica.retryRoom();
+  }
 }

@@ -18,6 +18,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.stream.IntStream;
 
 /** Makes successful responses. */
@@ -68,7 +69,8 @@ final class Responses {
     return stream(bytes, writer);
   }
 
-  static void writeTopic(JsonGenerator out, Result.TopicInfo topic) throws IOException {
+  static void writeTopic(JsonGenerator out, Result.TopicInfo topic, OptionalLong retryRoom)
+      throws IOException {
     out.writeStartObject();
     out.writeStringField("topic", topic.topic());
     out.writeNumberField("ready", topic.ready());
@@ -76,6 +78,9 @@ final class Responses {
     out.writeNumberField("delayed", topic.delayed());
     out.writeNumberField("nextMessageId", topic.nextMessageId());
     out.writeNumberField("bytes", topic.bytes());
+    if (retryRoom.isPresent()) {
+      out.writeNumberField("retryRoom", retryRoom.getAsLong());
+    }
     out.writeFieldName("settings");
     SettingsJson.write(out, topic.settings());
     out.writeEndObject();

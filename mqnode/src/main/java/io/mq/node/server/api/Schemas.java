@@ -178,13 +178,24 @@ final class Schemas {
     Map<String, Object> name = topicName("The name of the topic.");
     Map<String, Object> topic =
         object(
-            "topic", name,
-            "ready", count("Messages that are neither leased nor delayed."),
-            "leased", count("Messages on lease."),
-            "delayed", count("Messages whose delay is not over."),
-            "nextMessageId", count("The id of the next message."),
-            "bytes", count("The size of all messages."),
-            "settings", ref("Settings"));
+            "topic",
+            name,
+            "ready",
+            count("Messages that are neither leased nor delayed."),
+            "leased",
+            count("Messages on lease."),
+            "delayed",
+            count("Messages whose delay is not over."),
+            "nextMessageId",
+            count("The id of the next message."),
+            "bytes",
+            count("The size of all messages."),
+            "retryRoom?",
+            count(
+                "With the header Mq-Retry-Room: true, how many more failed messages may wait on"
+                    + " leases."),
+            "settings",
+            ref("Settings"));
     return Json.object(
         "Settings", settings(),
         "Topic", topic,

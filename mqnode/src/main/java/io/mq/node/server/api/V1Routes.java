@@ -28,10 +28,12 @@ import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.Batches;
 import io.mq.shared.wire.ErrorCode;
+import io.mq.shared.wire.Headers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -202,7 +204,7 @@ final class V1Routes {
           out.writeStartObject();
           out.writeArrayFieldStart("topics");
           for (Result.TopicInfo topic : topics) {
-            Responses.writeTopic(out, topic);
+            Responses.writeTopic(out, topic, OptionalLong.empty());
           }
           out.writeEndArray();
           out.writeEndObject();
@@ -212,7 +214,12 @@ final class V1Routes {
   private HttpResponse showTopic(HttpRequest request) throws ApiException {
     Query.ShowTopic show = new Query.ShowTopic(Requests.topic(request));
     Result.TopicInfo topic = replica.query(request, show, Result.TopicInfo.class);
-    return Responses.stream(0, out -> Responses.writeTopic(out, topic));
+    // Only on request, because it changes while the topic does not.
+    OptionalLong room =
+        "true".equalsIgnoreCase(request.header(Headers.RETRY_ROOM))
+            ? OptionalLong.of(replica.retryRoom())
+            : OptionalLong.empty();
+    return Responses.stream(0, out -> Responses.writeTopic(out, topic, room));
   }
 
   private HttpResponse createTopic(HttpRequest request) throws ApiException, JsonException {

@@ -81,6 +81,7 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
   private final Mailbox<Runnable> mailbox = new Mailbox<>(MAX_MAILBOX);
   private final List<Runnable> events = new ArrayList<>();
   private final AtomicLong persisted = new AtomicLong();
+  private final long maxQueueBytes;
   private final long tickNanos;
   private final Replica replica;
   private final LogWriter writer;
@@ -123,6 +124,7 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
       Consumer<ReplicaEvent> observer,
       Consumer<IOException> onDiskFailure,
       Rules rules) {
+    this.maxQueueBytes = settings.maxQueueBytes();
     this.tickNanos = TimeUnit.MILLISECONDS.toNanos(settings.raft().tickMillis());
     this.store = opened.snapshots();
     this.observer = observer;
@@ -322,6 +324,11 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
   @Override
   public ReplicaStatus status() {
     return status;
+  }
+
+  @Override
+  public long retryRoom() {
+    return ReplicaSettings.retryRoom(maxQueueBytes, status.queueBytes());
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.mq.node.replica.AdminOutcome;
 import io.mq.node.replica.Answer;
 import io.mq.node.replica.AnswerMemory;
 import io.mq.node.replica.MemberChange;
+import io.mq.node.replica.ReplicaSettings;
 import io.mq.node.replica.ReplicaStatus;
 import io.mq.node.replica.snapshot.Backup;
 import io.mq.node.replica.snapshot.LogExcerpt;
@@ -100,4 +101,9 @@ public interface ReplicaPort {
 
   /** Returns a recent status without waiting for the event loop. */
   ReplicaStatus status();
+
+  /** See {@link ReplicaSettings#retryRoom}. */
+  default long retryRoom() {
+    return 0;
+  }
 }

@@ -5,6 +5,7 @@ import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Result;
 import io.mq.node.replica.Answer;
 import io.mq.node.replica.LoneQueue;
+import io.mq.node.replica.ReplicaSettings;
 import io.mq.node.server.auth.Caller;
 import io.mq.node.server.http.ApiException;
 import io.mq.shared.client.HttpRequest;
@@ -20,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -29,6 +31,9 @@ public final class SocketlessApi {
   private final ReplicaClient results =
       new ReplicaClient(null, 0, null, null, _ -> Optional.empty());
   private final LoneQueue queue;
+
+  /** Decides only the room for retries that consumers are told. */
+  public long maxQueueBytes;
 
   public SocketlessApi(LoneQueue queue) {
     this.queue = queue;
@@ -101,7 +106,15 @@ public final class SocketlessApi {
             checked.honoured().isEmpty()
                 ? failure(ErrorCode.RECEIPT_STALE)
                 : success(Json.write(Responses.fields(checked)));
-        case Result.TopicInfo topic -> written(out -> Responses.writeTopic(out, topic));
+        case Result.TopicInfo topic ->
+            written(
+                out ->
+                    Responses.writeTopic(
+                        out,
+                        topic,
+                        OptionalLong.of(
+                            ReplicaSettings.retryRoom(
+                                maxQueueBytes, queue.queues().memoryBytes()))));
         case Result.Messages messages ->
             written(
                 out -> {
