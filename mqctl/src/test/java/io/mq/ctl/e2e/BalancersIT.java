@@ -9,7 +9,9 @@ import io.mq.shared.client.Credentials;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.json.Json;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,8 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -165,25 +169,65 @@ class BalancersIT {
         "daemon off; master_process off; pid pid; events {} http { access_log off; "
             + folders
             + " include nginx.conf; }");
-    start("haproxy", 0, "haproxy", "-n", "200", "-f", "haproxy.cfg");
+    // As under systemd, the working directory is not that of the file.
+    start("haproxy", 0, "haproxy", "-C", "/", "-n", "200", "-f", here + "/haproxy.cfg");
     start("nginx", 0, "nginx", "-p", here.toString(), "-e", "stderr", "-c", "main.conf");
     return ports;
   }
 
+  /** Starts the cluster and the balancers, and returns the ports of those. */
+  private List<Integer> up(int electionMillis) throws Exception {
+    Stream.of("haproxy", "nginx").forEach(RequiredProgram::find);
+    mqctl = new Tool();
+    Files.writeString(
+        mqctl.state().resolve("c.yaml"),
+        "{nodes: 3, tls: true, users: true, forward: true, host_names: [queue.example],"
+            + " timing: {electionMinMillis: %d, electionMaxMillis: %d}}"
+                .formatted(electionMillis, electionMillis + 1_000));
+    mqctl.run("cluster up -f " + mqctl.state().resolve("c.yaml")).done();
+    secret = mqctl.run("user add app --produce * --consume * --manage *").done();
+    return startBalancers();
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    started.forEach(process -> process.destroyForcibly().onExit().join());
+    if (mqctl != null) {
+      mqctl.close();
+    }
+  }
+
+  @Test
+  void requests_fetch_and_curl_put_wait_subscribe_and_are_refused_at_each_address()
+      throws Exception {
+    Stream.of("node", "curl").forEach(RequiredProgram::find);
+    RequiredProgram.requirePythonModule("requests");
+    List<Integer> ports = new ArrayList<>(up(8_000));
+    ports.add(URI.create(mqctl.clientUrls("default").getFirst()).getPort());
+    String script = Path.of(getClass().getResource("http-clients.py").toURI()).toString();
+    Map<Integer, Process> runs = new TreeMap<>();
+    for (int port : ports) {
+      waitFor("a listener")
+          .ignoreExceptions()
+          .untilAsserted(() -> new Socket(InetAddress.getLoopbackAddress(), port).close());
+      runs.put(port, start("clients", port, "python3", script));
+    }
+
+    for (int port : ports) {
+      runs.get(port).waitFor();
+      assertEquals(
+          "requests\nfetch\ncurl\n",
+          Files.readString(mqctl.state().resolve("clients" + port)),
+          "address " + ports.indexOf(port));
+    }
+  }
+
   @Test
   void java_python_and_sqs_lose_and_double_nothing_through_kills_and_partitions() throws Exception {
-    Stream.of("haproxy", "nginx").forEach(RequiredProgram::find);
     RequiredProgram.requirePythonModule("boto3");
     List<Clients> all = new ArrayList<>();
-    try (Tool tool = new Tool()) {
-      mqctl = tool;
-      Files.writeString(
-          mqctl.state().resolve("c.yaml"),
-          "{nodes: 3, tls: true, users: true, forward: true, host_names: [queue.example],"
-              + " timing: {electionMinMillis: 2000, electionMaxMillis: 3000}}");
-      mqctl.run("cluster up -f " + mqctl.state().resolve("c.yaml")).done();
-      secret = mqctl.run("user add app --produce * --consume * --manage *").done();
-      for (int port : startBalancers()) {
+    try {
+      for (int port : up(2_000)) {
         all.add(new Clients(port));
       }
       feed(all);
@@ -203,7 +247,6 @@ class BalancersIT {
         each.verify();
       }
     } finally {
-      started.forEach(Process::destroyForcibly);
       for (Clients each : all) {
         each.java.stop();
       }

@@ -161,16 +161,26 @@ final class Node {
                 (replica, polling, known) ->
                     besideAdmin(sqs.routes(replica, polling, known), book)),
             log);
-    connections.serveForwarded(clientApi.server());
+    connections.serveForwarded(
+        clientApi.server(), config.timing().electionMaxMillis(), this::silentMillis);
     monitor.start(clientApi, ports.metrics(), log);
     config.sharedPort().ifPresent(this::listenAtShared);
     tls.ifPresent(files -> files.watch(parts.tlsPoll()));
     users.directory().ifPresent(UserDirectory::start);
   }
 
+  /** Returns for how long a follower has not answered; 0 unless this node leads it. */
+  private long silentMillis(NodeId peer) {
+    return loop.status().raft().followers().stream()
+        .filter(follower -> follower.node().equals(peer))
+        .mapToLong(follower -> follower.silentTicks() * config.timing().tickMillis())
+        .sum();
+  }
+
   private Forwarder forwarder(AddressBook book) {
     return new Forwarder(
         config.limits().requestTimeoutMillis(),
+        config.timing().electionMaxMillis(),
         memory.forwardedReceives(),
         config.forwards(),
         node -> book.clientUrl(node).map(url -> connections.wayTo(node, url)));

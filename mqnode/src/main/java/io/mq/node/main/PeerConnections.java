@@ -24,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 
 /**
  * The connections between a node and its peers, for Raft messages and for snapshots, with the
@@ -91,8 +92,15 @@ final class PeerConnections implements AdminApi.Links, AutoCloseable {
   }
 
   /** Lets followers forward requests to a server from now on. */
-  void serveForwarded(HttpServer clients) {
-    endpoint.acceptPipes(peer -> new ForwardedRequests(clients, () -> faults.blocks(peer)));
+  void serveForwarded(
+      HttpServer clients, long maxSilentMillis, ToLongFunction<NodeId> silentMillis) {
+    endpoint.acceptPipes(
+        peer ->
+            new ForwardedRequests(
+                clients,
+                () -> faults.blocks(peer),
+                maxSilentMillis,
+                () -> silentMillis.applyAsLong(peer)));
   }
 
   /** Returns the way on which requests are forwarded to a node. */

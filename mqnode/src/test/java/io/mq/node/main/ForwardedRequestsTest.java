@@ -130,6 +130,64 @@ final class ForwardedRequestsTest {
   }
 
   @Test
+  void a_forwarded_request_counts_once_in_the_metrics_of_the_cluster() throws Exception {
+    String requests = "mq_request_duration_seconds_count.*/acknowledge.*";
+    String refusals = "mq_refusals_total.*BAD_REQUEST.*";
+    List<Double> expected = List.of(total(requests) + 1, total(refusals) + 1);
+
+    assertEquals(400, one.call("POST", messages + "/acknowledge", "{", FORWARD).statusCode());
+
+    assertEquals(expected, List.of(total(requests), total(refusals)));
+  }
+
+  private static double total(String metric) throws Exception {
+    double sum = 0;
+    for (int number : cluster.running()) {
+      try (HttpCaller node = cluster.client(number)) {
+        sum +=
+            node.call("GET", "/metrics", null)
+                .body()
+                .lines()
+                .filter(line -> line.matches(metric))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .sum();
+      }
+    }
+    return sum;
+  }
+
+  @Test
+  void an_event_comes_with_the_end_of_its_chunk() throws Exception {
+    put(one, List.of("a", "b"));
+    for (int node : List.of(leader, follower)) {
+      try (Socket client =
+          new Socket(InetAddress.getLoopbackAddress(), cluster.address(node).port())) {
+        client
+            .getOutputStream()
+            .write(
+                ("GET " + topic + "/subscribe HTTP/1.1\r\nHost: a\r\nMq-Forward: true\r\n\r\n")
+                    .getBytes(StandardCharsets.US_ASCII));
+        byte[] buffer = new byte[8_192];
+        String arrived = "";
+        while (!arrived.contains("data:")) {
+          arrived =
+              new String(buffer, 0, client.getInputStream().read(buffer), StandardCharsets.UTF_8);
+        }
+
+        assertTrue(arrived.endsWith("\n\n\r\n"), arrived);
+      }
+    }
+  }
+
+  @Test
+  void the_leader_tells_its_room_for_retries_only_on_request() throws Exception {
+    assertFalse(one.call("GET", topic, null, FORWARD).body().contains("retryRoom"));
+    String asked =
+        one.call("GET", topic, null, "Mq-Forward", "true", "Mq-Retry-Room", "true").body();
+    assertTrue(Json.parse(asked).number("retryRoom") > 4_000, asked);
+  }
+
+  @Test
   void a_message_of_many_pieces_comes_back_whole() throws Exception {
     String large =
         IntStream.range(0, 100_000).mapToObj(Integer::toString).collect(Collectors.joining("ä"));

@@ -27,7 +27,7 @@ final class Attempts {
   private static final long MAX_WAIT_MILLIS = 30_000;
 
   /** With these, the node that was taken for the leader says that it has not served the request. */
-  private static final Set<ErrorCode> NOT_SERVED =
+  static final Set<ErrorCode> NOT_SERVED =
       Set.of(ErrorCode.NOT_LEADER, ErrorCode.NO_LEADER, ErrorCode.STOPPING);
 
   private final Forwarder forwarder;
@@ -147,6 +147,7 @@ final class Attempts {
       return;
     }
     if (!isRepeatedAfter(failure.code())
+        || (failure.code() == ErrorCode.NO_LEADER && forwarder.isBetterElsewhere(request))
         || failure.isThrottled()
         || request.isAbandoned()
         || request.body().length < bodyBytes

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
@@ -20,18 +23,63 @@ import org.eclipse.jetty.util.Callback;
  */
 public final class ForwardedRequests extends TunnelEnd {
 
+  private static final long CHECK_MILLIS = 100;
+
   private final HttpServer server;
 
   /** The server admits or refuses each, by its usual limits. */
   private final Map<Long, Forwarded> requests = new ConcurrentHashMap<>();
 
-  public ForwardedRequests(HttpServer server, BooleanSupplier isBlocked) {
+  private final long maxSilentMillis;
+  private final LongSupplier silentMillis;
+  private final AtomicBoolean isCheckDue = new AtomicBoolean();
+
+  /** When the last packet came. Confined to the selector's thread. */
+  private long heardNanos;
+
+  /**
+   * Creates the end of a follower's tunnel.
+   *
+   * @param maxSilentMillis the silence after which the follower's waits end
+   * @param silentMillis returns for how long the follower has answered no heartbeat
+   */
+  public ForwardedRequests(
+      HttpServer server,
+      BooleanSupplier isBlocked,
+      long maxSilentMillis,
+      LongSupplier silentMillis) {
     super(server.selector(), isBlocked);
     this.server = server;
+    this.maxSilentMillis = maxSilentMillis;
+    this.silentMillis = silentMillis;
+  }
+
+  private void checkLater() {
+    if (isCheckDue.compareAndSet(false, true)) {
+      CompletableFuture.delayedExecutor(CHECK_MILLIS, TimeUnit.MILLISECONDS, server.selector())
+          .execute(this::endWaitsIfSilent);
+    }
+  }
+
+  /**
+   * A follower that has frozen or vanished closes no connection, and its waits would take messages
+   * that reach no client. They end with a refusal, so a follower that was only slow sends them
+   * again.
+   */
+  private void endWaitsIfSilent() {
+    isCheckDue.set(false);
+    long tunnelMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - heardNanos);
+    if (Math.min(tunnelMillis, silentMillis.getAsLong()) > maxSilentMillis) {
+      requests.values().forEach(request -> request.stopping.complete(null));
+    }
+    if (!requests.isEmpty()) {
+      checkLater();
+    }
   }
 
   @Override
   void handle(Packet packet) {
+    heardNanos = System.nanoTime();
     Optional<Forwarded> known = Optional.ofNullable(requests.get(packet.id()));
     switch (packet) {
       case Packet.Request request -> {
@@ -132,6 +180,7 @@ public final class ForwardedRequests extends TunnelEnd {
 
     @Override
     public CompletableFuture<Void> watch() {
+      checkLater();
       return left;
     }
 
@@ -142,6 +191,14 @@ public final class ForwardedRequests extends TunnelEnd {
 
     @Override
     public void stopWatching() {}
+
+    /** The follower counts a request that it gives up, and tries one again that was not served. */
+    @Override
+    public boolean isCounted(String errorCode) {
+      return !left.isDone()
+          && (errorCode == null
+              || Attempts.NOT_SERVED.stream().noneMatch(code -> code.name().equals(errorCode)));
+    }
 
     @Override
     public HttpFields.Mutable responseHeaders() {

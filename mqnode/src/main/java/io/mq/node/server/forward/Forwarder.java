@@ -40,7 +40,11 @@ public final class Forwarder implements AutoCloseable {
       Optional<Consumer<Pipe.Listener>> dialer,
       BooleanSupplier isBlocked) {}
 
+  /** An election seldom takes so many timeouts, even after a split vote. */
+  private static final int PATIENT_ELECTIONS = 4;
+
   final int timeoutMillis;
+  private final long patienceNanos;
   private final boolean forwardsAll;
   private final Function<NodeId, Optional<Leader>> leaders;
   private final EarlierLeader earlier;
@@ -51,6 +55,7 @@ public final class Forwarder implements AutoCloseable {
   private volatile Optional<Leader> known = Optional.empty();
   private volatile Optional<NodeId> followed = Optional.empty();
   private final AtomicLong leaderChanges = new AtomicLong();
+  private volatile long leaderLostNanos = System.nanoTime();
   private volatile boolean isStopping;
 
   /** Each request that was forwarded holds a permit until its response is sent. */
@@ -60,6 +65,7 @@ public final class Forwarder implements AutoCloseable {
    * Creates a forwarder.
    *
    * @param timeoutMillis for how long a request is repeated
+   * @param electionMillis the longest election timeout
    * @param maxEarlierReceives how many receives may wait at a leader of an earlier release
    * @param forwardsAll false to redirect the clients of mq's own APIs, unless they ask for
    *     forwarding
@@ -67,10 +73,12 @@ public final class Forwarder implements AutoCloseable {
    */
   public Forwarder(
       int timeoutMillis,
+      int electionMillis,
       int maxEarlierReceives,
       boolean forwardsAll,
       Function<NodeId, Optional<Leader>> leaders) {
     this.timeoutMillis = timeoutMillis;
+    this.patienceNanos = PATIENT_ELECTIONS * TimeUnit.MILLISECONDS.toNanos(electionMillis);
     this.forwardsAll = forwardsAll;
     this.leaders = leaders;
     this.earlier = new EarlierLeader(timeoutMillis, maxEarlierReceives);
@@ -85,8 +93,7 @@ public final class Forwarder implements AutoCloseable {
   public Route around(Route route, Predicate<HttpRequest> waits) {
     return route.with(
         request -> {
-          if (isForwarded(request)
-              || !(forwardsAll || "true".equalsIgnoreCase(request.header(Headers.FORWARD)))) {
+          if (isForwarded(request) || !isBalanced(request)) {
             return route.handler().handle(request);
           }
           // Only its handler knows whether such a request needs the leader.
@@ -109,6 +116,20 @@ public final class Forwarder implements AutoCloseable {
         : new Attempts(this, request, here, Optional.of(id), waits).start(known);
   }
 
+  private boolean isBalanced(HttpRequest request) {
+    return forwardsAll || "true".equalsIgnoreCase(request.header(Headers.FORWARD));
+  }
+
+  /**
+   * Returns true if a client had better try another node, because this one has known no leader for
+   * long. Without a balancer, the client may have no other node, and waits here.
+   */
+  boolean isBetterElsewhere(HttpRequest request) {
+    return isBalanced(request)
+        && followed.isEmpty()
+        && System.nanoTime() - leaderLostNanos > patienceNanos;
+  }
+
   private static boolean isForwarded(HttpRequest request) {
     return request.header(Authenticator.FORWARDED) != null;
   }
@@ -118,6 +139,9 @@ public final class Forwarder implements AutoCloseable {
     leaderChanges.incrementAndGet();
     known = Optional.empty();
     Optional<NodeId> former = followed;
+    if (former.isPresent()) {
+      leaderLostNanos = System.nanoTime();
+    }
     followed = leader;
     earlier.cancelAll();
     former.ifPresent(

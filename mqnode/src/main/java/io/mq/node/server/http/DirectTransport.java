@@ -9,6 +9,7 @@ import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
 
 /** A request on a connection of Jetty. */
@@ -21,6 +22,9 @@ final class DirectTransport implements Transport {
   private DisconnectWatch watch;
   private boolean countsAsWaiting;
   private boolean closesAtEnd;
+
+  /** The body that a client is still sending over TLS, or null. */
+  private RefusedBody refused;
 
   DirectTransport(Request request, Response response, Callback done, Limits limits) {
     this.request = request;
@@ -123,8 +127,8 @@ final class DirectTransport implements Transport {
   @Override
   public void respond(int status) {
     response.setStatus(status);
-    if (!request.consumeAvailable()) {
-      // The rest of a rejected body is still on its way, and will not be read.
+    if (!hasWholeBody()) {
+      // The rest of a rejected body is still on its way.
       responseHeaders().put(HttpHeader.CONNECTION, "close");
     } else if (connections.isCrowded() && status != HttpStatus.SWITCHING_PROTOCOLS_101) {
       closesAtEnd = true; // Jetty would wait for the client to close its half.
@@ -132,9 +136,27 @@ final class DirectTransport implements Transport {
     }
   }
 
+  private boolean hasWholeBody() {
+    if (!isSecure()) {
+      return request.consumeAvailable();
+    }
+    RefusedBody rest = new RefusedBody(request);
+    refused = rest.dropAvailable() ? null : rest;
+    return refused == null;
+  }
+
   @Override
   public void write(boolean isLast, ByteBuffer bytes, Callback written) {
-    response.write(isLast, bytes, written);
+    if (!isLast && WholeChunks.suit(request, response)) {
+      WholeChunks.write(request, response, bytes, written);
+    } else if (isLast && refused != null && !isCommitted()) {
+      // The client gets the whole response now. Only the last write closes the connection.
+      responseHeaders().put(HttpHeader.CONTENT_LENGTH, bytes.remaining());
+      Runnable end = () -> response.write(true, BufferUtil.EMPTY_BUFFER, written);
+      response.write(false, bytes, Callback.from(() -> refused.dropRest(end), written::failed));
+    } else {
+      response.write(isLast, bytes, written);
+    }
   }
 
   @Override

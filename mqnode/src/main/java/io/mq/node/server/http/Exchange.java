@@ -196,7 +196,7 @@ final class Exchange {
 
   private void send(HttpResponse response) {
     body = EMPTY;
-    if (!reportsOperations) {
+    if (!reportsOperations && !response.isRelayed() && transport.isCounted(response.errorCode())) {
       report(route, response.errorCode());
     }
     response.headers().forEach(this::setResponseHeader);

@@ -35,6 +35,7 @@ public final class HttpResponse {
   private final Map<String, String> headers = new LinkedHashMap<>();
   private final Body body;
   private String errorCode;
+  private boolean isRelayed;
 
   private HttpResponse(int status, Body body) {
     this.status = status;
@@ -53,12 +54,23 @@ public final class HttpResponse {
 
   /** Returns the response of another node, without its headers. */
   public static HttpResponse relayed(int status, byte[] body) {
-    return new HttpResponse(status, new Bytes(body));
+    return relayed(status, new Bytes(body));
   }
 
   /** Like {@link #relayed(int, byte[])}, for a body that is still arriving. */
   public static HttpResponse relayed(int status, long memoryBytes, Writer writer) {
-    return new HttpResponse(status, new Stream(memoryBytes, writer));
+    return relayed(status, new Stream(memoryBytes, writer));
+  }
+
+  private static HttpResponse relayed(int status, Body body) {
+    HttpResponse response = new HttpResponse(status, body);
+    response.isRelayed = true;
+    return response;
+  }
+
+  /** Returns true if another node has made this response, and has counted it in its metrics. */
+  boolean isRelayed() {
+    return isRelayed;
   }
 
   /** Returns a response with a JSON text. */

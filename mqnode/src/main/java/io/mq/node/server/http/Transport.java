@@ -42,7 +42,15 @@ public interface Transport extends Content.Sink {
   /** Returns what completes if the client leaves before its response ends. Called at most once. */
   CompletableFuture<Void> watch();
 
-  /** Returns what completes if the follower that has the client stops, so that a wait must end. */
+  /** Returns whether the metrics of this node count a response. Its error code may be null. */
+  default boolean isCounted(String errorCode) {
+    return true;
+  }
+
+  /**
+   * Returns what completes if the follower that has the client stops or falls silent, so that a
+   * wait must end.
+   */
   default CompletableFuture<Void> stopping() {
     return new CompletableFuture<>();
   }

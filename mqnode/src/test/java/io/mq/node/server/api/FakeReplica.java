@@ -336,6 +336,6 @@ public final class FakeReplica implements ReplicaPort {
 
   /** Returns the forwarder of a node that has no peers. */
   public static Forwarder alone(int timeoutMillis) {
-    return new Forwarder(timeoutMillis, 1, false, _ -> Optional.empty());
+    return new Forwarder(timeoutMillis, timeoutMillis, 1, false, _ -> Optional.empty());
   }
 }

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 final class ForwardingTest {
 
   private final List<AutoCloseable> open = new ArrayList<>();
+  private final FakeReplica replica = new FakeReplica();
   private ServerSocket leader;
   private Forwarder forwarder;
   private ClientApi follower;
@@ -42,12 +43,12 @@ final class ForwardingTest {
   @BeforeEach
   void start() throws IOException {
     leader = closeLater(new ServerSocket(0, 0, InetAddress.getLoopbackAddress()));
-    FakeReplica replica = new FakeReplica();
     replica.failWith(ErrorCode.NOT_LEADER, new NodeId(2));
     forwarder =
         closeLater(
             new Forwarder(
                 600_000,
+                1,
                 1,
                 false,
                 node ->
@@ -120,6 +121,18 @@ final class ForwardingTest {
     responseOf(firstConsumer);
     call("ReceiveMessage");
     assertEquals("0", awaitAtLeader().request().get("Mq-Forwarded"));
+  }
+
+  @Test
+  void behind_a_balancer_a_node_that_has_long_known_no_leader_refuses_before_its_timeout()
+      throws IOException {
+    replica.failWith(ErrorCode.NO_LEADER, null);
+    forwarder.onLeaderChange(Optional.empty());
+
+    HttpTester.Response response = responseOf(call("PurgeQueue\r\nMq-Forward: true"));
+
+    assertEquals(503, response.getStatus());
+    assertEquals("close", response.get("Connection"));
   }
 
   @Test
