@@ -196,7 +196,8 @@ public final class JunitFile {
       xml.writeAttribute("tests", String.valueOf(all.size()));
       xml.writeAttribute("failures", String.valueOf(failures));
       xml.writeAttribute("errors", String.valueOf(all.size() - passes - failures - skipped));
-      if (skipped > 0) {
+      // The schema of the xUnit plugin of Jenkins forbids this attribute on testsuites.
+      if (skipped > 0 && element.equals("testsuite")) {
         xml.writeAttribute("skipped", String.valueOf(skipped));
       }
       xml.writeAttribute("time", seconds(since(startNanos)));

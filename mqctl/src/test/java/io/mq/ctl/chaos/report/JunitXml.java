@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.report;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ public record JunitXml(String name, String result, String message, String text) 
     for (String kind : List.of("failure", "error")) {
       assertEquals(xml.getElementsByTagName(kind).getLength() + "", suite.getAttribute(kind + "s"));
     }
+    assertFalse(xml.getDocumentElement().hasAttribute("skipped"), "Jenkins would refuse the file");
     List<JunitXml> cases = new ArrayList<>();
     for (int i = 0; i < elements.getLength(); i++) {
       Element element = (Element) elements.item(i);
