@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,6 +50,11 @@ class ReadmeTourIT {
       String command = variables + step.command();
       if (step.command().matches("\\w+=.*")) {
         variables = command + "; ";
+      } else if (step.command().startsWith("mqctl entries")) {
+        // The columns depend on which node led, and the older entries on the elections so far.
+        Waits.waitFor("the entries of the README")
+            .untilAsserted(
+                () -> assertEquals(lastCells(step.shown()), lastCells(run(command, List.of()))));
       } else if (step.command().equals("mqctl explain")) {
         // It only looks, and a busy machine may be holding another election.
         Waits.waitFor("the explanation of the README")
@@ -129,6 +135,15 @@ class ReadmeTourIT {
     return new Outcome(process.exitValue(), Files.readAllLines(output, StandardCharsets.UTF_8));
   }
 
+  /** A leader that is killed very early leaves the entry of the format to its successor. */
+  private static String lastCells(List<String> table) {
+    return normal(
+        table.reversed().stream()
+            .limit(4)
+            .flatMap(row -> Stream.of(row.replace("format", "no-op").split("  +")))
+            .toList());
+  }
+
   private static String normal(List<String> lines) {
     return String.join(
         "\n",
@@ -136,7 +151,7 @@ class ReadmeTourIT {
             .map(line -> line.replaceAll("\\bn[1-9]\\b", "nX").replaceAll("[0-9]+", "#"))
             .map(line -> line.replaceAll("\\S*/mqctl/clusters/", ""))
             // Whether a blocked link has traffic depends on which node leads.
-            .map(line -> line.replaceAll("(block both nX +# +#).*", "$1"))
+            .map(line -> line.replaceAll("(nX <-> nX blocked).*", "$1"))
             .map(line -> line.replaceAll(" +", " ").strip())
             .filter(line -> !line.isEmpty())
             .sorted()

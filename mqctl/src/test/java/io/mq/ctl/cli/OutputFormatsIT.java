@@ -133,6 +133,8 @@ class OutputFormatsIT {
     DATA.put("watch --frames 1", List.of("cluster", "leader", "term", "puts_per_s", "gets_per_s"));
     DATA.put(
         "events -n 3", List.of("at", "node", "type", "text", "role", "term", "leader", "commit"));
+    DATA.put("entries", List.of("node", "index", "term", "command", "committed", "differs"));
+    DATA.put("demo", List.of("demo", "shows"));
     DATA.put("explain", List.of("serves", "verdict", "reasons"));
     DATA.put(
         "fault list",

@@ -33,10 +33,10 @@ class AdminPageIT {
 
     String blocked = mqctl.shell(folder, setUp + blocks.get(1)).done();
     assertTrue(blocked.contains("\"direction\":\"both\",\"peers\":[\"n2\"]"), blocked);
-    assertTrue(mqctl.run("fault list").done().contains("block"));
+    assertTrue(mqctl.run("fault list -o tsv").done().contains("block"));
 
     mqctl.shell(folder, setUp + blocks.get(2)).done();
-    assertFalse(mqctl.run("fault list").done().contains("block"));
+    assertFalse(mqctl.run("fault list -o tsv").done().contains("block"));
 
     mqctl.run("wait leader 2m").done();
     String state = mqctl.shell(folder, setUp + blocks.get(3)).done();

@@ -132,7 +132,8 @@ class AttachIT {
     mqctl.run("fault add delay --delay 1ms --yes").done();
     attach(" --testing");
     mqctl.run("fault add delay --delay 2ms").done();
-    assertContains("Cleared 6 faults", mqctl.run("heal").err());
+    assertEquals(6, Tool.rows(mqctl.run("-o json fault list").done()).size());
+    assertContains("Healed the partition", mqctl.run("heal").err());
   }
 
   @Test

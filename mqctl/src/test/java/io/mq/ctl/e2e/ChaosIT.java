@@ -407,7 +407,7 @@ class ChaosIT {
   }
 
   private static boolean isCut(Tool mqctl) {
-    return mqctl.run("fault list").out().contains("block");
+    return mqctl.run("fault list -o tsv").out().contains("block");
   }
 
   /** Each node's number of faults; for one that does not answer in time, its state instead. */

@@ -75,14 +75,25 @@ class ExamplesIT {
     assertTrue(demos.size() >= 2, demos.toString());
     try (Tool mqctl = new Tool()) {
       for (Path demo : demos) {
-        Tool.Ended ended = mqctl.run("", "run", demo.toString());
+        String name = demo.getFileName().toString().replace(".mq", "");
+        assertTrue(mqctl.run("demo").done().contains(name));
+        // One of them runs as the ordinary script that it also is.
+        boolean isScript = name.equals("failover");
+        Tool.Ended ended =
+            isScript
+                ? mqctl.run("", "run", demo.toString())
+                : mqctl.run("\n".repeat(50), "demo", name, "--step");
         assertTrue(
             ended.done().lines().allMatch(line -> line.length() <= 80 || line.contains("http")),
             ended.out());
-        assertTrue(
-            ended.err().contains("\nok: ") && ended.err().contains("\nPASSED: "), ended.err());
-        assertFalse(ended.err().contains("{old}"), "it names the nodes: " + ended.err());
+        assertEquals(
+            isScript,
+            ended.err().contains("\nok: ") && ended.err().contains("\nPASSED: "),
+            ended.err());
+        assertFalse(ended.toString().contains("{old}"), "it names the nodes: " + ended);
+        assertTrue(!name.equals("figure8") || ended.out().contains("*(t3 put)"), ended.out());
       }
+      assertFalse(mqctl.run("q\n", "demo", "pause", "--step").done().contains("NODE"));
       assertEquals(1, mqctl.run("cluster list").done().lines().count(), "no cluster is left");
     }
   }

@@ -32,7 +32,9 @@ class InsightIT {
     mqctl.run("", "partition", "leader | rest").done();
     mqctl.run("wait leader 20s").done();
     String explained = mqctl.run("explain").done();
-    assertTrue(explained.contains(old + " has fault f1: block both"), explained);
+    assertTrue(
+        explained.matches("(?s).*The fault .partition (%s \\||.*\\| %1$s\").*".formatted(old)),
+        explained);
     mqctl.run("put t two").done();
     mqctl.run("heal").done();
     assertEquals("[]", mqctl.run("fault list -o json").done());

@@ -56,6 +56,8 @@ final class ObservedInterface {
       values|nodes
       fault add|slow-force n1 --delay 1ms
       fault list
+      entries
+      demo
       heal
       bench put|-d 100ms --warmup 0s
       chaos run|--schedule STATE/schedule.yaml --runs STATE/runs -- true

@@ -84,7 +84,7 @@ class ProgramsIT {
   }
 
   private List<String> faults() {
-    return mqctl.run("fault list").done().lines().skip(1).toList();
+    return mqctl.run("fault list -o tsv").done().lines().skip(1).toList();
   }
 
   @Test

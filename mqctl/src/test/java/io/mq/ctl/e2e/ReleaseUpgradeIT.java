@@ -142,7 +142,7 @@ class ReleaseUpgradeIT {
       assertTrue(SidecarProcess.isRunning(program));
 
       mqctl.run("isolate n1").done();
-      assertTrue(mqctl.run("fault list").done().contains("block"));
+      assertTrue(mqctl.run("fault list -o tsv").done().contains("block"));
       mqctl.run("heal").done();
       mqctl.run("kill n2").done();
       mqctl.run("start n2").done();

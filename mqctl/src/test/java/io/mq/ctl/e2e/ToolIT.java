@@ -171,7 +171,7 @@ class ToolIT {
     mqctl.run("wait leader").done();
     String isolated = mqctl.run("select leader").done();
     mqctl.run("isolate-leader").done();
-    assertTrue(mqctl.run("fault list").done().contains("block"));
+    assertTrue(mqctl.run("fault list -o tsv").done().contains("block"));
     mqctl.run("put t while-isolated").done();
     Ended alone = mqctl.run("put t lost --timeout 1s --node " + isolated);
     assertTrue(List.of(3, 5).contains(alone.status()), alone.toString());

@@ -31,7 +31,7 @@ public final class Root {
       names = "--cluster",
       paramLabel = "CLUSTER",
       scope = ScopeType.INHERIT,
-      description = "Cluster to use (default: MQ_CLUSTER, else see mqctl cluster use)")
+      description = "Cluster (default: MQ_CLUSTER, else see cluster use)")
   String cluster;
 
   @Option(

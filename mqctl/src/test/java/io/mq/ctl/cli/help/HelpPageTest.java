@@ -69,6 +69,14 @@ class HelpPageTest {
   }
 
   @Test
+  void the_list_of_all_commands_has_subcommands_but_no_aliases() {
+    String help = mqctl("help --all");
+
+    assertTrue(help.contains("\n  cluster up  ") && help.contains("\n  chaos shrink  "), help);
+    assertFalse(help.contains("pause-leader") || help.contains("cluster status"), help);
+  }
+
+  @Test
   void the_everyday_commands_and_options_exist() {
     String help = mqctl("--help");
     Everyday.COMMANDS.stream()

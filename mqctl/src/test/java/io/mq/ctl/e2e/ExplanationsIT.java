@@ -1,0 +1,125 @@
+package io.mq.ctl.e2e;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What the owner of a broken cluster is told. */
+class ExplanationsIT {
+
+  @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster();
+
+  private Tool mqctl;
+
+  @BeforeEach
+  void take() throws IOException {
+    mqctl = CLUSTER.take();
+    mqctl.run("topic create t --timeout 1m").done();
+  }
+
+  private Screen onTerminal(String line) throws IOException {
+    return new Screen(
+        Map.of("XDG_STATE_HOME", mqctl.state().toString()), mqctl.launcher(), line.split(" "));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      textBlock =
+          """
+          kill n1 n2;  n1, n2 are down.
+          pause n1 n2; n1, n2 are paused.
+          isolate all; The network is partitioned: n
+          """)
+  void without_a_majority_each_failure_names_the_cause(String fault, String cause) {
+    mqctl.run(fault).done();
+
+    for (String line :
+        List.of("put t a --timeout 300ms", "get t --timeout 300ms", "wait leader 300ms")) {
+      Tool.Ended ended = mqctl.run(line);
+      assertEquals(3, ended.status(), ended.toString());
+      assertTrue(ended.err().contains(cause), ended.err());
+      assertFalse(ended.err().contains("http") || ended.err().contains("Waiting"), ended.err());
+    }
+  }
+
+  @Test
+  void a_put_that_has_reached_the_leader_may_be_stored() {
+    Tool.Ended ended = mqctl.run("put t a\nisolate all\nput t b --timeout 300ms\n", "repl");
+
+    // The leader may have stepped down before the second put.
+    assertTrue(
+        ended.err().contains(ended.status() == 5 ? "may still be stored" : "nothing was stored"),
+        ended.toString());
+    assertEquals("Healed the partition n1 | n2 | n3.", mqctl.run("heal").err().strip());
+  }
+
+  @Test
+  void a_terminal_shows_what_a_put_is_waiting_for() throws Exception {
+    mqctl.run("pause n1 n2").done();
+    try (Screen screen = onTerminal("put t a --timeout 5m")) {
+      screen.await("Waiting for the leader.");
+      screen.await("paused.");
+      mqctl.run("resume all").done();
+
+      assertEquals(0, screen.awaitExit());
+    }
+  }
+
+  @Test
+  void a_line_that_the_terminal_has_cut_is_not_put() throws Exception {
+    try (Screen screen = onTerminal("put t -")) {
+      screen.type("x".repeat(5_000), "Enter");
+
+      assertEquals(2, screen.awaitExit());
+      assertEquals(1, mqctl.run("get t --timeout 1m").status());
+    }
+  }
+
+  @Test
+  void the_logs_of_all_nodes_are_marked_and_can_be_followed() throws Exception {
+    assertEquals(
+        List.of("n1 | ", "n2 | ", "n3 | "),
+        mqctl
+            .run("logs all -n 1")
+            .done()
+            .lines()
+            .map(line -> line.substring(0, 5))
+            .sorted()
+            .toList());
+    try (Screen screen = onTerminal("logs n1 n2 -f -n 1")) {
+      screen.await("n2 | ");
+      Files.writeString(
+          mqctl.folder("default").resolve("n2/log"), "news\n", StandardOpenOption.APPEND);
+      screen.await("n2 | news");
+    }
+  }
+
+  @Test
+  void up_and_down_take_a_name_and_leave_other_clusters_alone() {
+    for (String mistake :
+        List.of("up 5", "up five.yaml", "up a --name b", "down a --purge --cluster default")) {
+      assertEquals(2, mqctl.run("cluster " + mistake).status(), mistake);
+    }
+    assertNotEquals(0, mqctl.run("cluster down missing --purge").status());
+
+    mqctl.run("cluster up other -n 1").done();
+    assertTrue(Files.exists(mqctl.folder("other")));
+    mqctl.run("cluster down other --purge").done();
+
+    assertFalse(Files.exists(mqctl.folder("other")));
+    mqctl.run("topic show t --timeout 1m").done();
+  }
+}
