@@ -3,6 +3,7 @@ package io.mq.ctl.e2e;
 import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.sun.net.httpserver.HttpServer;
 import io.mq.ctl.RequiredProgram;
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.Credentials;
@@ -13,6 +14,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,11 +23,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The files of examples/balancer, in front of a cluster with TLS and users. Clients have no other
@@ -55,7 +60,7 @@ class BalancersIT {
   private final List<Process> started = new ArrayList<>();
   private final List<String> sent = new ArrayList<>();
   private Tool mqctl;
-  private String secret;
+  private String secret = "";
 
   /** The clients of one balancer. */
   private final class Clients {
@@ -160,6 +165,13 @@ class BalancersIT {
       }
       Files.writeString(here.resolve(file), text);
     }
+    // As under systemd, the working directory is not that of the file.
+    start("haproxy", 0, "haproxy", "-C", "/", "-n", "200", "-f", here + "/haproxy.cfg");
+    startNginx(here);
+    return ports;
+  }
+
+  private void startNginx(Path here) throws IOException {
     String folders =
         Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
             .map(it -> it + "_temp_path " + it + ";")
@@ -169,10 +181,7 @@ class BalancersIT {
         "daemon off; master_process off; pid pid; events {} http { access_log off; "
             + folders
             + " include nginx.conf; }");
-    // As under systemd, the working directory is not that of the file.
-    start("haproxy", 0, "haproxy", "-C", "/", "-n", "200", "-f", here + "/haproxy.cfg");
     start("nginx", 0, "nginx", "-p", here.toString(), "-e", "stderr", "-c", "main.conf");
-    return ports;
   }
 
   /** Starts the cluster and the balancers, and returns the ports of those. */
@@ -207,9 +216,7 @@ class BalancersIT {
     String script = Path.of(getClass().getResource("http-clients.py").toURI()).toString();
     Map<Integer, Process> runs = new TreeMap<>();
     for (int port : ports) {
-      waitFor("a listener")
-          .ignoreExceptions()
-          .untilAsserted(() -> new Socket(InetAddress.getLoopbackAddress(), port).close());
+      awaitListener(port);
       runs.put(port, start("clients", port, "python3", script));
     }
 
@@ -250,6 +257,56 @@ class BalancersIT {
       for (Clients each : all) {
         each.java.stop();
       }
+    }
+  }
+
+  private static void awaitListener(int port) {
+    waitFor("a listener")
+        .ignoreExceptions()
+        .untilAsserted(() -> new Socket(InetAddress.getLoopbackAddress(), port).close());
+  }
+
+  /** The first node is down, and the others die after they have read a request. */
+  @ParameterizedTest
+  @ValueSource(strings = {"GET", "PUT", "DELETE", "POST"})
+  void nginx_skips_a_node_that_is_down_but_sends_no_request_twice(String method) throws Exception {
+    mqctl = new Tool();
+    List<Integer> ports = RealCluster.freePorts(2);
+    List<String> bodies = new CopyOnWriteArrayList<>();
+    HttpServer nodes =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    nodes.createContext(
+        "/",
+        request -> {
+          bodies.add(
+              request.getRequestMethod()
+                  + new String(request.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+          request.close();
+        });
+    Files.writeString(
+        mqctl.state().resolve("nginx.conf"),
+        Files.readString(EXAMPLE.resolve("nginx.conf"))
+            .replace("10.77.0.9:4003 ssl", "127.0.0.1:" + ports.get(0))
+            .replace("10.77.0.1:4001", "127.0.0.1:" + ports.get(1))
+            .replaceAll("10.77.0..:4001", "127.0.0.1:" + nodes.getAddress().getPort())
+            .replaceAll(".*ssl_.*", "")
+            .replace("https:", "http:"));
+    nodes.start();
+    try {
+      startNginx(mqctl.state());
+      awaitListener(ports.get(0));
+      for (String body : List.of("1", "2")) {
+        mqctl
+            .shell(
+                mqctl.state(),
+                "curl -s --noproxy '*' -X %s -d %s 127.0.0.1:%d/v1/topics/t"
+                    .formatted(method, body, ports.get(0)))
+            .done();
+      }
+
+      assertEquals(List.of(method + 1, method + 2), bodies);
+    } finally {
+      nodes.stop(0);
     }
   }
 
