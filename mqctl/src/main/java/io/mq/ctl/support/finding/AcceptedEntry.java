@@ -141,19 +141,29 @@ public record AcceptedEntry(
         .anyMatch(it -> holdsAt(otherPlace, it, failure) && FailureMatch.accepts(it, failure));
   }
 
+  /**
+   * Release 0.8.0 printed doubts for any trial that are now failed tests. Such an entry holds
+   * everywhere, so its wildcards must not stand for a compared value: that would hide other bugs.
+   */
   private boolean holdsAt(String otherPlace, String written, String failure) {
     return names(otherPlace)
         || (place.equals(ANY_TRIAL)
-            && (written.startsWith("doubt") || failure.startsWith("doubt")));
+            && (failure.startsWith("doubt")
+                || (written.startsWith("doubt")
+                    && FailureMatch.spellsOutValues(written, failure))));
   }
 
   /** Says why it does not cover a failure, if only the place, the kind or a number differs. */
   Optional<String> nearMiss(String otherPlace, String failure) {
     for (String written : failures) {
       Optional<String> why =
-          holdsAt(otherPlace, written, failure)
+          names(otherPlace) || (place.equals(ANY_TRIAL) && !FailureMatch.accepts(written, failure))
               ? FailureMatch.difference(written, failure)
-              : Optional.of("it is only for other places")
+              : Optional.of(
+                      place.equals(ANY_TRIAL)
+                          ? "an entry for any trial must spell out the compared values of a failed"
+                              + " test"
+                          : "it is for " + place)
                   .filter(_ -> FailureMatch.accepts(written, failure));
       if (why.isPresent()) {
         return why;

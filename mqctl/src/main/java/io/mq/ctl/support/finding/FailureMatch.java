@@ -39,6 +39,13 @@ final class FailureMatch {
   private static final Pattern NUMBERS =
       Pattern.compile("(?:#|[0-9]+)(?:[-:.,_ ]{1,2}(?:#|[0-9]+))*");
 
+  /** A compared number that every release has spelled out in its entries. */
+  private static final Pattern COMPARED =
+      Pattern.compile(
+          "(?<=(?i:expected|got|was|status|code|error|returned|received|want|actual|to"
+              + " be|equal|[=!]=):?[ <])[0-9]{1,3}(?![\\w]|[-.:,/][0-9#])|(?<= )[0-9]{1,3}(?="
+              + " [=!]=)");
+
   private FailureMatch() {}
 
   static boolean accepts(String written, String failure) {
@@ -52,8 +59,26 @@ final class FailureMatch {
     if (written.contains(":") && hasSameWords(withLabelOf(failure, written), failure)) {
       return Optional.of("it accepts these words only as \"" + label(written) + "\"");
     }
-    return Optional.of("a number differs; write # for a number that may vary")
+    return Optional.of("it has other numbers, \"" + written + "\", so this may be another bug")
         .filter(_ -> accepts(written.replaceAll("[0-9]+([.,][0-9]+)*", "#"), failure));
+  }
+
+  /**
+   * Returns true unless a wildcard of the line stands for a small number that a test has compared.
+   */
+  static boolean spellsOutValues(String written, String failure) {
+    // A line that also accepts another value in that place has a wildcard there.
+    return CUT.matcher(written).find()
+        || COMPARED
+            .matcher(failure)
+            .results()
+            .noneMatch(
+                value ->
+                    accepts(
+                        written,
+                        failure.substring(0, value.start())
+                            + (value.group().startsWith("1") ? "2" : "1")
+                            + failure.substring(value.start())));
   }
 
   private static String label(String line) {

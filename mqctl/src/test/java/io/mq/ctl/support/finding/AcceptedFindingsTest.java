@@ -288,9 +288,9 @@ class AcceptedFindingsTest {
       delimiter = '|',
       textBlock =
           """
-          db:pause | doubt: got 0    | it is only for other places
+          db:pause | doubt: got 0    | it is for db:kill
           db:kill  | NOT BACK: got 0 | it accepts these words only as "doubt"
-          db:kill  | doubt: got 2    | a number differs; write # for a number that may vary
+          db:kill  | doubt: got 2    | it has other numbers, "doubt: got 0", so this may be another bug
           """)
   void an_entry_that_nearly_matches_is_named_with_the_reason(
       String place, String failure, String why) throws Exception {
@@ -302,5 +302,17 @@ class AcceptedFindingsTest {
             "The entry in %s, line 1, does not accept \"%s\" at %s, because %s."
                 .formatted(file.file(), failure, place, why)),
         file.review(List.of(List.of(key(place, failure))), _ -> false).notes());
+  }
+
+  @Test
+  void a_doubt_in_any_trial_accepts_a_proven_failure_only_with_its_exact_values() throws Exception {
+    AcceptedFindings file =
+        read(
+            "- {search: any trial, finding: ['doubt: got #', 'doubt: got 0'], reason: known}",
+            "search");
+
+    assertTrue(file.reason(key("db:kill", "doubt: got 2")).isPresent());
+    assertTrue(file.reason(key("db:kill", "TEST FAILS: got 0")).isPresent());
+    assertEquals(Optional.empty(), file.reason(key("db:kill", "TEST FAILS: got 2")));
   }
 }

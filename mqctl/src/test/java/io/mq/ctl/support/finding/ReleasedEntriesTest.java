@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * messages that were filled with numbers of all kinds. A release that masks differently adds a
  * column.
  */
+@Tag("slow")
 class ReleasedEntriesTest {
 
   private static boolean accepts(String place, String written, String label, String failure) {
