@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
@@ -39,12 +40,14 @@ class ExplanationsIT {
       delimiter = ';',
       textBlock =
           """
-          kill n1 n2;  n1, n2 are down.
-          pause n1 n2; n1, n2 are paused.
+              kill n1 n2;  n1, n2 are down.
+              pause n1 n2; n1, n2 are paused.
+              fault add drop --rate 100% --from all; These faults are active: drop.
           isolate all; The network is partitioned: n
           """)
   void without_a_majority_each_failure_names_the_cause(String fault, String cause) {
     mqctl.run(fault).done();
+    Waits.waitFor("the loss of the leader").until(() -> mqctl.run("explain").status() == 3);
 
     for (String line :
         List.of("put t a --timeout 300ms", "get t --timeout 300ms", "wait leader 300ms")) {
@@ -81,7 +84,9 @@ class ExplanationsIT {
   @Test
   void a_line_that_the_terminal_has_cut_is_not_put() throws Exception {
     try (Screen screen = onTerminal("put t -")) {
-      screen.type("x".repeat(5_000), "Enter");
+      screen.type("x".repeat(5_000), "Enter", "no command", "Enter");
+      screen.await("Ctrl-D");
+      screen.type("C-d");
 
       assertEquals(2, screen.awaitExit());
       assertEquals(1, mqctl.run("get t --timeout 1m").status());

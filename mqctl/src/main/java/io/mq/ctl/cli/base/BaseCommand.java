@@ -91,7 +91,12 @@ public abstract class BaseCommand implements Callable<Integer> {
 
   /** Says what it means that no leader has taken this command's request. */
   protected String unanswered() {
-    return "no leader answered in time, so the request had no effect.";
+    return silence() + ", so the request had no effect.";
+  }
+
+  /** Says which answer did not come. */
+  protected String silence() {
+    return "no leader answered in time";
   }
 
   private ClusterException withCause(ClusterException failure) {

@@ -16,7 +16,7 @@ public final class FailureCause {
 
   private FailureCause() {}
 
-  /** Says why a cluster cannot serve. Empty if it can, or if majorities mean nothing to it. */
+  /** Says why a cluster cannot serve; empty if it can. */
   public static Optional<String> find(ClusterState state) {
     return diagnose(state).filter(found -> !found.serves()).map(FailureCause::describe);
   }
@@ -33,9 +33,7 @@ public final class FailureCause {
     try (AdminClient admin = new AdminClient(state);
         Faults faults = new Faults(state)) {
       ClusterHealth health = ClusterHealth.of(state, admin);
-      return Vocabulary.of(state).hasElections(health)
-          ? Optional.of(Diagnosis.brief(health, faults.list().succeeded()))
-          : Optional.empty();
+      return Optional.of(Diagnosis.brief(health, faults.list().succeeded(), Vocabulary.of(state)));
     } catch (ClusterException e) {
       return Optional.empty(); // This must not replace the error and the exit code of the command.
     }

@@ -52,7 +52,7 @@ public final class RequestException extends RuntimeException {
       return new RequestException(code, detail);
     }
     Optional<Diagnosis> found = state.flatMap(FailureCause::diagnose);
-    boolean hasCause = found.filter(it -> !it.serves()).isPresent();
+    boolean hasCause = found.filter(it -> !it.serves() || !it.reasons().isEmpty()).isPresent();
     return new RequestException(
         code,
         (code.isEmpty() ? unconfirmed : unanswered)

@@ -56,16 +56,18 @@ abstract class ClearingCommand extends BaseCommand {
       note("Found no fault to clear.");
     } else if (!inState(cluster, others, RunState.DOWN).equals(others)) {
       // Both ends block a link, so a partition may last.
-      note(
-          "Cleared %s on %s."
-              .formatted(
-                  count(result.count(), "fault"), names(List.copyOf(result.succeeded().keySet()))));
+      note("Cleared the faults on " + names(List.copyOf(result.succeeded().keySet())) + " only.");
     } else {
-      for (FaultSummary fault : FaultSummary.of(result.succeeded(), all)) {
+      List<FaultSummary> cleared = FaultSummary.of(result.succeeded(), all);
+      cleared.stream()
+          .filter(FaultSummary::isPartition)
+          .forEach(it -> note("Healed the " + it.text() + "."));
+      List<FaultSummary> rest = cleared.stream().filter(it -> !it.isPartition()).toList();
+      if (!rest.isEmpty()) {
         note(
-            fault.isPartition()
-                ? "Healed the " + fault.text() + "."
-                : "Cleared the fault \"" + fault.text() + "\".");
+            rest.size() == 1
+                ? "Cleared the fault \"" + rest.getFirst().text() + "\"."
+                : "Cleared " + count(rest.size(), "fault") + ".");
       }
     }
   }

@@ -182,7 +182,11 @@ abstract class BenchmarkCommand extends BaseCommand {
   }
 
   final void createTopic(MqSession session) {
+    if (urls == null) {
+      beginWait(cluster(), "the leader");
+    }
     Outcome<Boolean> created = session.createTopic(topic);
+    endWait();
     boolean exists =
         created instanceof Outcome.Refused<Boolean>(ErrorCode code, String _)
             && code == ErrorCode.TOPIC_EXISTS;

@@ -31,6 +31,11 @@ abstract class ClientCommand extends BaseCommand {
 
   abstract ExitCode run(MqSession session) throws Exception;
 
+  @Override
+  protected final String silence() {
+    return node == null ? super.silence() : node + " did not serve the request in time";
+  }
+
   /** Marks the start of a request. A command that first waits for its user calls this again. */
   final void beginRequest() {
     beginWait(cluster, node == null ? "the leader" : node);

@@ -10,6 +10,7 @@ import io.mq.shared.client.Outcome;
 import io.mq.shared.client.PutSeries;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -121,6 +122,11 @@ public final class PutCommand extends ClientCommand {
       if (count > 0) {
         warn("put " + count(count, "message") + " before the failure.");
       }
+      if (e instanceof Utf8Lines.InvalidLineException && context().terminals().in()) {
+        warn(e.getMessage() + ". All further lines are ignored; end them with Ctrl-D.");
+        skipInput();
+        return ExitCode.USAGE;
+      }
       throw e;
     }
     if (isTable()) {
@@ -136,12 +142,28 @@ public final class PutCommand extends ClientCommand {
 
   @Override
   protected String unconfirmed() {
-    return "the " + (count == 0 ? "" : "next ") + "put was not confirmed, and may still be stored.";
+    return count == 0
+        ? "the put was not confirmed, and may still be stored."
+        : "the messages after those were not confirmed, and some may still be stored.";
   }
 
   @Override
   protected String unanswered() {
-    return "no leader answered in time, so nothing " + (count == 0 ? "" : "more ") + "was stored.";
+    return silence() + ", so nothing " + (count == 0 ? "" : "more ") + "was stored.";
+  }
+
+  /**
+   * The rest of a paste would otherwise reach a shell, which would run the messages as commands.
+   */
+  private void skipInput() throws IOException {
+    while (true) {
+      try {
+        context().in().transferTo(OutputStream.nullOutputStream());
+        return;
+      } catch (Utf8Lines.InvalidLineException e) {
+        // Another long line.
+      }
+    }
   }
 
   private String readFile() throws IOException {

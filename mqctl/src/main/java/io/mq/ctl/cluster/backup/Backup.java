@@ -86,6 +86,7 @@ public final class Backup {
 
   private BackupSummary receive(Path part, long timeoutMillis) throws IOException {
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+    String told = "";
     while (true) {
       String trouble;
       boolean retryable = true;
@@ -111,7 +112,10 @@ public final class Backup {
       if (!retryable || System.nanoTime() - end >= 0) {
         throw ClusterException.unreachable(trouble + "; nothing was written.");
       }
-      progress.note(trouble + "; trying again.");
+      if (!trouble.equals(told)) {
+        progress.note(trouble + "; trying again.");
+        told = trouble;
+      }
       Threads.sleep(POLL_MILLIS);
     }
   }

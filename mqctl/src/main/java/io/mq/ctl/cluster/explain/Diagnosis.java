@@ -60,8 +60,15 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
   }
 
   /** Returns a diagnosis of a few short sentences, for an error or a note on a wait. */
-  public static Diagnosis brief(ClusterHealth health, Map<NodeId, List<FaultView>> faults) {
-    return new Reasoning(health, faults).summarize();
+  public static Diagnosis brief(
+      ClusterHealth health, Map<NodeId, List<FaultView>> faults, Vocabulary words) {
+    Reasoning reasoning = new Reasoning(health, faults);
+    if (words.hasElections(health)) {
+      return reasoning.summarize();
+    }
+    // Such a program may need no majority.
+    return new Diagnosis(
+        health.leader().isPresent(), reasoning.describe(false).verdict, reasoning.facts());
   }
 
   /** Returns the verdict and the reasons as one paragraph. */
@@ -173,7 +180,18 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
         verdict = count + ", but " + majority + (majority == 1 ? " is" : " are") + " needed.";
       } else if (!health.awaitsInit() && groups.getFirst().size() < majority) {
         verdict = count + ", but " + majority + " must also reach each other.";
+      } else if (!whole.serves
+          && diverged.isEmpty()
+          && repairing.isEmpty()
+          && health.leader().isPresent()) {
+        verdict =
+            "The leader, %s, reaches no majority, and has no successor yet."
+                .formatted(health.leader().get().id());
       }
+      return new Diagnosis(whole.serves, verdict, facts());
+    }
+
+    List<String> facts() {
       List<String> facts = new ArrayList<>();
       for (NodeHealth.Condition condition : NodeHealth.Condition.values()) {
         List<String> nodes =
@@ -189,14 +207,32 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
                   + ".");
         }
       }
-      partition(groups).ifPresent(facts::add);
-      return new Diagnosis(whole.serves, verdict, facts);
+      partition(groupsOfVoters()).ifPresent(facts::add);
+      if (!otherFaults().isEmpty()) {
+        facts.add("These faults are active: " + String.join(", ", otherFaults()) + ".");
+      }
+      return facts;
     }
 
     private static Optional<String> partition(List<SortedSet<NodeId>> groups) {
-      String sides = groups.stream().map(Diagnosis::names).collect(Collectors.joining(" | "));
+      String sides =
+          groups.stream()
+              .sorted(Comparator.comparing(SortedSet::first))
+              .map(Diagnosis::names)
+              .collect(Collectors.joining(" | "));
       return Optional.of("The network is partitioned: " + sides + ".")
           .filter(_ -> groups.size() > 1);
+    }
+
+    /** Returns the kinds of the active faults that cut no link, whose effect cannot be foreseen. */
+    private List<String> otherFaults() {
+      return faults.values().stream()
+          .flatMap(List::stream)
+          .map(FaultView::spec)
+          .filter(spec -> !spec.cutsAllTraffic())
+          .map(spec -> spec.effect().type().toString())
+          .distinct()
+          .toList();
     }
 
     private boolean serves() {
@@ -265,6 +301,10 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
         return ("No leader is possible: %s voters must fsync their votes in time, and the disks of"
                 + " %s are too slow.")
             .formatted(majority, names(slow));
+      }
+      if (!otherFaults().isEmpty()) {
+        return "No leader yet: %s are a majority, but faults may keep them from electing one."
+            .formatted(names(largest));
       }
       return ("No leader yet, but %s reach each other and are a majority: one of them should win an"
               + " election soon.")

@@ -45,7 +45,7 @@ public record Vocabulary(NodeNames names, boolean hasRoles, boolean hasQueues) {
   }
 
   /** Returns true if the nodes elect their leader in terms, so that majorities matter. */
-  public boolean hasElections(ClusterHealth health) {
+  boolean hasElections(ClusterHealth health) {
     return hasQueues || health.nodes().stream().anyMatch(node -> node.term() > 0);
   }
 

@@ -15,6 +15,9 @@ public final class Pitfalls {
 
   private static final Pattern JSON_START = Pattern.compile("\\[|\\{(?!\\w+})");
 
+  /** A string right behind a bracket outside of quotes, also after a prefix such as {@code a=}. */
+  private static final Pattern BARE_STRING = Pattern.compile("[^'\"\\\\]*[\\[{]\"");
+
   private Pitfalls() {}
 
   /** Returns a sentence for each. None is an error, because releases have run such lines. */
@@ -48,8 +51,9 @@ public final class Pitfalls {
             .map(word -> line.substring(word.start(), word.end()))
             .anyMatch(
                 typed ->
-                    JSON_START.matcher(typed).lookingAt()
-                        && count(typed, "[{") > count(typed, "]}"));
+                    BARE_STRING.matcher(typed).lookingAt()
+                        || (JSON_START.matcher(typed).lookingAt()
+                            && count(typed, "[{") > count(typed, "]}")));
   }
 
   /** Returns a sentence for each way in which the messages of a put differ from what was typed. */

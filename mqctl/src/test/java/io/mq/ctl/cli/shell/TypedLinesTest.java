@@ -55,6 +55,7 @@ class TypedLinesTest {
         "put t {\"id\": 1}",
         "put t {\"id\":1}",
         "put t [1, 2]",
+        "put t a={\"id\": 1}",
         "repeat 2 put t { \"a\": 1 }"
       })
   void json_without_quotes_is_refused_only_when_typed(String line) throws IOException {
