@@ -4,6 +4,10 @@ on:
   push:
     branches: [main]
   pull_request:
+  # Each night, and on request, the job for Linux runs the soak tests instead.
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -11,7 +15,9 @@ permissions:
 jobs:
   linux:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 240 || 90 }}
+    env:
+      COMMAND: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '.ci/soak' || '.ci/run' }}
     container:
       # The example systems are tested in the versions that Debian ships.
       image: debian:12
@@ -23,6 +29,8 @@ jobs:
       - name: Allow the user namespaces of the sandbox
         run: sysctl --ignore -w kernel.apparmor_restrict_unprivileged_userns=0
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # The soak tests build the earlier releases.
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
@@ -36,7 +44,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: git config --global --add safe.directory "$PWD" && .ci/run
+      - run: git config --global --add safe.directory "$PWD" && "$COMMAND"
 
   macos:
     runs-on: macos-latest

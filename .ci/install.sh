@@ -1,0 +1,43 @@
+# shellcheck shell=bash
+# Installs the programs without which `mvn verify` skips some tests, and puts them on the PATH. .ci/run and .ci/soak source
+# it in the folder of the project. They may name more packages of Debian in the array "missing".
+for program in micromamba mvn npm; do
+  if ! command -v "$program" > /dev/null; then
+    echo "$0: $program is not on the PATH, and the tests cannot be set up without it. Install it and try again." >&2
+    exit 1
+  fi
+done
+missing+=()
+for program in catatonit chromium crun curl etcd:etcd-server fish gcc haproxy mkfs.btrfs:btrfs-progs mkfs.ext4:e2fsprogs \
+  mkfs.xfs:xfsprogs newuidmap:uidmap nginx:nginx-light openssl perl podman prometheus python3 redis-server shellcheck tmux \
+  tsc:node-typescript zsh; do # PROGRAM[:PACKAGE]
+  command -v "${program%:*}" > /dev/null || missing+=("${program#*:}")
+done
+for module in boto3 kazoo psycopg2 pytest requests; do
+  [[ -d /usr/lib/python3/dist-packages/$module ]] || missing+=("python3-$module")
+done
+compgen -G '/usr/lib/*/libc.a' > /dev/null || missing+=(libc6-dev)
+[[ -f /usr/share/i18n/locales/de_DE ]] || missing+=(locales)
+[[ -f /usr/share/locale/de/LC_MESSAGES/libc.mo ]] || missing+=(libc-l10n)
+compgen -G '/usr/lib/postgresql/*/bin/postgres' > /dev/null || missing+=(postgresql)
+if [[ ${#missing[@]} -gt 0 ]]; then
+  export DEBIAN_FRONTEND=noninteractive
+  { apt-get update -qq && apt-get install -y -qq --no-install-recommends "${missing[@]}"; } || {
+    echo "$0: cannot install ${missing[*]} with apt-get. Install them yourself and try again." >&2
+    exit 1
+  }
+fi
+# Another Python on the PATH may lack the modules that were just installed.
+python3 -c 'import boto3' 2> /dev/null || export PATH=/usr/bin:$PATH
+npm install --prefix target/npm --loglevel=error --no-audit --no-fund --ignore-scripts \
+  @aws-sdk/client-sqs@3.1193.0 sqs-consumer@12.0.0
+# Debian has no ruff, actionlint or helm, no API server of Kubernetes, an old mypy, and only version 1 of Docker Compose.
+micromamba create -q -y -p "$PWD/target/linters" --override-channels -c conda-forge ruff==0.16.9 mypy==2.3.0 \
+  actionlint=1.7.12 kubernetes-helm kubernetes-server=1.34.3 kubernetes-client=1.34.3 docker-compose=5.5.1
+# The tests get the programs of Kubernetes and Docker Compose, but not the Python that came with the linters.
+mkdir -p target/kubernetes
+for program in helm kubectl kube-apiserver kube-controller-manager docker-compose; do
+  ln -sf "../linters/bin/$program" target/kubernetes/
+done
+export PATH=$PWD/target/kubernetes:$PATH
+mvn -B -ntp -q -f examples/systems/zookeeper dependency:copy-dependencies
