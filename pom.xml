@@ -73,9 +73,9 @@
     <!-- Which files scripts/lint checks: "changed" or "all". "format" rewrites them (see .ci/format). -->
     <lint>changed</lint>
     <!-- mvn verify runs the end-to-end test of the README's tour. -Pe2e runs all of them and
-         the tests tagged e2e, -Psoak also those that are long or limit the wall time. -->
+         the tests tagged slow or e2e, -Psoak also those that are long or limit the wall time. -->
     <e2e.tests>**/ReadmeTourIT.java</e2e.tests>
-    <tests.left.out>e2e,soak</tests.left.out>
+    <tests.left.out>slow,e2e,soak</tests.left.out>
     <tests.required>true</tests.required>
     <!-- With -Dshare=N, -Pe2e also runs the soak tests tagged share-N. -->
     <share>none</share>
@@ -85,13 +85,16 @@
          only slow each node down, toward the time limits of the product. -->
     <e2e.forks>3</e2e.forks>
     <!-- Most of their nodes run for seconds: too short for the second compiler. The first one still takes almost a third of their
-         processor time, so it inlines only trivial methods. A start-up cache at a fixed address needs no relocation. -->
-    <e2e.java.options>-XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=6 -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0</e2e.java.options>
+         processor time, so it inlines only trivial methods, and the one without which SHA-256 takes twice as long: each search
+         hashes for a second or two. A start-up cache at a fixed address needs no relocation. -->
+    <e2e.java.options>-XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=6 -XX:CompileCommand=quiet -XX:CompileCommand=inline,java.lang.Integer::rotateRight -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0</e2e.java.options>
     <test.jvm>-XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</test.jvm>
     <!-- With less inlining, the second compiler brings a test to its full speed much sooner. -->
     <both.compilers>-XX:FreqInlineSize=50 -XX:InlineSmallCode=1000</both.compilers>
     <!-- The second compiler pays only when the unit tests try all their cases. -->
     <unit.compilers>-XX:TieredStopAtLevel=1</unit.compilers>
+    <!-- Each JVM loads and compiles the program again. That pays only with the tests that wait for real timeouts. -->
+    <unit.forks>2</unit.forks>
     <!-- Tests that mostly wait are marked CONCURRENT and run beside the others of their class. -->
     <test.concurrency>
       junit.jupiter.execution.parallel.enabled = true
@@ -409,7 +412,7 @@
               <include>**/*Test.java</include>
             </includes>
             <excludedGroups>${tests.left.out}</excludedGroups>
-            <forkCount>3</forkCount>
+            <forkCount>${unit.forks}</forkCount>
             <argLine>${test.jvm} ${unit.compilers}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- Many tests provoke errors, whose stack traces would hide a real failure. -->
@@ -506,6 +509,7 @@
         <tests.left.out>soak &amp; !share-${share}</tests.left.out>
         <cases.stride>1</cases.stride>
         <unit.compilers>${both.compilers}</unit.compilers>
+        <unit.forks>3</unit.forks>
       </properties>
     </profile>
     <profile>
@@ -546,6 +550,7 @@
         <tests.left.out>idle</tests.left.out>
         <cases.stride>1</cases.stride>
         <unit.compilers>${both.compilers}</unit.compilers>
+        <unit.forks>3</unit.forks>
       </properties>
       <build>
         <plugins>

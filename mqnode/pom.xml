@@ -154,8 +154,6 @@
               <excludes>
                 <exclude>**/sim/**</exclude>
               </excludes>
-              <!-- Many tests wait for timers. -->
-              <forkCount>4</forkCount>
               <!-- Where a package is closed, JOL gets an exception for each field that it reads. It needs Unsafe, too. -->
               <argLine>${test.jvm} ${unit.compilers} --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED</argLine>
               <!-- The longest are not the last. -->

@@ -29,11 +29,13 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Every command that a message, a hint or a help page suggests is one that the programs accept. */
+@Tag("slow")
 class HintsTest {
 
   private static URLClassLoader mqnodeClasses;

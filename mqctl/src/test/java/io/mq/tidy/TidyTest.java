@@ -15,9 +15,11 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The rules of the code base that a machine can check. Each failure says where and what to do. */
+@Tag("slow")
 class TidyTest {
 
   private static final int MAX_METHOD_LINES = 60;

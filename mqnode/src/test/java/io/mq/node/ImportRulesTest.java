@@ -24,9 +24,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.Scanner;
 import java.util.Timer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The import rules that the packages of mqnode and shared state in their package-info.java. */
+@Tag("slow")
 class ImportRulesTest {
 
   private static final JavaClasses MAIN =

@@ -25,10 +25,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whatever a file contains, its parser returns a result or a clear refusal. */
+@Tag("slow")
 class FileParsersTest {
 
   private static final String CLUSTER =

@@ -14,6 +14,8 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -35,6 +37,15 @@ record Fixture(Tool mqctl, Path folder) {
           .sorted()
           .toList();
     }
+  }
+
+  /** Leaves out each release whose recorded requests and responses are those of an earlier one. */
+  static Collection<String> releasesWithOwnAnswers() throws IOException {
+    Map<String, String> byTranscript = new LinkedHashMap<>();
+    for (String release : releases()) {
+      byTranscript.putIfAbsent(Files.readString(ARCHIVES.resolve(release + ".jsonl")), release);
+    }
+    return byTranscript.values();
   }
 
   /** The release's cluster becomes the cluster {@code default}. */

@@ -20,10 +20,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The outages that test how a service treats its connections, on a shop with one bug at a time. */
 @EnabledOnOs(OS.LINUX)
 @Timeout(600)
+@Execution(ExecutionMode.CONCURRENT) // They mostly wait for their limits.
 class OutagesIT {
 
   /** Counts the charges of each order, and says hello to those who only listen. */

@@ -46,7 +46,7 @@ class ReleasesIT {
   }
 
   @ParameterizedTest
-  @MethodSource(RELEASES)
+  @MethodSource("io.mq.ctl.e2e.Fixture#releasesWithOwnAnswers")
   void the_requests_that_a_release_served_get_its_answers(String release) throws Exception {
     try (Tool mqctl = new Tool()) {
       mqctl.run("cluster up -n 1").done();

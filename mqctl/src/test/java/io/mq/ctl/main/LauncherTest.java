@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The real launchers in a checkout whose Maven copies the source and whose java prints it. */
+@Tag("slow")
 class LauncherTest {
 
   private static final String SOURCE = "shared/src/main/Source.java";

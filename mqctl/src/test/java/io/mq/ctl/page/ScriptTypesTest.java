@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.mq.ctl.RequiredProgram;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The scripts of the pages keep to the types that their comments state. */
+@Tag("slow")
 class ScriptTypesTest {
 
   @Test

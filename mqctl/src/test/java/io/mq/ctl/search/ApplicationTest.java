@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A search of an application answers the everyday question first, and comes to an end. */
+@Tag("slow")
 class ApplicationTest {
 
   private static Stream<Running> trials(SimulatedSearch search) {

@@ -25,9 +25,11 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which points a search strikes and what it makes of that, in simulated systems. */
+@Tag("slow")
 class AtPointsTest {
 
   @Test

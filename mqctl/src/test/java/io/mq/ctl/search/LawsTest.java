@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks the laws of docs/reference/verdicts.md on generated shops, whose right verdict is known,
  * and prints the figures. {@code -Dshops.seeds=N} sets the number of seeds.
  */
+@Tag("slow")
 class LawsTest {
 
   /** A seed takes as long as a whole search does in virtual time, so a plain build tries few. */

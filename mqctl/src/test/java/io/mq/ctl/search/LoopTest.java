@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a search concludes and how it confirms that, told as stories about simulated systems. */
+@Tag("slow")
 class LoopTest {
 
   private static boolean killsDb(Model.Hit hit) {

@@ -10,10 +10,12 @@ import java.lang.classfile.ClassTransform;
 import java.lang.classfile.CodeModel;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The simulation notices when a method of the judge always gives the same answer. */
+@Tag("slow")
 class PlantedMistakesTest {
   private static final String SEARCH = DrawnSystems.class.getPackageName();
 

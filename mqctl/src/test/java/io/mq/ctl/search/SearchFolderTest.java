@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which searches are continued, and that they lose nothing on the way. */
+@Tag("slow")
 class SearchFolderTest {
 
   private static final Inputs INPUTS = new Inputs("command", "files", Optional.of("contents"));

@@ -11,12 +11,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 
 @Timeout(300)
 @Execution(CONCURRENT)
+@Tag("slow")
 class ExternalCommandTest {
 
   private static final long AMPLE = Long.MAX_VALUE;

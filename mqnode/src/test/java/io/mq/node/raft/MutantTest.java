@@ -6,9 +6,11 @@ import io.mq.node.Cases;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /** A transcript or a random schedule must detect every planted bug. */
+@Tag("slow")
 class MutantTest {
 
   @TestFactory

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code -Dtwin.histories=100000} sets the number of random histories for each level and model. */
+@Tag("slow")
 class TransactionCheckerTest {
 
   private static final int HISTORIES = Integer.getInteger("twin.histories", Cases.of(1_000));

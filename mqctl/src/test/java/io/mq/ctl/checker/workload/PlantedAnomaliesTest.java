@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Plants one anomaly in histories with many unknown outcomes, and lets {@link ProofJudge} judge the
  * proofs; {@code -Dproofs.seeds=1000} plants more than the build does.
  */
+@Tag("slow")
 class PlantedAnomaliesTest {
 
   private static final int SEEDS = Integer.getInteger("proofs.seeds", 10);

@@ -33,6 +33,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ import picocli.CommandLine.Model.CommandSpec;
  * The law of suggestions: for each name of a fault, each common word and their typos, on each kind
  * of cluster, what is suggested works there and does not do the opposite.
  */
+@Tag("slow")
 class NearestFaultTest {
 
   private static final List<String> BREAKING =

@@ -16,9 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The laws of a verdict, on programs whose right verdict is known. */
+@Tag("slow")
 class GeneratedProgramsTest {
 
   private static final int PROGRAMS = Integer.getInteger("programs", Cases.of(2_000));

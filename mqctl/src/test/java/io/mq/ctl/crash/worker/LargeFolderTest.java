@@ -22,6 +22,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A watched copy of a folder, most of whose files are not in memory. */
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 class LargeFolderTest {
 
   private static final int FILES = 520;

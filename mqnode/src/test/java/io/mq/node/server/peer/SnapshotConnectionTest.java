@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Snapshot connections next to links, over real sockets. */
+@Tag("slow")
 final class SnapshotConnectionTest {
 
   private static final String UP_AT_N1 = "snapshot connection to n2 up";

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever a client sends, the answer is a result or a refusal, and the node keeps serving. */
+@Tag("slow")
 final class ParsersTest {
 
   private static final String FORM = "application/x-www-form-urlencoded";

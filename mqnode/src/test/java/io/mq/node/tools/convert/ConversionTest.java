@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Converts directories that release 0.1 wrote. {@code ReleasesIT} checks what clients see. */
+@Tag("slow")
 final class ConversionTest {
 
   private static final class Crash extends RuntimeException {}
