@@ -25,13 +25,13 @@ class StormIT {
         Pattern.compile(pattern, Pattern.DOTALL).matcher(run.toString()).find(), run.toString());
   }
 
+  /** This node is correct for as long as it leads, so the test fails if the storm does nothing. */
   @Test
-  void a_search_finds_the_leader_that_answers_without_a_majority() throws Exception {
-    try (Tool mqctl = new Tool(MutantProgram.environment(folder, "answers-before-commit"))) {
-      // If a commit is slow, a get misses such a put even before the storm.
+  void a_search_finds_the_deposed_leader_that_confirms_its_pending_puts() throws Exception {
+    try (Tool mqctl = new Tool(MutantProgram.environment(folder, "calls-unknown-done"))) {
       assertSays(
           4,
-          "(failed: cut-leader.*VIOLATION In the storm cut-leader|Without any fault.*FALSE_EMPTY)",
+          "failed: cut-leader.*VIOLATION In the storm cut-leader",
           mqctl.shell(
               folder, "mqctl chaos search -n 3 --only 'storm cut-leader' --fail-fast --rate 50"));
     }
