@@ -70,8 +70,14 @@ class ReleaseUpgradeIT {
     Path old = mqctlOf(release);
     boolean hasOlderFormat = format < Formats.NEWEST;
     try (Tool mqctl = new Tool()) {
+      // With the usual timeouts, a node that has just started may be too slow for a transfer to it.
       Files.writeString(
-          mqctl.state().resolve("c.yaml"), "nodes: 3\nsnapshots: {everyEntries: 200}\n");
+          mqctl.state().resolve("c.yaml"),
+          """
+          nodes: 3
+          snapshots: {everyEntries: 200}
+          timing: {electionMinMillis: 2000, electionMaxMillis: 3000}
+          """);
       run(mqctl, old, "cluster up -f c.yaml");
       run(mqctl, old, "topic create t");
       ClientSettings patient = ClientSettings.DEFAULT.withDeadlineMillis((int) DEADLINE.toMillis());
@@ -79,7 +85,7 @@ class ReleaseUpgradeIT {
         // Enough to share requests, which only the upgraded nodes accept.
         Producers producers = Producers.start(client, "t", 12);
         try {
-          upgrade(mqctl, old, hasOlderFormat, producers);
+          upgrade(mqctl, old, producers);
         } finally {
           producers.stop();
         }
@@ -155,8 +161,7 @@ class ReleaseUpgradeIT {
     }
   }
 
-  private static void upgrade(Tool mqctl, Path old, boolean hasOlderFormat, Producers producers)
-      throws Exception {
+  private static void upgrade(Tool mqctl, Path old, Producers producers) throws Exception {
     producers.awaitMorePuts(PUTS_PER_STEP, DEADLINE);
     // Each version leads the other, and sends it a snapshot, before the last node is upgraded.
     run(mqctl, old, "transfer-leader n3 --timeout 60s");
@@ -168,7 +173,7 @@ class ReleaseUpgradeIT {
     producers.awaitMorePuts(4 * PUTS_PER_STEP, DEADLINE);
     run(mqctl, old, "start n2");
     producers.awaitMorePuts(PUTS_PER_STEP, DEADLINE);
-    assertEquals(hasOlderFormat ? 2 : 1, states(mqctl, "version").size(), "versions that run");
+    assertEquals(2, states(mqctl, "version").size(), "versions that run");
 
     mqctl.run("cluster restart --rolling").done();
 

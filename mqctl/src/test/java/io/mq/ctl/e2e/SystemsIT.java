@@ -178,8 +178,12 @@ class SystemsIT {
         text.replace("python3, client.py", client)
             .replace("member.py", example.resolve("member.py").toString()));
 
+    // A partition must outlast an election of etcd, or no write overtakes the node that is cut off.
     Ended run =
-        judge(cluster.toString(), "lin-kv", "--faults partition --interval 4s --duration 15s");
+        judge(
+            cluster.toString(),
+            "lin-kv",
+            "--faults partition --interval 8s --for 6s --duration 25s");
 
     LiveRun.violation(run, folder, Symptom.Kind.WRONG_RESULT).hasFound("STALE_READ");
   }
