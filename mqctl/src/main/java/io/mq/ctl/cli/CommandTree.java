@@ -172,13 +172,20 @@ public final class CommandTree implements Commands {
       case "bench" -> BenchCommand.create();
       case "completion" -> new CompletionCommand();
       case "man" -> new ManCommand();
+      case "version" -> new VersionCommand();
+      case "help" -> new HelpCommand();
+      default -> createHidden(name);
+    };
+  }
+
+  /** Creates a command that only programs call. */
+  private static Object createHidden(String name) {
+    return switch (name) {
       case "complete" -> new CompleteCommand();
       case "values" -> new ValuesCommand();
       case "sidecar" -> new SidecarCommand();
       case "clean-up" -> new CleanUpCommand();
       case "session" -> new SessionCommand();
-      case "version" -> new VersionCommand();
-      case "help" -> new HelpCommand();
       default -> throw new IllegalArgumentException(name);
     };
   }

@@ -100,15 +100,13 @@ public abstract class BaseCommand implements Callable<Integer> {
   }
 
   private ClusterException withCause(ClusterException failure) {
-    String message = failure.getMessage();
     return switch (failure.kind()) {
       case USAGE, FAILED -> failure;
       case UNREACHABLE, UNKNOWN ->
           opened
               .flatMap(Host::load)
               .flatMap(FailureCause::find)
-              .map(
-                  why -> failure.withMessage(message + (message.contains("\n") ? "\n" : " ") + why))
+              .map(why -> failure.withMessage(failure.getMessage() + "\n" + why))
               .orElse(failure);
     };
   }

@@ -66,7 +66,7 @@ public final class GetCommand extends ReceiveCommand {
     // Only mqnode has leases. Another program removes a message at once.
     return cluster().state().runsMqnode()
         ? "the get was not confirmed. It may still lease messages, which return to the topic after"
-              + " a minute."
+            + " a minute."
         : "the get was not confirmed, and may still take a message.";
   }
 

@@ -127,7 +127,7 @@ public record FaultSummary(
     // Nothing is known of the link between two silent nodes, except how the others treat them.
     BiPredicate<NodeId, NodeId> isJoined =
         (a, b) ->
-            answering.contains(a) || answering.contains(b)
+            (answering.contains(a) || answering.contains(b))
                 ? !isCut.test(a, b)
                 : answering.stream().allMatch(it -> isCut.test(it, a) == isCut.test(it, b));
     List<List<NodeId>> groups = new ArrayList<>();

@@ -44,12 +44,14 @@ class PresenterTest {
   @Test
   void the_audience_sees_narration_commands_and_results_only() throws IOException {
     play(
-        "let old select n2\n"
-            + "say {old} dies.\n"
-            + "kill {old}\n"
-            + "when leader\n"
-            + "within 1m expect a peek a\n"
-            + "expect a get a\n");
+        """
+        let old select n2
+        say {old} dies.
+        kill {old}
+        when leader
+        within 1m expect a peek a
+        expect a get a
+        """);
 
     assertEquals("n2 dies.\n[kill, n2]\nn2\n[get, a]\na\n", screen.toString());
   }
