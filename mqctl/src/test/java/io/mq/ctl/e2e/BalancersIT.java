@@ -146,7 +146,7 @@ class BalancersIT {
   }
 
   /** Returns the ports of HAProxy for TCP and for HTTP, and that of nginx. */
-  private List<Integer> startBalancers() throws Exception {
+  private List<Integer> startBalancers(int timeoutSeconds) throws Exception {
     Path here = mqctl.state();
     Path tls = mqctl.folder("default").resolve("tls");
     Files.copy(tls.resolve("ca.pem"), here.resolve("ca.pem"));
@@ -155,7 +155,8 @@ class BalancersIT {
         Files.readString(tls.resolve("n1.pem")) + Files.readString(tls.resolve("n1.key")));
     List<Integer> ports = RealCluster.freePorts(3);
     for (String file : List.of("haproxy.cfg", "nginx.conf")) {
-      String text = Files.readString(EXAMPLE.resolve(file));
+      String text =
+          Files.readString(EXAMPLE.resolve(file)).replace(" 1s", " " + timeoutSeconds + "s");
       for (int i = 1; i <= 3; i++) {
         text =
             text.replace(
@@ -185,7 +186,7 @@ class BalancersIT {
   }
 
   /** Starts the cluster and the balancers, and returns the ports of those. */
-  private List<Integer> up(int electionMillis) throws Exception {
+  private List<Integer> up(int electionMillis, int balancerSeconds) throws Exception {
     Stream.of("haproxy", "nginx").forEach(RequiredProgram::find);
     mqctl = new Tool();
     Files.writeString(
@@ -195,7 +196,7 @@ class BalancersIT {
                 .formatted(electionMillis, electionMillis + 1_000));
     mqctl.run("cluster up -f " + mqctl.state().resolve("c.yaml")).done();
     secret = mqctl.run("user add app --produce * --consume * --manage *").done();
-    return startBalancers();
+    return startBalancers(balancerSeconds);
   }
 
   @AfterEach
@@ -211,7 +212,8 @@ class BalancersIT {
       throws Exception {
     Stream.of("node", "curl").forEach(RequiredProgram::find);
     RequiredProgram.requirePythonModule("requests");
-    List<Integer> ports = new ArrayList<>(up(8_000));
+    // These clients do not retry, so no timeout may take a node of a busy machine for dead.
+    List<Integer> ports = new ArrayList<>(up(8_000, 30));
     ports.add(URI.create(mqctl.clientUrls("default").getFirst()).getPort());
     String script = Path.of(getClass().getResource("http-clients.py").toURI()).toString();
     Map<Integer, Process> runs = new TreeMap<>();
@@ -234,7 +236,7 @@ class BalancersIT {
     RequiredProgram.requirePythonModule("boto3");
     List<Clients> all = new ArrayList<>();
     try {
-      for (int port : up(2_000)) {
+      for (int port : up(2_000, 1)) {
         all.add(new Clients(port));
       }
       feed(all);
