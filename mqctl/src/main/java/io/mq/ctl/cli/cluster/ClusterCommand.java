@@ -15,7 +15,7 @@ public final class ClusterCommand extends CommandGroup {
   /** Returns the command with its subcommands. */
   public static CommandLine create() {
     CommandLine status = new CommandLine(new StatusCommand());
-    status.getCommandSpec().usageMessage().hidden(true); // An alias of mqctl status.
+    status.getCommandSpec().usageMessage().hidden(true).footer("  mqctl cluster status");
     return group(
         new ClusterCommand(),
         new ClusterUpCommand(),

@@ -1,6 +1,7 @@
 package io.mq.ctl.cli.shell;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.cluster.script.Interpreter;
@@ -13,6 +14,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ShellTest {
 
@@ -122,13 +125,67 @@ class ShellTest {
   }
 
   @Test
-  void json_that_loses_its_quotes_is_stored_as_before_with_a_warning() throws IOException {
+  void piped_json_that_loses_its_quotes_is_stored_as_before_with_a_warning() throws IOException {
     session(
         "let name echo x",
         "put t '{\"id\":1}' \"{\\\"id\\\":1}\" \"[a b]\" {name}\"s x\" --attribute k=\"a b\"");
     assertEquals("", err.toString());
+    isTyped = false;
     session("put t [\"a\"]", "put t { \"id\": 1 }", "put t \"{\"id\":1}\"", "put t {\"id\":1}");
     assertEquals("put t {id:1}", ran.getLast());
     assertEquals(4, err.toString().lines().filter(line -> line.contains("single quotes")).count());
+  }
+
+  private boolean runs(String line, boolean typed) throws IOException {
+    isTyped = typed;
+    ran.clear();
+    session(line);
+    return !ran.isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "put t {\"id\": 1}",
+        "put t {\"id\":1}",
+        "put t [1, 2]",
+        "put t a={\"id\": 1}",
+        "repeat 2 put t { \"a\": 1 }"
+      })
+  void json_without_quotes_is_refused_only_when_typed(String line) throws IOException {
+    assertFalse(runs(line, true));
+    assertTrue(err.toString().contains("single quotes"), err.toString());
+    assertTrue(runs(line, false));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"put t order #5", "put t C:\\temp", "put t \"C:\\new\""})
+  void a_changed_message_gets_a_warning_only_when_typed(String line) throws IOException {
+    assertTrue(runs(line, false));
+    assertEquals("", err.toString());
+    assertTrue(runs(line, true));
+    assertTrue(err.toString().contains("is not put"), err.toString());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "put t '{\"id\": 1}'",
+        "put t [1,2] a#b 'C:\\x' a\\ b",
+        "repeat 2 put t {i}",
+        "status # why"
+      })
+  void what_arrives_as_it_was_meant_gets_no_remark(String line) throws IOException {
+    assertTrue(runs(line, true));
+    assertEquals("", err.toString());
+  }
+
+  @Test
+  void a_line_that_ends_at_the_limit_of_the_terminal_is_refused() throws IOException {
+    String cut = "put t " + "x".repeat(4_089);
+
+    assertFalse(runs(cut, true));
+    assertTrue(runs(cut + "x", true));
+    assertTrue(runs(cut, false));
   }
 }
