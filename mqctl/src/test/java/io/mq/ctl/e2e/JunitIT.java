@@ -81,7 +81,7 @@ class JunitIT {
         try (Fault _ = cluster.clockJump(Duration.ofSeconds(2), "all")) {
           waitFor("another leader").until(() -> !cluster.node("leader").equals(old));
         }
-        String faults = cluster.mqctl("fault", "list");
+        String faults = cluster.mqctl("fault", "list", "-o", "tsv");
         assertTrue(faults.contains("block") && !faults.contains("clock"), faults);
         assertFails("close those of the test", cluster.workload("queue")::run);
       }

@@ -123,7 +123,7 @@ class ProgramsIT {
     List<String> laid = faults();
     assertFalse(laid.isEmpty());
     assertTrue(
-        laid.stream().allMatch(l -> l.matches(".*block (out n2|in n1) .*")), laid.toString());
+        laid.stream().allMatch(l -> l.matches(".*block (out n2|in n1)\t.*")), laid.toString());
 
     // n2 hears nothing of n1, answers included, and takes it for dead; n1 hears n2.
     awaitRole("n2", "leader");
