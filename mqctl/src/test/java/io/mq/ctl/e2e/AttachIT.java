@@ -132,8 +132,7 @@ class AttachIT {
     mqctl.run("fault add delay --delay 1ms --yes").done();
     attach(" --testing");
     mqctl.run("fault add delay --delay 2ms").done();
-    assertEquals(6, Tool.rows(mqctl.run("-o json fault list").done()).size());
-    assertContains("Healed the partition", mqctl.run("heal").err());
+    assertContains("Cleared 6 faults", mqctl.run("heal").err());
   }
 
   @Test

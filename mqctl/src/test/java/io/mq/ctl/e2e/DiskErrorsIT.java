@@ -204,10 +204,11 @@ class DiskErrorsIT {
       throws Exception {
     // The first form of the error shows this mistake, and lets the server run until its next sync.
     // Other forms restart it after 50 ms, in which a busy machine may not get to the error handler.
+    // Without --fail-fast, a later trial with another form could come to stand for the finding.
     Ended search =
         shell(
             "MISTAKE=indexes-unsaved mqctl chaos search -f cluster.yaml --only 'disk-fail before"
-                + " sync #.segment after write' --confirm 1 --jobs 1 -v"
+                + " sync #.segment after write' --confirm 1 --jobs 1 --fail-fast -v"
                 + TEST);
 
     // The headline quotes why the new start failed, and not what the one before it complained of.
