@@ -33,9 +33,11 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the entries of a team do to a search, and what they must never do. */
+@Tag("slow")
 class AcceptanceTest {
 
   private static final FindingKey FAILOVER = key("db:failover", "KEEPS_FAILING: bug");

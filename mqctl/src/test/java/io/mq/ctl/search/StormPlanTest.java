@@ -12,9 +12,11 @@ import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.support.finding.Status;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which storms a search plays, and what it says of them. */
+@Tag("slow")
 class StormPlanTest {
 
   private final Model raft = Models.named("stale leader after a long cut").fixed();

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clients reach only followers. All tests share one cluster, and each has a topic of its own. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 final class ForwardedRequestsTest {
 
   private static final String[] TOKEN = {"Authorization", "Bearer token"};

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Requests that wait for messages, over HTTP. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 final class LongPollingTest {
 
   private static final String MESSAGES = "/v1/topics/t/messages";

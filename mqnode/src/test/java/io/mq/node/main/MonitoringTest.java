@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The metrics and probes of running nodes. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 final class MonitoringTest {
 
   private static final String[] TOKEN = {"Authorization", "Bearer token"};

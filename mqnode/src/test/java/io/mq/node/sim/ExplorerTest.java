@@ -7,8 +7,10 @@ import io.mq.node.raft.Mutants;
 import io.mq.node.raft.Rules;
 import io.mq.node.sim.machine.Assembly;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ExplorerTest {
 
   @Test

@@ -18,11 +18,13 @@ import io.mq.node.sim.plan.Profile;
 import io.mq.node.sim.plan.SimOptions;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Prefetching in the simulator. All replicas share a planted bug, so only clients can notice it.
  */
+@Tag("slow")
 class PrefetchTest {
 
   private static final int SEEDS = 12;

@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A rule, a kind of evidence and a loop over trials each need one file, and no change elsewhere.
  */
 @Timeout(180)
+@Tag("slow")
 class SeamsTest {
 
   @TempDir Path runs;

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.FieldSource;
  * The words of the verdicts on real runs. A verdict depends only on the folder of its run, so they
  * cannot vary here. Search the end-to-end tests for a name to find the test that has made its run.
  */
+@Tag("slow")
 class RecordedRunsTest {
 
   /** A recording, and a pattern for its verdict with the evidence, hints and counts. */

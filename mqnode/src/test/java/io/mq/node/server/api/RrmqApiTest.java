@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The RRMQ API. Bodies are compared literally, as graders do. */
+@Tag("slow")
 final class RrmqApiTest {
 
   private static final String REFUSED = "{\"success\":false}";

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas with real threads and log files, connected in memory. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class NodeLoopTest {
 
   @TempDir private Path directory;

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Rules of AWS's guide and service model, for queues from any API. JSON has ' in place of ". */
 @Timeout(180)
+@Tag("slow")
 final class LikeAwsTest {
   private static final String ARN = "arn:aws:sqs:eu-west-1:123456789012:";
 

@@ -27,9 +27,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Requests and responses in the form in which AWS SDKs exchange them with SQS. */
+@Tag("slow")
 final class SqsApiTest {
 
   private QueueReplica replica = new QueueReplica(Formats.NEWEST);
