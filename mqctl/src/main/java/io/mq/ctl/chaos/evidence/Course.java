@@ -101,15 +101,70 @@ public final class Course {
     public static final FailedRuns NONE = new FailedRuns(0, List.of(), List.of());
   }
 
+  /** Why a question about the tests was not checked. Each says more than those before it. */
+  public enum Unchecked {
+    /** No trial has ended, or an earlier release has not recorded the reason. */
+    UNKNOWN,
+    /** No test gave up polling for work. */
+    NO_WAIT,
+    /** The tests did not pass again, so there was no newer work to compare with. */
+    NO_RECOVERY,
+    /** The runs that gave up polling also met an error or an unusual answer. */
+    MET_ERROR,
+    /** A run that passed got the same answer to its poll, or one that changed afterwards. */
+    NO_CONTROL,
+    /** The test polls with another method than GET. */
+    POLLS_WITHOUT_GET,
+    /** All runs poll the same URL. */
+    SAME_URL,
+    /** Each answer to the poll differs, as with a timestamp. */
+    ANSWERS_VARY,
+    /** After its poll, the suite sends a POST, PUT or the like that may cancel the work. */
+    LATER_WRITE,
+    /** After its poll, the suite sends a DELETE. */
+    LATER_DELETE,
+    /** The commands come from a template, or ran side by side. */
+    SEVERAL_COMMANDS,
+    /** The tests were not seen to speak only HTTP/1 without TLS. */
+    NOT_HTTP,
+    /** A run makes more requests than mqctl can follow. */
+    TOO_MANY_REQUESTS;
+
+    /** Returns the reason that says more. */
+    public Unchecked or(Unchecked other) {
+      return compareTo(other) >= 0 ? this : other;
+    }
+  }
+
   /**
    * Whether mqctl could tell wrong answers from errors, and whether it has asked again for work
-   * that the tests gave up.
+   * that the tests gave up. A reason is present exactly if its question was not checked.
    */
-  public record Asked(long time, boolean wrongAnswers, boolean lostWork) implements Observation {
-    public static final Asked NONE = new Asked(0, false, false);
+  public record Asked(
+      long time,
+      boolean wrongAnswers,
+      boolean lostWork,
+      Optional<Unchecked> whyNotWrongAnswers,
+      Optional<Unchecked> whyNotLostWork)
+      implements Observation {
+    public static final Asked NONE = new Asked(0, false, false, Optional.empty(), Optional.empty());
+
+    public Asked {
+      whyNotWrongAnswers = reason(wrongAnswers, whyNotWrongAnswers);
+      whyNotLostWork = reason(lostWork, whyNotLostWork);
+    }
+
+    private static Optional<Unchecked> reason(boolean wasChecked, Optional<Unchecked> given) {
+      return wasChecked ? Optional.empty() : Optional.of(given.orElse(Unchecked.UNKNOWN));
+    }
 
     public Asked plus(Asked other) {
-      return new Asked(0, wrongAnswers || other.wrongAnswers, lostWork || other.lostWork);
+      return new Asked(
+          0,
+          wrongAnswers || other.wrongAnswers,
+          lostWork || other.lostWork,
+          whyNotWrongAnswers.flatMap(own -> other.whyNotWrongAnswers.map(own::or)),
+          whyNotLostWork.flatMap(own -> other.whyNotLostWork.map(own::or)));
     }
   }
 

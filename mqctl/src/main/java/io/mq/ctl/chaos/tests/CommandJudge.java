@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.tests;
 
 import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.Course.Unchecked;
 import io.mq.ctl.chaos.evidence.EvidenceLog;
 import io.mq.ctl.chaos.evidence.SeenFailure.Absence;
 import io.mq.ctl.chaos.evidence.SeenFailure.Sign;
@@ -213,12 +214,23 @@ final class CommandJudge {
     failedCases.report(nanos, log);
     if (leniency.allowsOutages()) {
       log.add(failedRuns());
-      log.add(
-          new Course.Asked(
-              nanos,
-              baselines.values().stream().anyMatch(Baseline::isReadable),
-              lostWork.wasAsked()));
+      log.add(asked(nanos));
     }
+  }
+
+  Course.Asked asked(long nanos) {
+    boolean isReadable = baselines.values().stream().anyMatch(Baseline::isReadable);
+    Unchecked unread =
+        baselines.values().stream()
+            .map(it -> it.isCutOff() ? Unchecked.TOO_MANY_REQUESTS : Unchecked.NOT_HTTP)
+            .reduce(Unchecked.UNKNOWN, Unchecked::or);
+    Unchecked unasked = isRepeatable ? lostWork.whyNotAsked() : Unchecked.SEVERAL_COMMANDS;
+    return new Course.Asked(
+        nanos,
+        isReadable,
+        lostWork.wasAsked(),
+        Optional.of(unread),
+        Optional.of(isReadable ? unasked : unasked.or(unread)));
   }
 
   /** A pass counts only if the command has done what it does without faults. */

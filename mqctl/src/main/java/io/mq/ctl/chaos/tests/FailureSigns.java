@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.tests;
 
+import io.mq.ctl.chaos.evidence.Course.Unchecked;
 import io.mq.ctl.chaos.evidence.SeenFailure.Absence;
 import io.mq.ctl.chaos.evidence.SeenFailure.Sign;
 import io.mq.ctl.chaos.tests.HttpAnswers.Step;
@@ -12,6 +13,7 @@ import io.mq.ctl.os.sidecar.Contact;
 import java.net.HttpURLConnection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -208,15 +210,23 @@ final class FailureSigns {
    * repeated.
    */
   List<Wait> repeatableWaits() {
-    return !waits.isEmpty()
-            && isWorkAccepted()
-            && isReadable
-            && !isCutOff
-            && !outages.isEmpty()
-            && traffic.view() != View.MIXED
-            && waits.stream().allMatch(Wait::isRepeatable)
-        ? waits
-        : List.of();
+    return whyNotRepeatable().isEmpty() ? waits : List.of();
+  }
+
+  /** Returns why this run cannot show whether work was lost, if it cannot. */
+  Optional<Unchecked> whyNotRepeatable() {
+    if (waits.isEmpty() || outages.isEmpty()) {
+      return Optional.of(Unchecked.NO_WAIT);
+    }
+    if (isCutOff || !isReadable) {
+      return Optional.of(isCutOff ? Unchecked.TOO_MANY_REQUESTS : Unchecked.NOT_HTTP);
+    }
+    if (traffic.view() == View.MIXED) {
+      return Optional.of(Unchecked.SEVERAL_COMMANDS);
+    }
+    return isWorkAccepted()
+        ? waits.stream().flatMap(it -> it.obstacle().stream()).findFirst()
+        : Optional.of(Unchecked.MET_ERROR);
   }
 
   /** Returns what is needed to ask whether the run has only checked too early. */

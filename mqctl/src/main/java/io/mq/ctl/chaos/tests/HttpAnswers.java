@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.tests;
 
+import io.mq.ctl.chaos.evidence.Course.Unchecked;
 import io.mq.ctl.os.sidecar.Contact;
 import io.mq.ctl.os.sidecar.Contact.Exchange;
 import io.mq.ctl.os.sidecar.KeptRequests;
@@ -57,6 +58,15 @@ final class HttpAnswers {
       return "GET".equals(method);
     }
 
+    boolean isWrite() {
+      return !isGet() && !"HEAD".equals(method) && !"OPTIONS".equals(method);
+    }
+
+    boolean isRefused() {
+      return status / 100 == HttpURLConnection.HTTP_BAD_REQUEST / 100
+          || status == HttpURLConnection.HTTP_NOT_IMPLEMENTED;
+    }
+
     KeptRequests.Reply reply() {
       return new KeptRequests.Reply(status, answer);
     }
@@ -65,9 +75,9 @@ final class HttpAnswers {
   /**
    * A request that was repeated to the end, while its answer brought no news.
    *
-   * @param isRepeatable whether asking again later would show if the work was lost
+   * @param obstacle why asking again later would not show whether the work was lost
    */
-  record Wait(long fromMillis, Step last, boolean isRepeatable) {}
+  record Wait(long fromMillis, Step last, Optional<Unchecked> obstacle) {}
 
   /** The new errors, and the losses, that the test did not make up for. Any may have failed it. */
   final List<Step> setbacks = new ArrayList<>();
@@ -319,13 +329,7 @@ final class HttpAnswers {
               && last.equals(good.getLast())
               && polls.stream().map(Step::answer).distinct().count() == polls.size();
       if (isVolatile || same > usualRepeats(last)) {
-        // Later runs change the answer to a request that each run sends.
-        boolean isRepeatable =
-            !isVolatile
-                && last.isGet()
-                && !sharedRequests.contains(last.request())
-                && !mayCleanUpAfter(last);
-        waits.add(new Wait(polls.getFirst().millis(), last, isRepeatable));
+        waits.add(new Wait(polls.getFirst().millis(), last, obstacle(last, isVolatile)));
       }
     }
     return waits;
@@ -366,15 +370,39 @@ final class HttpAnswers {
     return step.words().isEmpty() ? List.of() : List.of(step.words().split(" "));
   }
 
-  /** Work that the test itself has deleted or cancelled stays undone for a good reason. */
-  private boolean mayCleanUpAfter(Step poll) {
+  private Optional<Unchecked> obstacle(Step poll, boolean isVolatile) {
+    if (!poll.isGet()) {
+      return Optional.of(Unchecked.POLLS_WITHOUT_GET);
+    }
+    // Later runs change the answer to a request that each run sends.
+    if (sharedRequests.contains(poll.request())) {
+      return Optional.of(Unchecked.SAME_URL);
+    }
+    return isVolatile ? Optional.of(Unchecked.ANSWERS_VARY) : cleanUpAfter(poll);
+  }
+
+  /**
+   * Work that the test itself has deleted or cancelled stays undone for a good reason. A refused
+   * request has cancelled nothing, unless it is the retry of one whose answer was lost.
+   */
+  private Optional<Unchecked> cleanUpAfter(Step poll) {
+    boolean mayHaveRetried =
+        doubtful.stream().anyMatch(it -> it.millis() >= poll.millis() && isOutage(it.status()));
     List<Step> writes =
-        good.stream().skip(good.lastIndexOf(poll)).filter(it -> !it.isGet()).toList();
-    return !writes.isEmpty()
-        && ("DELETE".equals(writes.getFirst().method())
-            || "DELETE".equals(writes.getLast().method())
-            || writes.getFirst().equals(good.getLast())
-            || usual.stream().noneMatch(it -> route(it) == route(writes.getFirst())));
+        good.stream()
+            .skip(good.lastIndexOf(poll))
+            .filter(it -> it.isWrite() && (mayHaveRetried || !it.isRefused()))
+            .toList();
+    if (writes.isEmpty()) {
+      return Optional.empty();
+    }
+    Step first = writes.getFirst();
+    if ("DELETE".equals(first.method()) || "DELETE".equals(writes.getLast().method())) {
+      return Optional.of(Unchecked.LATER_DELETE);
+    }
+    return first.equals(good.getLast()) || usual.stream().noneMatch(it -> route(it) == route(first))
+        ? Optional.of(Unchecked.LATER_WRITE)
+        : Optional.empty();
   }
 
   /**

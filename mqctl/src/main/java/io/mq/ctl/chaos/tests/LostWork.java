@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.tests;
 
+import io.mq.ctl.chaos.evidence.Course.Unchecked;
 import io.mq.ctl.chaos.tests.HttpAnswers.Step;
 import io.mq.ctl.chaos.tests.HttpAnswers.Wait;
 import io.mq.ctl.os.sidecar.KeptRequests.Reply;
@@ -42,9 +43,11 @@ final class LostWork {
 
   private final List<GivenUp> runs = new ArrayList<>();
   private volatile boolean wasAsked;
+  private Unchecked whyNotAsked = Unchecked.NO_WAIT;
 
   /** If each wait has failed a case of its own, one may be lost while the next is only late. */
   synchronized void add(TestResult.Ended run, TestResult result, FailureSigns signs) {
+    note(signs.whyNotRepeatable().orElse(Unchecked.NO_RECOVERY));
     List<Wait> waits = signs.repeatableWaits();
     List<Step> polls = waits.stream().map(Wait::last).toList();
     boolean areApart =
@@ -70,6 +73,14 @@ final class LostWork {
     }
   }
 
+  private synchronized void note(Unchecked reason) {
+    whyNotAsked = whyNotAsked.or(reason);
+  }
+
+  synchronized Unchecked whyNotAsked() {
+    return whyNotAsked;
+  }
+
   synchronized List<GivenUp> runs() {
     return new ArrayList<>(runs);
   }
@@ -86,6 +97,7 @@ final class LostWork {
    */
   Optional<GivenUp> find(Recovered system, HttpAnswers newer) throws InterruptedException {
     List<GivenUp> open = runs();
+    note(Unchecked.NO_CONTROL);
     open.removeIf(it -> !keepsNewerWork(it, newer, system));
     do {
       wasAsked |=
@@ -95,12 +107,15 @@ final class LostWork {
     if (open.isEmpty() || !system.passes()) {
       return Optional.empty();
     }
-    return open.stream()
-        .filter(
-            it ->
-                keepsNewerWork(it, newer, system)
-                    && it.polls().stream().allMatch(poll -> isSame(poll, system)))
-        .findFirst();
+    Optional<GivenUp> lost =
+        open.stream()
+            .filter(
+                it ->
+                    keepsNewerWork(it, newer, system)
+                        && it.polls().stream().allMatch(poll -> isSame(poll, system)))
+            .findFirst();
+    wasAsked |= lost.isPresent();
+    return lost;
   }
 
   /**
