@@ -75,7 +75,9 @@ public record SeenFailure(
     /** A fault of the network began while it waited for an answer, which then came. */
     AWAITED,
     /** An answer may only say that the victim is away. */
-    THROUGHOUT
+    THROUGHOUT,
+    /** An answer changed by itself afterwards, so the test may have checked too early. */
+    LATE_WORK
   }
 
   /** Returns the quote without any numbers and ids. */

@@ -110,7 +110,7 @@ final class CommandJudge {
     List<Failure> failures = result.failures();
     if (isCut && isExcused && TapReport.lacksFirstResult(ended.output())) {
       String detail = "the start of its report was dropped; write it to a .tap file";
-      failures = List.of(new Failure("", detail, Sign.CUT_OFF, Absence.NONE, false));
+      failures = List.of(new Failure("", detail, Sign.CUT_OFF, Absence.NONE, false, false));
       result = new TestResult(TestEnd.UNCLEAR, detail, result.output());
     }
     failedCases.add(command, ended, phase == Phase.BEFORE ? TestEnd.PASSED : result.end());

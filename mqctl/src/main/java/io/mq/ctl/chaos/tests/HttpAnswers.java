@@ -389,8 +389,9 @@ final class HttpAnswers {
     boolean mayHaveRetried =
         doubtful.stream().anyMatch(it -> it.millis() >= poll.millis() && isOutage(it.status()));
     List<Step> writes =
-        good.stream()
-            .skip(good.lastIndexOf(poll))
+        steps.stream()
+            .skip(steps.lastIndexOf(poll))
+            .filter(it -> it.status() != LOST)
             .filter(it -> it.isWrite() && (mayHaveRetried || !it.isRefused()))
             .toList();
     if (writes.isEmpty()) {
@@ -400,7 +401,10 @@ final class HttpAnswers {
     if ("DELETE".equals(first.method()) || "DELETE".equals(writes.getLast().method())) {
       return Optional.of(Unchecked.LATER_DELETE);
     }
-    return first.equals(good.getLast()) || usual.stream().noneMatch(it -> route(it) == route(first))
+    boolean isLast =
+        first.equals(good.getLast())
+            || (mayHaveRetried && first.request() == steps.getLast().request());
+    return isLast || usual.stream().noneMatch(it -> route(it) == route(first))
         ? Optional.of(Unchecked.LATER_WRITE)
         : Optional.empty();
   }

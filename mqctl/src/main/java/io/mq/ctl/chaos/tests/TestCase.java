@@ -69,6 +69,12 @@ record TestCase(
     return status == Status.FAILED || status == Status.FAILED_CHECK;
   }
 
+  /** Returns true if its runner has cancelled it, as Node.js does when a hook has failed. */
+  boolean wasCancelled() {
+    return status == Status.FAILED
+        && details.stream().anyMatch(line -> line.contains("failureType: 'cancelledByParent'"));
+  }
+
   TestCase atAnyTime() {
     return new TestCase(name, status, message, details, Optional.empty(), passedLater);
   }

@@ -31,10 +31,16 @@ record TestResult(
    * @param quote the line that says why
    * @param mayBeEarly whether the system may only have said that it is not ready
    */
-  record Failure(String name, String quote, Sign sign, Absence absence, boolean mayBeEarly) {
+  record Failure(
+      String name,
+      String quote,
+      Sign sign,
+      Absence absence,
+      boolean mayBeEarly,
+      boolean wasCancelled) {
 
     Failure as(Sign other) {
-      return new Failure(name, quote, other, absence, mayBeEarly);
+      return new Failure(name, quote, other, absence, mayBeEarly, wasCancelled);
     }
   }
 
@@ -184,7 +190,8 @@ record TestResult(
           signs.wasTooEarly(i)
               || (!isCheck && !sign.isAnswered() && Clue.last(words) == Clue.NO_ANSWER);
       String quote = quotes.get(i).isEmpty() ? code : quotes.get(i);
-      failures.add(new Failure(each.name(), quote, sign, signs.absence(), mayBeEarly));
+      failures.add(
+          new Failure(each.name(), quote, sign, signs.absence(), mayBeEarly, each.wasCancelled()));
       if (WEIGHTS.indexOf(end) > WEIGHTS.indexOf(worst)) {
         worst = end;
         blamed = i;

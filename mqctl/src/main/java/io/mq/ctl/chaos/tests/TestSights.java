@@ -54,12 +54,34 @@ final class TestSights {
    * @param isPartial whether the suite has stopped early, and so says nothing of its other cases
    */
   synchronized void judged(List<Failure> all, boolean isPartial) {
-    all.forEach(this::add);
+    withoutCancelled(all).forEach(this::add);
     all.stream()
         .filter(it -> !it.sign().isExcuse())
         .map(it -> isPartial || failedCases.size() >= MAX_CASES ? "" : it.name())
         .distinct()
         .forEach(name -> failedCases.merge(name, 1, Integer::sum));
+  }
+
+  /**
+   * A case that was cancelled has not failed by itself. If the report names no other, the command
+   * has failed once. A failure that can become a finding keeps its name, which the repeats need.
+   */
+  private static List<Failure> withoutCancelled(List<Failure> all) {
+    List<Failure> kept = new ArrayList<>(all.stream().filter(it -> !it.wasCancelled()).toList());
+    for (Failure it : all) {
+      boolean isExcused = it.sign().isExcuse();
+      if (kept.stream().noneMatch(other -> isExcused || other.sign() == it.sign())) {
+        kept.add(
+            new Failure(
+                isExcused ? "" : it.name(),
+                it.quote(),
+                it.sign(),
+                it.absence(),
+                it.mayBeEarly(),
+                true));
+      }
+    }
+    return kept;
   }
 
   synchronized void add(Failure failure) {
@@ -100,7 +122,7 @@ final class TestSights {
   synchronized void report(long nanos, EvidenceLog log) {
     failedCases.forEach((name, runs) -> log.add(new Course.FailedCase(nanos, name, runs)));
     for (SeenFailure it : failures.values().stream().flatMap(List::stream).toList()) {
-      Absence absence = hasLateWork ? Absence.THROUGHOUT : it.absence();
+      Absence absence = hasLateWork ? Absence.LATE_WORK : it.absence();
       log.add(new SeenFailure(nanos, it.cases(), it.quote(), it.sign(), absence, it.count()));
     }
     log.add(

@@ -2,6 +2,7 @@ package io.mq.ctl.os.sidecar;
 
 import java.net.HttpURLConnection;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -15,6 +16,8 @@ final class HttpAnswer {
   private static final Pattern LENGTH =
       Pattern.compile("(?i)\r\ncontent-length:[ \t]*([0-9]{1,18})[ \t]*\r\n");
   private static final Pattern CHUNKED = Pattern.compile("(?i)\r\ntransfer-encoding:[^\r]*chunked");
+  private static final Pattern COMPRESSED =
+      Pattern.compile("(?i)\r\ncontent-encoding:[ \t]*(gzip|x-gzip|deflate)[ \t]*\r\n");
   private static final String END_OF_HEAD = "\r\n\r\n";
 
   /** The chunk of size 0 may have extensions, and trailer fields may follow it. */
@@ -38,6 +41,9 @@ final class HttpAnswer {
   private long missingBytes;
   private String tail = "\r\n";
   private int bodyHash;
+
+  /** Equal answers may differ on the wire: in their chunks, or in the timestamp of gzip. */
+  private Consumer<String> decoder = this::addDecoded;
 
   private HttpAnswer(int status, String method) {
     this.status = status;
@@ -70,6 +76,8 @@ final class HttpAnswer {
         Matcher length = LENGTH.matcher(fields);
         isInBody = true;
         isChunked = CHUNKED.matcher(fields).find();
+        decoder = COMPRESSED.matcher(fields).find() ? new Decompressor(decoder) : decoder;
+        decoder = isChunked ? new Chunks(decoder) : decoder;
         // A body that ends with its connection has no length. Only its absence can be seen.
         hasLength = length.find();
 
@@ -83,12 +91,16 @@ final class HttpAnswer {
 
   private void addBody(String data) {
     missingBytes -= data.length();
-    bodyHash = ContactLog.hash(bodyHash, data);
-    words.add(data);
+    decoder.accept(data);
     if (isChunked) {
       String last = tail + data.substring(Math.max(0, data.length() - MAX_TAIL));
       tail = last.substring(Math.max(0, last.length() - MAX_TAIL));
     }
+  }
+
+  private void addDecoded(String data) {
+    bodyHash = ContactLog.hash(bodyHash, data);
+    words.add(data);
   }
 
   int bodyHash() {

@@ -52,7 +52,7 @@ final class Words {
     return c > '~' || c == '-' || Character.isLetterOrDigit(c);
   }
 
-  /** The size of a chunk is a hexadecimal number, and may have no digit. */
+  /** A hexadecimal number may have no digit. */
   private static boolean isStable(String word) {
     return word.chars().noneMatch(Character::isDigit)
         && word.chars().anyMatch(c -> c != '-' && Character.digit(c, 16) < 0)

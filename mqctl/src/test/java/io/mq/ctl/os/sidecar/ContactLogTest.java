@@ -7,9 +7,18 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.shared.id.NodeId;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
+import java.util.zip.Deflater;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ContactLogTest {
 
@@ -122,5 +131,47 @@ class ContactLogTest {
 
     Collections.nCopies(36_000, request).forEach(Runnable::run);
     assertFalse(log.since(1).isComplete());
+  }
+
+  private static String compressed(String form, String text) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (Deflater deflater = new Deflater(Deflater.BEST_SPEED, form.equals("raw"));
+        OutputStream out =
+            form.endsWith("gzip")
+                ? new GZIPOutputStream(bytes)
+                : new DeflaterOutputStream(bytes, deflater)) {
+      out.write(text.getBytes(StandardCharsets.UTF_8));
+    }
+    String body = bytes.toString(StandardCharsets.ISO_8859_1);
+    return form.equals("named gzip")
+        ? body.substring(0, 3) + "\bTIME..name\0" + body.substring(10)
+        : body;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"gzip, gzip", "named gzip, gzip", "zlib, deflate", "raw, deflate"})
+  void answers_are_compared_after_they_are_decoded(String form, String encoding)
+      throws IOException {
+    String text = "still waiting ".repeat(2_048) + "7";
+    String body = compressed(form, text);
+    String head = OK + "Content-Encoding: " + encoding + "\r\n";
+    StringBuilder chunked = new StringBuilder(head + "Transfer-Encoding: chunked\r\n\r\n");
+    body.chars().forEach(c -> chunked.append("1;x=y\r\n").append((char) c).append("\r\n"));
+    Contact.Exchange plain = exchange("GET /a", Contact.End.BY_NODE, OK + "\r\n", text);
+
+    for (String answer : List.of(head + "\r\n" + body, chunked + "0\r\nDate: today\r\n\r\n")) {
+      Contact.Exchange decoded = exchange("GET /a", Contact.End.BY_NODE, answer);
+      assertEquals(plain.answer(), decoded.answer());
+      assertEquals(plain.words(), decoded.words());
+    }
+  }
+
+  @Test
+  void answers_that_cannot_be_decoded_still_differ() {
+    String head = OK + "Content-Encoding: gzip\r\n\r\n";
+
+    assertNotEquals(
+        exchange("GET /a", Contact.End.BY_NODE, head, "waiting").answer(),
+        exchange("GET /a", Contact.End.BY_NODE, head, "working").answer());
   }
 }
