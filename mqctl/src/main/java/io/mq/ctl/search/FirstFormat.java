@@ -112,7 +112,16 @@ final class FirstFormat {
     long calmMillis = points.isPresent() ? rest.number("calmMillis") : 4_000;
     return new Saved(
         new Baseline.Saved(
-            pace, calmMillis, false, List.of(), List.of(), Topology.UNKNOWN, false, "", obstacle),
+            pace,
+            calmMillis,
+            false,
+            List.of(),
+            List.of(),
+            Topology.UNKNOWN,
+            false,
+            "",
+            obstacle,
+            Optional.empty()),
         ParallelSafety.Answer.UNKNOWN,
         new PointCatalog.Saved(
             known,

@@ -19,9 +19,8 @@ import io.mq.ctl.search.model.Task;
 import io.mq.ctl.search.model.Topology;
 import io.mq.ctl.support.finding.Status;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -204,18 +203,40 @@ class TableTest {
 
   @Test
   void a_program_that_does_not_work_under_supervisors_still_gets_the_other_outages() {
-    Set<String> hasBegun = new HashSet<>();
-    SimulatedSearch search =
-        search(soundShop(), "db", "")
-            .distorting(
-                it -> hasBegun.add("") ? changed(it, failure(it, Symptom.Kind.EXIT), false) : it)
-            .call(HOURS);
+    SimulatedSearch search = exitingInRuns(1, 3).call(HOURS);
 
     assertEquals(
         List.of("db", "BACK", "BACK", "BACK", "BACK", "BACK", "BACK", "unclear", "BACK"),
         column(search, 0).subList(0, 9));
     assertEquals(Status.UNDECIDED, search.status());
-    assertTrue(search.jobs.stream().skip(1).noneMatch(each -> each.job().isSupervised()));
+    assertTrue(search.jobs.stream().skip(3).noneMatch(each -> each.job().isSupervised()));
+  }
+
+  private static SimulatedSearch exitingInRuns(Integer... numbers) {
+    AtomicInteger runs = new AtomicInteger();
+    return search(soundShop(), "db", "")
+        .distorting(
+            it ->
+                List.of(numbers).contains(runs.incrementAndGet())
+                    ? changed(it, failure(it, Symptom.Kind.EXIT), false)
+                    : it);
+  }
+
+  @Test
+  void one_bad_run_is_reported_but_does_not_end_the_power_losses() {
+    SimulatedSearch search = exitingInRuns(1).call(HOURS);
+
+    assertEquals("BACK", column(search, 0).get(7));
+    assertTrue(
+        search.verdict().startsWith("UNDECIDED The system failed in one run"), search.verdict());
+  }
+
+  @Test
+  void a_search_that_continues_tries_the_supervisors_again() {
+    SimulatedSearch search = exitingInRuns(1, 3).call(1);
+    assertEquals("unclear", column(search, 0).get(7));
+
+    assertEquals("BACK", column(search.call(HOURS), 0).get(7));
   }
 
   @Test

@@ -45,6 +45,7 @@ public final class Baseline {
    * @param passesOnce whether the tests fail when they run again on the same cluster
    * @param supervisorProblem why no cluster works under supervisors, or empty
    * @param obstacle the run that has failed, and so has ended the search
+   * @param badRun a run that has failed under supervisors, although the next one passed
    */
   public record Saved(
       Optional<Pace> pace,
@@ -55,7 +56,8 @@ public final class Baseline {
       Topology topology,
       boolean passesOnce,
       String supervisorProblem,
-      Optional<Outcome> obstacle) {}
+      Optional<Outcome> obstacle,
+      Optional<Outcome> badRun) {}
 
   private final Layout layout;
   private final Options options;
@@ -72,6 +74,11 @@ public final class Baseline {
   /** Set from a failure under supervisors until a run without them has shown who is to blame. */
   private Optional<Outcome> supervisedFailure = Optional.empty();
 
+  private Optional<Outcome> badRun;
+
+  /** One bad run may be chance, so each call gives supervisors that have failed another try. */
+  private boolean mayRetrySupervisors = true;
+
   Baseline(Saved saved, Layout layout, Options options) {
     this.layout = layout;
     this.options = options;
@@ -84,6 +91,7 @@ public final class Baseline {
     passesOnce = saved.passesOnce();
     supervisorProblem = saved.supervisorProblem();
     obstacle = saved.obstacle();
+    badRun = saved.badRun();
   }
 
   public Saved saved() {
@@ -96,7 +104,8 @@ public final class Baseline {
         topology,
         passesOnce,
         supervisorProblem,
-        obstacle);
+        obstacle,
+        badRun);
   }
 
   public Optional<Pace> pace() {
@@ -140,12 +149,20 @@ public final class Baseline {
 
   /** Returns true if new clusters get supervisors unless a job says otherwise. */
   public boolean prefersSupervisors() {
-    return seeksPoints() && canSupervise() && layout.targets().stream().anyMatch(Service::hasDisk);
+    return retriesSupervisors()
+        || (seeksPoints()
+            && canSupervise()
+            && layout.targets().stream().anyMatch(Service::hasDisk));
+  }
+
+  /** Returns true if the next run without faults shows whether supervisors fail again. */
+  public boolean retriesSupervisors() {
+    return mayRetrySupervisors && pace.isPresent() && !supervisorProblem.isEmpty();
   }
 
   /** Returns true if nothing else can be tried before the next run without faults. */
   public boolean isUrgent() {
-    return pace.isEmpty() || supervisedFailure.isPresent();
+    return pace.isEmpty() || supervisedFailure.isPresent() || retriesSupervisors();
   }
 
   public boolean isSecondNext() {
@@ -164,11 +181,17 @@ public final class Baseline {
             : 0;
     return Optional.of(
         Task.Script.withoutFaults(
-            pace.isEmpty() ? firstMillis : nextMillis, limitMillis, seeksPoints()));
+            pace.isEmpty() || retriesSupervisors() ? firstMillis : nextMillis,
+            limitMillis,
+            seeksPoints()));
   }
 
   /** Takes a run that has passed. */
-  void passed(long millis, Result result) {
+  void passed(long millis, Result result, boolean wasSupervised) {
+    if (wasSupervised && retriesSupervisors()) {
+      supervisorProblem = "";
+      mayRetrySupervisors = false;
+    }
     if (pace.isEmpty()) {
       pace = Optional.of(Pace.of(result.tests().usualMillis(), options.outageMillis()));
       hasRoles =
@@ -179,6 +202,7 @@ public final class Baseline {
     topology = topology.plus(result.sights().topology());
     empty.retainAll(result.sights().empty());
     supervisedFailure.ifPresent(failure -> supervisorProblem = failure.reason());
+    badRun = badRun.or(() -> supervisedFailure);
     supervisedFailure = Optional.empty();
     // A user who has named a point that comes again and again need not wait for rarer ones.
     boolean hasNamedPoint =
@@ -214,15 +238,18 @@ public final class Baseline {
 
   /** A program may not work under a supervisor, which must not cost the trials that need none. */
   void failed(Outcome outcome, boolean wasSupervised) {
-    if (wasSupervised && !outcome.shows(Symptom.Kind::isWrongResult)) {
+    boolean isWorse = outcome.shows(Symptom.Kind::isWrongResult);
+    if (wasSupervised && !isWorse && retriesSupervisors()) {
+      giveUpSupervisors(outcome.reason());
+    } else if (wasSupervised && !isWorse) {
       supervisedFailure = Optional.of(outcome);
     } else {
-      boolean isWorse = outcome.shows(Symptom.Kind::isWrongResult);
       obstacle = Optional.of(isWorse ? outcome : supervisedFailure.orElse(outcome));
     }
   }
 
   void giveUpSupervisors(String problem) {
+    mayRetrySupervisors &= !retriesSupervisors();
     supervisorProblem = problem;
   }
 
@@ -250,17 +277,21 @@ public final class Baseline {
       String reason = service.name() + " has written nothing to its volumes.";
       return Optional.of(Outcome.without(Outcome.Kind.IDLE, "no data", reason));
     }
-    return supervisorDoubt().filter(_ -> needsDisk);
+    return supervisorDoubt().filter(_ -> needsDisk && !supervisorProblem.isEmpty());
   }
 
-  /** Returns why faults of the disk and points on files are not tried, if so. */
+  /** Returns why disk faults are not tried, or else the one bad run, which an OK must not hide. */
   public Optional<Outcome> supervisorDoubt() {
-    String reason = "Faults of the disk were not tried, because they need a supervisor, and: ";
-    return Optional.of(supervisorProblem)
-        .filter(problem -> !problem.isEmpty())
-        .map(
-            problem ->
-                Outcome.without(Outcome.Kind.DOUBT, "unclear", reason + problem)
-                    .signed(List.of("unclear: NO_SUPERVISOR")));
+    String once =
+        "The system failed in one run without faults, and passed when that was repeated. ";
+    String always =
+        "Disk faults were not tried, because the system failed when mqctl traced its files. ";
+    Optional<Outcome> doubt =
+        supervisorProblem.isEmpty()
+            ? badRun.map(it -> it.doubted(once + it.reason()))
+            : Optional.of(
+                Outcome.without(Outcome.Kind.DOUBT, "unclear", always + supervisorProblem));
+    // Entries that were accepted with earlier releases have this line for both.
+    return doubt.map(it -> it.signed(List.of("unclear: NO_SUPERVISOR")));
   }
 }

@@ -31,7 +31,7 @@ public final class Judge {
     List<Attempt> missedToo(Round round);
   }
 
-  private static final String TEST_FAILS = "TEST FAILS";
+  static final String TEST_FAILS = "TEST FAILS";
   private static final long RACE_MILLIS = 120_000;
 
   private final Knowledge known;
@@ -70,7 +70,7 @@ public final class Judge {
       }
       case Task.Control _ -> failedWithoutFaults(result, wasAlone, false);
       case Task.Baseline task when hasPassed -> {
-        known.baseline.passed(task.script().lingerMillis(), result);
+        known.baseline.passed(task.script().lingerMillis(), result, job.isSupervised());
         noteFlakes(result, wasAlone);
       }
       case Task.Baseline _ -> {
@@ -136,7 +136,7 @@ public final class Judge {
   }
 
   public void supervisorsFailed(String problem) {
-    known.baseline.giveUpSupervisors(problem);
+    known.baseline.giveUpSupervisors("The cluster did not start: " + problem);
   }
 
   /** Gives a point new tries, because it has turned out that they waited in the wrong way. */
@@ -183,7 +183,8 @@ public final class Judge {
         && !Collections.disjoint(result.outcome().signature(), finding.outcome().signature())) {
       known.findings.dismiss(finding::equals);
     } else {
-      boolean isUnproven = new WrongAnswers(known, task.attempts(), result).areAllUnproven();
+      WrongAnswers wrong = new WrongAnswers(known, task.attempts(), result);
+      boolean isUnproven = wrong.areAllUnproven() && !wrong.repeatWordsOf(finding.outcome());
       known.findings.repeated(finding, task, isUnproven ? result.with(Outcome.UNTRIED) : result);
     }
   }

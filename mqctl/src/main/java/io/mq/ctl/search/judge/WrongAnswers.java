@@ -7,8 +7,10 @@ import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Layout;
+import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Topology;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -27,7 +29,7 @@ record WrongAnswers(Knowledge known, List<Attempt> attempts, Result result) {
     return failures()
         .filter(
             it ->
-                it.absence() != Absence.THROUGHOUT
+                !mayReportOutage(it)
                     && !known.trust.hasFlaky(it.names())
                     && !Trust.hasDiskError(Attempt.moves(attempts))
                     && !isOfWorker(it))
@@ -57,6 +59,26 @@ record WrongAnswers(Knowledge known, List<Attempt> attempts, Result result) {
         && (!attempts.getLast().believesTests() || failures().noneMatch(this::isBelieved));
   }
 
+  /**
+   * Returns true if this trial has failed in the very words of a finding, on answers during the
+   * outage. Such answers start no finding, but the first trial has already shown that these words
+   * also come otherwise.
+   */
+  boolean repeatWordsOf(Outcome finding) {
+    return failures()
+        .filter(
+            it ->
+                it.absence() == Absence.THROUGHOUT
+                    && it.sign().isAnswered()
+                    && !it.quote().isEmpty())
+        .anyMatch(
+            it -> !Collections.disjoint(finding.signature(), Oddities.lines(Judge.TEST_FAILS, it)));
+  }
+
+  private static boolean mayReportOutage(SeenFailure failure) {
+    return failure.absence() == Absence.THROUGHOUT || failure.absence() == Absence.LATE_WORK;
+  }
+
   private Stream<SeenFailure> failures() {
     return result.tests().failures().stream().filter(it -> !it.sign().isExcuse());
   }
@@ -76,7 +98,7 @@ record WrongAnswers(Knowledge known, List<Attempt> attempts, Result result) {
         Set.of(Sign.WAITED, Sign.GAVE_UP).contains(failure.sign())
             && failure.absence() != Absence.AWAITED
             && known.oddities.cameWithError(failure);
-    return failure.absence() != Absence.THROUGHOUT
+    return !mayReportOutage(failure)
         && !isImpatient
         && switch (failure.sign()) {
 

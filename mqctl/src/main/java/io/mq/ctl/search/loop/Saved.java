@@ -65,6 +65,7 @@ public record Saved(
             Topology.UNKNOWN,
             false,
             "",
+            Optional.empty(),
             Optional.empty()),
         ParallelSafety.Answer.UNKNOWN,
         new PointCatalog.Saved(points, List.of(), Map.of(), false),
