@@ -129,13 +129,14 @@ public final class Loop {
   public boolean notStarted(Job job, String problem, long millis) {
     boolean wasAlone = lanes.wasAlone(job);
     order.end(job, List.of(), millis, false);
-    if (lanes.most() > 1 && (lanes.up() > 0 || job.task() instanceof Task.Start)) {
+    boolean isRetry = known.baseline.retriesSupervisors();
+    if (!isRetry && lanes.most() > 1 && (lanes.up() > 0 || job.task() instanceof Task.Start)) {
       // The clusters may want the same port, or more memory than there is.
       lanes.keepOne();
       judge.secondClusterFailed();
       return true;
     }
-    if (job.isSupervised() && !hasSupervised) {
+    if (job.isSupervised() && (isRetry || !hasSupervised)) {
       judge.supervisorsFailed(problem);
       replan();
       return job.task() instanceof Task.Baseline || job.task() instanceof Task.Try;
