@@ -64,6 +64,13 @@ class StormPlanTest {
   }
 
   @Test
+  void the_search_of_one_node_has_all_storms_because_each_can_hit_that_node() {
+    assertEquals(planned("", ""), planned("n1", ""));
+    assertEquals(List.of(), planned("n1", "storm"));
+    assertEquals(List.of(), planned("n1:kill", ""));
+  }
+
+  @Test
   void a_search_that_was_narrowed_gets_no_fault_that_it_did_not_ask_for() {
     assertEquals(List.of(), planned("kill", ""));
     assertEquals(List.of(), planned("", "points"));

@@ -68,7 +68,15 @@ public record Selection(List<String> only, List<String> skip) {
   public boolean includes(Situation situation) {
     List<String> names = List.of(STORM, situation.storm());
     return Collections.disjoint(skip, names)
-        && (only.isEmpty() ? !skip.contains(POINTS) : !Collections.disjoint(only, names));
+        && (isOfWholeServices() ? !skip.contains(POINTS) : !Collections.disjoint(only, names));
+  }
+
+  /**
+   * Returns true if {@code --only} names nothing but services. A trial that can hit any node of a
+   * replicated system belongs to each of them, or else one search for each would leave it out.
+   */
+  public boolean isOfWholeServices() {
+    return terms(only).stream().filter(term -> term.fault().isEmpty()).count() == only.size();
   }
 
   private boolean isOnlyOfStorms() {

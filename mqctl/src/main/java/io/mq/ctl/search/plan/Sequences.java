@@ -10,6 +10,7 @@ import io.mq.ctl.search.model.Attempt.Share;
 import io.mq.ctl.search.model.KnownPoint;
 import io.mq.ctl.search.model.KnownPoint.Origin;
 import io.mq.ctl.search.model.Move;
+import io.mq.ctl.search.model.Selection;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -45,7 +46,8 @@ record Sequences(Knowledge known, Plan plan) {
     List<Attempt> attempts = new ArrayList<>(restarts(replicas));
     fallingBehind(replicas).ifPresent(attempts::add);
     // An application has its long outages in the table. Only replicas have more to catch up on.
-    if (known.options.selection().isOfAllPoints()
+    Selection selection = known.options.selection();
+    if ((selection.isOfAllPoints() || (selection.isOfWholeServices() && known.baseline.hasRoles()))
         && (!known.layout.hasTests() || known.options.isDeep() || !replicas.isEmpty())) {
       List<Move> next = longOutages(replicas);
       Stream.concat(Stream.of(List.<Move>of()), plan.fruitful().stream().map(Attempt::moves))
