@@ -31,6 +31,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -94,6 +95,7 @@ public final class Nemesis {
   private final EvidenceLog evidence;
   private final ExitWatch exits;
   private final Predicate<Condition> conditions;
+  private final BooleanSupplier hasProof;
   private final Consumer<String> log;
   private final Agenda agenda;
   private final List<Armed> armed = new ArrayList<>();
@@ -115,6 +117,7 @@ public final class Nemesis {
    * Creates a nemesis; {@link #run} starts it.
    *
    * @param conditions tests whether a condition holds now
+   * @param hasProof whether a violation is already proven, which ends the schedule
    * @param log receives a line for each fault that begins or ends
    */
   public Nemesis(
@@ -125,6 +128,7 @@ public final class Nemesis {
       EvidenceLog evidence,
       ExitWatch exits,
       Predicate<Condition> conditions,
+      BooleanSupplier hasProof,
       Consumer<String> log) {
     this.schedule = schedule;
     this.target = target;
@@ -133,6 +137,7 @@ public final class Nemesis {
     this.evidence = evidence;
     this.exits = exits;
     this.conditions = conditions;
+    this.hasProof = hasProof;
     this.log = log;
     this.agenda = new Agenda(schedule.faults());
   }
@@ -163,6 +168,7 @@ public final class Nemesis {
       boolean isStuck = agenda.awaitsService();
       boolean hasFaultsLeft = !armed.isEmpty() || (!agenda.waiting().isEmpty() && !isStuck);
       if (hasLostNode()
+          || hasProof.getAsBoolean()
           || (isStuck && !exits.down().isEmpty())
           || hasLingered()
           || ending.isDue(disturbedMillis, hasFaultsLeft)) {
@@ -301,7 +307,7 @@ public final class Nemesis {
               && plan.trigger().map(trigger -> conditions.test(trigger.condition())).orElse(true)
               && ((plan.trigger().isEmpty() && !item.isCued()) || isInTime)
               && (target.mayStopNodes() || !plan.kind().has(Impact.RESTARTS));
-      if (due) {
+      if (due && !hasProof.getAsBoolean()) {
         begin(item);
         // Checks here because clients of the cluster may have swallowed the exception.
         if (Thread.interrupted()) {
@@ -336,7 +342,7 @@ public final class Nemesis {
   boolean attend() {
     exits.pollIfDue(this::mayEnd);
     clearExpired();
-    return exits.down().isEmpty() && !hasEscape();
+    return exits.down().isEmpty() && !hasEscape() && !hasProof.getAsBoolean();
   }
 
   private void playStorm(Item item) throws InterruptedException {

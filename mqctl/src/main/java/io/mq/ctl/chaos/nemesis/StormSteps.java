@@ -179,6 +179,7 @@ final class StormSteps {
 
   /** Waits until all faults are over, and all nodes are up under one leader. Returns that. */
   NodeId settle() throws Missed, InterruptedException {
+    require(nemesis.attend());
     long start = clock.millis();
     require(
         within(

@@ -8,6 +8,7 @@ import io.mq.ctl.chaos.evidence.NodeWitness;
 import io.mq.ctl.chaos.evidence.Witness;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.chaos.faults.Target;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.load.Load;
@@ -27,6 +28,7 @@ import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.chaos.trial.Trial.Patience;
 import io.mq.ctl.chaos.verdict.DiskFindings;
 import io.mq.ctl.checker.workload.Availability;
+import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.cluster.fault.Disks;
 import io.mq.ctl.support.NodeNames;
@@ -46,7 +48,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -67,9 +71,14 @@ public final class ChaosRun {
   private final ExitWatch exits;
   private final Nemesis nemesis;
   private final Replicas replicas;
+  private final BooleanSupplier hasProof;
   private boolean wasInterrupted;
+  private boolean hasAwaitedRecovery;
 
-  private ChaosRun(Driver.Context run, Schedule schedule, Driver driver, Monitor monitor) {
+  private ChaosRun(
+      Driver.Context run, Schedule schedule, Driver driver, Monitor monitor, LiveCheck check) {
+    boolean endsEarly = endsAtProof(run.trial(), schedule);
+    this.hasProof = () -> endsEarly && (check.hasProof() || !monitor.breaches().isEmpty());
     this.run = run;
     this.system = run.site().system();
     this.clock = run.clock();
@@ -92,6 +101,7 @@ public final class ChaosRun {
             evidence,
             exits,
             condition -> condition.holds(monitor.facts()),
+            hasProof,
             run.log());
   }
 
@@ -124,6 +134,7 @@ public final class ChaosRun {
               new HistoryWriter(
                   new BufferedOutputStream(Files.newOutputStream(folder.history())),
                   header(trial, seed));
+          LiveCheck check = liveCheck(trial, schedule, seed);
           Monitor monitor = new Monitor(system, clock, folder.events())) {
         Driver.Context run =
             new Driver.Context(
@@ -132,7 +143,7 @@ public final class ChaosRun {
                 seed,
                 folder,
                 clock,
-                new HistoryRecorder(history),
+                new HistoryRecorder(history.andThen(check)),
                 evidence,
                 monitor::hasProgramFailed,
                 monitor::leadership,
@@ -142,7 +153,7 @@ public final class ChaosRun {
                             Locale.ROOT, "%6.1f s  %s", clock.millis() / 1e3, names.in(line))));
         try (Driver driver = trial.driver().open(run)) {
           monitor.start();
-          new ChaosRun(run, schedule, driver, monitor).breakAndRecover();
+          new ChaosRun(run, schedule, driver, monitor, check).breakAndRecover();
           monitor.finish();
           monitor.breaches().forEach(evidence::add);
           witnesses.forEach(witness -> witness.report(system, clock, evidence));
@@ -155,6 +166,26 @@ public final class ChaosRun {
       evidence.add(new Course.End(clock.nanos(), comparisons));
     }
     return folder;
+  }
+
+  /**
+   * Storms and the trials of a search, which have a limit for coming back, only ask whether there
+   * is a violation. Other runs also count how much went wrong.
+   */
+  private static boolean endsAtProof(Trial trial, Schedule schedule) {
+    return trial.driver().tests().isEmpty()
+        && (trial.driver().workload().optionsByName().containsKey(TestsWorkload.BACK_WITHIN)
+            || schedule.faults().stream().anyMatch(it -> StormFault.of(it).isPresent()));
+  }
+
+  private static LiveCheck liveCheck(Trial trial, Schedule schedule, long seed) {
+    History.Header header = header(trial, seed);
+    LiveCheck check = new LiveCheck(header);
+    // The checkers of sets and queues need the final reads to tell lost data from late data.
+    if (endsAtProof(trial, schedule) && header.workload().equals("lin-kv")) {
+      check.start();
+    }
+    return check;
   }
 
   private static NodeNames recordNames(SystemUnderTest system, EvidenceLog evidence) {
@@ -238,6 +269,12 @@ public final class ChaosRun {
       evidence.add(new Course.Retry(clock.nanos(), nodes));
       recover(healedNanos);
     }
+    if (hasProof.getAsBoolean() && !hasAwaitedRecovery) {
+      // If the final check should disagree, this keeps the shortened run from being OK.
+      String reason = "the run ended at its first violation, without final reads";
+      run.log().accept(reason);
+      evidence.add(new Course.Drain(clock.nanos(), 0, reason));
+    }
     exits.poll();
   }
 
@@ -247,7 +284,7 @@ public final class ChaosRun {
   }
 
   private boolean isDecided() {
-    return wasInterrupted || run.hasProgramFailed().getAsBoolean();
+    return wasInterrupted || hasProof.getAsBoolean() || run.hasProgramFailed().getAsBoolean();
   }
 
   /** Counts the nodes that have exited again after a fault changed their files. */
@@ -278,14 +315,20 @@ public final class ChaosRun {
   private void recover(long healedNanos) {
     Patience patience = run.trial().limits().patience();
     try (ExitWatch.Polling _ = exits.inBackground(driver::giveUp)) {
+      IntPredicate probe = driver.probe();
       Recovery recovery =
           Recovery.await(
               system,
-              driver.probe(),
+              node -> hasProof.getAsBoolean() || probe.test(node),
               this::straggler,
               patience.recoveryMillis(),
               2 * patience.idleMillis(),
-              this::isHopeless);
+              () -> hasProof.getAsBoolean() || isHopeless());
+      // A wait that a proof has cut short says nothing about the recovery.
+      hasAwaitedRecovery = !hasProof.getAsBoolean();
+      if (!hasAwaitedRecovery) {
+        return;
+      }
       evidence.add(new Recovery.Healed(healedNanos, recovery));
 
       String success =

@@ -4,8 +4,10 @@ import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.driver.WorkloadDriver;
 import io.mq.ctl.chaos.evidence.Witness;
 import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.chaos.load.Connector.Client;
 import io.mq.ctl.chaos.load.WorkloadPlan;
 import io.mq.ctl.chaos.load.WorkloadPlan.Sessions;
 import io.mq.ctl.chaos.run.FakeSystem.Bug;
@@ -18,7 +20,12 @@ import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.chaos.trial.Trial.Limits;
 import io.mq.ctl.chaos.trial.Trial.Patience;
 import io.mq.ctl.chaos.verdict.RunVerdict;
+import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.checker.workload.Reply;
+import io.mq.ctl.checker.workload.Request;
+import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.support.finding.Status;
+import io.mq.shared.history.Operation;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -245,5 +252,45 @@ class ChaosRunTest {
             .shrink(1);
 
     assertEquals(List.of(KILL), small.schedule().faults());
+  }
+
+  @Test
+  void a_trial_of_an_hour_ends_at_a_wrong_answer_without_waiting_for_the_recovery()
+      throws Exception {
+    Client forgetful =
+        new Client() {
+          @Override
+          public Reply invoke(Request request, int timeoutMillis) {
+            return new Reply(Operation.Outcome.OK, null, "n1", 200, null);
+          }
+
+          @Override
+          public void close() {}
+        };
+    WorkloadPlan registers =
+        new WorkloadPlan(
+            "lin-kv",
+            2,
+            50,
+            1,
+            Sessions.NONE,
+            1_000,
+            List.of(WorkloadPlan.Option.time(TestsWorkload.BACK_WITHIN, HOUR_MILLIS)));
+    Schedule schedule = new Schedule(OptionalLong.of(1), HOUR_MILLIS, List.of(KILL));
+    Trial trial =
+        new Trial(
+            new Subject.Selected(),
+            new WorkloadDriver.Clients(registers, Optional.of((_, _, _) -> forgetful)),
+            new SchedulePlan.Fixed(schedule),
+            new Limits(1, PATIENT),
+            folder,
+            "test");
+    Site site = new Site(new FakeSystem(true, Bug.N1_DOES_NOT_START_AGAIN), Optional.empty(), true);
+
+    RunVerdict verdict =
+        RunResult.judge(ChaosRun.record(trial, schedule, site, Witness.ALL, log::add)).verdict();
+
+    assertEquals(Symptom.Kind.WRONG_RESULT, verdict.symptom().orElseThrow().kind());
+    assertTrue(verdict.facts().recovery().isEmpty());
   }
 }
