@@ -165,11 +165,15 @@ public final class Search implements AutoCloseable {
         if (failsFast && loop.progress().findings().stream().anyMatch(Suspicion::isProven)) {
           return Optional.of("The search has stopped at its first violation");
         }
-        loop.next((endNanos - System.nanoTime()) / 1_000_000).forEach(this::begin);
+        loop.next(millisUntil(endNanos)).forEach(this::begin);
+        releaseUnused();
         if (running == 0) {
           break;
         }
-        Optional<Worker.Report> report = awaitReportOrRoom();
+        if (loop.isOverdue(millisUntil(endNanos))) {
+          return Optional.of("The time has ended, and trials that ran far beyond it were stopped");
+        }
+        Optional<Worker.Report> report = awaitReportOrRoom(endNanos);
         failure = report.isPresent() ? take(report.get()) : failure;
       }
       return failure;
@@ -178,13 +182,16 @@ public final class Search implements AutoCloseable {
     }
   }
 
-  /** Returns the end of a job; empty if the machine has room for another before one ends. */
-  private Optional<Worker.Report> awaitReportOrRoom() throws InterruptedException {
+  /**
+   * Returns the end of a job; empty if the machine has room for another before one ends, or if the
+   * search is overdue.
+   */
+  private Optional<Worker.Report> awaitReportOrRoom(long endNanos) throws InterruptedException {
     while (machine.millisSinceLook() < LOOK_MILLIS || !loop.sense(machine.look(up.size()))) {
       Worker.Report report =
           reports.poll(LOOK_MILLIS - machine.millisSinceLook(), TimeUnit.MILLISECONDS);
-      if (report != null) {
-        return Optional.of(report);
+      if (report != null || loop.isOverdue(millisUntil(endNanos))) {
+        return Optional.ofNullable(report);
       }
     }
     return Optional.empty();
@@ -233,14 +240,22 @@ public final class Search implements AutoCloseable {
       case Worker.End.Failed(RuntimeException problem) -> throw problem;
       case Worker.End.Failed(Throwable problem) -> throw new IllegalStateException(problem);
     }
+    releaseUnused();
+    folder.save(loop.saved());
+    return Optional.empty();
+  }
+
+  private void releaseUnused() {
     for (int lane : List.copyOf(up)) {
       if (!loop.isUp(lane)) {
         up.remove(lane);
         workers.get(lane).release();
       }
     }
-    folder.save(loop.saved());
-    return Optional.empty();
+  }
+
+  private static long millisUntil(long nanos) {
+    return (nanos - System.nanoTime()) / 1_000_000;
   }
 
   /** Ends the jobs that still run, and removes all clusters. */

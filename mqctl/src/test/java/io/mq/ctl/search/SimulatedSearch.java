@@ -216,6 +216,10 @@ final class SimulatedSearch {
     }
   }
 
+  boolean isOverdueAfter(long millis) {
+    return loop.isOverdue(-millis);
+  }
+
   long millis() {
     return now;
   }

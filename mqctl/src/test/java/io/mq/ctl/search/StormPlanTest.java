@@ -96,4 +96,14 @@ class StormPlanTest {
         List.of(true, true), search.jobs.stream().skip(2).map(it -> it.job().isFresh()).toList());
     assertEquals("n4", raft.layout().service("n4").name());
   }
+
+  @Test
+  void a_call_is_stopped_five_minutes_after_its_time_unless_it_has_finished_no_trial() {
+    SimulatedSearch search = search(raft, "storm", "").call(1);
+    assertFalse(search.isOverdueAfter(HOURS));
+
+    search = search.call(1);
+    assertFalse(search.isOverdueAfter(299_000));
+    assertTrue(search.isOverdueAfter(300_000));
+  }
 }

@@ -32,12 +32,18 @@ import java.util.function.BiPredicate;
  */
 public final class Loop {
 
+  /** With the default limits, one confirmation of the longest outage fits into this time. */
+  private static final long OVERTIME_MILLIS = 300_000;
+
+  private static final int TEST_RUNS_IN_OVERTIME = 5;
+
   private final Knowledge known;
   private final Plan plan;
   private final Judge judge;
   private final Order order;
   private final Lanes lanes;
   private boolean hasSupervised;
+  private boolean hasAdvanced;
 
   /** Begins or continues a search. */
   public Loop(Layout layout, Options options, Lanes.Capacity capacity, Saved saved) {
@@ -86,6 +92,23 @@ public final class Loop {
   /** See {@link Order#next}. */
   public List<Job> next(long leftMillis) {
     return order.next(leftMillis);
+  }
+
+  /**
+   * Returns true if the caller must abandon the running jobs, because the time ended too long ago.
+   * That never happens before a call has finished one trial, or a search with long trials could not
+   * advance.
+   *
+   * @param leftMillis negative once the time has ended
+   */
+  public boolean isOverdue(long leftMillis) {
+    Options options = known.options;
+    long trialMillis =
+        Math.max(options.longMillis(), options.outageMillis()) + options.patientMillis();
+    return hasAdvanced
+        && -leftMillis
+            >= Math.max(OVERTIME_MILLIS, trialMillis)
+                + TEST_RUNS_IN_OVERTIME * known.pace().usualMillis();
   }
 
   /** Returns a view of what is known now. */
@@ -152,6 +175,7 @@ public final class Loop {
   public List<Attempt> observe(Job job, Result result, long millis) {
     hasSupervised |= job.isSupervised();
     boolean wasAlone = lanes.wasAlone(job);
+    hasAdvanced |= !job.task().attempts().isEmpty() || job.task() instanceof Task.Control;
     List<Job.Step> past = lanes.past(job);
     Round round = new Round(job.task().attempts(), result);
     order.end(

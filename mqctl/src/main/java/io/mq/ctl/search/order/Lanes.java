@@ -165,11 +165,22 @@ public final class Lanes {
     }
   }
 
+  /** Gives up the idle clusters while only confirmations run, which never use an old cluster. */
+  void dropIdleBesideConfirmations() {
+    if (busy() > 0 && running().allMatch(it -> it.share() == Share.FINDINGS)) {
+      dropAllIdle();
+    }
+  }
+
+  private void dropAllIdle() {
+    lanes.stream().filter(it -> it.work.isEmpty()).forEach(it -> it.isUp = false);
+  }
+
   /** From now on, there is one cluster at a time. Those that are up may have been spoilt. */
   public void keepOne() {
     most = 1;
     limit = 1;
-    lanes.stream().filter(lane -> lane.work.isEmpty()).forEach(lane -> lane.isUp = false);
+    dropAllIdle();
   }
 
   /** From now on, each job gets a new cluster. */

@@ -84,6 +84,7 @@ public final class Order {
         jobs.add(begin(chosen.get(i), demands.get(i)));
       }
     }
+    lanes.dropIdleBesideConfirmations();
     forecast.tick(leftMillis, lanes.tasks().anyMatch(Task.Try.class::isInstance));
     return jobs;
   }

@@ -50,4 +50,21 @@ class LanesTest {
 
     assertEquals(2, lanes.up());
   }
+
+  @Test
+  void idle_clusters_are_given_up_once_only_a_confirmation_runs() {
+    Job first = beginTrial();
+    Job second = beginTrial();
+    Task control = new Task.Control(List.of(1), Task.Script.withoutFaults(0, 0, false));
+    Lanes.Demand demand = new Lanes.Demand(control, Lanes.Age.NEW, Optional.empty(), false);
+    var _ = lanes.begin(new Lanes.Work(demand, Share.FINDINGS, 0), false);
+
+    lanes.end(first, List.of(), 0, true);
+    lanes.dropIdleBesideConfirmations();
+    assertEquals(3, lanes.up());
+
+    lanes.end(second, List.of(), 0, true);
+    lanes.dropIdleBesideConfirmations();
+    assertEquals(1, lanes.up());
+  }
 }
