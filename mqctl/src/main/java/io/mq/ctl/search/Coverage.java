@@ -147,21 +147,19 @@ final class Coverage {
     return rows.stream().filter(row -> !row.is(Standing.TRIED)).map(Row::name).distinct().toList();
   }
 
-  /**
-   * Returns a sentence such as {@code 21 of 23 points tried, in 43 trials; 2 did not come again.}
-   */
+  /** Returns a sentence such as {@code Faults were tried at 21 of 23 points ...} */
   String sentence() {
     if (rows.isEmpty()) {
-      return "This load reached no point.";
+      return "mqctl saw no request or file operation at which to inject a fault.";
     }
     long unreached = count(rows, Standing.UNREACHED);
     long skipped = count(rows, Standing.SKIPPED);
-    return "%d of the %d points that this load reached were tried, in %s%s%s."
+    return "Faults were tried at %d of %d points (single requests or file operations), in %s%s%s."
         .formatted(
             count(rows, Standing.TRIED),
             rows.size(),
             Outlook.count(trials, "trial"),
-            unreached == 0 ? "" : "; " + unreached + " did not come again",
+            unreached == 0 ? "" : "; " + unreached + " did not occur again",
             skipped == 0 ? "" : "; " + skipped + " skipped");
   }
 
@@ -190,7 +188,8 @@ final class Coverage {
   Optional<String> pointless() {
     List<String> words = progress.pointless().stream().map(Outage::word).sorted().toList();
     return Optional.of(
-            "Not tried at some points, because the same outage at no point did not pass: "
+            "These faults were not tried at some points, because they already fail as plain"
+                + " outages: "
                 + String.join(", ", words)
                 + ".")
         .filter(_ -> !words.isEmpty());

@@ -1,12 +1,15 @@
 package io.mq.ctl.search;
 
+import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.search.judge.Oddities.Shown;
 import io.mq.ctl.search.loop.Progress;
+import io.mq.ctl.support.Excerpt;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Lists every way in which the user's tests have failed in a search, whatever its verdict. */
 record FailureList(Progress progress) {
@@ -85,18 +88,44 @@ record FailureList(Progress progress) {
 
   /** Says what an OK covers, also to a reader who sees nothing but that line. */
   String questions() {
-    List<String> asked = new ArrayList<>(List.of("Asked: Does it come back?"));
-    List<String> others = new ArrayList<>();
-    (progress.asked().wrongAnswers()
-                && progress.places().stream().anyMatch(Progress.Place::wasTried)
-            ? asked
-            : others)
-        .add("Does it answer wrongly?");
-    (progress.asked().lostWork() ? asked : others).add("Does it lose work?");
+    Map<String, Optional<String>> whyNot = new LinkedHashMap<>();
+    whyNot.put("recovery", Optional.empty());
+    whyNot.put(
+        "wrong answers",
+        progress.places().stream().anyMatch(Progress.Place::wasTried)
+            ? progress.asked().whyNotWrongAnswers().map(FailureList::because)
+            : Optional.of("no fault was tried at a single request"));
+    whyNot.put("lost work", progress.asked().whyNotLostWork().map(FailureList::because));
+    StringBuilder text =
+        new StringBuilder(
+            "Checked: "
+                + Excerpt.and(
+                    whyNot.keySet().stream().filter(it -> whyNot.get(it).isEmpty()).toList())
+                + ".");
+    whyNot.forEach(
+        (question, why) ->
+            why.ifPresent(
+                it -> text.append(" Not checked: " + question + ", because " + it + ".")));
     List<Shown> notJudged = notJudged();
-    return String.join(" ", asked)
-        + (others.isEmpty() ? "" : " Not asked: " + String.join(" ", others))
-        + (notJudged.isEmpty() ? "" : " " + heading(notJudged) + ".");
+    return text + (notJudged.isEmpty() ? "" : " " + heading(notJudged) + ".");
+  }
+
+  private static String because(Course.Unchecked reason) {
+    return switch (reason) {
+      case UNKNOWN -> "no saved trial says anything about that";
+      case NO_WAIT -> "no test gave up waiting for work";
+      case NO_RECOVERY -> "the tests did not pass again";
+      case MET_ERROR -> "the tests that gave up waiting had also got an error";
+      case NO_CONTROL -> "the answers do not tell finished work from unfinished work";
+      case POLLS_WITHOUT_GET -> "the tests wait for work with another method than GET";
+      case SAME_URL -> "all runs of the tests poll the same URL";
+      case ANSWERS_VARY -> "each answer to the polling differs, as with a timestamp";
+      case LATER_WRITE -> "a later POST or PUT of the suite may have cancelled the work";
+      case LATER_DELETE -> "a later DELETE of the suite may have cancelled the work";
+      case SEVERAL_COMMANDS -> "several test commands ran side by side";
+      case NOT_HTTP -> "mqctl reads only tests that speak HTTP/1 without TLS";
+      case TOO_MANY_REQUESTS -> "the tests make more requests than mqctl can follow";
+    };
   }
 
   /** Returns them all for programs. The names are stable. */

@@ -1,6 +1,8 @@
 package io.mq.ctl.search;
 
 import io.mq.ctl.chaos.evidence.Cued;
+import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.search.judge.Ledger.Tally;
 import io.mq.ctl.search.judge.Round;
@@ -14,6 +16,7 @@ import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Service;
 import io.mq.ctl.search.model.Task;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +32,7 @@ final class Narrator {
   private static final int TRIALS_PER_ESTIMATE = 25;
 
   private final Search.Log log;
+  private final Path folder;
   private final Consumer<String> out;
 
   /** One violation of each cause. */
@@ -39,7 +43,8 @@ final class Narrator {
   private boolean hasAnswered;
   private int trialsUntilEstimate = TRIALS_PER_ESTIMATE;
 
-  Narrator(Search.Log log) {
+  Narrator(Search.Log log, Path folder) {
+    this.folder = folder;
     this.log = log;
     this.out = log.steps();
   }
@@ -78,17 +83,26 @@ final class Narrator {
         || progress.open().stream().noneMatch(it -> it.isStorm() && it.follows().isEmpty());
   }
 
-  /** Reports each bug once, as soon as it is confirmed. */
+  /** Points to each bug as soon as it is confirmed. Only the result tells its story. */
   void announce(Progress progress, boolean failsFast) {
+    if (failsFast && progress.findings().stream().anyMatch(Suspicion::isProven)) {
+      return;
+    }
     lookAhead(progress);
     for (Suspicion finding : progress.findings()) {
       if (finding.isProven()
           && announced.stream()
               .noneMatch(it -> it.id() == finding.id() || it.hasCauseOf(finding))) {
         announced.add(finding);
-        log.news().accept("Confirmed VIOLATION: " + finding.reason());
-        log.news().accept("  repeat it with " + finding.outcome().run().command());
-        if (announced.size() == 1 && !failsFast) {
+        log.news()
+            .accept(
+                "Confirmed VIOLATION: %s, in the trial %s."
+                    .formatted(finding.outcome().text(), finding.subject().place()));
+        log.news()
+            .accept(
+                "  report: "
+                    + new RunFolder(folder.resolve(finding.outcome().run().folder())).report());
+        if (announced.size() == 1) {
           out.accept(
               "  Ctrl-C ends the search with its result so far; --fail-fast does that here.");
         }
@@ -120,13 +134,14 @@ final class Narrator {
     return place;
   }
 
-  /** One run convicts no one, so a failure has a question mark. */
+  /** A failure has a question mark until it repeats, but one wrong answer is proof. */
   private static String suspected(Outcome outcome, Progress progress) {
     if (progress.allFindings().stream()
         .anyMatch(it -> progress.isAccepted(it) && it.outcome().equals(outcome))) {
       return outcome.text() + " (accepted)";
     }
-    return outcome.text() + (outcome.symptom().isPresent() ? "? (to be confirmed)" : "");
+    return outcome.text()
+        + (outcome.shows(kind -> kind != Symptom.Kind.WRONG_RESULT) ? "? (to be confirmed)" : "");
   }
 
   /** Returns the name of a job, for its folder. */
@@ -158,7 +173,9 @@ final class Narrator {
               "Running %s without faults%s."
                   .formatted(
                       load,
-                      script.countsPoints() ? " for " + seconds + " s, to learn the points" : ""));
+                      script.countsPoints()
+                          ? " for " + seconds + " s, to see at which calls a fault can strike"
+                          : ""));
       case Task.Control _ ->
           out.accept(
               "Running %s for %d s without faults, for comparison.".formatted(load, seconds));
@@ -197,7 +214,7 @@ final class Narrator {
       long done = cells.stream().filter(cell -> !cell.is(Outcome.Kind.UNTRIED)).count();
       boolean isUnasked =
           progress.unasked().stream().anyMatch(it -> it.attempt().equals(tried.getFirst().key()));
-      String count = isUnasked ? "[for the points] " : "[%d/%d] ".formatted(done, cells.size());
+      String count = isUnasked ? "[for comparison] " : "[%d/%d] ".formatted(done, cells.size());
       String key = place(round, 0, progress.layout());
       boolean isUnseen =
           outcome.kind() == Outcome.Kind.BACK
@@ -228,7 +245,7 @@ final class Narrator {
   private static String text(Tally tally, Outcome outcome, Progress progress) {
     return switch (tally.state()) {
       case PASSED -> outcome.kind() == Outcome.Kind.BACK ? "ok" : outcome.text();
-      case MISSED -> "the point did not come";
+      case MISSED -> "not tried, because the node did not make that call again";
       case FAILED, UNCLEAR, STARVED ->
           outcome.symptom().isPresent() ? suspected(outcome, progress) : "unclear";
     };

@@ -4,12 +4,16 @@ import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.search.judge.Ledger;
 import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.loop.Progress;
+import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Service;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Sentences about the user's tests: what they miss, and how they were run and judged. */
@@ -37,6 +41,36 @@ final class Notes {
       notes.add("These tests skip themselves: " + SearchResult.some(skipped) + ".");
     }
     return notes;
+  }
+
+  /**
+   * Returns a sentence about the trials that had a finding before the last change, and have passed
+   * since.
+   */
+  static Optional<String> notSeenAgain(Progress progress) {
+    Map<String, Integer> tries = new LinkedHashMap<>();
+    for (Attempt attempt : progress.failedBeforeChange()) {
+      progress
+          .tally(attempt.key())
+          .filter(it -> it.state() == Ledger.State.PASSED)
+          .ifPresent(_ -> tries.merge(attempt.place(), 1, Integer::sum));
+    }
+    progress.formerFailures().forEach(it -> tries.remove(it.place()));
+    progress.allFindings().forEach(it -> tries.remove(it.subject().place()));
+    List<String> places =
+        tries.entrySet().stream()
+            .map(
+                it ->
+                    "%s (%d %s)"
+                        .formatted(
+                            it.getKey(), it.getValue(), it.getValue() == 1 ? "try" : "tries"))
+            .toList();
+    return Optional.of(
+            "An earlier finding did not show again in "
+                + SearchResult.some(places)
+                + ". If it depends on timing, that does not prove a fix; its repeat command makes"
+                + " more tries.")
+        .filter(_ -> !places.isEmpty());
   }
 
   static List<String> all(Progress progress) {

@@ -2,6 +2,7 @@ package io.mq.ctl.search;
 
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Lasts;
+import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.loop.Progress;
@@ -110,7 +111,7 @@ public record OutageTable(List<Cell> cells, Progress progress, Options options) 
         boolean isDoubt =
             !cell.isAccepted() && (cell.is(Outcome.Kind.DOUBT) || cell.finding().isPresent());
         return new SearchPage.Cell(
-            cell.twin().map(twin -> "as " + twin.name()).orElse(cell.text()),
+            cell.twin().map(twin -> "as " + twin.name()).orElse(text(cell)),
             cell.outcome().run().folder(),
             cell.isViolation()
                 ? SearchPage.Look.VIOLATION
@@ -118,6 +119,14 @@ public record OutageTable(List<Cell> cells, Progress progress, Options options) 
       }
     }
     return new SearchPage.Cell("-", "", SearchPage.Look.UNTRIED);
+  }
+
+  /** The label alone would suggest that a service is down, although all of them answer. */
+  private static String text(Cell cell) {
+    return cell.text()
+        + (cell.outcome().shows(Symptom.Kind.KEEPS_FAILING::equals) && !cell.isAccepted()
+            ? " (tests keep failing)"
+            : "");
   }
 
   private static SearchPage.Look look(Cell cell) {

@@ -5,6 +5,7 @@ import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.support.Excerpt;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -80,7 +81,7 @@ record Outlook(Progress progress) {
 
   /** Returns a sentence with the numbers of the trials that are left, and their time. */
   Optional<String> remaining() {
-    List<Attempt> open = progress.open();
+    List<Attempt> open = progress.pace().isEmpty() ? List.of() : progress.open();
     long cells = open.stream().filter(Attempt::isCell).count();
     List<String> parts = new ArrayList<>();
     long storms = open.stream().filter(Attempt::isStorm).count();
@@ -93,14 +94,8 @@ record Outlook(Progress progress) {
     if (open.size() > cells + storms) {
       parts.add(count(open.size() - cells - storms, "trial") + " at points");
     }
-    return time()
-        .map(
-            time ->
-                "Left: "
-                    + String.join(parts.size() > 2 ? ", " : " and ", parts)
-                    + ", "
-                    + time
-                    + ".");
+    return Optional.of("Left: " + Excerpt.and(parts) + time().map(it -> ", " + it).orElse("") + ".")
+        .filter(_ -> !parts.isEmpty());
   }
 
   /** Returns a text such as {@code about 5 minutes}. */

@@ -10,12 +10,15 @@ import io.mq.ctl.chaos.evidence.Evidence;
 import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.evidence.SeenFailure;
-import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.run.RunResult;
+import io.mq.ctl.chaos.run.RunSpec;
+import io.mq.ctl.chaos.story.Headline.Occasion;
+import io.mq.ctl.chaos.story.HeadlineText;
 import io.mq.ctl.chaos.verdict.Facts;
 import io.mq.ctl.chaos.verdict.ForgottenTerms;
+import io.mq.ctl.chaos.verdict.Occasions;
 import io.mq.ctl.chaos.verdict.Rules;
 import io.mq.ctl.chaos.verdict.RunVerdict;
 import io.mq.ctl.chaos.verdict.SlowComeback;
@@ -23,7 +26,6 @@ import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
-import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Outcome;
@@ -46,12 +48,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reports a judged run to the loop. The verdict and the symptom are those of the rules; this only
- * adds the story of the faults and the evidence.
+ * Reports a judged run to the loop. Its verdict, its symptom and its words are those of the trial.
  */
 final class Reading {
-
-  private static final int MAX_NAMED = 4;
 
   private final RunResult result;
   private final RunVerdict verdict;
@@ -273,8 +272,7 @@ final class Reading {
       boolean wearsOut =
           symptom.node().isEmpty() && !symptom.kind().isWrongResult() && !tests.isEmpty();
       return failed(
-          "Without any fault, "
-              + sentence(facts.named(symptom.clause()))
+          verdict.reason()
               + (wearsOut ? " The tests must pass again and again on the same cluster." : ""));
     }
 
@@ -291,11 +289,7 @@ final class Reading {
 
   private Outcome afterFaults() throws IOException {
     if (verdict.symptom().isPresent()) {
-      return failed(
-          story()
-              + ", "
-              + sentence(facts.named(verdict.symptom().get().clause()))
-              + verdict.cause());
+      return failed(verdict.reason());
     }
     if (verdict.status() == Status.OK) {
       return back();
@@ -344,6 +338,11 @@ final class Reading {
     String time = Math.max(1, Math.ceilDiv(millis, 1_000)) + " s";
     String term =
         ForgottenTerms.describe(facts).map(it -> " But " + facts.named(it) + ".").orElse("");
+    Occasion occasion = Occasions.until(facts, Long.MAX_VALUE);
+    String opening =
+        occasion instanceof Occasion.Plain
+            ? "No fault had an effect, and "
+            : new HeadlineText(facts.wording()).opening(occasion);
     String wait = SlowComeback.explain(facts, facts.clearedNanos(), millis);
     String restarts =
         facts.evidence().all(Exit.class).stream()
@@ -358,46 +357,8 @@ final class Reading {
     return outcome(
         Outcome.Kind.BACK,
         "back in " + time + (failures() == 0 ? "" : " (" + failures() + ")"),
-        story() + ", the system was back in " + time + "." + restarts + term + wait,
+        opening + "the system was back in " + time + "." + restarts + term + wait,
         millis);
-  }
-
-  private String story() {
-    List<FaultBegun> begun = faults.begun();
-    if (begun.isEmpty()) {
-      return "Before a fault";
-    }
-    Optional<Move.Storm> storm = moves.get(begun.getLast().index()).storm();
-    if (storm.isPresent()) {
-      return "In the storm %s (%s)".formatted(storm.get().situation(), storm.get().situation().aim);
-    }
-    List<String> clauses = begun.stream().map(this::clause).toList();
-
-    if (begun.size() <= MAX_NAMED) {
-      return "After " + String.join(", and then ", clauses);
-    }
-    return "After %d faults in which a node %s"
-        .formatted(
-            begun.size(),
-            begun.stream()
-                .map(it -> moves.get(it.index()).outage().phrase(!it.point().isEmpty()))
-                .distinct()
-                .collect(Collectors.joining(" or ")));
-  }
-
-  private String clause(FaultBegun fault) {
-    Move move = moves.get(fault.index());
-    Outage outage = move.outage();
-    long times = timesBegun(fault.index());
-    String phrase =
-        fault.point().isEmpty()
-            ? outage.phrase(false)
-            : outage.phrase(true) + " before \"" + facts.named(fault.point()) + '"';
-    return names(fault)
-        + " "
-        + phrase.replaceFirst("^was", fault.nodes().size() > 1 ? "were" : "was")
-        + (move.form() == Move.Form.LONG ? " for " + Durations.format(move.forMillis()) : "")
-        + (times > 1 ? " " + times + " times" : "");
   }
 
   private String names(FaultBegun fault) {
@@ -468,9 +429,10 @@ final class Reading {
   private Outcome outcome(Outcome.Kind kind, String text, String reason, long backMillis)
       throws IOException {
     List<String> victims = faults.begun().stream().flatMap(it -> victims(it).stream()).toList();
-    boolean isGood = kind == Outcome.Kind.BACK || kind == Outcome.Kind.IDLE;
+    // A trial that came back has a story if a test failed in a way that may still be a bug.
+    boolean isGood =
+        (kind == Outcome.Kind.BACK && result.story().isEmpty()) || kind == Outcome.Kind.IDLE;
     JsonObject commands = new JsonObject(result.arguments());
-    TrialEvidence shown = new TrialEvidence(result, verdict, layout, tests);
     String slowWait =
         kind == Outcome.Kind.BACK
             ? SlowComeback.explain(facts, facts.clearedNanos(), backMillis)
@@ -479,18 +441,34 @@ final class Reading {
         new Outcome.Run(
             result.folder().path().getFileName().toString(),
             commands.text("command"),
-            isGood ? List.of() : shown.lines(false),
+            isGood ? List.of() : details(commands, false),
             victims,
             leads(),
             Optional.empty(),
             Optional.of(
                 new Outcome.Notes(
-                    isGood ? List.of() : shown.lines(true),
+                    isGood ? List.of() : details(commands, true),
                     slowWait,
                     ForgottenTerms.describe(facts).isPresent(),
                     verdict.errors().lasting(),
                     facts.evidence().all(Cued.Stormed.class))));
     return new Outcome(kind, verdict.symptom(), text, reason, run, failures(), backMillis);
+  }
+
+  private List<String> details(JsonObject commands, boolean isBrief) throws IOException {
+    List<String> lines = new ArrayList<>(isBrief ? result.told() : result.toldInFull());
+    if (!RunSpec.unneeded(commands).isEmpty()) {
+      lines.add(
+          "variables that were set, and may matter: "
+              + String.join(", ", RunSpec.unneeded(commands)));
+    }
+    if (!isBrief && commands.has("data_command")) {
+      lines.add("start on its data: " + commands.text("data_command"));
+    }
+    if (!isBrief && commands.has("data_problem")) {
+      lines.add(facts.named(commands.text("data_problem")));
+    }
+    return lines;
   }
 
   private List<Outcome.Lead> leads() {

@@ -86,7 +86,7 @@ public final class Search implements AutoCloseable {
   private Search(Loop loop, Trials trials, int lanes, SearchFolder folder, Log log) {
     this.loop = loop;
     this.folder = folder;
-    narrator = new Narrator(log);
+    narrator = new Narrator(log, folder.path());
     reports = new ArrayBlockingQueue<>(lanes);
     workers =
         Stream.generate(() -> new Worker(trials, reports::add, log.steps())).limit(lanes).toList();

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The report of a search: its verdict, its table, and then the evidence of each finding.
+ * The report of a search: its verdict with its story, its tables, and its other findings.
  *
  * @param storms a table that comes first; empty unless the system elects a leader
  * @param rows the headings first
@@ -42,7 +42,7 @@ public record SearchPage(
 
   /** Writes the page, which works offline. */
   public void write(Path file) throws IOException {
-    StringBuilder html = new StringBuilder(heading(sections.getFirst()) + table(storms));
+    StringBuilder html = new StringBuilder(section(sections.getFirst()) + table(storms));
     html.append("<div class=\"sides\"><div><table>\n<tr>");
     rows.getFirst().forEach(cell -> html.append(element("th", cell.text())));
     for (List<Cell> row : rows.subList(1, rows.size())) {
@@ -59,18 +59,7 @@ public record SearchPage(
     html.append("</tr>\n</table>\n");
     legend.forEach(line -> html.append(element("p", line)));
     html.append("</div><div>\n");
-    for (Finding section : sections) {
-      html.append(section.equals(sections.getFirst()) ? "" : heading(section));
-      if (!section.details().isEmpty()) {
-        html.append(element("pre", String.join("\n", section.details())));
-      }
-      if (!section.evidence().folder().isEmpty()) {
-        html.append(
-            "<p>"
-                + link("The trial, with its timeline and output", section.evidence().folder())
-                + "</p>\n");
-      }
-    }
+    sections.stream().skip(1).map(this::section).forEach(html::append);
     html.append("</div></div>");
     tables.forEach(table -> html.append(table(table)));
     LocalFiles.writeResult(
@@ -90,6 +79,30 @@ public record SearchPage(
       html.append("</tr>");
     }
     return table.isEmpty() ? "" : "\n<table>" + html + "\n</table>";
+  }
+
+  private String section(Finding finding) {
+    Finding.Evidence evidence = finding.evidence();
+    StringBuilder html = new StringBuilder(heading(finding));
+    if (!evidence.brief().isEmpty()) {
+      html.append(
+          element(
+              "pre",
+              String.join("\n", evidence.brief()) + "\n" + String.join("\n", evidence.repeat())));
+    }
+    if (!evidence.folder().isEmpty()) {
+      html.append(
+          "<p>"
+              + link("The trial, with its timeline and the logs of all nodes", evidence.folder())
+              + "</p>\n");
+    }
+    if (!finding.details().isEmpty()) {
+      html.append(
+          "<details><summary>All evidence</summary>"
+              + element("pre", String.join("\n", finding.details()))
+              + "</details>\n");
+    }
+    return html.toString();
   }
 
   private String heading(Finding section) {

@@ -297,7 +297,12 @@ public final class SearchResult {
 
   /** Returns what the user should know about how the tests were run and judged. */
   public List<String> notes() {
-    return Stream.concat(remarks().stream(), new FailureList(progress).lines().stream()).toList();
+    return Stream.of(
+            Notes.notSeenAgain(progress).stream().toList(),
+            remarks(),
+            new FailureList(progress).lines())
+        .flatMap(List::stream)
+        .toList();
   }
 
   private List<String> remarks() {
@@ -478,7 +483,8 @@ public final class SearchResult {
           .forEach(before::addAll);
     } else {
       storms.sentence().filter(_ -> verdict != Status.OK).ifPresent(before::add);
-      before.addAll(folded(foldsLeft));
+      before.addAll(folded());
+      Notes.notSeenAgain(progress).ifPresent(before::add);
       boolean hasRoom = shown.getLast().evidence().equals(Finding.Evidence.NONE);
       int room = ResultText.rows(before) + (hasRoom ? 12 : 3);
       before.addAll(new FailureList(progress).rows(hasRoom ? 6 : 2));
@@ -493,7 +499,12 @@ public final class SearchResult {
     }
     before.addAll(review().notes());
     before.addAll(before.isEmpty() ? List.of() : List.of(""));
-    List<String> after = new ArrayList<>(review().offer(folder, isVerbose));
+    List<String> after =
+        new ArrayList<>(shown.getLast().evidence().brief().isEmpty() ? List.of() : List.of(""));
+    if (foldsLeft) {
+      after.add(unfinished());
+    }
+    after.addAll(review().offer(folder, isVerbose));
     after.add("report: " + report());
     if (verdict != Status.OK) {
       after.add(lastWord());
@@ -501,7 +512,7 @@ public final class SearchResult {
     return new ResultText(verdict, before, shown, after).lines(isVerbose);
   }
 
-  private List<String> folded(boolean hasLeft) {
+  private List<String> folded() {
     List<String> lines = new ArrayList<>();
     long back = cells(it -> it.is(Outcome.Kind.BACK) && it.twin().isEmpty()).count();
     long points = coverage.map(Coverage::passed).orElse(0L);
@@ -509,27 +520,24 @@ public final class SearchResult {
       lines.add(
           "Passed: "
               + Outlook.count(back, "outage")
-              + (points == 0 ? "" : " and " + Outlook.count(points, "point"))
+              + (points == 0 ? "" : " and the faults at " + Outlook.count(points, "point"))
               + "."
               + (cells(it -> it.is(Outcome.Kind.BACK)).anyMatch(it -> it.outcome().failures() > 0)
-                  ? " (N) counts the test runs or requests that failed."
+                  ? " In brackets: the test runs or requests that failed meanwhile."
                   : ""));
     }
     List<String> idle =
         table().cells().stream().filter(it -> it.is(Outcome.Kind.IDLE)).map(Cell::name).toList();
     if (!idle.isEmpty()) {
-      lines.add(ResultText.oneRow("Nothing to act on: ", idle) + ".");
+      lines.add(ResultText.oneRow("These outages tested nothing: ", idle) + ".");
     }
     new Untried(progress, coverage).row().ifPresent(lines::add);
-    if (hasLeft) {
-      lines.add(
-          stop.map(it -> it + ". ").orElse("")
-              + new Outlook(progress)
-                  .remaining()
-                  .filter(_ -> !progress.open().isEmpty())
-                  .orElse("Left: " + Excerpt.some(left(), 2) + ".")
-              + " The same command continues.");
-    }
     return lines;
+  }
+
+  private String unfinished() {
+    return stop.orElse("The time has ended")
+        + "; the same command continues. "
+        + new Outlook(progress).remaining().orElse("Left: " + Excerpt.some(left(), 2) + ".");
   }
 }

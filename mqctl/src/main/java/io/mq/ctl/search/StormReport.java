@@ -3,7 +3,11 @@ package io.mq.ctl.search;
 import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.search.judge.Ledger;
+import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Progress;
+import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.support.Excerpt;
 import io.mq.shared.json.Json;
 import java.util.List;
 import java.util.Locale;
@@ -16,17 +20,24 @@ import java.util.stream.Stream;
 /** What the storms of a search have brought about, in words and tables. */
 record StormReport(Progress progress) {
 
-  /** One situation. The counts are those of its storms that passed. */
+  /** One situation. The counts include its storms that have a finding. */
   private record Row(
       Situation situation, Standing standing, long tries, long reached, long elections) {}
 
   private enum Standing {
-    REACHED,
-    FAILED,
-    NOT_REACHED,
-    NOT_TRIED,
-    NOT_POSSIBLE;
+    REACHED("Passed"),
+    FAILED("Failed"),
+    NOT_REACHED("Ran without bringing about the situation"),
+    NOT_TRIED("Not tried"),
+    NOT_POSSIBLE("Not possible on this cluster");
 
+    final String heading;
+
+    Standing(String heading) {
+      this.heading = heading;
+    }
+
+    /** Returns its name for programs. */
     String words() {
       return name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
@@ -47,12 +58,14 @@ record StormReport(Progress progress) {
   private Row row(Situation situation) {
     List<Cued.Stormed> passed =
         progress.passedStorms().stream().filter(it -> it.situation() == situation).toList();
+    List<Cued.Stormed> played = played().filter(it -> it.situation() == situation).toList();
     boolean hasFailed =
-        progress.storms().stream()
-            .filter(it -> it.situation() == situation)
-            .flatMap(it -> progress.tally(it.key()).stream())
-            .anyMatch(it -> it.state() == Ledger.State.FAILED);
-    long reached = passed.stream().mapToLong(Cued.Stormed::reached).sum();
+        played.size() > passed.size()
+            || progress.storms().stream()
+                .filter(it -> it.situation() == situation)
+                .flatMap(it -> progress.tally(it.key()).stream())
+                .anyMatch(it -> it.state() == Ledger.State.FAILED);
+    long reached = played.stream().mapToLong(Cued.Stormed::reached).sum();
     Standing untried =
         progress.layout().situations().contains(situation)
             ? Standing.NOT_TRIED
@@ -61,43 +74,74 @@ record StormReport(Progress progress) {
     return new Row(
         situation,
         hasFailed ? Standing.FAILED : reached > 0 ? Standing.REACHED : otherwise,
-        passed.stream().mapToLong(Cued.Stormed::tries).sum(),
+        played.stream().mapToLong(Cued.Stormed::tries).sum(),
         reached,
-        passed.stream().mapToLong(Cued.Stormed::elections).sum());
+        played.stream().mapToLong(Cued.Stormed::elections).sum());
   }
 
-  /** Returns a sentence with the elections and the situations; empty if no storm is planned. */
+  private Stream<Cued.Stormed> played() {
+    Stream<Outcome> failed =
+        progress.storms().stream()
+            .map(Attempt::key)
+            .flatMap(
+                key ->
+                    progress.allFindings().stream()
+                        .filter(it -> it.subject().key().equals(key))
+                        .map(Suspicion::outcome)
+                        .findFirst()
+                        .or(
+                            () ->
+                                progress
+                                    .tally(key)
+                                    .filter(it -> it.state() == Ledger.State.FAILED)
+                                    .flatMap(Ledger.Tally::outcome))
+                        .stream());
+    return Stream.concat(
+        progress.passedStorms().stream(), failed.flatMap(it -> it.notes().storms().stream()));
+  }
+
+  /** Returns sentences with the elections and the situations; empty if no storm is planned. */
   Optional<String> sentence() {
     if (isEmpty()) {
       return Optional.empty();
     }
+    long storms = played().count();
     StringBuilder text =
         new StringBuilder(
-            "Consensus: %2$s in the %1$s without a finding"
-                .formatted(
-                    Outlook.count(progress.passedStorms().size(), "storm"),
-                    Outlook.count(rows().mapToLong(Row::elections).sum(), "election")));
+            storms == 0
+                ? "No storm has run to its end."
+                : "%s ran, with %s."
+                    .formatted(
+                        Outlook.count(storms, "storm"),
+                        Outlook.count(rows().mapToLong(Row::elections).sum(), "election")));
     rows()
         .collect(
             Collectors.groupingBy(
                 Row::standing,
                 TreeMap::new,
-                Collectors.mapping(it -> it.situation().toString(), Collectors.joining(", "))))
-        .forEach((standing, names) -> text.append("; " + standing.words() + ": " + names));
-    return Optional.of(text + ".");
+                Collectors.mapping(it -> it.situation().toString(), Collectors.toList())))
+        .forEach(
+            (standing, names) ->
+                text.append(
+                    " "
+                        + standing.heading
+                        + ": "
+                        + Excerpt.some(names, standing == Standing.NOT_TRIED ? 3 : names.size())
+                        + "."));
+    return Optional.of(text.toString());
   }
 
   /** Returns the headings and a row for each situation; empty if no storm is planned. */
   List<List<String>> table() {
     return Stream.concat(
-            Stream.of(List.of("storm", "result", "reached", "elections", "aim"))
+            Stream.of(List.of("storm", "result", "tries that met the aim", "elections", "aim"))
                 .filter(_ -> !isEmpty()),
             rows()
                 .map(
                     it ->
                         List.of(
                             it.situation().toString(),
-                            it.standing().words(),
+                            it.standing().heading.toLowerCase(Locale.ROOT),
                             it.reached() + " of " + it.tries(),
                             Long.toString(it.elections()),
                             it.situation().aim)))

@@ -1,5 +1,6 @@
 package io.mq.ctl.search;
 
+import io.mq.ctl.chaos.story.Repeat;
 import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.search.judge.Ledger.State;
 import io.mq.ctl.search.judge.Ledger.Tally;
@@ -11,7 +12,6 @@ import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Selection;
 import io.mq.ctl.search.model.Service;
-import io.mq.ctl.support.Excerpt;
 import io.mq.ctl.support.NodeNames;
 import io.mq.ctl.support.finding.AcceptReview;
 import io.mq.ctl.support.finding.Finding;
@@ -36,6 +36,8 @@ final class Triage {
           : outcome.covers(other.outcome);
     }
   }
+
+  private static final int MAX_FAILURES = 3;
 
   private final TrialKeys keys;
   private final NodeNames names;
@@ -132,7 +134,7 @@ final class Triage {
                     status,
                     outcome.reason(),
                     List.of(),
-                    evidence(outcome, outcome.notes().brief()),
+                    evidence(outcome, outcome.notes().brief(), Optional.empty()),
                     Optional.empty()));
   }
 
@@ -148,19 +150,21 @@ final class Triage {
           Status.OK,
           places + ": " + accepted.get() + " (" + outcome.reason() + ")",
           all,
-          evidence(outcome, List.of()),
+          evidence(outcome, List.of(), first.suspicion()),
           accepted);
     }
     List<String> brief = new ArrayList<>(outcome.notes().brief());
-    List<String> failures = FindingKey.failures(List.of(first.key()));
+    List<String> failures =
+        FindingKey.failures(List.of(first.key())).stream().filter(it -> it.contains(": ")).toList();
     if (failures.size() > 1
         && outcome.symptom().isPresent()
         && !outcome.shows(Symptom.Kind.WRONG_RESULT::equals)) {
-      brief.addFirst(
-          "its failures: "
-              + Excerpt.some(
-                  failures.stream().map(it -> '"' + it + '"').toList(),
-                  3)); // The headline quotes only one.
+      // The headline quotes only one.
+      failures.stream().limit(MAX_FAILURES).forEach(it -> brief.add("failure: " + it));
+      if (failures.size() > MAX_FAILURES) {
+        brief.add(
+            "and " + (failures.size() - MAX_FAILURES) + " more failures, which search.json lists");
+      }
     }
     return new Finding(
         code(outcome),
@@ -169,10 +173,10 @@ final class Triage {
             : Status.UNDECIDED,
         first
             .suspicion()
-            .map(it -> it.reason() + " " + rate(it))
+            .map(it -> it.reason() + (it.isProven() ? "" : " " + whyOpen(it)))
             .orElse(names.in(outcome.reason())),
         all,
-        evidence(outcome, brief),
+        evidence(outcome, brief, first.suspicion()),
         accepted);
   }
 
@@ -180,32 +184,49 @@ final class Triage {
     return outcome.symptom().map(Symptom::code).orElse(outcome.kind().name());
   }
 
-  private static Finding.Evidence evidence(Outcome outcome, List<String> brief) {
-    return new Finding.Evidence(
-        brief, outcome.run().details(), outcome.run().command(), outcome.run().folder());
+  private Finding.Evidence evidence(
+      Outcome outcome, List<String> brief, Optional<Suspicion> finding) {
+    Outcome.Run run = outcome.run();
+    if (finding.isEmpty()
+        && outcome.kind() != Outcome.Kind.FAILED
+        && outcome.kind() != Outcome.Kind.DOUBT) {
+      return new Finding.Evidence(brief, run.details(), run.command(), run.folder());
+    }
+    List<String> repeat =
+        finding
+            .map(
+                it ->
+                    Repeat.ofSearch(
+                        run.command(),
+                        names.in(it.subject().place()),
+                        it.proof().tries(),
+                        it.proof().repeats()))
+            .orElse(Repeat.uncounted(run.command()));
+    return new Finding.Evidence(brief, run.details(), run.command(), run.folder(), repeat);
   }
 
-  private static String rate(Suspicion finding) {
+  /** Returns a sentence with what a finding still lacks to be a violation. */
+  private static String whyOpen(Suspicion finding) {
     Proof proof = finding.proof();
     if (proof.tries() == 0) {
-      return "Not yet tried on a new cluster.";
-    }
-    String rate = "%d of %d new clusters".formatted(proof.repeats(), proof.tries());
-    if (finding.isProven()) {
-      return rate + (proof.repeats() == 0 ? ", but one wrong result is proof enough." : ".");
+      return "This is not confirmed, because it has not been tried on a new cluster.";
     }
     if (proof.repeats() == 0) {
-      return rate
+      return "It did not show again on "
+          + Outlook.count(proof.tries(), "new cluster")
+          + "."
           + (finding.first().wasAlone()
-              ? "."
-              : ". It failed beside other trials, which --jobs 1 rules out.");
+              ? ""
+              : " Other trials ran beside it, and may have slowed it down; --jobs 1 rules that"
+                  + " out.");
     }
+    String again = "It happened again on a new cluster, but ";
     if (proof.isShort() && proof.watchedMillis() == 0) {
-      return rate + ", but none has had the full limit.";
+      return again + "no cluster has had the full time to recover.";
     }
-    return rate
+    return again
         + (proof.controlMillis() > 0 && finding.mayBeChance()
-            ? ", which a flaky test could also give."
-            : ", but no run without faults has passed.");
+            ? "a flaky test could also fail that often."
+            : "a run without faults has yet to pass, for comparison.");
   }
 }

@@ -3,7 +3,7 @@ package io.mq.ctl.search;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Service;
-import io.mq.ctl.support.finding.ResultText;
+import io.mq.ctl.support.Excerpt;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,17 +44,30 @@ record Untried(Progress progress, Optional<Coverage> coverage) {
         : "Not tried: " + String.join("; ", parts) + ".";
   }
 
-  /** Returns as many of them as fit into one row of a terminal; empty if all was tried. */
+  /** Returns a short sentence that counts what is too much to name; empty if all was tried. */
   Optional<String> row() {
     Map<String, List<String>> untried = byKind();
-    List<String> names = new ArrayList<>(untried.get("services"));
-    if (!untried.get("points").isEmpty()) {
-      names.add(
-          coverage.isEmpty() ? "all points" : Outlook.count(untried.get("points").size(), "point"));
+    List<String> parts = new ArrayList<>();
+    few(untried.get("services"), "service", "services").ifPresent(parts::add);
+    few(untried.get("faults"), "outage", "kinds of outage").ifPresent(parts::add);
+    int points = untried.get("points").size();
+    if (points > 0) {
+      parts.add(
+          coverage.isEmpty()
+              ? "faults at single requests or file operations"
+              : "faults at "
+                  + Outlook.count(points, "point")
+                  + " (single requests or file operations)");
     }
-    names.addAll(untried.get("faults"));
-    return names.isEmpty()
-        ? Optional.empty()
-        : Optional.of(ResultText.oneRow("Not tried: ", names) + ".");
+    return Optional.of("Not tried: " + String.join("; ", parts) + ".")
+        .filter(_ -> !parts.isEmpty());
+  }
+
+  private static Optional<String> few(List<String> names, String noun, String many) {
+    return Optional.of(
+            names.size() > 3
+                ? names.size() + " " + many
+                : "the " + noun + (names.size() == 1 ? " " : "s ") + Excerpt.and(names))
+        .filter(_ -> !names.isEmpty());
   }
 }

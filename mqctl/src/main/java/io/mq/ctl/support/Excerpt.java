@@ -11,9 +11,21 @@ public final class Excerpt {
 
   /** Returns the line, or its start and three dots. It never cuts a character in half. */
   public static String of(String line) {
-    return line.codePointCount(0, line.length()) <= MAX_CHARACTERS
+    return of(line, MAX_CHARACTERS);
+  }
+
+  /** Does the same with another limit. */
+  public static String of(String line, int limit) {
+    return line.codePointCount(0, line.length()) <= limit
         ? line
-        : line.substring(0, line.offsetByCodePoints(0, MAX_CHARACTERS)) + "...";
+        : line.substring(0, line.offsetByCodePoints(0, limit)) + "...";
+  }
+
+  /** Returns words such as "a, b and c". */
+  public static String and(List<String> names) {
+    return names.size() < 2
+        ? String.join("", names)
+        : String.join(", ", names.subList(0, names.size() - 1)) + " and " + names.getLast();
   }
 
   /** Returns words such as "a, b and 3 more". */

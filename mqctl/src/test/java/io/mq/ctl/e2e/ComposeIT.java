@@ -273,8 +273,7 @@ class ComposeIT {
             + "]*\n"
             + "power-loss +worker EXITS +-.*VIOLATION After redis lost power, worker exited with 1"
             + " and stayed down: [^\n"
-            + "]* 1 of 1 new clusters.\n"
-            + "(  its failures: [^\n]*\n)?  worker \\| (?!.*the last calls of)",
+            + "]*\n(?!.*the last calls of).* worker \\| .*It has shown in 2 of 2 tries",
         run);
   }
 

@@ -123,7 +123,7 @@ class ExperimentsIT {
   void work_that_is_only_late_is_ok() throws Exception {
     String result = search(4, true, POLLS);
 
-    assertTrue(result.contains("Asked: Does it come back? Does it lose work?"), result);
+    assertTrue(result.contains("Checked: recovery and lost work."), result);
     assertTrue(result.contains("Does it answer wrongly? Not judged: "), result);
   }
 

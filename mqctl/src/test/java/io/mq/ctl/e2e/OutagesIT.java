@@ -231,7 +231,7 @@ class OutagesIT {
                 Symptom.Kind.NOT_BACK,
                 Symptom.Kind.KEEPS_FAILING)
             .hasSeen(Course.BackAfterReset.class, it -> it.nodes().equals(List.of("n2")));
-    assertTrue(late.verdict().cause().contains(" only waits for Linux "), late.toString());
+    assertTrue(late.verdict().reason().contains(" only waits for Linux "), late.toString());
 
     // The first has an idle connection. The second resends, but does not get over the reset.
     for (String bug : List.of("never-pings", "keeps-address")) {

@@ -56,7 +56,7 @@ class ProgramVerdictsIT {
             "forgets",
             "kill",
             16,
-            "VIOLATION (All nodes had been restarted in between|After kill of n1): "
+            "VIOLATION After (all nodes had been restarted|n1 was killed), "
                 + "(acknowledged messages are gone|a topic was created twice)"),
         // After the partition, the old leader takes over the term of the new one. If no answer
         // was wrong by then, that alone is the headline.

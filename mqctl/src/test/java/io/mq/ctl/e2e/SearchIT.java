@@ -96,9 +96,10 @@ class SearchIT {
     assertSays(5, "UNDECIDED .* Left: n1:kill, n1:pause", search(options + " --time 100ms"));
     assertSays(
         4,
-        "Continuing the search.*Confirmed VIOLATION.*\\vkill +NOT BACK\\vpause +back in \\d+"
-            + " s\\v.*VIOLATION After n1 was killed, [^\\v]* within 5s: \"AssertionError: no"
-            + " fixture\". 1 of 1 new clusters.\\v  .*test \\| AssertionError",
+        "Continuing the search.*Confirmed VIOLATION.*\\vkill +NOT BACK .tests keep failing.\\vpause"
+            + " +back in \\d+ s\\v.*VIOLATION After n1 was killed, [^\\v]* within 5s:"
+            + " \"AssertionError: no fixture\".\\v  .*test \\| AssertionError.*It has shown in 2 of"
+            + " 2 tries",
         search(options));
 
     String junit = Files.readString(folder.resolve("junit.xml"));
@@ -106,7 +107,12 @@ class SearchIT {
     List<JsonObject> cells =
         Json.parse(Files.readString(folder.resolve("runs/latest/search.json"))).objects("cells");
     assertSays(4, "VIOLATION", shell("mqctl chaos check " + cells.getFirst().text("folder")));
-    assertSays(4, "VIOLATION .*no fixture", shell(cells.getFirst().text("command")));
+    String repeat = cells.getFirst().text("command").replace("chaos run", "chaos run --tries 2");
+    assertSays(
+        4, "VIOLATION .*no fixture.*It has shown once, in one try(?!.*VIOLATION)", shell(repeat));
+
+    writeTest("redis ping");
+    assertSays(0, ": OK .*: OK .*A violation did not show in 2 tries", shell(repeat));
   }
 
   /** Reports two cases. The first needs the fixture, and the second does too if BROKEN is set. */

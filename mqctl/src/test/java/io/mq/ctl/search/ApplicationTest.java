@@ -160,8 +160,8 @@ class ApplicationTest {
     assertEquals(1, trials(search).filter(it -> attempt(it).point().contains("RARE_")).count());
     // The points that do come are all still tried.
     assertEquals(
-        search(soundShop(), "points", "").call(HOURS).verdict().split(" of the ", -1)[0],
-        search.verdict().split(" of the ", -1)[0]);
+        search(soundShop(), "points", "").call(HOURS).verdict().split(" of ", -1)[0],
+        search.verdict().split(" of ", -1)[0]);
   }
 
   @Test
@@ -201,7 +201,7 @@ class ApplicationTest {
         search(Models.named("breaks when a request times out"), "db:hang", "").call(HOURS);
 
     assertEquals(Status.VIOLATION, search.status());
-    assertEquals(List.of("db", "KEEPS_FAILING"), Stories.column(search, 0));
+    assertEquals(List.of("db", "KEEPS_FAILING (tests keep failing)"), Stories.column(search, 0));
     assertEquals("db:hang", search.result().review().open().getFirst().place());
   }
 
@@ -231,7 +231,8 @@ class ApplicationTest {
         text);
     assertTrue(
         text.contains(
-            "Asked: Does it come back? Not asked: Does it answer wrongly? Does it lose work?"),
+            "Checked: recovery. Not checked: wrong answers, because no fault was tried at a single"
+                + " request. Not checked: lost work, because "),
         text);
   }
 
@@ -312,9 +313,7 @@ class ApplicationTest {
             .findFirst()
             .orElseThrow();
     assertTrue(
-        search
-            .verdict()
-            .endsWith("The first cluster was still not back after 190s. 1 of 1 new clusters."),
+        search.verdict().endsWith("The first cluster was still not back after 190s."),
         search.verdict());
     assertTrue(
         search.millis() - trial.endMillis() < SimulatedCluster.PATIENT_MILLIS,

@@ -18,6 +18,7 @@ import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Task;
 import io.mq.ctl.support.finding.Status;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -97,7 +98,7 @@ class AtPointsTest {
     SimulatedSearch search = search(soundShop(), "request HELLO*,reply INSERT", "").call(HOURS);
 
     assertEquals(Status.OK, search.status(), search.verdict());
-    assertTrue(search.verdict().contains("5 did not come again"), search.verdict());
+    assertTrue(search.verdict().contains("5 did not occur again"), search.verdict());
     assertTrue(
         search.jobs.stream()
             .flatMap(it -> it.result().stream())
@@ -178,7 +179,7 @@ class AtPointsTest {
     Attempt untried = search.progress().open().getLast();
     List<String> lines = new ArrayList<>();
 
-    new Narrator(new Search.Log(lines::add, lines::add, _ -> {}, _ -> {}))
+    new Narrator(new Search.Log(lines::add, lines::add, _ -> {}, _ -> {}), Path.of("runs"))
         .ended(
             passed.job(),
             passed.result().orElseThrow(),

@@ -26,6 +26,7 @@ import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Task;
 import io.mq.ctl.support.finding.Status;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -62,7 +63,7 @@ class LoopTest {
       SimulatedSearch fixed =
           inSlices(search(Models.named(name).fixed(), "kill before rename", ""), millis);
 
-      assertEquals("VIOLATION EXIT of bug. 3 of 3 new clusters.", buggy.verdict());
+      assertEquals("VIOLATION EXIT of bug. It has shown in 4 of 4 tries.", buggy.verdictAndTries());
       assertEquals(Status.OK, fixed.status(), fixed.verdict());
     }
   }
@@ -101,11 +102,14 @@ class LoopTest {
         "UNDECIDED The time has ended; the same command continues. Left: db:kill, db:vanish,"
             + " db:late-start, db:new-address, db:reset, db:overloaded and 21 more.",
         search.call(1).verdict());
-    assertEquals("VIOLATION EXIT of bug. 1 of 1 new clusters.", search.call(1).verdict());
+    assertEquals(
+        "VIOLATION EXIT of bug. It has shown in 2 of 2 tries.", search.call(1).verdictAndTries());
     assertEquals(
         List.of(Task.Baseline.class, Task.Try.class, Task.Repeat.class, Task.Control.class),
         search.jobs.stream().map(each -> each.job().task().getClass()).toList());
-    assertEquals("VIOLATION EXIT of bug. 3 of 3 new clusters.", search.call(HOURS).verdict());
+    assertEquals(
+        "VIOLATION EXIT of bug. It has shown in 4 of 4 tries.",
+        search.call(HOURS).verdictAndTries());
     assertEquals(JunitFile.Outcome.VIOLATION, search.result().cases(false).getFirst().outcome());
   }
 
@@ -114,7 +118,7 @@ class LoopTest {
     SimulatedSearch search =
         search(soundShop(), "db:kill", "").distorting(failingOnce(Symptom.Kind.EXIT)).call(HOURS);
 
-    assertEquals("UNDECIDED It fails. 0 of 3 new clusters.", search.verdict());
+    assertEquals("UNDECIDED It fails. It did not show again on 3 new clusters.", search.verdict());
     assertEquals(List.of("db", "FAILS?"), column(search, 0));
   }
 
@@ -130,8 +134,9 @@ class LoopTest {
   void a_race_that_one_outage_seldom_loses_is_repeated_with_several_in_a_row() {
     SimulatedSearch search = search(losesOneRaceOfThree(), "db:kill", "").call(HOURS);
 
-    assertEquals("VIOLATION KEEPS_FAILING of bug. 3 of 3 new clusters.", search.verdict());
-    assertEquals(List.of("db", "KEEPS_FAILING"), column(search, 0));
+    assertEquals(
+        "VIOLATION KEEPS_FAILING of bug. It has shown in 4 of 4 tries.", search.verdictAndTries());
+    assertEquals(List.of("db", "KEEPS_FAILING (tests keep failing)"), column(search, 0));
     assertTrue(search.progress().findings().getFirst().subject().isCounted());
   }
 
@@ -158,7 +163,9 @@ class LoopTest {
 
     SimulatedSearch search = search(model, "db:kill", "").call(HOURS);
 
-    assertEquals("UNDECIDED KEEPS_FAILING of bug. 0 of 3 new clusters.", search.verdict());
+    assertEquals(
+        "UNDECIDED KEEPS_FAILING of bug. It did not show again on 3 new clusters.",
+        search.verdict());
   }
 
   @Test
@@ -167,8 +174,7 @@ class LoopTest {
         search(soundShop(), "db:kill", "").distorting(failingOnce(Symptom.Kind.ASSERTION));
 
     assertEquals(
-        "VIOLATION It fails. 0 of 3 new clusters, but one wrong result is proof enough.",
-        search.call(HOURS).verdict());
+        "VIOLATION It fails. It has shown in 1 of 4 tries.", search.call(HOURS).verdictAndTries());
   }
 
   @Test
@@ -179,8 +185,8 @@ class LoopTest {
             .distorting(failingOnce(Symptom.Kind.ASSERTION));
 
     assertEquals(
-        "UNDECIDED It fails. 0 of 3 new clusters. It failed beside other trials, which --jobs 1"
-            + " rules out.",
+        "UNDECIDED It fails. It did not show again on 3 new clusters. Other trials ran beside it,"
+            + " and may have slowed it down; --jobs 1 rules that out.",
         search.call(HOURS).verdict());
   }
 
@@ -398,7 +404,7 @@ class LoopTest {
             aimed.key(), aimed.point(), aimed.share(), aimed.moves(), List.of("n1", "n2"), "");
     List<String> lines = new ArrayList<>();
 
-    new Narrator(new Search.Log(lines::add, lines::add, _ -> {}, _ -> {}))
+    new Narrator(new Search.Log(lines::add, lines::add, _ -> {}, _ -> {}), Path.of("runs"))
         .ended(trial.job(), trial.result().orElseThrow(), List.of(onAny), search.progress());
 
     assertTrue(
@@ -434,7 +440,8 @@ class LoopTest {
             .call(HOURS);
     SimulatedSearch.Running first = search.jobs.get(1);
     List<String> lines = new ArrayList<>();
-    Narrator narrator = new Narrator(new Search.Log(lines::add, lines::add, _ -> {}, _ -> {}));
+    Narrator narrator =
+        new Narrator(new Search.Log(lines::add, lines::add, _ -> {}, _ -> {}), Path.of("runs"));
 
     narrator.ended(
         first.job(),
@@ -484,7 +491,10 @@ class LoopTest {
     assertEquals(Status.VIOLATION, inTable.status(), inTable.verdict());
     assertEquals(Status.VIOLATION, atPoint.status(), atPoint.verdict());
     assertTrue(
-        once.verdict().matches("UNDECIDED .*db:kill.*\"expected 1, got 2\". 0 of 3 new clusters."),
+        once.verdict()
+            .matches(
+                "UNDECIDED .*db:kill.*\"expected 1, got 2\". It did not show again on 3 new"
+                    + " clusters."),
         once.verdict());
     // The suspicion is looked into before the next outage.
     assertEquals(

@@ -61,7 +61,21 @@ class NightlySearchTest {
 
     assertEquals(
         Status.VIOLATION, night(broken, OPTIONS, found, 1).status(), "however short the night is");
-    assertEquals(Status.OK, night(Stories.soundShop(), OPTIONS, found, HOURS).status());
+    SimulatedSearch fixed = night(Stories.soundShop(), OPTIONS, found, HOURS);
+    assertEquals(Status.OK, fixed.status());
+    String said =
+        "An earlier finding did not show again in "
+            + found.findings().getFirst().subject().place()
+            + " (1 try).";
+    assertTrue(
+        fixed.result().lines(false).toString().contains(said),
+        fixed.result().lines(false).toString());
+    assertFalse(
+        night(broken, OPTIONS, found, HOURS)
+            .result()
+            .lines(false)
+            .toString()
+            .contains("did not show"));
   }
 
   @Test

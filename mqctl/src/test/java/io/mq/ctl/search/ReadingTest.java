@@ -46,6 +46,6 @@ class ReadingTest {
 
     Reading reading = new Reading(run, layout, script, List.of(0), Optional.empty(), 0);
 
-    assertEquals("After shop was killed, the system was back in 1 s.", reading.outcome().reason());
+    assertEquals("After n2 was killed, the system was back in 1 s.", reading.outcome().reason());
   }
 }

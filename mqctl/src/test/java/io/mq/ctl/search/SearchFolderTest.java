@@ -282,7 +282,7 @@ class SearchFolderTest {
     SimulatedSearch search = ofRelease("0.5-table.json", options("kill,pause,slow", "points"));
 
     assertTrue(
-        search.verdict().matches("VIOLATION After n1 was killed, .* 1 of 1 new clusters."),
+        search.verdictAndTries().matches("VIOLATION After n1 was killed, .* 2 of 2 tries."),
         search.verdict());
     assertEquals(
         List.of("n1:pause", "n1:slow", "confirming n1:kill"), search.result().asMap().get("left"));
@@ -308,7 +308,7 @@ class SearchFolderTest {
             .entries()
             .get(1)
             .reason()
-            .endsWith("13 of the 17 points that this load reached were tried, in 16 trials."),
+            .endsWith("at 13 of 17 points (single requests or file operations), in 16 trials."),
         search.result().entries().toString());
     assertTrue(search.call(HOURS).progress().isFinished());
     for (SimulatedSearch.Running each : search.jobs) {
@@ -325,7 +325,7 @@ class SearchFolderTest {
     assertTrue(
         search
             .verdict()
-            .endsWith("1 of the 15 points that this load reached were tried, in 3 trials."),
+            .endsWith("at 1 of 15 points (single requests or file operations), in 3 trials."),
         search.verdict());
     assertTrue(search.call(HOURS).progress().isFinished());
     assertEquals(List.of("n1", "back in 1 s (12)", "back in 1 s"), Stories.column(search, 0));

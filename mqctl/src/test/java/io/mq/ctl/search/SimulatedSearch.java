@@ -247,6 +247,14 @@ final class SimulatedSearch {
 
   /** Returns the first line of the result, without the questions that follow an OK. */
   String verdict() {
-    return status() + " " + result().entries().getFirst().reason().split(" Asked: ", 2)[0];
+    return status() + " " + result().entries().getFirst().reason().split(" Checked: ", 2)[0];
+  }
+
+  /** Returns the verdict, and in how many tries its finding has shown. */
+  String verdictAndTries() {
+    return verdict()
+        + " "
+        + result().entries().getFirst().evidence().repeat().getLast().strip().split(" \\(", 2)[0]
+        + ".";
   }
 }

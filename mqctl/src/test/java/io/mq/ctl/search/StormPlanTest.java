@@ -40,10 +40,7 @@ class StormPlanTest {
         List.of(Situation.values()),
         tried(search).stream().limit(Situation.values().length).map(Attempt::situation).toList());
     assertTrue(
-        search
-            .verdict()
-            .matches(
-                "OK .*72 elections in the 36 storms without a finding; reached: cut-leader, .*"),
+        search.verdict().matches("OK .*36 storms ran, with 72 elections. Passed: cut-leader, .*"),
         search.verdict());
     assertFalse(search.result().table().lines(true).toString().contains("overloaded"));
   }
@@ -58,8 +55,8 @@ class StormPlanTest {
         search
             .verdict()
             .matches(
-                "UNDECIDED .* 0 elections .*; not reached: cut-leader, blackout, staggered-stops;"
-                    + " not tried: quick-leaders, .*"),
+                "UNDECIDED .* 0 elections. Ran without .*: cut-leader, blackout, staggered-stops."
+                    + " Not tried: quick-leaders, .*"),
         search.verdict());
   }
 
@@ -77,6 +74,19 @@ class StormPlanTest {
     assertEquals(List.of(), planned("", "storm"));
     assertEquals(List.of(Situation.BLACKOUT), planned("", "n2:cut-off,kill"));
     assertEquals(List.of(Situation.SHORT_LOG), planned("storm short-log", ""));
+  }
+
+  @Test
+  void the_first_storm_is_counted_although_it_fails_and_is_no_measure_for_the_time_of_the_rest() {
+    SimulatedSearch search =
+        search(raft, "", "")
+            .withJobs(1)
+            .distorting(Stories.failingOnce(Symptom.Kind.WRONG_RESULT))
+            .callUntilViolation(HOURS);
+
+    String screen = String.join("\n", search.result().lines(false));
+    assertTrue(screen.contains("1 storm ran, with 2 elections. Failed: cut-leader."), screen);
+    assertFalse(screen.contains("about a minute") || screen.contains("new cluster"), screen);
   }
 
   @Test

@@ -203,44 +203,52 @@ public record Operation(
         error);
   }
 
-  /** Returns a line such as {@code c3 put m7 to orders on n1: 11.90 ms to 12.30 ms, ok}. */
-  public String describe() {
+  /**
+   * An operation in the words of its workload.
+   *
+   * @param request what the client asked for, such as {@code acquire k1}
+   * @param success how it ended if the outcome is OK, such as {@code got 7}
+   */
+  public record Phrase(String request, String success) {}
+
+  /** Returns its words, unless its workload has better ones. */
+  public Phrase phrase() {
     String got = result == null ? "got nothing" : "got " + Values.show(result);
     return switch (kind()) {
-      case ENQUEUE -> describe("put " + argument + " to " + topic, "ok");
+      case ENQUEUE -> new Phrase("put " + argument + " to " + topic, "ok");
       case DEQUEUE ->
-          describe("get from " + topic, result == null ? "topic empty" : "got " + result);
-      case CREATE_TOPIC -> describe("create topic " + topic, "ok");
-      case READ -> describe("read " + topic, got);
-      case WRITE -> describe("write " + Values.show(argument) + " to " + topic, "ok");
+          new Phrase("get from " + topic, result == null ? "topic empty" : "got " + result);
+      case CREATE_TOPIC -> new Phrase("create topic " + topic, "ok");
+      case READ -> new Phrase("read " + topic, got);
+      case WRITE -> new Phrase("write " + Values.show(argument) + " to " + topic, "ok");
       case CAS ->
-          describe(
+          new Phrase(
               "change %s from %s to %s"
                   .formatted(topic, Values.show(values().get(0)), Values.show(values().get(1))),
               "ok");
       case OTHER ->
-          describe(
+          new Phrase(
               f + " " + (argument == null ? topic : Values.show(argument)),
               result == null ? "ok" : got);
     };
   }
 
-  /**
-   * Returns such a line in the words of a workload.
-   *
-   * @param request what the client asked for, such as {@code acquire k1}
-   * @param success how it ended if the outcome is OK, such as {@code got 7}
-   */
-  public String describe(String request, String success) {
+  /** Returns a line such as {@code c3 put m7 to orders on n1: 11.90 ms to 12.30 ms, ok}. */
+  public String describe() {
+    return describe(phrase());
+  }
+
+  /** Returns such a line in the words of a workload. */
+  public String describe(Phrase phrase) {
     String end =
         switch (outcome) {
-          case OK -> " to " + millis(returnNanos) + ", " + success;
+          case OK -> " to " + millis(returnNanos) + ", " + phrase.success();
           case FAIL -> " to " + millis(returnNanos) + ", refused";
           case UNKNOWN -> ", outcome unknown";
         };
     return process
         + " "
-        + request
+        + phrase.request()
         + (node == null ? "" : " on " + node)
         + ": "
         + millis(callNanos)

@@ -1,6 +1,7 @@
 // The report of a chaos run: what went wrong, and the cluster at any moment.
 
 import {Recording, search} from './recording.js';
+import {LogPanel} from './logPanel.js';
 import {Ring} from './ring.js';
 import {RunClock, RunTimeline} from './runTimeline.js';
 import {byId, listenToTheme, showMoment, showPlaying, showTip} from './controls.js';
@@ -48,6 +49,7 @@ class Report {
     this.ring.hasLogs = false;
     this.ring.names = this.run.names;
     this.timeline = new RunTimeline(byId('lanes'), byId('whole'), this.run);
+    this.logs = new LogPanel(this.run.log, (millis) => this.seek(millis));
     this.showRecord();
     this.listen();
     this.listenToTime();
@@ -68,6 +70,9 @@ class Report {
     byId('packets').hidden = !run.packets.length;
     byId('links').innerHTML = run.packets.map((cells) =>
       `<tr>${cells.map((cell) => `<td>${escape(inSeconds(cell.toLocaleString('en')))}`).join('')}`).join('');
+    const {events, notes} = run.told || {events: [], notes: []};
+    byId('to-story').hidden = byId('happened').hidden = !events.length;
+    byId('told').textContent = [...events.map(({clock, lines}) => `${clock} ${lines.join(`\n${' '.repeat(clock.length + 1)}`)}`), '', ...notes].join('\n');
     byId('to-errors').hidden = byId('logged').hidden = !run.errors.length;
     byId('errors').textContent = run.errors.join('\n');
     byId('to-output').hidden = byId('tests').hidden = !run.output.length;
@@ -175,6 +180,7 @@ class Report {
       const width = timeline.to - timeline.from;
       timeline.view(p - width / 2, p + width / 2);
     }
+    this.logs.follow(this.t);
     const told = this.messageNow();
     timeline.draw(p, told);
     this.tellMoment(this.happened[search(this.happened, ({id}) => id <= count) - 1], isFirst);
@@ -315,7 +321,7 @@ class Report {
   }
 
   key(event) {
-    if (event.ctrlKey || event.metaKey || event.altKey) return;
+    if (event.ctrlKey || event.metaKey || event.altKey || event.target === byId('filter')) return;
     const actions = {
       ArrowRight: () => this.step(1), ArrowLeft: () => this.step(-1), Home: () => this.seek(0), End: () => this.seek(this.run.end),
       '+': () => this.zoom(0.5), '-': () => this.zoom(2), Escape: () => this.select(this.findings.length - 1),

@@ -44,6 +44,9 @@ public final class Course {
   /** The nodes report their own terms, and keep their data when they are started again. */
   public record StoredTerms(long time) implements Observation {}
 
+  /** An earlier trial has injected faults into the same cluster. */
+  public record EarlierFaults(long time) implements Observation {}
+
   /** The user has ended the run early. */
   public record Interrupt(long time, String reason) implements Observation {}
 

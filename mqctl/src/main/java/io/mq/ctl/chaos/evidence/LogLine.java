@@ -47,13 +47,27 @@ public final class LogLine {
 
   private static final Pattern FRAME = Pattern.compile("\\s+(at .*|File \".*)");
   private static final Pattern LIBRARY =
-      Pattern.compile("node_modules|node:|<anonymous>|/lib/python|-packages/|at (java|jdk|sun)\\.");
+      Pattern.compile(
+          "node_modules|node:|/go[-.0-9]*/src/|/pkg/mod/|<anonymous>|/lib/python|-packages/|at"
+              + " (java|jdk|sun)\\.");
 
   private static final Pattern COLOUR = Pattern.compile("\u001b\\[[0-9;?]*[A-Za-z]");
   private static final Pattern TIME =
       Pattern.compile("^\\[?\\d{4}[-/]\\d\\d[-/]\\d\\d[T ][\\d:.,]+(Z|[-+][\\d:]+| UTC)?]? +");
 
+  private static final Pattern CONTROL = Pattern.compile("\\p{C}");
+
   private LogLine() {}
+
+  /** Returns a line without its colours and control characters. */
+  static String printable(String line) {
+    return CONTROL.matcher(COLOUR.matcher(line).replaceAll("")).replaceAll(" ").stripTrailing();
+  }
+
+  /** Returns true for a frame of a runtime or of an installed package. */
+  static boolean isInLibrary(String frame) {
+    return LIBRARY.matcher(frame).find();
+  }
 
   /** Returns a line without its colours, control characters and leading time. */
   static String plain(String line) {

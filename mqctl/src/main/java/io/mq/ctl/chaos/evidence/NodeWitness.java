@@ -16,7 +16,7 @@ public final class NodeWitness implements Witness {
    * @param hasExited whether its process has ended
    * @param isUnreachable whether it runs elsewhere, and the way to it may be what is broken
    * @param isExcused whether it is missing through no fault of the system
-   * @param lastOutput the last line that it printed before it exited, or empty
+   * @param lastOutput the line that most likely says why it exited, or empty
    */
   public record MissingNode(
       long time,

@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.evidence;
 
 import io.mq.ctl.os.point.StableText;
+import io.mq.ctl.support.Escape;
 import io.mq.shared.json.Json;
 import java.util.List;
 import java.util.Locale;
@@ -45,7 +46,7 @@ public record SeenFailure(
     UNCLEAR("its run met an error that it may have expected or retried"),
     CUT_OFF("it made more requests than mqctl can follow"),
     UNREAD("it got answers that mqctl cannot read"),
-    UNUSUAL("an answer was late, or had a status or words that it never has without faults"),
+    UNUSUAL("an answer was slow, or unlike those without faults"),
     WAITED("its run slept, or got an answer late"),
     ANSWERED("each request got a good answer");
 
@@ -129,8 +130,27 @@ public record SeenFailure(
 
   /** Returns the question that only the user can answer. */
   public String question() {
-    return "%s failed, and %s: %s. May a fault cause that? If so, name it with --tolerate."
-        .formatted(subject(), sign.clause, quoted());
+    String allowed = quote.isEmpty() ? "REGEX" : Escape.shell(pattern());
+    return "%s failed %s: %s. This may be a bug. If it is acceptable during an outage, add --tolerate %s."
+        .formatted(
+            cases.isEmpty()
+                ? subject()
+                : (cases.size() == 1 ? "the test \"" : "the tests \"") + subject() + '"',
+            switch (sign) {
+              case UNUSUAL -> "after a slow or unusual answer";
+              case ANSWERED -> "although " + sign.clause;
+              default -> "(" + sign.clause + ")";
+            },
+            quoted(),
+            allowed);
+  }
+
+  /** Returns a regular expression for the quote, in which long numbers such as ids may vary. */
+  private String pattern() {
+    return quote
+        .replaceFirst("\\.{3}$", "")
+        .replaceAll("[\\\\.^$|?*+()\\[\\]{}]", "\\\\$0")
+        .replaceAll("[0-9]{4,}", "[0-9]+");
   }
 
   /** Returns its fields for programs. The names are stable. */

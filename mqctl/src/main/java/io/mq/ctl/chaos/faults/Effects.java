@@ -100,7 +100,13 @@ final class Effects {
     FaultSpec spec = spec(fault.kind(), fault.settings());
     FaultSpec seeded = spec.effect().isRandom() ? spec.seeded(target.random().nextLong()) : spec;
     List<NodeId> nodes = victims.get();
-    String where = spec.peers().contains(NodeId.CLIENT) ? " on the links to the clients" : "";
+    String way =
+        switch (spec.direction()) {
+          case IN -> " on incoming links";
+          case OUT -> " on outgoing links";
+          case BOTH -> "";
+        };
+    String where = spec.peers().contains(NodeId.CLIENT) ? " on the links to the clients" : way;
     return target.inject(
         FaultPlan.of(seeded, nodes, target.all()),
         nodes,

@@ -36,51 +36,30 @@ import java.util.stream.Stream;
  */
 @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
 public enum Outage {
-  KILL("was killed", Open.CLOSED, REFUSAL, SECONDS, RESTARTED),
-  RESTART("was restarted", Open.DRAINED, REFUSAL, SECONDS, RESTARTED),
-  PAUSE("was paused", Open.FROZEN, THE_SAME, SECONDS, AS_IT_WAS),
-  CUT_OFF("was cut off", Open.SILENT, SILENCE, SECONDS, AS_IT_WAS),
-  RESET("had its connections reset", Open.RESET, THE_SAME, SECONDS, AS_IT_WAS),
-  SLOW("was slow", Open.SLOW, THE_SAME, SECONDS, AS_IT_WAS),
-  POWER_LOSS("lost power", Open.SILENT, SILENCE, SECONDS, WITH_ONLY_SYNCED),
-  VANISH("vanished", Open.SILENT, SILENCE, SECONDS, RESTARTED),
-  NEW_ADDRESS("came back at a new address", Open.CLOSED, REFUSAL, SECONDS, AT_NEW_ADDRESS),
-  LATE_START(
-      "was down while the services that use it started",
-      Open.CLOSED,
-      REFUSAL,
-      FROM_THE_START,
-      RESTARTED),
-  RECREATE("was recreated", Open.DRAINED, REFUSAL, SECONDS, WITH_ONLY_VOLUMES),
-  LONG_STOP("was down for long", Open.CLOSED, REFUSAL, OVER_A_MINUTE, RESTARTED),
-  LONG_CUT("was cut off for long", Open.SILENT, SILENCE, OVER_A_MINUTE, AS_IT_WAS),
-  LONG_RESET("had its connections reset for long", Open.RESET, THE_SAME, OVER_A_MINUTE, AS_IT_WAS),
-  REBOOT("was rebooted", Open.CLOSED, SILENCE, SECONDS, RESTARTED),
-  HANG("hung and died without answering", Open.FROZEN, THE_SAME, SECONDS, RESTARTED),
-  LATE_BOOT(
-      "was silent while the services that use it started",
-      Open.CLOSED,
-      SILENCE,
-      FROM_THE_START,
-      RESTARTED),
-  RESCHEDULE(
-      "was gone for long and came back at a new address",
-      Open.CLOSED,
-      SILENCE,
-      OVER_A_MINUTE,
-      AT_NEW_ADDRESS),
-  FAILOVER(
-      "vanished and came back at a new address", Open.SILENT, SILENCE, SECONDS, AT_NEW_ADDRESS),
-  OVERLOADED("answered 429 for a while", Open.KEPT, HTTP_429, SECONDS, AS_IT_WAS),
-  MAINTENANCE("answered 503 for long", Open.KEPT, HTTP_503, OVER_A_MINUTE, AS_IT_WAS),
-  WARMING_UP(
-      "answered 503 while the services that use it started",
-      Open.KEPT,
-      HTTP_503,
-      FROM_THE_START,
-      AS_IT_WAS),
-  DISK_FAIL("had one sync fail", DiskError.SYNC_DROPS_BYTES),
-  DISK_FULL("found its disk full", DiskError.FULL_ONCE);
+  KILL(Open.CLOSED, REFUSAL, SECONDS, RESTARTED),
+  RESTART(Open.DRAINED, REFUSAL, SECONDS, RESTARTED),
+  PAUSE(Open.FROZEN, THE_SAME, SECONDS, AS_IT_WAS),
+  CUT_OFF(Open.SILENT, SILENCE, SECONDS, AS_IT_WAS),
+  RESET(Open.RESET, THE_SAME, SECONDS, AS_IT_WAS),
+  SLOW(Open.SLOW, THE_SAME, SECONDS, AS_IT_WAS),
+  POWER_LOSS(Open.SILENT, SILENCE, SECONDS, WITH_ONLY_SYNCED),
+  VANISH(Open.SILENT, SILENCE, SECONDS, RESTARTED),
+  NEW_ADDRESS(Open.CLOSED, REFUSAL, SECONDS, AT_NEW_ADDRESS),
+  LATE_START(Open.CLOSED, REFUSAL, FROM_THE_START, RESTARTED),
+  RECREATE(Open.DRAINED, REFUSAL, SECONDS, WITH_ONLY_VOLUMES),
+  LONG_STOP(Open.CLOSED, REFUSAL, OVER_A_MINUTE, RESTARTED),
+  LONG_CUT(Open.SILENT, SILENCE, OVER_A_MINUTE, AS_IT_WAS),
+  LONG_RESET(Open.RESET, THE_SAME, OVER_A_MINUTE, AS_IT_WAS),
+  REBOOT(Open.CLOSED, SILENCE, SECONDS, RESTARTED),
+  HANG(Open.FROZEN, THE_SAME, SECONDS, RESTARTED),
+  LATE_BOOT(Open.CLOSED, SILENCE, FROM_THE_START, RESTARTED),
+  RESCHEDULE(Open.CLOSED, SILENCE, OVER_A_MINUTE, AT_NEW_ADDRESS),
+  FAILOVER(Open.SILENT, SILENCE, SECONDS, AT_NEW_ADDRESS),
+  OVERLOADED(Open.KEPT, HTTP_429, SECONDS, AS_IT_WAS),
+  MAINTENANCE(Open.KEPT, HTTP_503, OVER_A_MINUTE, AS_IT_WAS),
+  WARMING_UP(Open.KEPT, HTTP_503, FROM_THE_START, AS_IT_WAS),
+  DISK_FAIL(DiskError.SYNC_DROPS_BYTES),
+  DISK_FULL(DiskError.FULL_ONCE);
 
   /** How long the long outages last by default. */
   public static final long LONG_MILLIS = 65_000;
@@ -96,19 +75,16 @@ public enum Outage {
   }
 
   private final String word = name().toLowerCase(Locale.ROOT).replace('_', '-');
-  private final String phrase;
   private final List<OutagePart> parts;
   private final Optional<DiskError> error;
 
-  Outage(String phrase, Open open, Meets meets, Lasts lasts, Returns returns) {
-    this.phrase = phrase;
+  Outage(Open open, Meets meets, Lasts lasts, Returns returns) {
     parts = List.of(open, meets, lasts, returns);
     error = Optional.empty();
   }
 
   /** A call on a file fails, and the program is then killed and started again. */
-  Outage(String phrase, DiskError error) {
-    this.phrase = phrase;
+  Outage(DiskError error) {
     parts = List.of(Open.CLOSED, REFUSAL, SECONDS, RESTARTED);
     this.error = Optional.of(error);
   }
@@ -155,11 +131,6 @@ public enum Outage {
   /** Returns its name in options and results. */
   public String word() {
     return word;
-  }
-
-  /** Returns what it does, for a sentence about a node. */
-  public String phrase(boolean isAtPoint) {
-    return isAtPoint && has(Open.RESET) ? "had one connection reset" : phrase;
   }
 
   /** Returns the usual form of the error with which it fails a call, if it does. */

@@ -23,6 +23,8 @@ import java.util.Locale;
  * events.jsonl    events and states of the nodes
  * evidence.jsonl  what else the verdict rests on; absent in runs of earlier releases
  * logs/n1.log     output of each node
+ * log-times.tsv   when mqctl saw each part of that output
+ * finding.log     the output of all nodes during a finding, merged with its events
  * data/n1/        its data folder as a fault left it, for a finding of a search
  * syncs.json       when each node synced, if it ran under the supervisor
  * verdict.json    the verdict
@@ -145,5 +147,13 @@ public record RunFolder(Path path) {
 
   public Path logs() {
     return path.resolve("logs");
+  }
+
+  public Path logTimes() {
+    return path.resolve("log-times.tsv");
+  }
+
+  public Path findingLog() {
+    return path.resolve("finding.log");
   }
 }

@@ -207,12 +207,6 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
         .filter(node -> node.condition() != Condition.UP)
         .findFirst()
         .map(NodeStatus::id)
-        .map(
-            id -> {
-              String output = system.lastOutput(id);
-              return id
-                  + " does not answer"
-                  + (output.isEmpty() ? "" : "; its last log line: " + output);
-            });
+        .map(id -> id + " does not answer");
   }
 }

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.report;
 
+import io.mq.ctl.chaos.story.Wording;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.History;
 import io.mq.shared.history.Operation;
@@ -35,7 +36,8 @@ record Highlight(
     List<Map<String, Object>> cycle) {
 
   /** Returns the first finding of each kind, the worst first. */
-  static List<Highlight> read(JsonObject verdict, History history) throws IOException {
+  static List<Highlight> read(JsonObject verdict, History history, Wording wording)
+      throws IOException {
     Map<Long, Operation> operations =
         history.operations().stream().collect(Collectors.toMap(Operation::op, Function.identity()));
     List<Highlight> all = new ArrayList<>();
@@ -49,11 +51,11 @@ record Highlight(
               .toList();
       List<Operation> evidence = Violation.shown(named, proof);
       long end = evidence.stream().mapToLong(Operation::endNanos).max().orElse(0);
-      all.add(of(violation, end, evidence, history).with(hints));
+      all.add(of(violation, end, evidence, wording).with(hints));
       hints.clear();
     }
     for (JsonObject breach : verdict.objects("findings")) {
-      all.add(of(breach, breach.number("time", 0), List.of(), history).with(hints));
+      all.add(of(breach, breach.number("time", 0), List.of(), wording).with(hints));
       hints.clear();
     }
     Map<String, Highlight> first = new LinkedHashMap<>();
@@ -62,16 +64,16 @@ record Highlight(
   }
 
   private static Highlight of(
-      JsonObject json, long nanos, List<Operation> evidence, History history) throws IOException {
+      JsonObject json, long nanos, List<Operation> evidence, Wording wording) throws IOException {
     String name = json.text("kind");
     // Names such as G2-item stay as the literature spells them.
     String kind = name.matches("[A-Z_]+") ? name.toLowerCase(Locale.ROOT).replace('_', ' ') : name;
     Map<Long, String> sentences = new HashMap<>();
-    evidence.forEach(each -> sentences.put(each.op(), ReportData.sentence(history, each)));
+    evidence.forEach(each -> sentences.put(each.op(), ReportData.sentence(wording, each)));
     return new Highlight(
         kind,
-        json.text("topic", ""),
-        json.text("explanation", ""),
+        wording.shortKeys(json.text("topic", "")),
+        wording.shortKeys(json.text("explanation", "")),
         nanos,
         evidence,
         sentences,

@@ -1,17 +1,16 @@
 package io.mq.ctl.chaos.report;
 
 import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.Evidence;
 import io.mq.ctl.chaos.evidence.ExitWatch;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.files.SentMessages;
 import io.mq.ctl.chaos.run.RunSpec;
+import io.mq.ctl.chaos.story.StoryText;
+import io.mq.ctl.chaos.story.Wording;
 import io.mq.ctl.checker.txn.Transactions;
 import io.mq.ctl.checker.workload.TestsWorkload;
-import io.mq.ctl.checker.workload.Workloads;
-import io.mq.ctl.cluster.state.NodeLog;
-import io.mq.ctl.support.ErrorLine;
-import io.mq.ctl.support.Excerpt;
 import io.mq.ctl.support.NodeNames;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.PacketCount;
@@ -19,7 +18,6 @@ import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.HistoryReader;
 import io.mq.shared.history.Operation;
-import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
@@ -42,20 +40,11 @@ record ReportData(String journal, String run) {
   /** The page cannot draw more at once. */
   private static final int MAX_OPERATIONS = 40_000;
 
-  private static final int SEARCHED_LINES = 1_000;
-  private static final int LOG_LINES = 15;
-
   /** The page knows outcomes by their place here. */
   private static final List<Operation.Outcome> OUTCOMES = List.of(Operation.Outcome.values());
 
   /** The clients of the load; others only prepare and drain the topics. */
   private static final Pattern LOAD = Pattern.compile("[crx][0-9]+");
-
-  /** Distinguishes the topics of a run from those of earlier ones; see {@code QueueWorkload}. */
-  private static final Pattern TOPIC_PREFIX = Pattern.compile("\\b[0-9a-z]{8}-(?=q[0-9])");
-
-  private static final Pattern TIMES =
-      Pattern.compile(": [0-9.]+ ms(?: to [0-9.]+ ms)?, (?=ok|got|topic|refused|outcome)");
 
   static ReportData read(RunFolder folder) throws IOException {
     History history = HistoryReader.read(folder.history());
@@ -64,36 +53,34 @@ record ReportData(String journal, String run) {
             ? Json.parse(Files.readString(folder.verdict()))
             : new JsonObject(Map.of());
     List<JsonObject> events = folder.readEvents();
-    List<Highlight> findings = Highlight.read(verdict, history);
-    SentMessages messages =
-        SentMessages.read(
-            folder, SentMessages.started(events), moments(findings, history.faults()));
     // Earlier releases wrote no evidence.
     Optional<Evidence> evidence =
         Files.exists(folder.evidence()) ? Optional.of(Evidence.read(folder)) : Optional.empty();
     NodeNames names =
         Course.Name.all(evidence.map(it -> it.all(Course.Name.class)).orElse(List.of()));
     List<ExitWatch.Exit> exits = evidence.map(it -> it.all(ExitWatch.Exit.class)).orElse(List.of());
+    Wording wording =
+        new Wording(
+            history,
+            names,
+            events.isEmpty() ? List.of() : events.getFirst().texts("nodes"),
+            SentMessages.started(events));
+    List<Highlight> findings = Highlight.read(verdict, history, wording);
+    SentMessages messages =
+        SentMessages.read(
+            folder, SentMessages.started(events), moments(findings, history.faults()));
+    List<Cued.FaultBegun> cued =
+        evidence.map(it -> it.all(Cued.FaultBegun.class)).orElse(List.of());
     String journal =
         RunJournal.write(
-            withExits(events, exits), exits, history.faults(), findings, messages, names);
+            withExits(events, exits), exits, history.faults(), cued, findings, messages, wording);
     Map<String, Object> run = new LinkedHashMap<>();
     run.put("name", folder.path().toAbsolutePath().normalize().getFileName().toString());
-    run.put("verdict", verdict.text("verdict", ""));
-    // Earlier releases wrote only the reason.
+    addVerdict(run, verdict);
     run.put(
-        "headline",
-        verdict.has("headline")
-            ? verdict.object("headline").fields()
-            : Json.object(
-                "title",
-                verdict.text("verdict", "The run did not finish."),
-                "detail",
-                verdict.text("reason", "")));
-    run.put("command", verdict.has("run") ? command(verdict.object("run")) : "");
-    run.put(
-        "dataCommand", verdict.has("run") ? verdict.object("run").text("data_command", "") : "");
-    run.put("story", story(folder, verdict, names));
+        "story",
+        verdict.has("fault_story") ? verdict.object("fault_story").texts("lines") : List.of());
+    run.put("log", PageLog.read(folder, verdict));
     run.put("version", verdict.text("system_version", ""));
     run.put("schedule", Files.exists(folder.schedule()) ? Files.readString(folder.schedule()) : "");
     run.put("names", names.byNode());
@@ -110,11 +97,27 @@ record ReportData(String journal, String run) {
         Files.exists(folder.syncs())
             ? Json.parse(Files.readString(folder.syncs())).fields()
             : Map.of());
-    addOperations(run, history, findings.stream().mapToLong(Highlight::atNanos).max().orElse(0));
-    String rest = Json.write(run).replace("<", "\\u003c");
-    return TestsWorkload.wrote(history) // What tests print stays as it is.
-        ? new ReportData(journal, rest)
-        : new ReportData(readable(journal), readable(rest));
+    addOperations(
+        run, history, wording, findings.stream().mapToLong(Highlight::atNanos).max().orElse(0));
+    return new ReportData(journal, Json.write(run));
+  }
+
+  private static void addVerdict(Map<String, Object> run, JsonObject verdict) throws IOException {
+    run.put("verdict", verdict.text("verdict", ""));
+    // Earlier releases wrote only the reason.
+    run.put(
+        "headline",
+        verdict.has("headline")
+            ? verdict.object("headline").fields()
+            : Json.object(
+                "title",
+                verdict.text("verdict", "The run did not finish."),
+                "detail",
+                verdict.text("reason", "")));
+    run.put("command", verdict.has("run") ? command(verdict.object("run")) : "");
+    run.put(
+        "dataCommand", verdict.has("run") ? verdict.object("run").text("data_command", "") : "");
+    run.put("told", verdict.has("story") ? verdict.object("story").fields() : null);
   }
 
   private static String command(JsonObject run) throws IOException {
@@ -123,24 +126,6 @@ record ReportData(String journal, String run) {
         + (others.isEmpty()
             ? ""
             : "\n# Variables that were set, and may matter: " + String.join(", ", others));
-  }
-
-  /** Returns the story of the fault, with the log of its node around the error. */
-  private static List<String> story(RunFolder folder, JsonObject verdict, NodeNames names)
-      throws IOException {
-    if (!verdict.has("fault_story")) {
-      return List.of();
-    }
-    JsonObject story = verdict.object("fault_story");
-    List<String> lines = new ArrayList<>(story.texts("lines"));
-    for (NodeId node : NodeId.parse(story.text("node")).stream().toList()) {
-      List<String> log = new NodeLog(folder.logs().resolve(node + ".log")).tail(0, SEARCHED_LINES);
-      if (!log.isEmpty()) {
-        lines.add(names.in("the log of " + node + ":"));
-        ErrorLine.around(log, LOG_LINES).forEach(line -> lines.add("  " + Excerpt.of(line)));
-      }
-    }
-    return lines;
   }
 
   /** A run ends so soon after an exit that no poll may have seen the node down by its last test. */
@@ -168,10 +153,6 @@ record ReportData(String journal, String run) {
       faults.forEach(fault -> moments.add(fault.timeNanos()));
     }
     return moments;
-  }
-
-  private static String readable(String text) {
-    return TOPIC_PREFIX.matcher(text).replaceAll("");
   }
 
   private static Map<String, Object> asMap(Highlight finding) {
@@ -237,7 +218,7 @@ record ReportData(String journal, String run) {
   }
 
   private static void addOperations(
-      Map<String, Object> run, History history, long lastFindingNanos) {
+      Map<String, Object> run, History history, Wording wording, long lastFindingNanos) {
     List<Operation> all = history.operations();
     int step = Math.max(1, (all.size() + MAX_OPERATIONS - 1) / MAX_OPERATIONS);
     List<Object> operations = new ArrayList<>();
@@ -249,7 +230,7 @@ record ReportData(String journal, String run) {
               from,
               millis(operation.endNanos()) - from,
               OUTCOMES.indexOf(operation.outcome()),
-              sentence(history, operation)));
+              sentence(wording, operation)));
     }
     run.put("operations", operations);
     run.put("sampled", step);
@@ -275,9 +256,11 @@ record ReportData(String journal, String run) {
   }
 
   /** Returns a text such as {@code c3 put m7 to orders on n1: ok}. */
-  static String sentence(History history, Operation operation) {
-    String text = TIMES.matcher(Workloads.describe(history, operation)).replaceFirst(": ");
-    return client(operation) + text.substring(operation.process().length());
+  static String sentence(Wording wording, Operation operation) {
+    String text = new StoryText(wording).operation(operation);
+    return TestsWorkload.TEST.is(operation) || text.startsWith(operation.process())
+        ? text
+        : client(operation) + " " + text;
   }
 
   private static double millis(long nanos) {

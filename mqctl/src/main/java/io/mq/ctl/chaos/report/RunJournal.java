@@ -1,12 +1,17 @@
 package io.mq.ctl.chaos.report;
 
+import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.ExitWatch;
 import io.mq.ctl.chaos.files.SentMessage;
 import io.mq.ctl.chaos.files.SentMessages;
+import io.mq.ctl.chaos.story.FaultSpan;
+import io.mq.ctl.chaos.story.FaultText;
+import io.mq.ctl.chaos.story.Story;
+import io.mq.ctl.chaos.story.StoryText;
+import io.mq.ctl.chaos.story.Wording;
 import io.mq.ctl.chaos.verdict.NodeReport;
 import io.mq.ctl.checker.txn.Transactions;
 import io.mq.ctl.checker.workload.TestsWorkload;
-import io.mq.ctl.support.NodeNames;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Kind;
@@ -36,18 +41,24 @@ final class RunJournal {
   private static final String NOBODY = "!!";
 
   private final List<JournalEvent> events = new ArrayList<>();
+  private final Wording wording;
+
+  private RunJournal(Wording wording) {
+    this.wording = wording;
+  }
 
   /** Returns the journal as JSON. */
   static String write(
       List<JsonObject> recorded,
       List<ExitWatch.Exit> exits,
       List<FaultEvent> faults,
+      List<Cued.FaultBegun> cued,
       List<Highlight> findings,
       SentMessages messages,
-      NodeNames names)
+      Wording wording)
       throws IOException {
-    RunJournal journal = new RunJournal();
-    journal.addFaults(faults);
+    RunJournal journal = new RunJournal(wording);
+    journal.addFaults(faults, cued);
     journal.addExits(exits);
     journal.addNodes(NodeReport.read(recorded, faults));
     for (JsonObject event : recorded) {
@@ -58,7 +69,7 @@ final class RunJournal {
     }
     journal.addMessages(messages);
     journal.addFindings(findings);
-    return journal.write(names);
+    return journal.write();
   }
 
   private long add(long cause, long nanos, String who, String says, Detail detail) {
@@ -67,7 +78,7 @@ final class RunJournal {
   }
 
   /** Sorts the events by time and numbers them in that order. */
-  private String write(NodeNames names) {
+  private String write() {
     events.sort(Comparator.comparingLong(JournalEvent::atNanos));
     long[] ids = new long[events.size() + 1];
     for (int i = 0; i < events.size(); i++) {
@@ -82,27 +93,31 @@ final class RunJournal {
               Math.max(0, event.atNanos()), // Nodes have started before the run.
               event.who(),
               "",
-              names.in(event.says()),
+              event.says(),
               "",
               event.detail()));
     }
     return writer.take();
   }
 
-  private void addFaults(List<FaultEvent> faults) {
-    Map<Long, Long> beginnings = new HashMap<>();
-    for (FaultEvent fault : faults) {
-      String nodes = fault.node() == null ? "" : fault.node();
-      Long beginning = beginnings.get(fault.op());
-      if (beginning == null) {
-        String what = fault.detail() == null ? fault.action() : fault.detail();
-        long id = add(0, fault.timeNanos(), NOBODY, nodes + " " + what + ".", new Detail.Nothing());
-        beginnings.put(fault.op(), id);
-      } else {
-        String end = fault.action() + " of " + nodes + " ended.";
-        add(beginning, fault.timeNanos(), NOBODY, end, new Detail.Nothing());
+  private void addFaults(List<FaultEvent> faults, List<Cued.FaultBegun> cued) {
+    FaultText words = new FaultText(wording);
+    for (FaultSpan span : FaultSpan.of(faults, List.of())) {
+      FaultSpan fault = span.withPoint(cued);
+      long id = add(0, fault.fromNanos(), NOBODY, words.begin(fault) + ".", new Detail.Nothing());
+      if (fault.toNanos() != Long.MAX_VALUE) {
+        add(
+            id,
+            fault.toNanos(),
+            NOBODY,
+            words.end(fault).orElse("the fault ended") + ".",
+            new Detail.Nothing());
       }
     }
+  }
+
+  private String says(Story.Event event) {
+    return new StoryText(wording).of(event).getFirst() + ".";
   }
 
   /**
@@ -110,11 +125,7 @@ final class RunJournal {
    */
   private void addExits(List<ExitWatch.Exit> exits) {
     for (ExitWatch.Exit exit : exits) {
-      String end =
-          exit.code() == ExitWatch.UNKNOWN
-              ? " ended by itself."
-              : " exited with " + exit.code() + ".";
-      add(0, exit.time(), NOBODY, exit.node() + end, new Detail.Nothing());
+      add(0, exit.time(), NOBODY, says(new Story.Exited(exit.time(), exit)), new Detail.Nothing());
     }
   }
 
@@ -133,8 +144,10 @@ final class RunJournal {
             report.leads() && (isNew || !before.leads() || before.term() != report.term());
         String says =
             isElected
-                ? (hasRoles ? leads(report, reports) : node + " is up.")
-                : !isNew && before.isDown() && !report.isDown() ? node + " is back." : "";
+                ? (hasRoles ? leads(report, reports) : wording.name(node) + " is up.")
+                : !isNew && before.isDown() && !report.isDown()
+                    ? wording.name(node) + " is back."
+                    : "";
         add(0, report.nanos(), node, says, new Detail.NodeChanged(state(report, hasRoles)));
       }
       if (!isNew && !before.condition().equals(report.condition())) {
@@ -144,11 +157,11 @@ final class RunJournal {
   }
 
   /** A single node leads nothing, and many systems have no terms. */
-  private static String leads(NodeReport leader, List<NodeReport> reports) {
+  private String leads(NodeReport leader, List<NodeReport> reports) {
     if (reports.stream().allMatch(report -> report.node().equals(leader.node()))) {
-      return leader.node() + " is up.";
+      return wording.name(leader.node()) + " is up.";
     }
-    return leader.node() + (leader.term() > 0 ? " leads term " + leader.term() + "." : " leads.");
+    return says(new Story.Leads(leader.nanos(), leader.node(), leader.term()));
   }
 
   private void addCondition(NodeReport before, NodeReport report) {
@@ -224,7 +237,7 @@ final class RunJournal {
   private long addOperation(Operation operation, String says) {
     String client = ReportData.client(operation);
 
-    Cell cell = new Cell(0, kind(operation), text(operation));
+    Cell cell = new Cell(0, kind(operation), wording.shortKeys(text(operation)));
     boolean isKnown = operation.returnNanos() != Operation.NEVER;
     long begin =
         add(

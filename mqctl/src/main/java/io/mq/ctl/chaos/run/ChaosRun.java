@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.run;
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.EvidenceLog;
 import io.mq.ctl.chaos.evidence.ExitWatch;
+import io.mq.ctl.chaos.evidence.LogTimes;
 import io.mq.ctl.chaos.evidence.LogWatch;
 import io.mq.ctl.chaos.evidence.NodeWitness;
 import io.mq.ctl.chaos.evidence.Witness;
@@ -128,6 +129,9 @@ public final class ChaosRun {
       if (system.traits().storesTerms()) {
         evidence.add(new Course.StoredTerms(0));
       }
+      if (!site.isUnharmed()) {
+        evidence.add(new Course.EarlierFaults(0));
+      }
       NodeNames names = recordNames(system, evidence);
       int comparisons;
       try (HistoryWriter history =
@@ -135,7 +139,8 @@ public final class ChaosRun {
                   new BufferedOutputStream(Files.newOutputStream(folder.history())),
                   header(trial, seed));
           LiveCheck check = liveCheck(trial, schedule, seed);
-          Monitor monitor = new Monitor(system, clock, folder.events())) {
+          Monitor monitor = new Monitor(system, clock, folder.events());
+          LogTimes logTimes = new LogTimes(system::logFiles, clock::nanos)) {
         Driver.Context run =
             new Driver.Context(
                 trial,
@@ -153,13 +158,14 @@ public final class ChaosRun {
                             Locale.ROOT, "%6.1f s  %s", clock.millis() / 1e3, names.in(line))));
         try (Driver driver = trial.driver().open(run)) {
           monitor.start();
+          logTimes.start();
           new ChaosRun(run, schedule, driver, monitor, check).breakAndRecover();
           monitor.finish();
           monitor.breaches().forEach(evidence::add);
           witnesses.forEach(witness -> witness.report(system, clock, evidence));
         }
         comparisons = monitor.comparisons();
-        system.keepLogs(folder.logs());
+        logTimes.save(folder, system.keepLogs(folder.logs()));
       }
       system.ownFailure().ifPresent(why -> evidence.add(new Course.OwnFailure(clock.nanos(), why)));
       system.distortion().ifPresent(how -> evidence.add(new Course.Distortion(clock.nanos(), how)));

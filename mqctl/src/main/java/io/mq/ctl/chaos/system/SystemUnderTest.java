@@ -253,7 +253,7 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
     return Optional.empty();
   }
 
-  /** Returns the last line that a node has printed, or an empty string. */
+  /** Returns the line that most likely says why a node has ended, or an empty string. */
   String lastOutput(NodeId node);
 
   /** Returns the logs of the user's own programs, which can be followed cheaply. */
@@ -261,8 +261,17 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
     return Map.of();
   }
 
-  /** Copies what the nodes have printed since the last call, or since this object was created. */
-  void keepLogs(Path folder) throws IOException;
+  /** Returns the files on this machine in which the output of the nodes arrives. Thread-safe. */
+  default Map<NodeId, Path> logFiles() {
+    return Map.of();
+  }
+
+  /**
+   * Copies what the nodes have printed since the last call, or since this object was created.
+   *
+   * @return the offset in each of the {@link #logFiles} at which its copy begins
+   */
+  Map<NodeId, Long> keepLogs(Path folder) throws IOException;
 
   /**
    * Deletes keys that a run has used.

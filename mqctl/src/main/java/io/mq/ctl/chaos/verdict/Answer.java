@@ -1,68 +1,55 @@
 package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
+import io.mq.ctl.chaos.story.Headline;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
-import io.mq.ctl.chaos.verdict.RunVerdict.Summary;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
  * The objection of a rule.
  *
- * @param reason one sentence
- * @param summary the same in parts, for pages
+ * @param doubt one sentence; empty for a violation
+ * @param accusation present for a violation, and only then
  * @param evidence lines that prove a violation
- * @param hints what else is known about its cause, in lines
+ * @param details what else is known about its cause, which its story also tells
+ * @param advice what its story does not tell
  * @param breaches the violations that are not in the history, which the verdict lists even if
- *     another answer wins. The reason is about the first
- * @param symptom present for a violation, and only then
- * @param exit the exit that the reason describes, so that no hint repeats it
+ *     another answer wins. The headline is about the first
+ * @param exit the exit that the headline describes, so that no hint repeats it
  */
 public record Answer(
     Weight weight,
-    String reason,
-    Summary summary,
+    String doubt,
+    Optional<Accusation> accusation,
     List<String> evidence,
-    List<String> hints,
+    List<String> details,
+    List<String> advice,
     List<Breach> breaches,
-    Optional<Symptom> symptom,
     String code,
     Optional<Exit> exit) {
 
-  public Answer(
-      Weight weight,
-      String reason,
-      Summary summary,
-      List<String> evidence,
-      List<String> hints,
-      List<Breach> breaches,
-      Optional<Symptom> symptom) {
-    this(
-        weight,
-        reason,
-        summary,
-        evidence,
-        hints,
-        breaches,
-        symptom,
-        weight.name(),
-        Optional.empty());
+  /** A violation as people read it, and as a search compares it with others. */
+  public record Accusation(Headline headline, Symptom symptom) {}
+
+  /** Checks that a violation has its accusation. */
+  public Answer {
+    if (accusation.isPresent() != (weight == Weight.VIOLATION)) {
+      throw new IllegalArgumentException("an answer of weight " + weight + " with " + accusation);
+    }
   }
 
   Answer coded(String other) {
-    return new Answer(weight, reason, summary, evidence, hints, breaches, symptom, other, exit);
+    return new Answer(weight, doubt, accusation, evidence, details, advice, breaches, other, exit);
   }
 
   Answer about(Optional<Exit> told) {
-    return new Answer(weight, reason, summary, evidence, hints, breaches, symptom, code, told);
+    return new Answer(weight, doubt, accusation, evidence, details, advice, breaches, code, told);
   }
 
-  /** Checks that a violation has its symptom. */
-  public Answer {
-    if (symptom.isPresent() != (weight == Weight.VIOLATION)) {
-      throw new IllegalArgumentException("an answer of weight " + weight + " with " + symptom);
-    }
+  Answer hinting(List<String> newDetails, List<String> newAdvice) {
+    return new Answer(
+        weight, doubt, accusation, evidence, newDetails, newAdvice, breaches, code, exit);
   }
 
   /** How much an answer weighs, from least to most. */
@@ -86,34 +73,29 @@ public record Answer(
   }
 
   private static Answer undecided(Weight weight, String reason) {
-    Summary summary = new Summary("This run proves nothing.", reason);
-    return new Answer(weight, reason, summary, List.of(), List.of(), List.of(), Optional.empty());
-  }
-
-  /** Returns the answer that the history has a violation. */
-  public static Answer violation(
-      String reason, Summary summary, List<String> evidence, List<String> hints, Symptom symptom) {
     return new Answer(
-        Weight.VIOLATION, reason, summary, evidence, hints, List.of(), Optional.of(symptom));
+        weight,
+        reason,
+        Optional.empty(),
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of(),
+        weight.name(),
+        Optional.empty());
   }
 
-  /** Returns the answer that there were breaches; at least one. */
-  public static Answer breached(List<Breach> breaches, List<String> evidence) {
-    Breach first = breaches.getFirst();
-    String words = first.kind().name().replace('_', ' ');
-    String title = words.charAt(0) + words.substring(1).toLowerCase(Locale.ROOT) + ".";
-    Symptom.Kind kind =
-        first.kind() == InvariantChecker.Kind.STALLED
-            ? Symptom.Kind.STALLED
-            : Symptom.Kind.WRONG_RESULT;
-    Symptom symptom = Symptom.named(kind, first.kind().name(), first.describe(), first.time());
+  /** Returns the answer that the system has done something wrong. */
+  static Answer violation(Accusation accusation, List<String> evidence, List<Breach> breaches) {
     return new Answer(
         Weight.VIOLATION,
-        first.describe(),
-        new Summary(title, ""),
+        "",
+        Optional.of(accusation),
         evidence,
         List.of(),
+        List.of(),
         breaches,
-        Optional.of(symptom));
+        Weight.VIOLATION.name(),
+        Optional.empty());
   }
 }

@@ -3,8 +3,11 @@ package io.mq.ctl.chaos.verdict;
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.NodeWitness.MissingNode;
 import io.mq.ctl.chaos.nemesis.Recovery;
+import io.mq.ctl.chaos.story.Headline;
+import io.mq.ctl.chaos.story.Headline.Failure;
+import io.mq.ctl.chaos.story.Headline.Occasion;
+import io.mq.ctl.chaos.story.Headline.Remark;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
-import io.mq.ctl.chaos.verdict.RunVerdict.Summary;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.history.Operation;
 import java.util.List;
@@ -23,13 +26,13 @@ final class BreachRules {
             .toList();
     return Optional.of(observed(facts, true))
         .filter(breaches -> !breaches.isEmpty())
-        .map(breaches -> Answer.breached(breaches, also));
+        .map(breaches -> breached(facts, breaches, also));
   }
 
   static Optional<Answer> brokenInvariant(Facts facts) {
     return Optional.of(observed(facts, false))
         .filter(breaches -> !breaches.isEmpty())
-        .map(breaches -> Answer.breached(breaches, leaders(facts, breaches.getFirst())));
+        .map(breaches -> breached(facts, breaches, leaders(facts, breaches.getFirst())));
   }
 
   private static List<Breach> observed(Facts facts, boolean isOfProgram) {
@@ -54,13 +57,15 @@ final class BreachRules {
         new Breach(
             InvariantChecker.Kind.STALLED,
             partial
-                    .map(words -> "from then on " + words)
-                    .orElse("nothing was acknowledged after that")
+                    .map(words -> "the system stalled: " + words)
+                    .orElse(
+                        "the system stalled: nothing was acknowledged since "
+                            + Operation.millis(lastServed(facts)))
                 + ", "
                 + cause
                 + (facts.areAllUp() ? "" : "; " + problem),
             partial.isPresent() ? healed.get().time() : lastServed(facts));
-    return Optional.of(Answer.breached(List.of(breach), leaders(facts, breach)));
+    return Optional.of(breached(facts, List.of(breach), leaders(facts, breach)));
   }
 
   private static long lastServed(Facts facts) {
@@ -90,17 +95,31 @@ final class BreachRules {
                 !facts.wasInterrupted() && disks.isUnrecoverable(retry.nodes(), facts.faults()))
         .map(_ -> disks.unrecoverable())
         .map(
-            breach ->
-                new Answer(
-                    Answer.Weight.VIOLATION,
-                    breach.describe(),
-                    new Summary(
-                        "No node starts again after a power loss.",
-                        "What was acknowledged can no longer be read."),
-                    leaders(facts, breach),
-                    disks.lastLosses(),
-                    List.of(breach),
-                    Optional.of(ComebackRule.symptom(facts, breach.explanation()))));
+            breach -> {
+              Answer.Accusation down = ComebackRule.accusation(facts, breach.explanation());
+              Headline headline = down.headline().with(List.of(Remark.Plain.NO_NODE_STARTS));
+              return Answer.violation(
+                      new Answer.Accusation(headline, down.symptom()),
+                      leaders(facts, breach),
+                      List.of(breach))
+                  .hinting(disks.lastLosses(), List.of());
+            });
+  }
+
+  /** Returns the answer that there were breaches; at least one. */
+  private static Answer breached(Facts facts, List<Breach> breaches, List<String> evidence) {
+    Breach first = breaches.getFirst();
+    boolean hasStalled = first.kind() == InvariantChecker.Kind.STALLED;
+    // A stall has the time of the last answer, which usually lies just before its fault.
+    Occasion occasion = Occasions.until(facts, hasStalled ? Long.MAX_VALUE : first.time());
+    Symptom symptom =
+        Symptom.named(
+            hasStalled ? Symptom.Kind.STALLED : Symptom.Kind.WRONG_RESULT,
+            first.kind().name(),
+            first.describe(),
+            first.time());
+    Headline headline = new Headline(occasion, new Failure.Broken(first.explanation()), List.of());
+    return Answer.violation(new Answer.Accusation(headline, symptom), evidence, breaches);
   }
 
   private static List<String> leaders(Facts facts, Breach breach) {

@@ -1,6 +1,10 @@
 package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.story.FaultSpan;
+import io.mq.ctl.chaos.story.FaultText;
+import io.mq.ctl.chaos.story.Headline.Occasion;
+import io.mq.ctl.chaos.story.Headline.Remark;
 import io.mq.ctl.chaos.verdict.Timeline.Leader;
 import java.util.Collections;
 import java.util.Comparator;
@@ -18,19 +22,17 @@ import java.util.stream.Collectors;
  * <p>A suspect was active during the scene, or else ended shortly before it, and hit a leader, the
  * whole network, or a node that answered one of the operations.
  *
- * @param phrase the beginning of the headline, such as {@code After kill of n1}; may be empty
- * @param explanation sentences that follow the headline; may be empty
  * @param details lines for below the evidence
  */
-record Cause(String phrase, String explanation, List<String> details) {
+record Cause(Occasion occasion, List<Remark> remarks, List<String> details) {
 
   /** The victim of a fault may act on what it knew before for so long after the fault has ended. */
   static final long AFTERMATH_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private static final int MAX_LISTED = 5;
 
-  private static Cause of(String phrase) {
-    return new Cause(phrase, "", List.of());
+  private static Cause of(Occasion occasion) {
+    return new Cause(occasion, List.of(), List.of());
   }
 
   /** Finds the cause of a violation among the faults that have acted. */
@@ -39,23 +41,23 @@ record Cause(String phrase, String explanation, List<String> details) {
     if (!rivals.isEmpty()
         && timeline.leadersDuring(scene.fromNanos(), scene.toNanos()).containsAll(rivals)) {
       return of(
-          String.join(" and ", rivals.stream().map(Leader::node).distinct().toList())
-              + " both led term "
-              + rivals.getFirst().term());
+          new Occasion.RivalLeaders(
+              rivals.stream().map(Leader::node).distinct().toList(), rivals.getFirst().term()));
     }
     List<FaultSpan> earlier =
         faults.stream().filter(fault -> fault.fromNanos() <= scene.toNanos()).toList();
     if (earlier.isEmpty()) {
       // A value that is late on some node is lost only if it never arrives, which a later fault
       // may have prevented.
-      return of(faults.isEmpty() || !scene.isLoss() ? "No fault needed" : "");
+      return of(
+          faults.isEmpty() || !scene.isLoss() ? Occasion.Plain.NO_FAULT : Occasion.Plain.UNKNOWN);
     }
     Optional<Leader> stale =
         timeline.staleLeader().filter(old -> hasAnsweredStale(old, scene, timeline, earlier));
     if (stale.isPresent()) {
-      return of("The old leader " + stale.get().node() + " never stepped down");
+      return of(new Occasion.StaleLeader(stale.get().node()));
     }
-    List<FaultSpan> suspects = suspects(scene, timeline, earlier, disks);
+    List<FaultSpan> suspects = FaultSpan.withoutTwins(suspects(scene, timeline, earlier, disks));
     return disks
         .blame(scene, suspects, timeline.nodes().size())
         .orElseGet(() -> among(suspects, scene, timeline, earlier, disks));
@@ -138,7 +140,7 @@ record Cause(String phrase, String explanation, List<String> details) {
               .collect(Collectors.toSet());
       boolean isOneRestart = restarted.size() == 1 && suspects.size() == 1;
       if (!restarted.isEmpty() && !isOneRestart && restarted.containsAll(timeline.nodes())) {
-        return of("All nodes had been restarted in between");
+        return of(Occasion.Plain.ALL_RESTARTED);
       }
       List<FaultSpan> cuts =
           suspects.stream()
@@ -146,15 +148,15 @@ record Cause(String phrase, String explanation, List<String> details) {
               .filter(fault -> fault.overlaps(scene.fromNanos(), scene.first().endNanos()))
               .toList();
       if (cuts.size() == 1 && restarted.isEmpty()) {
-        return of("During " + cuts.getFirst().name());
+        return of(new Occasion.During(cuts));
       }
     }
-    if (suspects.size() == 1) {
-      return of("After " + suspects.getFirst().name());
+    if (FaultText.series(suspects).size() == 1) {
+      return of(new Occasion.After(suspects));
     }
     return new Cause(
-        "",
-        "The evidence does not single out a fault.",
+        Occasion.Plain.UNKNOWN,
+        List.of(Remark.Plain.NO_SINGLE_FAULT),
         suspects.isEmpty() ? List.of() : List.of("possible causes: " + list(suspects)));
   }
 

@@ -5,6 +5,9 @@ import io.mq.ctl.chaos.evidence.Evidence;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.evidence.NodeWitness.MissingNode;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.story.FaultSpan;
+import io.mq.ctl.chaos.story.Headline.Occasion;
+import io.mq.ctl.chaos.story.Headline.Remark;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
 import io.mq.ctl.os.disk.DiskRecord;
 import io.mq.ctl.os.disk.PowerLoss;
@@ -103,31 +106,24 @@ public record DiskFindings(
       losses.values().removeIf(loss -> nanos(loss) < scene.fromNanos());
       long reached = losses.values().stream().filter(loss -> reaches(loss, scene)).count();
       if (!losses.isEmpty() && (suspects.size() == 1 || 2 * reached > nodes)) {
-        String phrase =
-            "After the %s of %s"
-                    .formatted(
-                        losses.values().iterator().next().cause(),
-                        String.join(" ", losses.keySet()))
-                + (fault.point().isEmpty() ? "" : " before \"" + fault.point() + '"');
-        return Optional.of(new Cause(phrase, explain(losses, scene), details(losses)));
+        return Optional.of(
+            new Cause(new Occasion.After(List.of(fault)), explain(losses, scene), details(losses)));
       }
     }
     return Optional.empty();
   }
 
   /** Names a file only if it is the one that can have held what was acknowledged. */
-  private String explain(Map<String, PowerLoss> losses, Scene scene) {
+  private List<Remark> explain(Map<String, PowerLoss> losses, Scene scene) {
     if (!scene.isLoss() || scene.first().f().endsWith("read")) {
-      return ""; // Only an acknowledgement promises that something was written.
+      return List.of(); // Only an acknowledgement promises that something was written.
     }
-    if (losses.values().stream().allMatch(PowerLoss::droppedNothing)) {
-      return "mqctl found no unsynced data to drop.";
-    }
-    return losses.entrySet().stream()
-        .filter(each -> hasOneCandidate(each.getKey(), each.getValue(), scene))
-        .map(each -> each.getValue().describe(each.getKey()))
-        .findFirst()
-        .orElse("It dropped unsynced data: " + PowerLoss.total(losses.values()) + ".");
+    return List.of(
+        losses.entrySet().stream()
+            .filter(each -> hasOneCandidate(each.getKey(), each.getValue(), scene))
+            .<Remark>map(each -> new Remark.Unsynced(each.getKey(), each.getValue()))
+            .findFirst()
+            .orElse(new Remark.Dropped(List.copyOf(losses.values()))));
   }
 
   /**
@@ -267,7 +263,7 @@ public record DiskFindings(
   private String lastWords() {
     return refusing.entrySet().stream()
         .filter(each -> !each.getValue().isEmpty())
-        .map(each -> "; the last log line of " + each.getKey() + ": " + each.getValue())
+        .map(each -> "; " + each.getKey() + " logged: " + each.getValue())
         .findFirst()
         .orElse("");
   }

@@ -1,12 +1,13 @@
 package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.chaos.evidence.Course;
-import io.mq.ctl.chaos.evidence.ExitWatch;
 import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
+import io.mq.ctl.chaos.story.FaultSpan;
+import io.mq.ctl.chaos.story.Headline;
+import io.mq.ctl.chaos.story.Headline.Failure;
+import io.mq.ctl.chaos.story.HeadlineText;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Kind;
-import io.mq.ctl.chaos.verdict.RunVerdict.Summary;
-import io.mq.ctl.support.ErrorLine;
 import io.mq.shared.json.Json;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -56,7 +57,7 @@ final class ExitRules {
                         exit ->
                             Answer.voided(
                                     "%s; that is signal %d, which no fault has sent"
-                                        .formatted(describe(exit), exit.code() - 128))
+                                        .formatted(facts.words().exit(exit), exit.code() - 128))
                                 .about(Optional.of(exit))));
   }
 
@@ -71,36 +72,33 @@ final class ExitRules {
   }
 
   private static Answer answer(Facts facts, Exit exit) {
-    List<FaultSpan> earlier =
-        facts.spans().stream().filter(fault -> fault.fromNanos() <= exit.time()).toList();
-    String words = lastWords(exit);
+    List<FaultSpan> earlier = facts.spansUntil(exit.time());
+    String words = HeadlineText.lastWords(exit).map(it -> ": " + it).orElse("");
     if (earlier.isEmpty()) {
-      return Answer.doubt(describe(exit) + " before any fault had acted" + words);
+      return Answer.doubt(facts.words().exit(exit) + " before any fault had acted" + words);
     }
     if (exit.code() == 0 || facts.hasEscape()) {
       return Answer.doubt(
-          describe(exit) + words + "; a node must keep running, unless x-mq.spare names it");
+          facts.words().exit(exit)
+              + words
+              + "; a node must keep running, unless x-mq.spare names it");
     }
-    String cause = earlier.size() == 1 ? "" : earlier.size() + " faults, the last one ";
-    String title = "After %s%s, %s".formatted(cause, earlier.getLast().name(), describe(exit));
     boolean hasPolicy =
         facts.evidence().all(Exit.class).stream()
             .anyMatch(it -> it.node().equals(exit.node()) && it.isRestarted());
-    return new Answer(
-        Answer.Weight.VIOLATION,
-        title + words + ".",
-        new Summary(title + ".", words.replaceFirst("^: ", "")),
+    List<String> output =
         Stream.concat(
                 Stream.of("the last output of " + exit.node() + ":"),
                 exit.lastLines().stream().map(line -> "| " + line))
             .limit(exit.lastLines().isEmpty() ? 0 : Long.MAX_VALUE)
-            .toList(),
-        hasPolicy
-            ? List.of()
-            : List.of(
-                "If something starts it again in production, say so with restart: on-failure"),
-        List.of(new Breach(Kind.EXITED, facts.named(describe(exit)), exit.time())),
-        symptom(facts));
+            .toList();
+    Breach breach = new Breach(Kind.EXITED, facts.words().exit(exit), exit.time());
+    String advice =
+        "If something starts "
+            + exit.node()
+            + " again in production, say so with restart: on-failure";
+    return Answer.violation(accusation(facts).orElseThrow(), output, List.of(breach))
+        .hinting(List.of(), hasPolicy ? List.of() : List.of(advice));
   }
 
   /** Returns the first exit after which a node stayed down, which may have caused the others. */
@@ -110,38 +108,29 @@ final class ExitRules {
         .min(Comparator.comparingLong(Exit::time));
   }
 
-  static Optional<Symptom> symptom(Facts facts) {
+  /** Returns the accusation for the first exit after which a node stayed down. */
+  static Optional<Answer.Accusation> accusation(Facts facts) {
     return first(facts)
         .map(
-            exit ->
-                Symptom.of(
-                        Symptom.Kind.EXIT,
-                        facts.named(exit.node()) + " EXITS",
-                        facts.named(describe(exit) + lastWords(exit)),
-                        Optional.of(exit.node()),
-                        exit.time())
-                    .atStart(isAtStart(facts, exit)));
+            exit -> {
+              Failure failure = new Failure.Exited(exit);
+              Symptom symptom =
+                  Symptom.of(
+                      Symptom.Kind.EXIT,
+                      facts.wording().name(exit.node()) + " EXITS",
+                      facts.words().clause(failure),
+                      Optional.of(exit.node()),
+                      exit.time());
+              return new Answer.Accusation(
+                  new Headline(Occasions.until(facts, exit.time()), failure, List.of()),
+                  symptom.atStart(isAtStart(facts, exit)));
+            });
   }
 
   private static boolean isAtStart(Facts facts, Exit exit) {
     return facts.spans().stream()
         .filter(fault -> facts.disks().hasRestarted(fault) && fault.victims().contains(exit.node()))
         .anyMatch(fault -> fault.overlaps(exit.time() - START_NANOS, exit.time()));
-  }
-
-  private static String lastWords(Exit exit) {
-    return exit.cause()
-        .or(() -> ErrorLine.of(exit.lastLines()))
-        .map(line -> ": \"" + line.replace('"', '\'') + '"')
-        .orElse("");
-  }
-
-  private static String describe(Exit exit) {
-    return exit.node()
-        + (exit.code() == ExitWatch.UNKNOWN ? " ended by itself" : " exited with " + exit.code())
-        + (exit.isRestarted()
-            ? " and was started again by its restart policy"
-            : " and stayed down");
   }
 
   /**
@@ -154,11 +143,13 @@ final class ExitRules {
     for (Exit exit : facts.evidence().all(Exit.class)) {
       boolean wasRetried = !exit.isRestarted() && !lasting.contains(exit);
       counts.merge(
-          wasRetried ? describe(exit) + " until mqctl tried once more" : describe(exit),
+          wasRetried
+              ? facts.words().exit(exit) + " until mqctl tried once more"
+              : facts.words().exit(exit),
           1,
           Integer::sum);
     }
-    told.ifPresent(exit -> counts.remove(describe(exit), 1));
+    told.ifPresent(exit -> counts.remove(facts.words().exit(exit), 1));
     return counts.entrySet().stream()
         .map(
             each -> each.getKey() + (each.getValue() > 1 ? " (" + each.getValue() + " times)" : ""))

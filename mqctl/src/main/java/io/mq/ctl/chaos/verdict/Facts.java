@@ -6,7 +6,11 @@ import io.mq.ctl.chaos.evidence.Evidence;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.evidence.NodeWitness.MissingNode;
 import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.files.SentMessages;
 import io.mq.ctl.chaos.nemesis.Recovery;
+import io.mq.ctl.chaos.story.FaultSpan;
+import io.mq.ctl.chaos.story.HeadlineText;
+import io.mq.ctl.chaos.story.Wording;
 import io.mq.ctl.chaos.verdict.Timeline.Leader;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
@@ -71,6 +75,20 @@ public record Facts(
   /** Returns the names by which users know the nodes. */
   public NodeNames names() {
     return Course.Name.all(evidence.all(Course.Name.class));
+  }
+
+  /** Returns how people refer to the nodes, the keys and the times of this run. */
+  public Wording wording() {
+    return new Wording(history.history(), names(), timeline.nodes(), SentMessages.started(events));
+  }
+
+  HeadlineText words() {
+    return new HeadlineText(wording());
+  }
+
+  /** Returns the faults that had begun by some time. */
+  List<FaultSpan> spansUntil(long nanos) {
+    return spans().stream().filter(fault -> fault.fromNanos() <= nanos).toList();
   }
 
   /** Returns a text with the names of services in the place of n1 and n2. */

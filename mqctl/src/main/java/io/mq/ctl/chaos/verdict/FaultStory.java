@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.chaos.evidence.DiskWitness;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.story.FaultSpan;
 import io.mq.ctl.os.disk.DiskError;
 import io.mq.ctl.os.disk.DiskRecord;
 import io.mq.ctl.os.disk.FileSystemKind;
@@ -20,10 +21,10 @@ import java.util.stream.Stream;
  *
  * @param fromNanos when that fault began
  * @param lines the fault, the last calls before it, what it lost, and on which file systems
- * @param isOfDisk whether the fault has lost data, failed a call, or struck at a call on a file;
- *     false if another node has exited, which cannot read those files
+ * @param calls the lines about those calls, if the fault failed a call or struck at one on a file;
+ *     none if another node has exited, which cannot read those files
  */
-public record FaultStory(String node, long fromNanos, List<String> lines, boolean isOfDisk) {
+public record FaultStory(String node, long fromNanos, List<String> lines, List<String> calls) {
 
   /** The times of a supervisor are whole milliseconds of another clock. */
   private static final long ROUNDING_NANOS = 5_000_000;
@@ -118,6 +119,7 @@ public record FaultStory(String node, long fromNanos, List<String> lines, boolea
       }
     }
     trail.error().map(DiskError::describe).ifPresent(lines::add);
+    List<String> calls = List.copyOf(lines.subList(1, lines.size()));
     List<String> losses = new ArrayList<>();
     boolean namesFileSystems = trail.error().isPresent();
     for (FaultSpan each : faults) {
@@ -142,6 +144,6 @@ public record FaultStory(String node, long fromNanos, List<String> lines, boolea
         seen.node(),
         fault.fromNanos(),
         lines,
-        !hasHitOther && (namesFileSystems || !losses.isEmpty() || isAtFile));
+        !hasHitOther && (trail.error().isPresent() || isAtFile) ? calls : List.of());
   }
 }

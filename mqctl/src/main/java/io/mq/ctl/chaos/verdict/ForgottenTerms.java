@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.story.FaultSpan;
 import io.mq.shared.history.Operation;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.NodeEvent;

@@ -1,7 +1,10 @@
 package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.chaos.evidence.FaultOutcome;
-import io.mq.ctl.chaos.verdict.RunVerdict.Summary;
+import io.mq.ctl.chaos.story.Headline;
+import io.mq.ctl.chaos.story.Headline.Failure;
+import io.mq.ctl.chaos.story.Headline.Occasion;
+import io.mq.ctl.chaos.story.Headline.Remark;
 import io.mq.ctl.checker.workload.Availability;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.check.Violation;
@@ -10,8 +13,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Turns the result of the workload's checker into an answer, with the cause of a violation. */
 final class HistoryRule {
@@ -33,38 +34,36 @@ final class HistoryRule {
     Violation worst = history.worst().get();
     Scene scene = Scene.of(worst, history.history());
     Cause cause = Cause.find(scene, facts.timeline(), facts.spans(), facts.disks());
-    Headline headline = new Headline(history, worst, cause.phrase());
-    String caveat = (cause.explanation() + " " + slowCatchUp(facts, scene).orElse("")).strip();
-    String detail =
-        Stream.of(headline.counts(), caveat)
-            .filter(part -> !part.isEmpty())
-            .collect(Collectors.joining(". "));
-
+    Occasion occasion = Occasions.of(facts, cause.occasion(), scene.toNanos());
+    List<Remark> remarks = new ArrayList<>(cause.remarks());
+    remarks.removeIf(
+        it -> it == Remark.Plain.NO_SINGLE_FAULT && occasion != Occasion.Plain.UNKNOWN);
+    slowCatchUp(facts, scene).ifPresent(remarks::add);
+    Headline headline =
+        new Headline(
+            occasion, new Failure.WrongAnswer(worst, history.report().accounting()), remarks);
     List<String> evidence = new ArrayList<>(List.of(new Verdict.Violated(worst).reason()));
     evidence.addAll(history.evidence());
     long endNanos = worst.operations().stream().mapToLong(Operation::endNanos).max().orElseThrow();
     evidence.addAll(facts.leaders(scene.fromNanos(), endNanos));
-    List<String> hints = new ArrayList<>(cause.details());
-    hints.addAll(
+    List<String> advice =
         MessageEvidence.read(facts.folder(), facts.events(), facts.timeline(), worst)
-            .explain(worst));
+            .explain(worst);
+    Symptom symptom =
+        Symptom.named(
+            worst.kind().equals(Availability.UNAVAILABLE)
+                ? Symptom.Kind.UNAVAILABLE
+                : Symptom.Kind.WRONG_RESULT,
+            worst.kind().name(),
+            worst.explanation(),
+            endNanos);
     return Optional.of(
-        Answer.violation(
-            (headline.sentence() + " " + caveat).strip(),
-            new Summary(headline.title() + ".", detail),
-            evidence,
-            hints,
-            Symptom.named(
-                worst.kind().equals(Availability.UNAVAILABLE)
-                    ? Symptom.Kind.UNAVAILABLE
-                    : Symptom.Kind.WRONG_RESULT,
-                worst.kind().name(),
-                worst.explanation(),
-                endNanos)));
+        Answer.violation(new Answer.Accusation(headline, symptom), evidence, List.of())
+            .hinting(cause.details(), advice));
   }
 
-  /** Returns a sentence if the run may have been unfair to the system before a violation. */
-  private static Optional<String> slowCatchUp(Facts facts, Scene scene) {
+  /** Returns a remark if the run may have been unfair to the system before a violation. */
+  private static Optional<Remark> slowCatchUp(Facts facts, Scene scene) {
     for (FaultOutcome fault : facts.faults()) {
       // Stopping the node that is behind takes no further copy of the data away.
       List<String> others = new ArrayList<>(fault.behind());
@@ -73,9 +72,7 @@ final class HistoryRule {
           && fault.hasActed()
           && fault.time() <= scene.toNanos()
           && fault.time() >= scene.fromNanos() - Cause.AFTERMATH_NANOS) {
-        return Optional.of(
-            "The test may have been too fast: it stopped %s while %s may still have been catching up after a restart."
-                .formatted(String.join(" ", fault.victims()), String.join(" ", others)));
+        return Optional.of(new Remark.TooFast(fault.victims(), others));
       }
     }
     return Optional.empty();

@@ -68,8 +68,26 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
         : "; " + unknown + (unknown == 1 ? " outcome was" : " outcomes were") + " unknown";
   }
 
-  /** Returns the violation that affects most messages, if there is one. */
+  /**
+   * Returns a violation of the kind that affects most messages. One that came before the first
+   * fault is preferred, because it shows that the faults are not to blame.
+   */
   Optional<Violation> worst() {
+    long calmNanos = history.faults().isEmpty() ? 0 : history.faults().getFirst().timeNanos();
+    return commonest()
+        .map(
+            worst ->
+                report.violations().stream()
+                    .filter(
+                        it ->
+                            it.kind() == worst.kind()
+                                && it.operations().stream()
+                                    .allMatch(each -> each.endNanos() < calmNanos))
+                    .findFirst()
+                    .orElse(worst));
+  }
+
+  private Optional<Violation> commonest() {
     Accounting counts = report.accounting();
     Map<Violation.Kind, Long> affected =
         Map.of(
@@ -116,6 +134,29 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
         .filter(more -> named.add(more.kind()))
         .forEach(more -> lines.add("also " + more.kind() + ": " + more.explanation()));
     lines.addAll(testOutput());
+    return lines;
+  }
+
+  /** Returns why the operations of the proof are a violation, and which other kinds were found. */
+  List<String> reasoning() {
+    List<String> lines = new ArrayList<>();
+    Set<Violation.Kind> named = new HashSet<>();
+    worst()
+        .ifPresent(
+            worst -> {
+              named.add(worst.kind());
+              if (!TestsWorkload.wrote(history)) {
+                lines.add(worst.kind() + ": " + worst.explanation());
+              }
+              worst.cycle().stream().map(Violation.Edge::sentence).forEach(lines::add);
+              List<Operation> shown = Violation.shown(worst.operations(), worst.subHistory());
+              if (shown.size() < worst.subHistory().size()) {
+                lines.add(tally(worst.subHistory().stream().filter(each -> !shown.contains(each))));
+              }
+            });
+    report.violations().stream()
+        .filter(more -> named.add(more.kind()))
+        .forEach(more -> lines.add("also " + more.kind() + ": " + more.explanation()));
     return lines;
   }
 

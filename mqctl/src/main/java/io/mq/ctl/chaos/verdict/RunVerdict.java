@@ -6,8 +6,10 @@ import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.nemesis.Recovery;
+import io.mq.ctl.chaos.story.Headline;
+import io.mq.ctl.chaos.story.Headline.Remark;
+import io.mq.ctl.chaos.story.HeadlineText;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
-import io.mq.ctl.support.NodeNames;
 import io.mq.ctl.support.finding.Finding;
 import io.mq.ctl.support.finding.Status;
 import io.mq.shared.check.Violation;
@@ -31,8 +33,9 @@ import java.util.stream.Stream;
  * @param summary the same in parts, for pages
  * @param evidence lines that prove a violation
  * @param hints what else is known about its cause, in lines
+ * @param advice those of the hints that its story does not tell
  * @param breaches the violations that are not in the history
- * @param symptom present for a violation, and only then
+ * @param accusation present for a violation, and only then
  */
 public record RunVerdict(
     Status status,
@@ -41,8 +44,9 @@ public record RunVerdict(
     Summary summary,
     List<String> evidence,
     List<String> hints,
+    List<String> advice,
     List<Breach> breaches,
-    Optional<Symptom> symptom,
+    Optional<Answer.Accusation> accusation,
     Facts facts) {
 
   /**
@@ -95,59 +99,69 @@ public record RunVerdict(
     } else {
       evidence.addAll(facts.history().evidence());
     }
-    Status status = isViolation ? Status.VIOLATION : Status.UNDECIDED;
-    List<String> hints = new ArrayList<>(worst.hints());
-    ForgottenTerms.describe(facts).ifPresent(hints::addFirst);
-    hints.addAll(ExitRules.all(facts, worst.exit()));
-    Optional<Symptom> symptom =
+    Optional<Answer.Accusation> accusation =
         answers.stream()
             .filter(_ -> isViolation)
-            .flatMap(each -> each.symptom().stream())
-            .min(Comparator.comparing(Symptom::kind));
+            .flatMap(each -> each.accusation().stream())
+            .min(Comparator.comparing(it -> it.symptom().kind()));
+    return objected(facts, worst, accusation, evidence, breaches);
+  }
+
+  private static RunVerdict objected(
+      Facts facts,
+      Answer worst,
+      Optional<Answer.Accusation> accusation,
+      List<String> evidence,
+      List<Breach> breaches) {
+    Optional<Symptom> symptom = accusation.map(Answer.Accusation::symptom);
+    List<String> advice = new ArrayList<>(worst.advice());
+    ForgottenTerms.describe(facts).ifPresent(advice::addFirst);
     symptom
         .filter(it -> it.kind() == Symptom.Kind.WRONG_RESULT)
         .flatMap(it -> facts.disks().missingSyncs(it.millis()))
-        .ifPresent(hints::add);
+        .ifPresent(advice::add);
+    List<String> hints =
+        Stream.of(advice, worst.details(), ExitRules.all(facts, worst.exit()))
+            .flatMap(List::stream)
+            .toList();
     // What a service has logged stays as it is, so it is added after the nodes have their names.
-    NodeNames names = facts.names();
-    String cause = cause(facts, symptom);
-    List<String> shown = new ArrayList<>(names.in(evidence));
-    shown.addAll(needsErrors(facts, symptom) ? new ServiceErrors(facts).lines() : List.of());
+    List<String> shown = new ArrayList<>(facts.names().in(evidence));
+    List<Remark> remarks = new ArrayList<>();
+    if (needsErrors(facts, symptom)) {
+      ServiceErrors errors = new ServiceErrors(facts);
+      shown.addAll(errors.lines());
+      errors.remark().ifPresent(remarks::add);
+      facts
+          .evidence()
+          .last(Course.BackAfterReset.class)
+          .ifPresent(it -> remarks.add(new Remark.DeadConnections(it.nodes())));
+    }
+    Optional<Headline> headline = accusation.map(it -> it.headline().with(remarks));
+    HeadlineText words = facts.words();
+    String doubt = facts.named(worst.doubt());
     return new RunVerdict(
-        status,
+        headline.isPresent() ? Status.VIOLATION : Status.UNDECIDED,
         symptom.map(Symptom::code).orElse(worst.code()),
-        names.in(worst.reason()) + cause,
-        new Summary(
-            names.in(worst.summary().title()),
-            (names.in(worst.summary().detail()) + cause).strip()),
+        headline.map(words::line).orElse(doubt),
+        headline
+            .map(it -> new Summary(words.title(it), words.detail(it)))
+            .orElse(new Summary("This run proves nothing.", doubt)),
         shown,
-        names.in(hints),
+        facts.names().in(hints),
+        advice,
         breaches,
-        symptom,
+        accusation,
         facts);
+  }
+
+  /** Returns what a violation looks like to a search; empty for other verdicts. */
+  public Optional<Symptom> symptom() {
+    return accusation.map(Answer.Accusation::symptom);
   }
 
   /** An exit has its own last words, and a checker its own evidence. */
   private static boolean needsErrors(Facts facts, Optional<Symptom> symptom) {
     return facts.isOfTests() && symptom.filter(it -> it.kind() != Symptom.Kind.EXIT).isPresent();
-  }
-
-  /**
-   * Returns the sentences that explain a failed test, each after a blank: the error of a service,
-   * and a wait for a dead connection. May be empty.
-   */
-  public String cause() {
-    return cause(facts, symptom);
-  }
-
-  private static String cause(Facts facts, Optional<Symptom> symptom) {
-    if (!needsErrors(facts, symptom)) {
-      return "";
-    }
-    return Stream.of(new ServiceErrors(facts).sentence(), ComebackRule.deadConnections(facts))
-        .flatMap(Optional::stream)
-        .map(sentence -> " " + sentence)
-        .collect(Collectors.joining());
   }
 
   public ServiceErrors errors() {
@@ -168,6 +182,7 @@ public record RunVerdict(
         Status.OK.name(),
         reason,
         summary,
+        List.of(),
         List.of(),
         List.of(),
         List.of(),
@@ -203,7 +218,7 @@ public record RunVerdict(
 
   /** Returns what a supervisor has seen of that fault. */
   public Optional<FaultStory> story() {
-    return symptom.flatMap(it -> FaultStory.of(facts, it));
+    return symptom().flatMap(it -> FaultStory.of(facts, it));
   }
 
   /** Returns the history, with the result of its check. */
@@ -215,12 +230,18 @@ public record RunVerdict(
     return facts.evidence().last(Course.End.class).map(Course.End::comparisons).orElse(0);
   }
 
-  /** Returns what was counted, in lines for people. */
-  public List<String> counts() {
+  /** Returns the counts that still matter beside a violation. */
+  public List<String> mainCounts() {
     List<String> lines = new ArrayList<>();
     lines.add(history().counts());
     lines.addAll(testFailures());
     lines.add(describeFaults(facts));
+    return lines;
+  }
+
+  /** Returns what was counted, in lines for people. */
+  public List<String> counts() {
+    List<String> lines = mainCounts();
     facts.evidence().all(Cued.Stormed.class).stream()
         .limit(MAX_FAULT_LINES)
         .forEach(it -> lines.add(it.describe()));

@@ -5,6 +5,9 @@ import io.mq.ctl.chaos.evidence.LogLine.Severity;
 import io.mq.ctl.chaos.evidence.LogWatch;
 import io.mq.ctl.chaos.evidence.LogWatch.NewError;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.story.FaultSpan;
+import io.mq.ctl.chaos.story.Headline.Remark;
+import io.mq.ctl.chaos.story.HeadlineText;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.support.Excerpt;
@@ -122,26 +125,13 @@ public final class ServiceErrors {
     return first(it -> !isDependency(it.node())).or(() -> first(this::isLasting));
   }
 
-  /**
-   * Returns a sentence with the first error, and with the one that has lasted if that is another.
-   */
-  Optional<String> sentence() {
+  /** Returns the first error, and the one that has lasted if that is another. */
+  Optional<Remark> remark() {
     return cause()
         .map(
             cause ->
-                "%s logged %s%s."
-                    .formatted(
-                        facts.named(cause.node()),
-                        quoted(cause) + (hasEnded(cause) ? " during or just after the outage" : ""),
-                        first(it -> isLasting(it) && !isLasting(cause))
-                            .map(
-                                it ->
-                                    ", and then "
-                                        + (it.node().equals(cause.node())
-                                            ? ""
-                                            : facts.named(it.node()) + " logged ")
-                                        + quoted(it))
-                            .orElse("")));
+                new Remark.ServiceLogged(
+                    cause, hasEnded(cause), first(it -> isLasting(it) && !isLasting(cause))));
   }
 
   /** Returns a clause with an error that began before one time, and still came after another. */
@@ -149,11 +139,7 @@ public final class ServiceErrors {
     Predicate<NewError> isLate = it -> it.lastTime() >= afterNanos && it.time() <= beforeNanos;
     return first(isLate.and(it -> !isDependency(it.node())))
         .or(() -> first(isLate))
-        .map(it -> facts.named(it.node()) + " still logged " + quoted(it));
-  }
-
-  private static String quoted(NewError error) {
-    return '"' + Excerpt.of(error.line()).replace('"', '\'') + '"' + times(error);
+        .map(it -> facts.named(it.node()) + " still logged " + HeadlineText.error(it));
   }
 
   private static String times(NewError error) {
@@ -162,16 +148,10 @@ public final class ServiceErrors {
 
   /** Returns lines such as {@code app | Error: closed (12 times)}, the likeliest service first. */
   public List<String> lines() {
-    return lines(Optional.empty());
-  }
-
-  /** Returns them without those of one node. */
-  public List<String> lines(Optional<String> without) {
     List<String> lines = new ArrayList<>();
     for (String node :
         Stream.concat(cause().stream(), errors.stream())
             .map(NewError::node)
-            .filter(it -> !without.equals(Optional.of(it)))
             .distinct()
             .limit(MAX_SERVICES)
             .toList()) {

@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.story.Headline.Failure;
 import io.mq.ctl.chaos.verdict.Symptom.Kind;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
@@ -13,43 +14,53 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Gives the symptom of a violation that the checker of the user's tests has found. */
-final class TestSymptom {
+/** How one of the user's tests has failed, for people and for a search. */
+record TestSymptom(Failure failure, Symptom symptom) {
 
-  private TestSymptom() {}
-
-  static Symptom of(Violation violation, Facts facts) {
+  static TestSymptom of(Violation violation, Facts facts) {
     Operation test = violation.operations().getLast();
+    Failure explained = new Failure.Broken(violation.explanation());
     if (violation.operations().stream().anyMatch(TestsWorkload.ASSERT::is)) {
-      return symptom(Kind.ASSERTION, "ASSERTION FAILS", violation.explanation(), test.endNanos());
+      return of(Kind.ASSERTION, "ASSERTION FAILS", explained, test.endNanos(), facts);
     }
     Map<String, String> options = facts.history().history().header().options();
     String limit = options.get(TestsWorkload.BACK_WITHIN);
     TestEnd end = TestEnd.of(test);
-    String says = "the test \"" + test.topic() + "\" " + TestEnd.describe(test);
+    Optional<String> quote = quote(test, facts);
     if (end == TestEnd.HUNG) {
-      return symptom(Kind.HANG, "HANGS", says, Math.max(test.callNanos(), facts.clearedNanos()));
+      Failure hung = limit == null ? explained : new Failure.TestFailed(test, Optional.empty());
+      return of(Kind.HANG, "HANGS", hung, Math.max(test.callNanos(), facts.clearedNanos()), facts);
     }
     if (limit == null) {
-      return symptom(Kind.TEST_FAILS, "TEST FAILS", violation.explanation(), test.endNanos());
+      return of(Kind.TEST_FAILS, "TEST FAILS", explained, test.endNanos(), facts);
     }
     if (end == TestEnd.LOST) {
-      return symptom(
+      return of(
           Kind.LOST_WORK,
           "LOSES WORK",
-          says
-              + lastWords(test, facts)
-              + ". Its last GET still got that answer after "
-              + limit
-              + ", although newer work was done",
-          facts.clearedNanos());
+          new Failure.WorkLost(test, quote, limit),
+          facts.clearedNanos(),
+          facts);
     }
     if (end == TestEnd.FAILED && options.containsKey(TestsWorkload.FRAGILE)) {
-      return symptom(Kind.TEST_FAILS, "TEST FAILS", says + lastWords(test, facts), test.endNanos());
+      return of(
+          Kind.TEST_FAILS,
+          "TEST FAILS",
+          new Failure.TestFailed(test, quote),
+          test.endNanos(),
+          facts);
     }
-    if (!Phase.AFTER.has(test)) {
-      return symptom(Kind.UNAVAILABLE, "UNAVAILABLE", violation.explanation(), test.endNanos());
-    }
+    return Phase.AFTER.has(test)
+        ? keepsFailing(test, limit, facts)
+        : of(Kind.UNAVAILABLE, "UNAVAILABLE", explained, test.endNanos(), facts);
+  }
+
+  private static TestSymptom of(Kind kind, String label, Failure failure, long nanos, Facts facts) {
+    return new TestSymptom(
+        failure, Symptom.of(kind, label, facts.words().clause(failure), Optional.empty(), nanos));
+  }
+
+  private static TestSymptom keepsFailing(Operation test, String limit, Facts facts) {
     // Such a test may have begun to fail long before its last run.
     long passedNanos =
         facts.history().history().operations().stream()
@@ -57,31 +68,30 @@ final class TestSymptom {
             .mapToLong(Operation::endNanos)
             .max()
             .orElse(0);
-    String clause = says + " and did not pass again within " + limit;
+    TestEnd end = TestEnd.of(test);
+    Failure failure = new Failure.TestKeepsFailing(test, quote(test, facts), limit);
     // What the last run happened to print is no part of the cause.
-    return new Symptom(
-        end == TestEnd.FAILED || end == TestEnd.REJECTED || end == TestEnd.UNCONFIRMED
-            ? Kind.KEEPS_FAILING
-            : Kind.NOT_BACK,
-        StableText.of(clause),
-        "NOT BACK",
-        clause + lastWords(test, facts),
-        Optional.empty(),
-        TimeUnit.NANOSECONDS.toMillis(Math.max(passedNanos, facts.clearedNanos())));
+    String cause =
+        facts.words().clause(new Failure.TestKeepsFailing(test, Optional.empty(), limit));
+    return new TestSymptom(
+        failure,
+        new Symptom(
+            end == TestEnd.FAILED || end == TestEnd.REJECTED || end == TestEnd.UNCONFIRMED
+                ? Kind.KEEPS_FAILING
+                : Kind.NOT_BACK,
+            StableText.of(cause),
+            "NOT BACK",
+            facts.words().clause(failure),
+            Optional.empty(),
+            TimeUnit.NANOSECONDS.toMillis(Math.max(passedNanos, facts.clearedNanos()))));
   }
 
-  private static Symptom symptom(Kind kind, String label, String clause, long nanos) {
-    return Symptom.of(kind, label, clause, Optional.empty(), nanos);
-  }
-
-  /** Quotes the line of a test's output that most likely says what was wrong. */
-  static String lastWords(Operation test, Facts facts) {
+  /** Returns the line of a test's output that most likely says what was wrong. */
+  static Optional<String> quote(Operation test, Facts facts) {
     return facts.evidence().all(Course.TestQuote.class).stream()
         .filter(it -> it.op() == test.op())
         .map(Course.TestQuote::quote)
         .findFirst()
-        .or(() -> ErrorLine.ofTest(String.valueOf(test.error()).lines().skip(1).toList()))
-        .map(line -> ": \"" + line.replace('"', '\'') + '"')
-        .orElse("");
+        .or(() -> ErrorLine.ofTest(String.valueOf(test.error()).lines().skip(1).toList()));
   }
 }

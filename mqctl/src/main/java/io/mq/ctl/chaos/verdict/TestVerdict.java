@@ -3,27 +3,28 @@ package io.mq.ctl.chaos.verdict;
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.SeenFailure;
-import io.mq.ctl.chaos.verdict.RunVerdict.Summary;
+import io.mq.ctl.chaos.story.FaultSpan;
+import io.mq.ctl.chaos.story.Headline;
+import io.mq.ctl.chaos.story.Headline.Failure;
+import io.mq.ctl.chaos.story.Headline.Occasion;
+import io.mq.ctl.chaos.story.Headline.Remark;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.support.finding.Status;
 import io.mq.shared.check.Violation;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
- * Words the verdict on a run in which one of the user's tests or assertions failed. A node that a
- * test has not used may still be the cause, so the headline says only which faults came before the
- * failure. A control run without faults tells whether they were needed.
+ * Judges a run in which one of the user's tests or assertions failed. A node that a test has not
+ * used may still be the cause, so the headline says only which faults came before the failure. A
+ * control run without faults tells whether they were needed.
  */
 public final class TestVerdict {
-
-  private static final String NO_FAULT = "No fault needed";
-  private static final int MAX_NAMED = 3;
 
   private final HistoryVerdict history;
   private final Facts facts;
@@ -38,7 +39,7 @@ public final class TestVerdict {
     this.worst = worst;
     this.fromNanos = worst.operations().getFirst().callNanos();
     this.toNanos = worst.operations().getLast().endNanos();
-    this.earlier = facts.spans().stream().filter(fault -> fault.fromNanos() <= toNanos).toList();
+    this.earlier = facts.spansUntil(toNanos);
   }
 
   private static Optional<TestVerdict> of(Facts facts) {
@@ -139,67 +140,46 @@ public final class TestVerdict {
 
   private Answer answer() {
     Optional<Course.Control> control = facts.evidence().last(Course.Control.class);
-    if (control.isEmpty()) {
-      return answer(when(), "");
+    boolean failsAnyway = control.filter(it -> it.failures().contains(worst.topic())).isPresent();
+    Occasion occasion = failsAnyway ? Occasion.Plain.NO_FAULT : occasion();
+    TestSymptom failed = TestSymptom.of(worst, facts);
+    List<Remark> remarks = new ArrayList<>();
+    control.ifPresent(
+        it ->
+            remarks.add(
+                it.hasPassed()
+                    ? Remark.Plain.CONTROL_PASSED
+                    : new Remark.ControlFailed(it.folder(), failsAnyway)));
+    if (failed.failure() instanceof Failure.Broken) {
+      TestSymptom.quote(worst.operations().getLast(), facts)
+          .map(Remark.TestSaid::new)
+          .ifPresent(remarks::add);
     }
-    String folder = control.get().folder();
-    if (control.get().failures().contains(worst.topic())) {
-      return answer(NO_FAULT, "It also fails without faults, in " + folder + ".");
-    }
-    return answer(
-        when(),
-        control.get().hasPassed()
-            ? "A run without faults passed."
-            : "A run without faults did not pass either; see " + folder + ".");
-  }
-
-  private Answer answer(String cause, String control) {
-    String title = cause + ": " + worst.explanation() + ".";
     boolean mayBeOutage =
-        !cause.equals(NO_FAULT)
+        occasion != Occasion.Plain.NO_FAULT
+            && !history.history().header().options().containsKey(TestsWorkload.FRAGILE)
             && worst.operations().stream()
                 .allMatch(test -> Phase.DURING.has(test) && TestEnd.of(test) == TestEnd.FAILED);
-    String words = TestSymptom.lastWords(worst.operations().getLast(), facts);
-    String detail = (control + (words.isEmpty() ? "" : " The test said" + words + ".")).strip();
+    String advice =
+        "If the system may answer like that during faults, let the test exit with 75 then, or name"
+            + " the error with --tolerate";
+    Headline headline = new Headline(occasion, failed.failure(), remarks);
     return Answer.violation(
-        (title + " " + detail).strip(),
-        new Summary(title, detail),
-        history.evidence(),
-        mayBeOutage
-            ? List.of(
-                "If the system may answer like that during faults, let the test exit with 75 then,"
-                    + " or name the error with --tolerate")
-            : List.of(),
-        TestSymptom.of(worst, facts));
+            new Answer.Accusation(headline, failed.symptom()), history.evidence(), List.of())
+        .hinting(List.of(), mayBeOutage ? List.of(advice) : List.of());
   }
 
-  private String when() {
-    if (earlier.isEmpty()) {
-      // A cluster that was running before may have met faults then.
-      return history.history().operations().stream()
-              .anyMatch(test -> TestsWorkload.TEST.is(test) && test.callNanos() <= toNanos)
-          ? NO_FAULT
-          : "Before the first test";
+  private Occasion occasion() {
+    // A cluster that was running before may have met faults then.
+    if (earlier.isEmpty()
+        && history.history().operations().stream()
+            .noneMatch(test -> TestsWorkload.TEST.is(test) && test.callNanos() <= toNanos)) {
+      return Occasion.Plain.BEFORE_FIRST_TEST;
     }
     List<FaultSpan> active =
         earlier.stream().filter(fault -> fault.overlaps(fromNanos, toNanos)).toList();
-    if (active.isEmpty() || (isShortSequence() && earlier.size() > 1)) {
-      return "After "
-          + (earlier.size() == 1 || isShortSequence()
-              ? names(earlier, ", then ")
-              : earlier.size() + " faults");
-    }
-    return "During "
-        + (active.size() > MAX_NAMED ? active.size() + " faults" : names(active, " and "));
-  }
-
-  /** Faults at points belong together, whichever of them the failed test has met. */
-  private boolean isShortSequence() {
-    return earlier.size() <= MAX_NAMED
-        && earlier.stream().anyMatch(fault -> !fault.point().isEmpty());
-  }
-
-  private static String names(List<FaultSpan> faults, String between) {
-    return faults.stream().map(FaultSpan::name).collect(Collectors.joining(between));
+    return active.isEmpty() || active.equals(earlier) || Occasions.isAimedSequence(earlier)
+        ? Occasions.until(facts, toNanos)
+        : new Occasion.During(active);
   }
 }

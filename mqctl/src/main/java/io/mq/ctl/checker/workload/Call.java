@@ -17,7 +17,7 @@ import java.util.function.Function;
  * @param parameters the fields of the request that carry the argument. If there are several, the
  *     argument is a list with one element for each
  * @param result the field of the reply that carries the result, if there is one
- * @param phrase says what a client asked for; empty for the words of {@link Operation#describe}
+ * @param phrase says what a client asked for; empty for the words of {@link Operation#phrase}
  */
 public record Call(
     String f,
@@ -97,11 +97,11 @@ public record Call(
     return is(operation) && operation.outcome() == Operation.Outcome.OK;
   }
 
-  String describe(Operation operation) {
+  Operation.Phrase phraseOf(Operation operation) {
     String got = operation.result() == null ? "nothing" : Values.show(operation.result());
     String success = result.isEmpty() ? "ok" : "got " + got;
     return phrase
-        .map(words -> operation.describe(words.apply(operation), success))
-        .orElseGet(operation::describe);
+        .map(words -> new Operation.Phrase(words.apply(operation), success))
+        .orElseGet(operation::phrase);
   }
 }

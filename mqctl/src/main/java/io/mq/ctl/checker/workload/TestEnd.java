@@ -91,7 +91,7 @@ public enum TestEnd {
   }
 
   /** Returns the lines of output that a history has of a test. */
-  static List<String> output(Operation test) {
+  public static List<String> output(Operation test) {
     if (test.result() instanceof String text) {
       return text.lines().toList();
     }

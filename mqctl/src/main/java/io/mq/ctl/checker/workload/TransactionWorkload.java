@@ -131,7 +131,7 @@ final class TransactionWorkload implements Workload {
    * Returns a line such as {@code c3 T12 (r 1 [4,5], append 2 6) on n1: 1.00 ms to 2.00 ms, ok}.
    */
   @Override
-  public String describe(Operation transaction) {
+  public Operation.Phrase phrase(Operation transaction) {
     boolean isOk = transaction.result() != null;
     List<?> steps = Values.elements(isOk ? transaction.result() : transaction.argument());
     String shown =
@@ -146,7 +146,7 @@ final class TransactionWorkload implements Workload {
             .map(parts -> parts.stream().map(Values::show).collect(Collectors.joining(" ")))
             .collect(
                 Collectors.joining(", ", " (", steps.size() > MAX_STEPS_SHOWN ? ", ...)" : ")"));
-    return transaction.describe(Transactions.name(transaction) + shown, "ok");
+    return new Operation.Phrase(Transactions.name(transaction) + shown, "ok");
   }
 
   @Override

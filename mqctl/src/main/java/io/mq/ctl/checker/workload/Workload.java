@@ -100,7 +100,12 @@ public interface Workload {
 
   /** Returns a line such as {@code c3 acquire k1 on n1: 11.90 ms to 12.30 ms, ok}. */
   default String describe(Operation operation) {
-    return call(operation.f()).map(call -> call.describe(operation)).orElseGet(operation::describe);
+    return operation.describe(phrase(operation));
+  }
+
+  /** Returns the words for what an operation asked for and got. */
+  default Operation.Phrase phrase(Operation operation) {
+    return call(operation.f()).map(call -> call.phraseOf(operation)).orElseGet(operation::phrase);
   }
 
   /** Groups the operations by their keys, each group in the order of the calls. */

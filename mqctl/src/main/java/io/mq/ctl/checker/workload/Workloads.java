@@ -89,6 +89,11 @@ public final class Workloads {
     return of(history).map(workload -> workload.describe(operation)).orElseGet(operation::describe);
   }
 
+  /** Returns the words of its workload for what an operation asked for and got. */
+  public static Operation.Phrase phrase(History history, Operation operation) {
+    return of(history).map(workload -> workload.phrase(operation)).orElseGet(operation::phrase);
+  }
+
   /** Checks a history. The verdict is undecided if its workload is unknown. */
   public static CheckReport check(History history, CheckSettings settings) {
     CheckReport report = checkStrictly(history, settings);

@@ -19,12 +19,13 @@ import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.FileOptions;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.finding.Finding;
 import io.mq.shared.config.ConfigException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -136,7 +137,8 @@ final class ChaosRunCommand extends JudgingCommand {
         "chaos run",
         () ->
             runSeeds(
-                new Choices(subject(), this::cluster), result -> print(result, printer()::record)));
+                new Choices(subject(), this::cluster),
+                (result, finding) -> print(result, finding, printer()::record)));
   }
 
   /**
@@ -152,7 +154,7 @@ final class ChaosRunCommand extends JudgingCommand {
     Choices choices = new Choices(new Subject.OfJunit(), this::cluster);
     choices.clientsOfTest = clientsOfTest;
     List<RunResult> results = new ArrayList<>();
-    var _ = junit.around("chaos run", () -> runSeeds(choices, results::add));
+    var _ = junit.around("chaos run", () -> runSeeds(choices, (result, _) -> results.add(result)));
     return results;
   }
 
@@ -163,7 +165,8 @@ final class ChaosRunCommand extends JudgingCommand {
         Optional.ofNullable(maelstrom));
   }
 
-  private ExitCode runSeeds(Choices choices, Consumer<RunResult> results) throws Exception {
+  private ExitCode runSeeds(Choices choices, BiConsumer<RunResult, Finding> results)
+      throws Exception {
     choose(choices);
     seeds.check(choices.system);
     Trial trial = choices.trial(runs, name);

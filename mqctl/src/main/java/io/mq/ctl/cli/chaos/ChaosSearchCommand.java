@@ -1,6 +1,5 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.faults.FaultNames;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.launch.ChaosLauncher;
 import io.mq.ctl.chaos.launch.Choices;
@@ -157,10 +156,7 @@ final class ChaosSearchCommand extends BaseCommand {
     if (jobs != null) {
       requireRange("--jobs", jobs, 1, MAX_JOBS);
     }
-    if (Stream.concat(only.stream(), skip.stream())
-        .anyMatch(word -> word.matches("(.*:)?restart"))) {
-      note(FaultNames.RESTART);
-    }
+
     AcceptedFindings accepted = accept.read("search");
     Choices choices = choices();
     boolean hasOwnLimit = choices.backWithinMillis.isPresent();

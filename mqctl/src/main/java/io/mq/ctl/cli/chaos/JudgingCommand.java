@@ -3,6 +3,7 @@ package io.mq.ctl.cli.chaos;
 import io.mq.ctl.chaos.run.RunResult;
 import io.mq.ctl.chaos.verdict.RunVerdict;
 import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.support.finding.Finding;
 import io.mq.ctl.support.finding.ResultText;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,6 +15,10 @@ abstract class JudgingCommand extends BaseCommand {
 
   /** Prints a verdict for people, or passes its fields to {@code records}. */
   final void print(RunResult result, Consumer<Map<String, Object>> records) {
+    print(result, result.finding(), records);
+  }
+
+  final void print(RunResult result, Finding finding, Consumer<Map<String, Object>> records) {
     RunVerdict verdict = result.verdict();
     String folder = result.folder().path().toString();
     if (!isTable()) {
@@ -27,11 +32,21 @@ abstract class JudgingCommand extends BaseCommand {
         new ResultText(
                 verdict.status(),
                 List.of(),
-                List.of(result.finding()),
+                List.of(finding),
                 List.of("  report: " + result.folder().report()))
             .lines(isVerbose());
     out().print(folder + ": ");
     lines.stream().limit(isQuiet() ? 1 : lines.size()).map(style()::text).forEach(out()::println);
     out().flush();
+  }
+
+  /** Prints what several verdicts mean together, also with {@code -q}, but not among records. */
+  final void conclude(String sentence) {
+    if (isTable()) {
+      out().println(sentence);
+      out().flush();
+    } else {
+      note(sentence);
+    }
   }
 }

@@ -45,6 +45,12 @@ final class SeedOptions {
       description = "Try further seeds until this time is over or one has a violation")
   TimeSpan budget;
 
+  @Option(
+      names = "--tries",
+      paramLabel = "N",
+      description = "Run the same seed up to N times, and stop at the first violation")
+  Integer tries;
+
   /** Parses a seed or a range of them. */
   static long[] parse(String option, String text) {
     String[] ends = text.split("\\.\\.", 2);
@@ -70,6 +76,16 @@ final class SeedOptions {
         : LongStream.rangeClosed(given[0], Long.MAX_VALUE).limit(MAX_SEEDS).toArray();
   }
 
+  /** Returns the seed of a run. Tries are numbered from 1, and other runs by their seeds. */
+  long seedOf(long number) {
+    return tries == null ? number : seeds()[0];
+  }
+
+  /** Returns a name such as {@code seed 3} or {@code try 3}. */
+  String nameOf(long number) {
+    return (tries == null ? "seed " : "try ") + number;
+  }
+
   /** Returns true if these seeds replace the one in a schedule file. */
   boolean areChosen() {
     return seed != null || budget != null;
@@ -78,6 +94,15 @@ final class SeedOptions {
   /** Rejects invalid values, and jobs that would disturb each other. */
   void check(Subject system) {
     BaseCommand.requireRange("--jobs", jobs, 1, MAX_JOBS);
+    if (tries != null) {
+      BaseCommand.requireRange("--tries", tries, 1, MAX_SEEDS);
+      if (budget != null || seeds().length > 1) {
+        throw ClusterException.usage(
+            "--tries repeats one seed; omit it to use "
+                + (budget == null ? "--seed " + seed : "--budget")
+                + ".");
+      }
+    }
     if (budget != null && budget.millis() == 0) {
       throw ClusterException.usage("--budget must be more than zero; got " + budget + ".");
     }
@@ -122,6 +147,10 @@ final class SeedOptions {
 
   /** Prepares the runs, and starts the clock of the budget. */
   SeedRunner runner(SeedRunner.Run run) {
+    if (tries != null) {
+      return new SeedRunner(
+          LongStream.rangeClosed(1, tries).toArray(), Optional.of(() -> false), run);
+    }
     long startNanos = System.nanoTime();
     BooleanSupplier isTimeOver =
         () -> Duration.ofNanos(System.nanoTime() - startNanos).toMillis() >= budget.millis();

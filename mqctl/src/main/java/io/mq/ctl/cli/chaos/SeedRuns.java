@@ -5,21 +5,24 @@ import io.mq.ctl.chaos.launch.SeedRunner.Results;
 import io.mq.ctl.chaos.report.JunitFile.Case;
 import io.mq.ctl.chaos.report.JunitFile.Outcome;
 import io.mq.ctl.chaos.run.RunResult;
+import io.mq.ctl.chaos.story.Repeat;
 import io.mq.ctl.chaos.verdict.RunVerdict;
-import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ErrorHandler;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.finding.Finding;
 import io.mq.ctl.support.finding.Status;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -33,21 +36,21 @@ final class SeedRuns {
     RunResult run(long seed, Consumer<String> log) throws Exception;
   }
 
-  private final BaseCommand command;
+  private final JudgingCommand command;
   private final SeedOptions options;
   private final JunitOption junit;
   private final Launch launch;
-  private final Consumer<RunResult> print;
+  private final BiConsumer<RunResult, Finding> print;
   private Optional<RunFolder> firstViolation = Optional.empty();
   private final SortedMap<Long, Status> reported = new TreeMap<>();
   private volatile boolean hasPrinted;
 
   SeedRuns(
-      BaseCommand command,
+      JudgingCommand command,
       SeedOptions options,
       JunitOption junit,
       Launch launch,
-      Consumer<RunResult> print) {
+      BiConsumer<RunResult, Finding> print) {
     this.command = command;
     this.options = options;
     this.junit = junit;
@@ -82,7 +85,13 @@ final class SeedRuns {
   }
 
   private synchronized void sumUp() {
-    closingLines(new Results(reported, Optional.empty())).forEach(command::note);
+    if (options.tries == null) {
+      closingLines(new Results(reported, Optional.empty())).forEach(command::note);
+    } else if (firstViolation.isEmpty() && !reported.isEmpty()) {
+      command.conclude(
+          Repeat.notShown(
+              reported.size(), Collections.frequency(reported.values(), Status.UNDECIDED)));
+    }
   }
 
   /** Returns lines that end on the verdict of a series, which may not be that of its last run. */
@@ -95,20 +104,21 @@ final class SeedRuns {
         summary(results), "Verdict: " + (isViolation ? Status.VIOLATION : Status.UNDECIDED));
   }
 
-  private Status run(long seed) throws Exception {
+  private Status run(long number) throws Exception {
     long startNanos = System.nanoTime();
-    String prefix = options.jobs > 1 ? "seed " + seed + ": " : "";
+    String name = options.nameOf(number);
+    String prefix = options.jobs > 1 ? name + ": " : "";
     RunResult result;
     try {
       if (hasPrinted && command.isUnread()) {
-        throw ClusterException.unknown("stdout was closed; stopped before seed " + seed + ".");
+        throw ClusterException.unknown("stdout was closed; stopped before " + name + ".");
       }
-      result = launch.run(seed, line -> note(prefix + line));
+      result = launch.run(options.seedOf(number), line -> note(prefix + line));
     } catch (Exception e) {
-      junit.addError("seed " + seed, e);
+      junit.addError(name, e);
       throw e;
     }
-    report(result, Duration.ofNanos(System.nanoTime() - startNanos));
+    report(number, result, Duration.ofNanos(System.nanoTime() - startNanos));
     if (result.wasInterrupted()) {
       note("Interrupted; " + result.folder().path() + " has what was recorded.");
       throw new InterruptedException();
@@ -120,29 +130,33 @@ final class SeedRuns {
     command.note(line);
   }
 
-  private synchronized void report(RunResult result, Duration time) throws IOException {
+  private synchronized void report(long number, RunResult result, Duration time)
+      throws IOException {
     RunVerdict verdict = result.verdict();
-    print.accept(result);
+    long key = options.tries == null ? result.seed() : number;
+    reported.put(key, verdict.status());
+    Finding finding =
+        options.tries == null
+            ? result.finding()
+            : result.finding(
+                Collections.frequency(reported.values(), Status.VIOLATION), reported.size());
+    print.accept(result, finding);
     hasPrinted = true;
-    reported.put(result.seed(), verdict.status());
     if (verdict.status() == Status.VIOLATION && firstViolation.isEmpty()) {
       firstViolation = Optional.of(result.folder());
     }
-    junit.add(asCase("seed " + result.seed(), result, time));
+    junit.add(asCase(options.nameOf(key), result, finding, time));
   }
 
   /** Returns a run as a test case for JUnit XML. */
   static Case asCase(String name, RunResult result, Duration time) {
-    RunVerdict verdict = result.verdict();
-    return new Case(
-        name, Outcome.valueOf(verdict.status().name()), verdict.reason(), details(result), time);
+    return asCase(name, result, result.finding(), time);
   }
 
-  /** Returns the lines that follow the verdict. */
-  static List<String> details(RunResult result) {
-    List<String> lines = result.finding().details();
+  private static Case asCase(String name, RunResult result, Finding finding, Duration time) {
+    List<String> lines = finding.details();
     lines.add("report: " + result.folder().report());
-    return lines;
+    return new Case(name, Outcome.valueOf(finding.status().name()), finding.reason(), lines, time);
   }
 
   /** Returns a line such as {@code Ran 10 seeds: 8 OK, 2 VIOLATION (seeds 3, 7).} */

@@ -72,16 +72,21 @@ public final class NodeLog {
 
   /**
    * Copies the output behind {@code offset}; of a long one only the last {@value #MAX_COPY} bytes.
+   *
+   * @return the offset at which the copy begins
    */
-  public void copy(long offset, Path target) throws IOException {
+  public long copy(long offset, Path target) throws IOException {
     update.run();
     if (Files.exists(file)) {
       try (InputStream in = Files.newInputStream(file)) {
         long size = Files.size(file);
-        in.skipNBytes(Math.max(Math.min(offset, size), size - MAX_COPY));
+        long start = Math.max(Math.min(offset, size), size - MAX_COPY);
+        in.skipNBytes(start);
         Files.write(target, masked(in.readNBytes(MAX_COPY)));
+        return start;
       }
     }
+    return 0;
   }
 
   /** Keeps the length, so that offsets stay valid. */

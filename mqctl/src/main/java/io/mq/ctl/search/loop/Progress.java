@@ -95,6 +95,11 @@ public final class Progress {
     return open().stream().filter(known.outdated::hasFailed).toList();
   }
 
+  /** Returns the attempts that failed before the inputs changed, also those that have run since. */
+  public List<Attempt> failedBeforeChange() {
+    return plan.attempts().filter(known.outdated::hasFailed).toList();
+  }
+
   /** Returns the storms of the plan, also those that have run. */
   public List<Attempt> storms() {
     return plan.attempts().filter(Attempt::isStorm).toList();

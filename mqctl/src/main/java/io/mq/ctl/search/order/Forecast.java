@@ -25,6 +25,11 @@ public final class Forecast {
   private long elapsedMillis;
   private long doneMillis;
 
+  /**
+   * The work of the trials that have ended since the last tick, and so in no time that is known.
+   */
+  private long untimedMillis;
+
   Forecast(Knowledge known, Plan plan) {
     this.known = known;
     this.plan = plan;
@@ -36,10 +41,12 @@ public final class Forecast {
       firstLeftMillis = OptionalLong.of(leftMillis);
     }
     elapsedMillis = firstLeftMillis.orElse(leftMillis) - leftMillis;
+    doneMillis += untimedMillis;
+    untimedMillis = 0;
   }
 
   void tried(List<Attempt> attempts) {
-    doneMillis += attempts.stream().mapToLong(this::workMillis).sum();
+    untimedMillis += attempts.stream().mapToLong(this::workMillis).sum();
   }
 
   /** Returns the time for the trials that are left; empty until some have shown the rate. */
@@ -61,7 +68,7 @@ public final class Forecast {
     long millis = 2 * usualMillis;
     for (Move move : attempt.moves()) {
       long each =
-          Math.min(move.forMillis(), MAX_WORK_MILLIS)
+          (attempt.isStorm() ? move.forMillis() : Math.min(move.forMillis(), MAX_WORK_MILLIS))
               + (move.outage().stopsNodes() ? RESTART_MILLIS : 0)
               + usualMillis;
       millis += RESTART_MILLIS + move.times() * each;

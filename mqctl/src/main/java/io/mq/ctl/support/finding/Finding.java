@@ -28,12 +28,24 @@ public record Finding(
   /**
    * What a finding rests on.
    *
-   * @param brief the few lines that prove it, the most telling first
+   * @param brief the lines that prove it, which a result never shortens
    * @param command shows it again; may be empty
    * @param folder of its trial, within that of a search; may be empty
+   * @param repeat the lines that tell people how to see it again
    */
-  public record Evidence(List<String> brief, List<String> full, String command, String folder) {
+  public record Evidence(
+      List<String> brief, List<String> full, String command, String folder, List<String> repeat) {
     public static final Evidence NONE = new Evidence(List.of(), List.of(), "", "");
+
+    /** Creates the evidence of a finding that its command always shows. */
+    public Evidence(List<String> brief, List<String> full, String command, String folder) {
+      this(
+          brief,
+          full,
+          command,
+          folder,
+          command.isEmpty() ? List.of() : List.of("repeat: " + command));
+    }
   }
 
   /** Returns a verdict that has no place and no evidence, such as that work is left. */
@@ -64,12 +76,8 @@ public record Finding(
     if (places.size() > MAX_LISTED) {
       lines.add("and " + (places.size() - MAX_LISTED) + " more");
     }
-    lines.addAll(repeat());
+    lines.addAll(evidence.repeat());
     return lines;
-  }
-
-  List<String> repeat() {
-    return evidence.command().isEmpty() ? List.of() : List.of("repeat: " + evidence.command());
   }
 
   /** Returns the field {@code diagnostics} of a result. The names are stable. */

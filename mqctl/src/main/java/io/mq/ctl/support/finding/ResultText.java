@@ -9,9 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A result for people. With one finding it fits a screen, because the evidence gets only the rows
- * that the rest leaves. No line is wrapped or cut, so that commands can be copied and verdicts
- * found.
+ * A result for people. A finding is never shortened. No line is wrapped or cut, so that commands
+ * can be copied and verdicts found.
  *
  * @param before the lines above the findings
  * @param findings in the order in which they are printed
@@ -21,9 +20,6 @@ public record ResultText(
 
   public static final int COLUMNS = 100;
 
-  private static final int ROWS = 30;
-  private static final int ROWS_OF_FURTHER = 8;
-  private static final int MIN_EVIDENCE_ROWS = 3;
   private static final int MAX_FINDINGS = 8;
   private static final int MAX_PLACES = 6;
   private static final String INDENT = "  ";
@@ -39,15 +35,13 @@ public record ResultText(
             .limit(isVerbose ? findings.size() : MAX_FINDINGS)
             .toList();
     List<String> lines = new ArrayList<>(before);
-    // One row is for the folder before the verdict of a run.
-    int room = ROWS - 1 - rows(before) - rows(after);
     for (Finding finding : findings.stream().filter(shown::contains).toList()) {
-      String headline = finding.label(verdict) + " " + finding.reason();
-      int own =
-          (finding.equals(shown.getFirst()) ? room : ROWS_OF_FURTHER) - rows(List.of(headline));
-      lines.add(headline);
-      (isVerbose ? finding.details() : brief(finding, own))
-          .forEach(line -> lines.add(INDENT + line));
+      if (lines.size() > before.size() && lines.getLast().startsWith(INDENT)) {
+        lines.add("");
+      }
+      lines.add(finding.label(verdict) + " " + finding.reason());
+      (isVerbose ? finding.details() : brief(finding))
+          .forEach(line -> lines.add(line.isEmpty() ? "" : INDENT + line));
     }
     if (shown.size() < findings.size()) {
       lines.add("The report has " + (findings.size() - shown.size()) + " more findings.");
@@ -56,23 +50,15 @@ public record ResultText(
     return lines;
   }
 
-  private static List<String> brief(Finding finding, int room) {
+  private static List<String> brief(Finding finding) {
     if (finding.status() == Status.OK && finding.evidence().brief().isEmpty()) {
       return List.of();
     }
-    List<String> end = new ArrayList<>(finding.repeat());
+    List<String> lines = new ArrayList<>(finding.evidence().brief());
     if (finding.places().size() > 1) {
-      end.addFirst(oneRow("shown by: ", finding.places()));
+      lines.add(oneRow("shown by: ", finding.places()));
     }
-    List<String> all = finding.evidence().brief();
-    List<String> lines = new ArrayList<>(all);
-    int left = Math.max(MIN_EVIDENCE_ROWS, room - rows(end));
-    // The last line tends to say what to do, so lines go from before it.
-    for (int kept = Math.min(all.size() - 2, left); kept > 0 && rows(lines) > left; kept--) {
-      lines = new ArrayList<>(all.subList(0, kept));
-      lines.addAll(List.of("[" + (all.size() - kept - 1) + " more with -v]", all.getLast()));
-    }
-    lines.addAll(end);
+    lines.addAll(finding.evidence().repeat());
     return lines;
   }
 

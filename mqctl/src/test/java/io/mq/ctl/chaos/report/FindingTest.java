@@ -2,7 +2,9 @@ package io.mq.ctl.chaos.report;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.mq.ctl.chaos.story.Wording;
 import io.mq.ctl.chaos.verdict.HistoryVerdict;
+import io.mq.ctl.support.NodeNames;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryBuilder;
@@ -11,7 +13,9 @@ import io.mq.shared.history.Operation;
 import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class FindingTest {
@@ -27,7 +31,12 @@ class FindingTest {
     History history = builder.build();
     HistoryVerdict verdict = HistoryVerdict.check(Path.of("sum"), history, CheckSettings.DEFAULT);
 
-    Highlight finding = Highlight.read(Json.parse(Json.write(verdict.asMap())), history).getFirst();
+    Highlight finding =
+        Highlight.read(
+                Json.parse(Json.write(verdict.asMap())),
+                history,
+                new Wording(history, new NodeNames(Map.of()), List.of(), Instant.EPOCH))
+            .getFirst();
 
     assertEquals(List.of("final-read"), finding.operations().stream().map(Operation::f).toList());
     assertEquals(

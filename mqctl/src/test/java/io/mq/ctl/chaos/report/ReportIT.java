@@ -8,6 +8,7 @@ import io.mq.ctl.Browser;
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.EvidenceLog;
 import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.story.ScriptedRun;
 import io.mq.shared.json.Json;
 import java.awt.image.BufferedImage;
 import java.io.IOException;
@@ -62,6 +63,31 @@ class ReportIT {
   }
 
   @Test
+  void the_logs_of_a_finding_stay_text_and_can_be_filtered_and_set_the_clock() throws Exception {
+    RunFolder folder =
+        new ScriptedRun(path)
+            .writes("n1", 1)
+            .logs("n2", "heartbeat")
+            .logs("n2", "<b>truncating</script>")
+            .logs("n3", "voting")
+            .reads("n2", null)
+            .end()
+            .folder();
+    Report.write(folder);
+
+    open(folder)
+        .evaluate(
+            "Object.assign(document.getElementById('filter'), {value: 'N2 -heartbeat"
+                + " -mqctl'}).oninput()");
+    browser.evaluate("document.querySelector('#lines li:not([hidden])').click()");
+
+    assertEquals("12:00:00.300 n2    | <b>truncating</script>", text("#lines [aria-current]"));
+    assertEquals("1 of 5 lines.", text("#matches"));
+    assertEquals("0.300s", text("#clock"));
+    assertTrue(text("#told").toString().contains("12:00:00.500 read k7 on n2"));
+  }
+
+  @Test
   void the_page_needs_no_network() throws IOException {
     RunFolder folder = SampleRun.write(path, true);
 
@@ -87,7 +113,9 @@ class ReportIT {
 
     String ring = (String) open(folder).evaluate("document.getElementById('stage').textContent");
     assertTrue(ring.contains("ledger") && ring.contains("<b>web"), ring);
-    assertTrue(Files.readString(folder.report()).matches("(?s).*(ledger|mailer) leads.*"));
+    assertTrue(
+        Files.readString(folder.report())
+            .matches("(?s).*(ledger|mailer) reported that it leads.*"));
   }
 
   @Test
@@ -148,9 +176,9 @@ class ReportIT {
     assertEquals("4.600s", text("#clock"));
 
     browser.key("ArrowLeft");
-    assertEquals("n2 leads term 4.", text("#now"));
+    assertEquals("n2 reported that it leads term 4.", text("#now"));
     browser.key("ArrowLeft");
-    assertEquals("n1 paused.", text("#now"));
+    assertEquals("n1 was paused.", text("#now"));
     assertEquals("paused", text("[data-node=n1] .note"));
     assertEquals(Optional.empty(), browser.error());
   }
@@ -165,7 +193,7 @@ class ReportIT {
 
     browser.key("2");
     browser.key("ArrowLeft");
-    assertEquals("n2 leads term 4.", text("#now"));
+    assertEquals("n2 reported that it leads term 4.", text("#now"));
     browser.key("ArrowLeft");
     assertEquals("n3 to n2: request_vote_res, term 4, vote granted true", text("#now"));
     assertEquals("request_vote_res", text(".message.selected text"));

@@ -269,7 +269,9 @@ public final class FakeSystem implements SystemUnderTest {
   }
 
   @Override
-  public void keepLogs(Path folder) {}
+  public Map<NodeId, Long> keepLogs(Path folder) {
+    return Map.of();
+  }
 
   @Override
   public synchronized Optional<String> delete(List<String> keys) {

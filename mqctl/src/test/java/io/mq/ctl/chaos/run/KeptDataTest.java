@@ -29,7 +29,7 @@ class KeptDataTest {
 
   private KeptData.Kept blame(long nanos) throws IOException {
     return new KeptData(new RunFolder(run))
-        .keep(Optional.of(new FaultStory("n1", nanos, List.of(), false)));
+        .keep(Optional.of(new FaultStory("n1", nanos, List.of(), List.of())));
   }
 
   @Test

@@ -2,9 +2,14 @@ package io.mq.ctl.chaos.verdict;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.mq.ctl.chaos.story.FaultSpan;
+import io.mq.ctl.chaos.story.Headline;
+import io.mq.ctl.chaos.story.HeadlineText;
+import io.mq.ctl.chaos.story.Wording;
 import io.mq.ctl.chaos.verdict.Timeline.Leader;
 import io.mq.ctl.os.disk.DiskRecord;
 import io.mq.ctl.os.disk.PowerLoss;
+import io.mq.ctl.support.NodeNames;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.History;
@@ -14,6 +19,7 @@ import io.mq.shared.history.Operation.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,8 +61,15 @@ class HeadlineTest {
     Violation worst = verdict.worst().orElseThrow();
     List<FaultSpan> faults = FaultSpan.of(verdict.history().faults(), List.of());
     Cause cause = Cause.find(Scene.of(worst, verdict.history()), timeline, faults, disks);
-    return (new Headline(verdict, worst, cause.phrase()).sentence() + " " + cause.explanation())
-        .strip();
+    Headline headline =
+        new Headline(
+            cause.occasion(),
+            new Headline.Failure.WrongAnswer(worst, verdict.report().accounting()),
+            cause.remarks());
+    return new HeadlineText(
+            new Wording(
+                verdict.history(), new NodeNames(Map.of()), timeline.nodes(), Instant.EPOCH))
+        .line(headline);
   }
 
   private static void add(HistoryRecorder recorder, int second, long element) {
@@ -109,8 +122,7 @@ class HeadlineTest {
             });
 
     assertEquals(
-        "After the power loss of n1: values that were read but not acknowledged have vanished.",
-        headline);
+        "After n1 lost power, values that were read but not acknowledged have vanished.", headline);
   }
 
   @Test
@@ -121,7 +133,7 @@ class HeadlineTest {
           fault(recorder, 3, "power-loss", "n1");
           read(recorder, 9, "final-read", "n1");
         };
-    String loss = "After the power loss of n1: acknowledged values are gone (1 lost). ";
+    String loss = "After n1 lost power, acknowledged values are gone (1 lost). ";
     PowerLoss.File log = new PowerLoss.File("log", 8, 2_000, true, false);
     PowerLoss.File pid = new PowerLoss.File("pid", 5, -1, true, false);
 
@@ -129,10 +141,12 @@ class HeadlineTest {
     assertEquals(loss + loss(3, log).describe("n1"), headline("g-set", ONE_NODE, story));
 
     n1HasLost(List.of(), loss(3, log, pid));
-    assertEquals(loss + "It dropped unsynced data: 13 bytes.", headline("g-set", ONE_NODE, story));
+    assertEquals(
+        loss + "The fault dropped unsynced data: 13 bytes.", headline("g-set", ONE_NODE, story));
 
     n1HasLost(List.of(new DiskRecord.Syncs(2_500, 1)), loss(3, pid));
-    assertEquals(loss + "It dropped unsynced data: 5 bytes.", headline("g-set", ONE_NODE, story));
+    assertEquals(
+        loss + "The fault dropped unsynced data: 5 bytes.", headline("g-set", ONE_NODE, story));
   }
 
   @Test
@@ -171,7 +185,7 @@ class HeadlineTest {
               read(recorder, 9, "final-read", "n1");
             });
 
-    assertEquals("After kill of n1: acknowledged values are gone (1 lost).", headline);
+    assertEquals("After n1 was killed, acknowledged values are gone (1 lost).", headline);
   }
 
   @Test
@@ -195,10 +209,10 @@ class HeadlineTest {
 
   @Test
   void a_plain_restart_passes_the_blame_only_to_a_crash_of_its_node_at_a_point() {
-    FaultSpan check = new FaultSpan("power-loss", List.of("n1"), 3 * SECOND, 4 * SECOND);
-    FaultSpan crash = new FaultSpan("kill", List.of("n1"), SECOND, 2 * SECOND, "write log");
-    FaultSpan reset = new FaultSpan("reset", List.of("n1"), SECOND, 2 * SECOND, "reply put");
-    FaultSpan elsewhere = new FaultSpan("kill", List.of("n2"), SECOND, 2 * SECOND, "write log");
+    FaultSpan check = new FaultSpan("power-loss", List.of("n1"), 3 * SECOND, 4 * SECOND, "", "");
+    FaultSpan crash = new FaultSpan("kill", List.of("n1"), SECOND, 2 * SECOND, "write log", "");
+    FaultSpan reset = new FaultSpan("reset", List.of("n1"), SECOND, 2 * SECOND, "reply put", "");
+    FaultSpan elsewhere = new FaultSpan("kill", List.of("n2"), SECOND, 2 * SECOND, "write log", "");
 
     assertEquals(crash, FaultStory.origin(check, List.of(crash, check), disks));
     assertEquals(check, FaultStory.origin(check, List.of(reset, check), disks));
@@ -207,15 +221,16 @@ class HeadlineTest {
 
   @Test
   void every_fault_that_restarts_nodes_counts_as_a_restart() throws IOException {
-    String restarted =
-        "All nodes had been restarted in between: acknowledged values are gone (1 lost).";
+    String restarted = "After all nodes had been restarted, acknowledged values are gone (1 lost).";
     for (String kind : List.of("fail-force", "disk-fail", "wipe")) {
       assertEquals(restarted, lossAfterKillAnd(kind), kind);
     }
     // mqnode keeps running on a full disk and with flipped bits.
     for (String kind : List.of("bit-flip", "full-disk")) {
       assertEquals(
-          "After kill of n1: acknowledged values are gone (1 lost).", lossAfterKillAnd(kind), kind);
+          "After n1 was killed, acknowledged values are gone (1 lost).",
+          lossAfterKillAnd(kind),
+          kind);
     }
 
     n1HasLost(List.of());
@@ -268,8 +283,7 @@ class HeadlineTest {
               read(recorder, 9, "final-read", "n2");
             });
 
-    assertEquals(
-        "During partition of n1: values that other nodes have are missing on n2.", headline);
+    assertEquals("When n1 was cut off, values that other nodes have are missing on n2.", headline);
   }
 
   @Test
@@ -366,7 +380,7 @@ class HeadlineTest {
       assertEquals(
           lastVictim.equals("n1")
               ? "Acknowledged messages are gone (1 lost)." + UNCLEAR
-              : "All nodes had been restarted in between: acknowledged messages are gone (1 lost).",
+              : "After all nodes had been restarted, acknowledged messages are gone (1 lost).",
           headline);
     }
   }
@@ -385,7 +399,7 @@ class HeadlineTest {
                   5, recorder.invoke(4, "c1", Kind.CREATE_TOPIC, "q", null), null, "n1", 200);
             });
 
-    assertEquals("All nodes had been restarted in between: a topic was created twice.", headline);
+    assertEquals("After all nodes had been restarted, a topic was created twice.", headline);
   }
 
   @Test
@@ -417,7 +431,7 @@ class HeadlineTest {
               recorder.ok(4, recorder.invoke(3, "c1", "final-read", "s", null), List.of(), "n1", 0);
             });
 
-    assertEquals("After kill of n1: acknowledged values are gone (2 lost).", headline);
+    assertEquals("After n1 was killed, acknowledged values are gone (2 lost).", headline);
   }
 
   @Test
@@ -432,7 +446,8 @@ class HeadlineTest {
               recorder.ok(4, recorder.invoke(3, "c2", "acquire", "k1", null), null, "n1", 0);
             });
 
-    assertEquals("After client-pause: two clients held the same lock.", headline);
+    assertEquals(
+        "After the fault client-pause was injected, two clients held the same lock.", headline);
   }
 
   @Test

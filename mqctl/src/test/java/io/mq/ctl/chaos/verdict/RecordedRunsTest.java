@@ -34,12 +34,12 @@ class RecordedRunsTest {
       List.of(
           new Words(
               "unsynced-file",
-              "^VIOLATION After the power loss of n1 n2 n3: acknowledged values are gone \\(\\d+"
+              "^VIOLATION After n1, n2 and n3 lost power, acknowledged values are gone \\(\\d+"
                   + " lost\\)\\. n1 had not synced `set.log` for \\d+ ms; \\d+ (bytes|kB) were"
                   + " dropped\\."),
           new Words(
               "unsynced-file-of-maelstrom-node",
-              "^VIOLATION After the power loss of n0: .* n0 had not synced `set.log`"),
+              "^VIOLATION After n0 lost power, .* n0 had not synced `set.log`"),
           new Words(
               "disk-faults-survived", "^OK .* 1 power-loss; the faults of the disks dropped "),
           new Words(
@@ -48,8 +48,7 @@ class RecordedRunsTest {
                   + " damaged"),
           new Words(
               "no-start-after-power-loss",
-              "^VIOLATION .*no node starts again after a power loss.*the last log line of n1:"
-                  + " cannot recover"),
+              "^VIOLATION .*cannot recover.. No node starts again after a power loss"),
           new Words("retried-sync", "^VIOLATION .*a sync fails, and its bytes are gone"),
           new Words(
               "cached-bytes",
@@ -68,21 +67,22 @@ class RecordedRunsTest {
           new Words("clock-never-read", "^UNDECIDED .*n0 read its clock during 0 of 1 faults"),
           new Words(
               "exit-for-good",
-              "^VIOLATION After restart of n1, n2 exited with 7 and stayed down: \"error: lost"
+              "^VIOLATION After n1 was killed, n2 exited with 7 and stayed down: \"error: lost"
                   + " n1\""),
           new Words(
               "exit-and-restart", "n2 exited with 7 and was started again by its restart policy"),
-          new Words("missed-vanishing", "^VIOLATION After vanish of bank"),
-          new Words("missed-power-loss", "^VIOLATION After power-loss of bank"),
+          new Words("missed-vanishing", "^VIOLATION After bank vanished"),
+          new Words("missed-power-loss", "^VIOLATION After bank lost power"),
           new Words(
               "stale-address",
-              "^VIOLATION After new-address of bank(?!.*on purpose).* shop logged \"cannot charge"
-                  + " [^\n"
+              "^VIOLATION After bank came back at a new address(?!.*on purpose).* shop logged"
+                  + " \"cannot charge [^\n"
                   + "]*No route to host"),
           new Words("test-hangs-asking", "^VIOLATION .*did not end"),
           new Words(
               "test-fails-during-kill",
-              "^VIOLATION During kill of n1.*\\(exit code 1\\)\\. A run without faults passed\\."),
+              "^VIOLATION After n1 was killed.*\\(exit code 1\\)\\. A run without faults"
+                  + " passed\\."),
           new Words(
               "test-fails-without-faults",
               "^VIOLATION No fault needed(?=.*It also fails without faults).*\\| <b>twice"),

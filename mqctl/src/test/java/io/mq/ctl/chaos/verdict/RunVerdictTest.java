@@ -323,11 +323,12 @@ class RunVerdictTest {
 
     assertEquals(Status.VIOLATION, verdict.status());
     assertEquals(
-        "After kill of n1: messages came out that were never put (1 invented).", verdict.reason());
+        "After n1 was killed, messages came out that were never put (1 invented).",
+        verdict.reason());
     assertEquals(
         Map.of(
             "title",
-            "After kill of n1: messages came out that were never put.",
+            "After n1 was killed, messages came out that were never put.",
             "detail",
             "1 invented"),
         verdict.asMap().get("headline"));
@@ -346,8 +347,8 @@ class RunVerdictTest {
     RunVerdict verdict = judge();
 
     assertEquals(Status.VIOLATION, verdict.status());
-    assertEquals("STATE_DIVERGED at 0.00 ms: n2 differs", verdict.reason());
-    assertEquals("State diverged.", verdict.summary().title());
+    assertEquals("After n1 was killed, n2 differs.", verdict.reason());
+    assertEquals("After n1 was killed, n2 differs.", verdict.summary().title());
   }
 
   @Test
@@ -399,7 +400,7 @@ class RunVerdictTest {
         verdict.reason().contains("it stopped n1 while n2 may still have been catching up"),
         verdict.reason());
     assertEquals(
-        "After kill of n1: messages came out that were never put (1 invented).",
+        "After n1 was killed, messages came out that were never put (1 invented).",
         judge("kill", Optional.empty(), KILLED.victims()).reason());
   }
 
@@ -483,8 +484,7 @@ class RunVerdictTest {
     add(new Course.Retry(70, 1));
 
     assertEquals(
-        "The system did not recover within 7 ms after all faults were cleared: n1 exited with 2 and"
-            + " stayed down: \"panic: no snapshot\"",
+        "After n1 was killed, n1 exited with 2 and" + " stayed down: \"panic: no snapshot\".",
         judge().reason());
   }
 
@@ -524,7 +524,9 @@ class RunVerdictTest {
     RunVerdict verdict = judge();
 
     assertEquals(List.of("UNRECOVERABLE", "TWO_LEADERS"), verdict.kinds());
-    assertTrue(verdict.reason().endsWith("the last log line of n1: bad log"), verdict.reason());
+    assertTrue(
+        verdict.breaches().getFirst().explanation().endsWith("n1 logged: bad log"),
+        verdict.breaches().toString());
     assertEquals(
         List.of("also TWO_LEADERS at 0.00 ms: n1 and n2"),
         verdict.evidence().stream().filter(line -> line.startsWith("also")).toList());

@@ -107,7 +107,13 @@ class SymptomTest {
     RunVerdict wrong = afterFailure(SeenFailure.Sign.ANSWERED, call);
 
     assertEquals(Status.UNDECIDED, wrong.status());
-    assertTrue(wrong.reason().contains("\"got 2\". May a fault cause that?"), wrong.reason());
+    assertTrue(
+        wrong
+            .reason()
+            .endsWith(
+                "\"got 2\". This may be a bug. If it is acceptable during an outage, add --tolerate"
+                    + " 'got 2'."),
+        wrong.reason());
     assertEquals(Status.OK, afterFailure(SeenFailure.Sign.HTTP_ERROR, call).status());
     assertEquals(
         Status.OK, afterFailure(SeenFailure.Sign.ANSWERED, new Course.Talk("n1", "n2")).status());

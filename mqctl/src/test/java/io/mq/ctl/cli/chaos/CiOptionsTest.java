@@ -89,6 +89,8 @@ class CiOptionsTest {
     Files.writeString(file, "{nodes: 1, command: sh, ready: 'http://{ip}:8000/health'}");
     assertRefused("port 8000; leave the ports to mqctl, or add sandbox", "--jobs", 2, "-f", file);
     assertRefused("--jobs must be 1 to 64; got 0", "--jobs", 0, "-n", 1);
+    assertRefused("--tries repeats one seed", "--tries", 3, "--seed", "1..2", "-n", 1);
+    assertRefused("--tries", "--tries", 0, "-n", 1);
     assertRefused("--budget must be more than zero", "--budget", "0s", "-n", 1);
     assertRefused("--seed must be", "--seed=" + Long.MIN_VALUE + ".." + Long.MAX_VALUE, "-n", 1);
   }

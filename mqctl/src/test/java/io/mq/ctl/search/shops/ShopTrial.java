@@ -269,7 +269,11 @@ public final class ShopTrial {
       log.add(new Course.End(nanos, 0));
     }
     return new RunResult(
-        folder, RunVerdict.judge(folder, Rules.ALL), Optional.empty(), Map.of("command", "repeat"));
+        folder,
+        RunVerdict.judge(folder, Rules.ALL),
+        Optional.empty(),
+        Optional.empty(),
+        Map.of("command", "repeat"));
   }
 
   public Sighting sighting() {

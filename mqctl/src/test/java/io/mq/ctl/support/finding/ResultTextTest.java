@@ -3,6 +3,7 @@ package io.mq.ctl.support.finding;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -31,23 +32,14 @@ class ResultTextTest {
   }
 
   @Test
-  void one_finding_fits_a_screen_however_long_its_evidence_is() {
-    List<String> lines = lines(1, false);
-
-    assertTrue(ResultText.rows(lines) <= 30, lines::toString);
-    assertTrue(
-        lines.containsAll(
-            List.of("VIOLATION Worker 0 exited.", "  0", "  99", "  repeat: mqctl chaos run")),
-        lines::toString);
+  void a_finding_keeps_its_whole_proof_however_long_that_is() {
+    assertEquals(LOG.stream().map(it -> "  " + it).toList(), lines(1, false).subList(3, 103));
   }
 
   @Test
-  void each_further_finding_adds_eight_rows() {
-    assertTrue(ResultText.rows(lines(3, false)) <= 46);
-  }
-
-  @Test
-  void verbose_leaves_nothing_out() {
-    assertEquals(3 + 20 * (LOG.size() + 2), lines(20, true).size());
+  void findings_beyond_eight_are_counted_unless_verbose() {
+    assertEquals(8, Collections.frequency(lines(20, false), "  99"));
+    assertTrue(lines(20, false).contains("The report has 12 more findings."));
+    assertEquals(20, Collections.frequency(lines(20, true), "  99"));
   }
 }

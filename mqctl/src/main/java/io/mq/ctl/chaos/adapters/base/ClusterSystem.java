@@ -43,6 +43,7 @@ import io.mq.ctl.os.clock.ClockRecord;
 import io.mq.ctl.os.process.FolderProcesses;
 import io.mq.ctl.os.sidecar.ClientProgram;
 import io.mq.ctl.os.sidecar.SidecarConfig;
+import io.mq.ctl.support.ErrorLine;
 import io.mq.ctl.support.Progress;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.Checkpoint;
@@ -57,9 +58,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** A system whose nodes are the processes of a {@link Cluster}, and which has an admin API. */
 public abstract class ClusterSystem implements SystemUnderTest {
+
+  /** The error of a node may stand far above the end of its stack trace. */
+  private static final int LAST_OUTPUT_LINES = 1_000;
 
   private static final long STOP_MILLIS = 8_000;
 
@@ -353,7 +358,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
 
   @Override
   public final String lastOutput(NodeId node) {
-    return String.join("", cluster.log(node).tail(0, 1));
+    return ErrorLine.of(cluster.log(node).tail(0, LAST_OUTPUT_LINES)).orElse("");
   }
 
   @Override
@@ -366,13 +371,20 @@ public abstract class ClusterSystem implements SystemUnderTest {
   }
 
   @Override
-  public final void keepLogs(Path folder) throws IOException {
+  public final Map<NodeId, Path> logFiles() {
+    return cluster.layout().nodeIds().stream()
+        .collect(Collectors.toMap(node -> node, cluster.folder()::logFile));
+  }
+
+  @Override
+  public final Map<NodeId, Long> keepLogs(Path folder) throws IOException {
+    Map<NodeId, Long> starts = new TreeMap<>();
     Files.createDirectories(folder);
     for (NodeId node : everNodes()) {
       NodeLog log =
           nodes().contains(node) ? cluster.log(node) : new NodeLog(cluster.folder().logFile(node));
       long size = log.size();
-      log.copy(logSizes.getOrDefault(node, 0L), folder.resolve(node + ".log"));
+      starts.put(node, log.copy(logSizes.getOrDefault(node, 0L), folder.resolve(node + ".log")));
       logSizes.put(node, size);
     }
     clientLogs.save(folder);
@@ -380,6 +392,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
       new NodeLog(cluster.folder().sidecarLogFile())
           .copy(sidecarLogSize, folder.resolve("proxies.log"));
     }
+    return starts;
   }
 
   @Override

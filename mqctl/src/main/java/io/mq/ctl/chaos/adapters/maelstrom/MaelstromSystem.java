@@ -57,6 +57,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Nodes that were written for Maelstrom. Their messages pass through a {@link MaelstromNetwork}.
@@ -490,7 +491,13 @@ public final class MaelstromSystem implements SystemUnderTest {
   }
 
   @Override
-  public void keepLogs(Path target) throws IOException {
+  public Map<NodeId, Path> logFiles() {
+    return nodes().stream()
+        .collect(Collectors.toMap(node -> node, node -> folder.resolve(node + ".log")));
+  }
+
+  @Override
+  public Map<NodeId, Long> keepLogs(Path target) throws IOException {
     Files.createDirectories(target);
     network.copyRecord(target.resolve("messages.jsonl"));
     Files.writeString(
@@ -499,6 +506,7 @@ public final class MaelstromSystem implements SystemUnderTest {
     for (NodeId node : nodes()) {
       Files.copy(folder.resolve(node + ".log"), target.resolve(node + ".log"));
     }
+    return nodes().stream().collect(Collectors.toMap(node -> node, _ -> 0L));
   }
 
   @Override

@@ -1,4 +1,4 @@
-package io.mq.ctl.chaos.verdict;
+package io.mq.ctl.chaos.story;
 
 import io.mq.shared.check.Accounting;
 import io.mq.shared.check.Violation;
@@ -8,35 +8,17 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/**
- * The first sentence of a verdict: what it took, what happened, and how often. For example, {@code
- * No fault needed: two overlapping gets took the same message (523 doubled, 477 lost).}
- *
- * @param cause what it took; empty if the evidence does not tell
- */
-record Headline(HistoryVerdict history, Violation worst, String cause) {
-
-  String sentence() {
-    return title() + (counts().isEmpty() ? "" : " (" + counts() + ")") + ".";
-  }
-
-  /** Returns the sentence without its counts and its full stop. */
-  String title() {
-    String pattern = pattern();
-    if (!cause.isEmpty()) {
-      return cause + ": " + pattern;
-    }
-    return Character.toUpperCase(pattern.charAt(0)) + pattern.substring(1);
-  }
-
-  private String pattern() {
-    String things = history.isOfQueue() ? "messages" : "values";
+/** The words for what the checker of a workload has found. */
+record WrongAnswerText(Wording wording, Violation worst) {
+  /** Returns a clause such as {@code two overlapping gets took the same message}. */
+  String pattern() {
+    String things = wording.history().header().workload().equals("queue") ? "messages" : "values";
     if (worst.kind() == Violation.Kind.LOST) {
       return "acknowledged " + things + " are gone";
     }
     String lacking = worst.operations().getLast().node();
     if (worst.kind().name().equals("MISSING") && lacking != null) {
-      return "values that other nodes have are missing on " + lacking;
+      return "values that other nodes have are missing on " + wording.name(lacking);
     }
     if (worst.kind() == Violation.Kind.DUPLICATE) {
       return haveOverlappingGets()
@@ -66,7 +48,7 @@ record Headline(HistoryVerdict history, Violation worst, String cause) {
 
   private Optional<String> otherTopic() {
     Object value = worst.operations().getLast().value();
-    return history.history().operations().stream()
+    return wording.history().operations().stream()
         .filter(o -> o.kind() == Operation.Kind.ENQUEUE && Objects.equals(o.value(), value))
         .map(Operation::topic)
         .filter(topic -> !topic.equals(worst.topic()))
@@ -74,8 +56,7 @@ record Headline(HistoryVerdict history, Violation worst, String cause) {
   }
 
   /** Returns a text such as {@code 523 doubled, 477 lost}, which may be empty. */
-  String counts() {
-    Accounting counts = history.report().accounting();
+  static String counts(Accounting counts) {
     List<String> parts = new ArrayList<>();
     add(parts, counts.lost(), "lost");
     add(parts, counts.duplicated(), "doubled");

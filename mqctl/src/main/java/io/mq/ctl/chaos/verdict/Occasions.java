@@ -1,0 +1,58 @@
+package io.mq.ctl.chaos.verdict;
+
+import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.Cued;
+import io.mq.ctl.chaos.faults.StormFault;
+import io.mq.ctl.chaos.story.FaultSpan;
+import io.mq.ctl.chaos.story.FaultText;
+import io.mq.ctl.chaos.story.Headline.Occasion;
+import java.util.List;
+import java.util.Optional;
+
+/** Chooses what a headline says about the faults before a violation. */
+public final class Occasions {
+  private Occasions() {}
+
+  /** Returns all that was done to the system until some time, and blames no single fault. */
+  public static Occasion until(Facts facts, long nanos) {
+    List<FaultSpan> earlier = facts.spansUntil(nanos);
+    if (earlier.isEmpty()) {
+      return facts.evidence().last(Course.EarlierFaults.class).isPresent()
+          ? Occasion.Plain.EARLIER_TRIALS
+          : Occasion.Plain.NO_FAULT;
+    }
+    return storm(facts, earlier.getLast(), nanos)
+        .filter(_ -> FaultText.series(earlier).size() > 1)
+        .orElse(new Occasion.After(earlier));
+  }
+
+  /** Completes what the {@link Cause} of a wrong answer has found with what only the run knows. */
+  static Occasion of(Facts facts, Occasion found, long nanos) {
+    List<FaultSpan> earlier = facts.spansUntil(nanos);
+    if (found == Occasion.Plain.NO_FAULT || isAimedSequence(earlier)) {
+      return until(facts, nanos);
+    }
+    return found == Occasion.Plain.UNKNOWN && !earlier.isEmpty()
+        ? storm(facts, earlier.getLast(), nanos).orElse(found)
+        : found;
+  }
+
+  /** A fault at a point and the restart that checks it belong together, so a headline names all. */
+  static boolean isAimedSequence(List<FaultSpan> faults) {
+    return FaultText.series(faults).size() <= FaultText.MAX_NAMED
+        && faults.stream().anyMatch(fault -> !fault.point().isEmpty());
+  }
+
+  /** Returns the storm of which a fault was a step. Storms never overlap. */
+  private static Optional<Occasion> storm(Facts facts, FaultSpan step, long nanos) {
+    long begun =
+        facts.evidence().all(Cued.FaultBegun.class).stream()
+            .filter(it -> StormFault.KIND.name().equals(it.name()) && it.time() <= step.fromNanos())
+            .count();
+    return facts.evidence().all(Cued.Stormed.class).stream()
+        .limit(begun)
+        .filter(it -> it.time() >= step.fromNanos())
+        .findFirst()
+        .map(it -> new Occasion.Storm(it.situation(), it.time() < nanos));
+  }
+}

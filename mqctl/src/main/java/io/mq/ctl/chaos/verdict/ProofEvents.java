@@ -1,0 +1,188 @@
+package io.mq.ctl.chaos.verdict;
+
+import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
+import io.mq.ctl.chaos.evidence.NodeWitness.MissingNode;
+import io.mq.ctl.chaos.evidence.SeenFailure;
+import io.mq.ctl.chaos.nemesis.Recovery;
+import io.mq.ctl.chaos.story.Story;
+import io.mq.ctl.chaos.story.Story.Event;
+import io.mq.ctl.checker.workload.TestEnd;
+import io.mq.ctl.checker.workload.TestsWorkload;
+import io.mq.ctl.support.ErrorLine;
+import io.mq.ctl.support.Excerpt;
+import io.mq.ctl.support.finding.Status;
+import io.mq.shared.check.Violation;
+import io.mq.shared.history.Operation;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** Finds the events that show what was wrong in a run. A story never leaves out any of them. */
+record ProofEvents(RunVerdict verdict, Facts facts) {
+  private static final int TEST_LINES = 3;
+
+  List<Event> all() {
+    List<Event> events = new ArrayList<>(facts.isOfTests() ? tests() : operations());
+    if (verdict.status() != Status.OK) {
+      events.addAll(breaches());
+      events.addAll(nodes());
+    }
+    return events;
+  }
+
+  private List<Event> operations() {
+    Optional<Violation> found = facts.history().worst();
+    if (found.isEmpty()) {
+      return List.of();
+    }
+    Violation worst = found.get();
+    Scene scene = Scene.of(worst, facts.history().history());
+    Set<Operation> shown =
+        new LinkedHashSet<>(Violation.shown(worst.operations(), worst.subHistory()));
+    shown.addAll(List.of(scene.lastSeen(), scene.last()));
+    // No single transaction of a cycle is the wrong one.
+    boolean hasCulprit = worst.cycle().isEmpty() && verdict.status() == Status.VIOLATION;
+    return shown.stream()
+        .<Event>map(
+            it -> new Story.Answered(it.endNanos(), it, hasCulprit && it.equals(scene.last())))
+        .toList();
+  }
+
+  private List<Event> tests() {
+    List<Operation> failed =
+        facts.history().history().operations().stream()
+            .filter(it -> TestsWorkload.TEST.is(it) && it.outcome() == Operation.Outcome.FAIL)
+            .toList();
+    Set<Operation> shown =
+        new LinkedHashSet<>(facts.history().worst().map(Violation::operations).orElse(List.of()));
+    // A test that failed on good answers may be a bug, whatever the verdict on the run is.
+    facts.evidence().all(SeenFailure.class).stream()
+        .filter(it -> it.sign().isAnswered() && shown.isEmpty())
+        .flatMap(
+            odd ->
+                failed.stream()
+                    .filter(it -> output(it).stream().anyMatch(line -> line.contains(odd.quote()))))
+        .findFirst()
+        .ifPresent(shown::add);
+    if (shown.isEmpty() && verdict.status() == Status.UNDECIDED) {
+      Object deciding = facts.history().report().details().get(TestsWorkload.OUTPUT);
+      failed.reversed().stream()
+          .filter(it -> TestEnd.output(it).equals(deciding))
+          .findFirst()
+          .ifPresent(shown::add);
+    }
+    return shown.stream()
+        .<Event>map(it -> new Story.TestEnded(it.endNanos(), it, output(it)))
+        .toList();
+  }
+
+  private List<String> output(Operation test) {
+    List<String> lines = new ArrayList<>(ErrorLine.aroundTest(TestEnd.output(test), TEST_LINES));
+    // The message of a case may be in its report only.
+    TestSymptom.quote(test, facts)
+        .filter(quote -> lines.stream().noneMatch(it -> Excerpt.of(it.strip()).contains(quote)))
+        .ifPresent(lines::add);
+    return lines;
+  }
+
+  private List<Event> breaches() {
+    List<Event> events = new ArrayList<>();
+    for (InvariantChecker.Breach breach : facts.evidence().all(InvariantChecker.Breach.class)) {
+      if (breach.kind() == InvariantChecker.Kind.TWO_LEADERS) {
+        facts
+            .timeline()
+            .rivals()
+            .forEach(it -> events.add(new Story.Leads(it.fromNanos(), it.node(), it.term())));
+      }
+      events.add(new Story.Observed(breach.time(), breach.kind() + ": " + breach.explanation()));
+    }
+    return events;
+  }
+
+  /** Returns what was observed of the nodes that did not recover. */
+  private List<Event> nodes() {
+    List<Event> events = new ArrayList<>();
+    Set<String> exited = new HashSet<>();
+    facts.evidence().all(Exit.class).stream()
+        .filter(it -> !it.isRestarted() && exited.add(it.node()))
+        .forEach(it -> events.add(new Story.Exited(it.time(), it)));
+    // A run ends soon after an exit, so the other nodes have not had their time to recover.
+    if (!exited.isEmpty()) {
+      return events;
+    }
+    for (String node : unrecovered()) {
+      facts.history().history().operations().stream()
+          .filter(it -> it.outcome() == Operation.Outcome.OK && node.equals(it.node()))
+          .mapToLong(Operation::endNanos)
+          .filter(_ -> !facts.isOfTests())
+          .max()
+          .stream()
+          .filter(nanos -> nanos <= healedNanos())
+          .forEach(nanos -> events.add(new Story.LastServed(nanos, node)));
+    }
+    missing()
+        .forEach(
+            it ->
+                events.add(
+                    new Story.Missing(
+                        it.time(), it.node(), !it.hasExited(), lastUpNanos(it.node()))));
+    failedRecovery()
+        .filter(_ -> missing().isEmpty())
+        .ifPresent(
+            it ->
+                events.add(
+                    new Story.GaveUp(
+                        healedNanos() + TimeUnit.MILLISECONDS.toNanos(it.millis()),
+                        it.millis(),
+                        it.problem())));
+    return events;
+  }
+
+  /** Returns the nodes that exited for good, stopped answering, or stayed behind. */
+  List<String> unrecovered() {
+    Set<String> nodes = new LinkedHashSet<>();
+    facts.evidence().all(Exit.class).stream()
+        .filter(it -> !it.isRestarted())
+        .forEach(it -> nodes.add(it.node()));
+    if (nodes.isEmpty()) {
+      missing().forEach(it -> nodes.add(it.node()));
+    }
+    if (nodes.isEmpty()) {
+      // If the system serves, the problem of its recovery begins with the node that does not.
+      failedRecovery()
+          .ifPresent(
+              it ->
+                  facts.timeline().nodes().stream()
+                      .filter(node -> !it.isServing() || it.problem().startsWith(node + " "))
+                      .forEach(nodes::add));
+    }
+    return List.copyOf(nodes);
+  }
+
+  /** A run that has ended early did not wait for its nodes to start. */
+  private List<MissingNode> missing() {
+    return facts.evidence().all(MissingNode.class).stream()
+        .filter(it -> !it.isExcused() && !it.isUnreachable() && failedRecovery().isPresent())
+        .toList();
+  }
+
+  private Optional<Recovery> failedRecovery() {
+    return facts.recovery().filter(it -> !it.succeeded());
+  }
+
+  private long healedNanos() {
+    return facts.evidence().last(Recovery.Healed.class).map(Recovery.Healed::time).orElse(0L);
+  }
+
+  private long lastUpNanos(String node) {
+    return facts.events().stream()
+        .filter(it -> it.text("node", "").equals(node) && it.text("condition", "").equals("up"))
+        .mapToLong(it -> it.number("time", 0))
+        .max()
+        .orElse(0);
+  }
+}

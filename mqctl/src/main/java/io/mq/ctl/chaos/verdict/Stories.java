@@ -1,0 +1,251 @@
+package io.mq.ctl.chaos.verdict;
+
+import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
+import io.mq.ctl.chaos.evidence.LoggedError;
+import io.mq.ctl.chaos.evidence.TimedLogs;
+import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.story.FaultSpan;
+import io.mq.ctl.chaos.story.FaultText;
+import io.mq.ctl.chaos.story.Headline.Occasion;
+import io.mq.ctl.chaos.story.Story;
+import io.mq.ctl.chaos.story.Story.Event;
+import io.mq.ctl.os.disk.PowerLoss;
+import io.mq.shared.history.Operation;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Chooses the {@link Story} of a run: its whole proof, and the faults and elections nearest to it.
+ */
+public final class Stories {
+  /** So many events are told beside the proof. The merged log has all of them. */
+  private static final int MAX_CONTEXT = 12;
+
+  /** So many faults before the first event of the proof belong to its story. */
+  private static final int EARLIER_FAULTS = 3;
+
+  /** A node may have led for so long when it is first seen to do so. */
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private final RunVerdict verdict;
+  private final Facts facts;
+  private final ProofEvents proofs;
+  private final List<FaultSpan> faults;
+  private final List<Long> linkChanges;
+
+  private Stories(RunVerdict verdict) {
+    this.verdict = verdict;
+    facts = verdict.facts();
+    proofs = new ProofEvents(verdict, facts);
+    faults = FaultSpan.withoutTwins(facts.spans());
+    linkChanges =
+        facts.events().stream()
+            .filter(it -> it.text("type", "").equals("links"))
+            .map(it -> it.number("time", 0))
+            .toList();
+  }
+
+  /**
+   * Returns the story of a run; empty if nothing was seen to go wrong in it.
+   *
+   * @param isSource see {@link LoggedError#shrunk}
+   */
+  public static Optional<Story> of(RunVerdict verdict, Predicate<String> isSource)
+      throws IOException {
+    return new Stories(verdict).tell(isSource);
+  }
+
+  private Optional<Story> tell(Predicate<String> isSource) throws IOException {
+    List<Event> proof = proofs.all();
+    if (proof.isEmpty()) {
+      return Optional.empty();
+    }
+    LogQuotes quotes = new LogQuotes(facts, TimedLogs.read(facts.folder()), isSource);
+    List<String> failed =
+        Stream.concat(
+                proofs.unrecovered().stream(),
+                facts.evidence().all(Exit.class).stream().map(Exit::node))
+            .distinct()
+            .toList();
+    List<Event> anchors = sorted(proof, quotes.errors(failed, proof));
+    List<Event> context = context(anchors.getLast().nanos());
+    List<Event> events = sorted(around(anchors, context), sorted(anchors, quotes.mentions(proof)));
+    return Optional.of(new Story(events, sorted(context, proof), notes()));
+  }
+
+  private static List<Event> sorted(List<Event> some, List<Event> more) {
+    return Stream.concat(some.stream(), more.stream())
+        .distinct()
+        .sorted(Comparator.comparingLong(Event::nanos))
+        .toList();
+  }
+
+  /** Returns all faults, elections and restarts of the run. */
+  private List<Event> context(long lastNanos) {
+    List<Event> events = new ArrayList<>();
+    FaultText words = new FaultText(facts.wording());
+    List<String> failed = proofs.unrecovered();
+    for (FaultSpan fault : faults) {
+      Map<String, PowerLoss> losses = facts.disks().losses(fault);
+      // A node that does not start can have read only its own files.
+      losses
+          .entrySet()
+          .removeIf(
+              it ->
+                  it.getValue().droppedNothing()
+                      || !(failed.isEmpty() || failed.contains(it.getKey())));
+      events.add(new Story.FaultBegan(effectiveNanos(fault, lastNanos), fault, losses));
+      if (fault.toNanos() != Long.MAX_VALUE && words.end(fault).isPresent()) {
+        events.add(new Story.FaultEnded(fault.toNanos(), fault));
+      }
+    }
+    // In a system without elections, each node that is ready calls itself a leader.
+    if (facts.timeline().nodes().size() > 1
+        && facts.events().stream()
+            .anyMatch(
+                it -> it.number("term", 0) > 0 || !it.text("role", "LEADER").equals("LEADER"))) {
+      facts
+          .timeline()
+          .leaders()
+          .forEach(it -> events.add(new Story.Leads(it.fromNanos(), it.node(), it.term())));
+    }
+    return sorted(
+        events,
+        facts.evidence().all(Exit.class).stream()
+            .filter(Exit::isRestarted)
+            .<Event>map(it -> new Story.Exited(it.time(), it))
+            .toList());
+  }
+
+  /**
+   * Returns when a fault of the network was confirmed. Injecting one takes a moment, and a write
+   * that succeeded meanwhile would otherwise seem to have crossed a cut.
+   */
+  private long effectiveNanos(FaultSpan fault, long lastNanos) {
+    return linkChanges.stream()
+        .filter(
+            nanos -> fault.has(Impact.LINKS) && fault.overlaps(nanos, nanos) && nanos < lastNanos)
+        .findFirst()
+        .orElse(fault.fromNanos());
+  }
+
+  /** Returns the part of the context that is told, and a gap wherever some of it is left out. */
+  private List<Event> around(List<Event> anchors, List<Event> context) {
+    long first = anchors.getFirst().nanos();
+    long last = anchors.getLast().nanos();
+    List<FaultSpan> blamed = blamed();
+    long from =
+        Stream.of(
+                blamed.stream(),
+                faults.reversed().stream()
+                    .filter(it -> it.fromNanos() <= first)
+                    .limit(EARLIER_FAULTS),
+                faults.stream().filter(it -> it.overlaps(first, first)))
+            .flatMap(some -> some)
+            .mapToLong(FaultSpan::fromNanos)
+            .reduce(first, Math::min);
+    List<Event> period =
+        context.stream()
+            .filter(
+                it ->
+                    it.nanos() >= from
+                        && it.nanos() <= last + (it instanceof Story.Leads ? POLL_NANOS : 0))
+            .toList();
+    Set<Event> told =
+        period.stream()
+            .sorted(
+                Comparator.comparingLong(
+                    event ->
+                        anchors.stream()
+                            .mapToLong(it -> Math.abs(it.nanos() - event.nanos()))
+                            .min()
+                            .orElseThrow()))
+            .limit(MAX_CONTEXT)
+            .collect(Collectors.toCollection(HashSet::new));
+    // A fault that was active during the proof matters however long before it began.
+    period.stream()
+        .filter(
+            event ->
+                event instanceof Story.FaultBegan it
+                    && (blamed.contains(it.fault())
+                        || anchors.stream()
+                            .anyMatch(
+                                anchor -> it.fault().overlaps(anchor.nanos(), anchor.nanos()))))
+        .forEach(told::add);
+    List<Event> events =
+        withGaps(
+            period.stream().dropWhile(it -> !told.contains(it) && it.nanos() < first).toList(),
+            told);
+    long begin = Math.min(first, events.isEmpty() ? first : events.getFirst().nanos());
+    context.reversed().stream()
+        .filter(it -> it instanceof Story.Leads && it.nanos() < begin)
+        .findFirst()
+        .ifPresent(
+            leader ->
+                events.addAll(
+                    0,
+                    withGaps(
+                        context.stream()
+                            .filter(it -> it.nanos() >= leader.nanos() && it.nanos() < begin)
+                            .toList(),
+                        Set.of(leader))));
+    return events;
+  }
+
+  private static List<Event> withGaps(List<Event> period, Set<Event> told) {
+    List<Event> events = new ArrayList<>();
+    for (int next = 0; next < period.size(); ) {
+      Event event = period.get(next);
+      int untold = (int) period.stream().skip(next).takeWhile(it -> !told.contains(it)).count();
+      // A gap takes a line itself, so it is not worth hiding one or two events.
+      events.add(untold > 2 ? new Story.Gap(event.nanos(), untold) : event);
+      next += untold > 2 ? untold : 1;
+    }
+    return events;
+  }
+
+  /** Returns the faults that the headline names. */
+  private List<FaultSpan> blamed() {
+    List<FaultSpan> named =
+        switch (occasion()) {
+          case Occasion.After it -> it.faults();
+          case Occasion.During it -> it.faults();
+          case Occasion.Plain _,
+              Occasion.Storm _,
+              Occasion.RivalLeaders _,
+              Occasion.StaleLeader _ ->
+              List.of();
+        };
+    return named.size() <= FaultText.MAX_NAMED ? named : List.of();
+  }
+
+  private Occasion occasion() {
+    return verdict.accusation().map(it -> it.headline().occasion()).orElse(Occasion.Plain.UNKNOWN);
+  }
+
+  private List<String> notes() {
+    List<String> notes = new ArrayList<>(facts.history().reasoning());
+    if (occasion() == Occasion.Plain.NO_FAULT
+        && !faults.isEmpty()
+        && facts.evidence().last(Course.Control.class).isEmpty()) {
+      notes.add(
+          "This happened without any fault: the first one began at "
+              + Operation.millis(faults.getFirst().fromNanos())
+              + ".");
+    }
+    verdict.story().ifPresent(it -> notes.addAll(it.calls()));
+    verdict.advice().forEach(it -> notes.add(it + "."));
+    return notes;
+  }
+}
