@@ -66,20 +66,22 @@ final class TestSights {
    * A case that was cancelled has not failed by itself. If the report names no other, the command
    * has failed once. A failure that can become a finding keeps its name, which the repeats need.
    */
-  private static List<Failure> withoutCancelled(List<Failure> all) {
+  static List<Failure> withoutCancelled(List<Failure> all) {
     List<Failure> kept = new ArrayList<>(all.stream().filter(it -> !it.wasCancelled()).toList());
-    for (Failure it : all) {
-      boolean isExcused = it.sign().isExcuse();
-      if (kept.stream().noneMatch(other -> isExcused || other.sign() == it.sign())) {
-        kept.add(
-            new Failure(
-                isExcused ? "" : it.name(),
-                it.quote(),
-                it.sign(),
-                it.absence(),
-                it.mayBeEarly(),
-                true));
-      }
+    if (kept.stream().allMatch(it -> it.sign() == SeenFailure.Sign.TOLERATED)) {
+      all.stream()
+          .filter(Failure::wasCancelled)
+          .limit(1)
+          .map(
+              it ->
+                  new Failure(
+                      it.sign().isExcuse() ? "" : it.name(),
+                      it.quote(),
+                      it.sign(),
+                      it.absence(),
+                      it.mayBeEarly(),
+                      true))
+          .forEach(kept::add);
     }
     return kept;
   }

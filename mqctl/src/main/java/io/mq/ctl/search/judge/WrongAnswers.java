@@ -10,7 +10,6 @@ import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Topology;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -65,14 +64,21 @@ record WrongAnswers(Knowledge known, List<Attempt> attempts, Result result) {
    * also come otherwise.
    */
   boolean repeatWordsOf(Outcome finding) {
-    return failures()
-        .filter(
-            it ->
-                it.absence() == Absence.THROUGHOUT
-                    && it.sign().isAnswered()
-                    && !it.quote().isEmpty())
-        .anyMatch(
-            it -> !Collections.disjoint(finding.signature(), Oddities.lines(Judge.TEST_FAILS, it)));
+    List<String> lines =
+        failures()
+            .filter(
+                it ->
+                    it.absence() == Absence.THROUGHOUT
+                        && it.sign().isAnswered()
+                        && !it.quote().isEmpty())
+            .flatMap(it -> Oddities.lines(Judge.TEST_FAILS, it).stream())
+            .toList();
+    // A finding has either such lines, or the signature of a trial that has failed.
+    return !lines.isEmpty()
+        && Stream.concat(lines.stream(), result.outcome().signature().stream())
+            .anyMatch(
+                line ->
+                    line.startsWith(Judge.TEST_FAILS + ": ") && finding.signature().contains(line));
   }
 
   private static boolean mayReportOutage(SeenFailure failure) {
