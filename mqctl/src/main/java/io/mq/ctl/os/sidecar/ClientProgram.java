@@ -1,5 +1,6 @@
 package io.mq.ctl.os.sidecar;
 
+import io.mq.ctl.support.Excerpt;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.BufferedReader;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
@@ -29,7 +31,16 @@ public final class ClientProgram implements AutoCloseable {
   /** A program that has to load a large library on a busy machine takes seconds. */
   private static final long START_MILLIS = 20_000;
 
-  private record Request(long id, CompletableFuture<JsonObject> answer) {}
+  /** Begins the error of an operation whose answer has broken the protocol. That answer follows. */
+  public static final String INVALID_ANSWER = "invalid answer: ";
+
+  /**
+   * A request that waits for its answer.
+   *
+   * @param invalid the latest line that the program has printed in place of a reply
+   */
+  private record Request(
+      long id, CompletableFuture<JsonObject> answer, AtomicReference<String> invalid) {}
 
   private final String name;
   private final List<String> command;
@@ -112,7 +123,7 @@ public final class ClientProgram implements AutoCloseable {
 
   private JsonObject exchange(String node, Map<String, Object> body, long timeoutMillis)
       throws IOException {
-    Request request = new Request(++lastId, new CompletableFuture<>());
+    Request request = new Request(++lastId, new CompletableFuture<>(), new AtomicReference<>(""));
     current = request;
     try {
       send(node, request.id(), body);
@@ -122,7 +133,12 @@ public final class ClientProgram implements AutoCloseable {
       return request.answer().get(timeoutMillis, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       close();
-      throw new IOException("no answer within " + timeoutMillis + " ms", e);
+      String invalid = request.invalid().get();
+      throw new IOException(
+          invalid.isEmpty()
+              ? "no answer within " + timeoutMillis + " ms"
+              : INVALID_ANSWER + invalid + " (no valid reply came within " + timeoutMillis + " ms)",
+          e);
     } catch (ExecutionException e) {
       throw new IOException(e.getCause().getMessage(), e);
     } catch (InterruptedException e) {
@@ -169,11 +185,15 @@ public final class ClientProgram implements AutoCloseable {
     Request request = current;
     try {
       JsonObject body = Json.parse(line).object("body");
-      if (request != null && body.number("in_reply_to", -1) == request.id()) {
+      long id = body.number("in_reply_to");
+      if (request != null && id == request.id()) {
         request.answer().complete(body);
       }
     } catch (IOException e) {
-      lastError = "it printed \"" + line + "\", which is not a message";
+      lastError = "it printed \"" + line + "\", which is not a reply";
+      if (request != null && !line.isBlank()) {
+        request.invalid().set(Excerpt.of(line));
+      }
     }
   }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.Waits;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.util.List;
@@ -65,5 +66,17 @@ class ClientProgramTest {
   private static ClientProgram program(String script) {
     return ClientProgram.of(
         "c1", List.of("/bin/sh", "-c", ANSWER + "read line; answer; " + script), NODES, _ -> {});
+  }
+
+  @Test
+  void a_line_that_comes_in_place_of_the_answer_is_quoted() {
+    try (ClientProgram client = program("while read line; do echo null; done")) {
+      Waits.waitFor("the line arrives before the timeout")
+          .until(
+              () ->
+                  assertThrows(IOException.class, () -> client.request("n1", READ, 200))
+                      .getMessage()
+                      .startsWith("invalid answer: null"));
+    }
   }
 }
