@@ -46,6 +46,7 @@ final class RunRules {
         .drained()
         .map(Course.Drain::problem)
         .filter(text -> !text.isEmpty())
+        .map(text -> InvalidAnswers.describe(facts).map(it -> it + "; " + text).orElse(text))
         .map(Answer::doubt);
   }
 }

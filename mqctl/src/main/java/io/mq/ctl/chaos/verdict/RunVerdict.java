@@ -98,6 +98,7 @@ public record RunVerdict(
     Status status = isViolation ? Status.VIOLATION : Status.UNDECIDED;
     List<String> hints = new ArrayList<>(worst.hints());
     ForgottenTerms.describe(facts).ifPresent(hints::addFirst);
+    InvalidAnswers.describe(facts).filter(it -> !worst.reason().contains(it)).ifPresent(hints::add);
     hints.addAll(ExitRules.all(facts, worst.exit()));
     Optional<Symptom> symptom =
         answers.stream()
@@ -194,6 +195,7 @@ public record RunVerdict(
             : "")
         + facts.recoveryMillis().map(it -> "; recovered in " + it + " ms").orElse("")
         + facts.history().unknownOutcomes()
+        + InvalidAnswers.describe(facts).map(text -> "; " + text).orElse("")
         + ForgottenTerms.describe(facts).map(text -> "; but " + text).orElse("");
   }
 

@@ -170,6 +170,16 @@ class ChaosRunTest {
   }
 
   @Test
+  void answers_that_break_the_api_are_named_as_the_reason_for_a_failed_drain() throws Exception {
+    FakeSystem system = new FakeSystem(true, Bug.BLOCKS_A_TOPIC_AFTER_A_FAULT, Bug.ANSWERS_NULL);
+    Schedule schedule = new Schedule(OptionalLong.of(1), 30, List.of(CUT));
+
+    String reason = run(system, schedule, SHORT_IDLE).verdict().reason();
+
+    assertTrue(reason.matches(".* broke the API.* n1 answered a get with null; .*"), reason);
+  }
+
+  @Test
   void a_fault_that_cannot_be_cleared_is_cleared_later() throws Exception {
     FakeSystem system = new FakeSystem(true, Bug.KEEPS_FAULTS_AT_FIRST);
 
