@@ -100,7 +100,7 @@ class ProgramVerdictsIT {
   void a_grader_writes_a_table_and_judges_no_program_twice() throws Exception {
     Path file = Tool.naiveProgram().resolveSibling("double-get.yaml");
     try (Tool mqctl = new Tool()) {
-      for (String expected : List.of("failed calm: No fault needed", "1 program judged already")) {
+      for (String expected : List.of("failed without faults: ", "1 program judged already")) {
         Ended grade = mqctl.run("chaos grade " + file + " --runs " + folder);
 
         assertTrue(grade.done().contains("0 of 5  failed calm"), grade.toString());

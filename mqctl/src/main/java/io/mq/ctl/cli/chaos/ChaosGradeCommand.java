@@ -15,6 +15,7 @@ import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.output.Table;
 import io.mq.ctl.cluster.config.ClusterSource;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Excerpt;
 import io.mq.ctl.support.LocalFiles;
 import io.mq.ctl.support.finding.Status;
 import io.mq.shared.config.ConfigException;
@@ -32,11 +33,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,7 +54,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Runs each cluster file without faults, then with kills, pauses, partitions and",
       "all of them, until a level fails. Writes grades.csv and grades.html, with links",
-      "to the reports. After an interrupt, the same command continues."
+      "to the reports. The same command later grades only new and changed programs."
     },
     footer = "  mqctl chaos grade submissions --jobs 2")
 final class ChaosGradeCommand extends BaseCommand {
@@ -59,7 +62,9 @@ final class ChaosGradeCommand extends BaseCommand {
   /** For queues. Other workloads use all of the idle time to converge, and so keep the default. */
   private static final Patience PATIENCE = new Patience(30_000, 7_000);
 
+  private static final int MAX_SKIPPED = 10;
   private static final String FINISHED = "finished.jsonl";
+  private static final String INPUTS = "inputs";
   private static final String PASSED = "passed all";
   private static final String FAILED = "failed ";
   private static final String UNDECIDED = "not tested enough by ";
@@ -68,17 +73,19 @@ final class ChaosGradeCommand extends BaseCommand {
   /** The levels, in the order in which programs climb them. */
   @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
   enum Level {
-    CALM(8, 4),
-    KILL(28, 6, "kill"),
-    PAUSE(12, 4, "pause"),
-    PARTITION(14, 4, "partition"),
-    ALL(20, 4, "kill", "pause", "partition", "one-way");
+    CALM("without faults", 8, 4),
+    KILL("with kills", 28, 6, "kill"),
+    PAUSE("with pauses", 12, 4, "pause"),
+    PARTITION("with partitions", 14, 4, "partition"),
+    ALL("with all faults together", 20, 4, "kill", "pause", "partition", "one-way");
 
+    private final String words;
     private final int seconds;
     private final int intervalSeconds;
     private final List<String> faults;
 
-    Level(int seconds, int intervalSeconds, String... faults) {
+    Level(String words, int seconds, int intervalSeconds, String... faults) {
+      this.words = words;
       this.seconds = seconds;
       this.intervalSeconds = intervalSeconds;
       this.faults = List.of(faults);
@@ -126,20 +133,8 @@ final class ChaosGradeCommand extends BaseCommand {
     requireRange("--jobs", jobs, 1, Integer.MAX_VALUE);
     Files.createDirectories(runs);
     requireOwnResults();
-    Map<String, Map<String, Object>> finished = finished();
     List<Path> files = files();
-    List<Path> left =
-        files.stream().filter(file -> !finished.containsKey(file.toString())).toList();
-    if (left.size() < files.size()) {
-      note(count(files.size() - left.size(), "program") + " judged already; see " + runs + ".");
-    }
-    for (Path file : files) {
-      if (finished.containsKey(file.toString())) {
-        junit.add(asCase(finished.get(file.toString())));
-      }
-    }
-    List<Callable<Void>> tasks = new ArrayList<>();
-    left.forEach(file -> tasks.add(() -> judge(file, each)));
+    List<Callable<Void>> tasks = tasks(files, each);
     try (ShutdownGuard _ = new ShutdownGuard();
         ExecutorService threads = Executors.newFixedThreadPool(jobs)) {
       try {
@@ -155,6 +150,7 @@ final class ChaosGradeCommand extends BaseCommand {
     Table table = new Table("program", "passed", "result", "finding", "seconds");
     StringBuilder csv = new StringBuilder(CSV_HEADER + "\n");
     for (Map<String, Object> grade : grades.values()) {
+      grade.remove(INPUTS);
       List<Object> cells = new ArrayList<>(grade.values());
       csv.append(String.join(",", cells.stream().map(ChaosGradeCommand::quoted).toList()))
           .append('\n');
@@ -163,6 +159,7 @@ final class ChaosGradeCommand extends BaseCommand {
     LocalFiles.writeResult(runs.resolve("grades.csv"), csv);
     Report.writeGrades(runs.resolve("grades.html"), List.copyOf(grades.values()));
     printer().rows(table);
+    note("Grades with links to the reports: " + runs.resolve("grades.html"));
     return ExitCode.OK;
   }
 
@@ -185,17 +182,62 @@ final class ChaosGradeCommand extends BaseCommand {
   }
 
   private List<Path> files() throws IOException {
-    List<Path> files = new ArrayList<>();
-    for (Path program : programs) {
-      try (Stream<Path> found = Files.walk(program)) {
-        found
-            .filter(file -> file.equals(program) || file.toString().endsWith(".yaml"))
-            .filter(Files::isRegularFile)
-            .sorted()
-            .forEach(files::add);
-      }
+    Submissions found = Submissions.find(programs, ChaosGradeCommand::isRun);
+    if (!found.skipped().isEmpty()) {
+      note(
+          "Skipped %s without the field command: %s."
+              .formatted(
+                  count(found.skipped().size(), "YAML file"),
+                  Excerpt.some(
+                      found.skipped().stream().map(Path::toString).toList(), MAX_SKIPPED)));
     }
-    return files;
+    return found.files();
+  }
+
+  private static boolean isRun(Path folder) {
+    return folder != null
+        && Files.exists(folder.resolve("history.jsonl"))
+        && Files.exists(folder.resolve("schedule.yaml"));
+  }
+
+  /** Returns a task for each program that has no grade, or one that is out of date. */
+  private List<Callable<Void>> tasks(List<Path> files, long[] each) throws IOException {
+    Map<String, Map<String, Object>> finished = finished();
+    Set<Path> leftOut =
+        Stream.of(
+                files.stream(),
+                Stream.ofNullable(junit.path),
+                Stream.of("", FINISHED, "grades.csv", "grades.html").map(runs::resolve))
+            .flatMap(paths -> paths)
+            .map(it -> it.toAbsolutePath().normalize())
+            .collect(Collectors.toSet());
+    List<Callable<Void>> tasks = new ArrayList<>();
+    for (Path file : files) {
+      ProgramFiles now = ProgramFiles.of(file, it -> leftOut.contains(it) || isRun(it));
+      String inputs = now.checksum() + " " + seeds;
+      Map<String, Object> grade = finished.get(file.toString());
+      if (grade != null
+          && (grade.containsKey(INPUTS)
+              ? inputs.equals(grade.get(INPUTS))
+              : now.newestMillis() <= gradedMillis(grade))) {
+        junit.add(asCase(grade));
+        continue;
+      }
+      if (grade != null) {
+        note(file + " is graded again, because its files or the seeds have changed.");
+      }
+      tasks.add(() -> judge(file, inputs, each));
+    }
+    if (tasks.size() < files.size()) {
+      note(count(files.size() - tasks.size(), "program") + " judged already, and unchanged since.");
+    }
+    return tasks;
+  }
+
+  /** Releases up to 0.9.0 saved no checksum, so only the age of their results can be compared. */
+  private long gradedMillis(Map<String, Object> grade) {
+    Path report = runs.resolve(grade.get("report").toString());
+    return (Files.isRegularFile(report) ? report : runs.resolve(FINISHED)).toFile().lastModified();
   }
 
   /** Returns the grades of an earlier call, by program. */
@@ -218,7 +260,8 @@ final class ChaosGradeCommand extends BaseCommand {
     return "\"" + inert.replace("\"", "\"\"") + "\"";
   }
 
-  private Void judge(Path file, long[] each) throws IOException, InterruptedException {
+  private Void judge(Path file, String inputs, long[] each)
+      throws IOException, InterruptedException {
     long startNanos = System.nanoTime();
     int passed = 0;
     String result = PASSED;
@@ -236,7 +279,10 @@ final class ChaosGradeCommand extends BaseCommand {
           result = (failed ? FAILED : UNDECIDED) + level;
           finding = verdict.reason();
         }
-        report = runs.relativize(worst.folder().report()).toString();
+        // A later level that passes must not replace the report of the finding.
+        if (verdict.status() != Status.OK || finding.isEmpty()) {
+          report = runs.relativize(worst.folder().report()).toString();
+        }
         if (verdict.status() == Status.VIOLATION) {
           break;
         }
@@ -252,16 +298,29 @@ final class ChaosGradeCommand extends BaseCommand {
     grade.put("finding", finding);
     grade.put("seconds", TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos));
     grade.put("report", report);
+    grade.put(INPUTS, inputs);
     synchronized (this) {
       Files.writeString(
           runs.resolve(FINISHED),
           Json.write(grade) + "\n",
           StandardOpenOption.CREATE,
           StandardOpenOption.APPEND);
-      note(file + ": " + result + (finding.isEmpty() ? "" : ": " + finding));
+      note(file + " " + inWords(result) + (finding.isEmpty() ? "" : ": " + finding));
     }
     junit.add(asCase(grade));
     return null;
+  }
+
+  /** The short form stays in the table and in the CSV file, which scripts read. */
+  private static String inWords(String result) {
+    for (Level level : Level.values()) {
+      if (result.equals(FAILED + level)) {
+        return "failed " + level.words;
+      } else if (result.equals(UNDECIDED + level)) {
+        return "could not be judged " + level.words;
+      }
+    }
+    return result.equals(PASSED) ? "passed all levels." : result;
   }
 
   private Case asCase(Map<String, Object> grade) {

@@ -54,7 +54,7 @@ public final class ComposeFile {
   }
 
   /** Returns true if a file has one of these keys at its top level. */
-  private static boolean hasKey(String text, String... keys) {
+  public static boolean hasKey(String text, String... keys) {
     try {
       return Stream.of(keys).anyMatch(ConfigValue.parse(text, false, "").fields()::containsKey);
     } catch (ConfigException e) {

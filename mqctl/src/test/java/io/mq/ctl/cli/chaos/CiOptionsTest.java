@@ -56,7 +56,7 @@ class CiOptionsTest {
     Path programs = Files.createDirectory(folder.resolve("programs"));
     StringBuilder finished = new StringBuilder();
     for (String result : List.of("failed kill", "not tested enough by pause", "passed all")) {
-      Path program = Files.createFile(programs.resolve(result + ".yaml"));
+      Path program = Files.writeString(programs.resolve(result + ".yaml"), "nodes: 3");
       finished.append(
           """
           {"program":%s,"passed":"1 of 5","result":"%s","finding":"","seconds":9,"report":"r.html"}
@@ -71,6 +71,29 @@ class CiOptionsTest {
     assertEquals(
         List.of("failure VIOLATION", "error UNDECIDED", "pass", "error ERROR"),
         JunitXml.results(junit()));
+  }
+
+  @Test
+  void grade_skips_other_yaml_files_and_grades_a_program_again_only_after_a_change()
+      throws Exception {
+    for (String student : List.of("ann", "bob")) {
+      Path own = Files.createDirectories(folder.resolve(student + "/src")).getParent();
+      Files.writeString(own.resolve("cluster.yaml"), "command: [unclosed");
+      Files.writeString(own.resolve("settings.yaml"), "nodes: 3");
+      Files.writeString(own.resolve("compose.yaml"), "services: {web: {command: serve}}");
+      Files.writeString(own.resolve("src/raft.py"), "old");
+    }
+    Path grades = folder.resolve("grades");
+    chaos("grade", folder, "--runs", grades);
+    Files.writeString(folder.resolve("ann/node.log"), "has run");
+    Files.writeString(folder.resolve("bob/src/raft.py"), "new");
+
+    chaos("grade", folder, "--runs", grades);
+
+    List<String> graded = Files.readAllLines(grades.resolve("finished.jsonl"));
+    assertEquals(3, graded.size(), graded.toString());
+    assertTrue(graded.getLast().contains("bob/cluster.yaml"), graded.toString());
+    assertEquals(2, JunitXml.results(junit()).size());
   }
 
   @Test
