@@ -105,7 +105,10 @@ class CrashIT {
   void a_rename_needs_a_sync_before_it_and_a_promise_needs_one_after_it() {
     assertSays(
         4, "^VIOLATION after a power loss.*Fix: sync", crash("echo new > t && mv t f", AS_SAID));
-    assertSays(0, "^OK checked \\d+ states of 4 calls, and 4 failed", crash(SAFE_SAVE, AS_SAID));
+    assertSays(
+        0,
+        "^OK checked \\d+ states that 4 calls can leave, and 4 failed",
+        crash(SAFE_SAVE, AS_SAID));
     assertSays(4, "Fix: sync the directory", crash(SAFE_SAVE + " && echo saved", AS_SAID));
     assertSays(0, "^OK", crash(SAFE_SAVE + " && sync . && echo saved", AS_SAID));
   }
@@ -289,7 +292,9 @@ class CrashIT {
     String save = "mkdir ../new$$ && cd ../new$$ && echo new > t && %s mv t \"$MQ_DATA/f\"";
 
     assertSays(
-        0, "^OK checked \\d+ states of 5 calls", crash(save.formatted("sync t &&"), OLD_OR_NEW));
+        0,
+        "^OK checked \\d+ states that 5 calls can leave",
+        crash(save.formatted("sync t &&"), OLD_OR_NEW));
     assertSays(4, "Fix: sync the file that becomes `f`", crash(save.formatted(""), OLD_OR_NEW));
   }
 

@@ -298,7 +298,7 @@ class CrashRulesIT {
   void a_finding_about_a_full_disk_says_how_to_repeat_it() {
     assertSays(
         4,
-        "rename t to f +gives up the old contents.*exited with 0.*space came back. A disk that"
+        "rename t to f +discards the old contents.*exited with 0.*space came back. A disk that"
             + " stays full",
         crash("echo one > t; echo two >> t && mv t f", "--only=full-disk"));
     assertSays(

@@ -62,7 +62,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Runs the command on a copy of DIR, and builds each state that a kill, a full",
       "disk, a power loss or a failed sync can leave. In each, every file must be old",
-      "or new, or whole in what replaces it, unless --read or --check decides. What is",
+      "or new as a whole, unless --read or --check decides. Everything that is",
       "written elsewhere is discarded. If time runs out, the same command continues.",
       "Needs no cluster and no root. Exit code 4 for a violation, 5 if undecided."
     },

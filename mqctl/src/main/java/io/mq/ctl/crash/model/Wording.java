@@ -108,7 +108,7 @@ final class Wording {
     if (state.loss() == Loss.SHORT_WRITE
         && replay.call(failure - 1) instanceof Call.Write write
         && write.inode() == ((Call.Failed) replay.call(failure)).inode()) {
-      remarks.put(failure - 1, "the last that fits");
+      remarks.put(failure - 1, "the last write that fits");
     }
     remarks.put(failure, "fails");
     String advice = "Call " + (failure + 1) + " failed, and the command left the folder like this.";

@@ -142,8 +142,8 @@ public record CrashResult(
     }
 
     public String text() {
-      return "checked %s of %s, and %s"
-          .formatted(states().of("state"), counted(calls, "call"), failedCalls().of("failed call"));
+      return "checked %s that %s can leave".formatted(states().of("state"), counted(calls, "call"))
+          + (failedCalls().total() == 0 ? "" : ", and " + failedCalls().of("failed call"));
     }
   }
 
@@ -345,7 +345,7 @@ public record CrashResult(
           coverage.text()
               + (coverage.isComplete()
                   ? ""
-                  : ", with at least one of each of their " + shapes.of("kind"))
+                  : ", including an example of each of their " + shapes.of("kind"))
               + (plan.criterion().kind() == CrashPlan.Kind.OLD_OR_NEW && accepted.isEmpty()
                   ? "; each file is old or new"
                   : "")

@@ -107,7 +107,7 @@ public final class CrashText {
           exit.isPresent()
               ? "The command exited with " + exit.getAsInt() + "."
               : found.run().exit().stream()
-                  .mapToObj(code -> "Left to run, the command exits with " + code + ".")
+                  .mapToObj(code -> "If it keeps running, the command exits with " + code + ".")
                   .findFirst()
                   .orElse("The command did not end."));
     }
@@ -144,8 +144,12 @@ public final class CrashText {
   public static String doubt(Found found, CrashPlan plan) {
     Path file =
         Path.of("").toAbsolutePath().relativize(plan.places().roots().base().resolve(found.file()));
+    if (found.harm() == Harm.OLD_BACKUP && found.finding().isFixTried()) {
+      return "a sync is missing, although %s may only be a backup: after %s, %s"
+          .formatted(found.file(), found.finding().event(), found.finding().reason());
+    }
     if (found.harm() == Harm.OLD_BACKUP) {
-      return "is %s only a backup? Then add --ignore for it, and else replace it by a rename: after %s, %s"
+      return "is %s only a backup? If so, add --ignore for it. If not, write a new file and rename it. After %s, %s"
           .formatted(found.file(), found.finding().event(), found.finding().reason());
     }
     Inode magic =
@@ -241,15 +245,27 @@ public final class CrashText {
       case CHECK, STAYING_CHECK -> List.of();
       case READ -> List.of("Rule: the output of --read must be old or new" + end);
       case OLD_OR_NEW -> {
-        String rule = "Rule: each file must be old or new, or whole in what replaces it" + end;
+        String rule =
+            "Rule: each file must be wholly old or wholly new"
+                + end
+                + (removesData(result)
+                    ? " Data that moves to another file must be complete in one of them."
+                    : "");
         yield result.verdict() == Status.OK && changesSeveralFiles(result)
             ? List.of(
                 rule,
-                "Next: to test that the files also fit each other, add --read CMD with a command"
-                    + " that prints the program's data.")
+                "Next: to test that the files are also consistent with each other, add --read CMD"
+                    + " with a command that prints the program's data.")
             : List.of(rule);
       }
     };
+  }
+
+  private static boolean removesData(CrashResult result) {
+    Folder first = result.log().initial();
+    Folder last = result.log().last();
+    return Trees.differingPaths(first, last).stream()
+        .anyMatch(path -> Contents.hasData(first, path) && !Contents.hasData(last, path));
   }
 
   private static boolean changesSeveralFiles(CrashResult result) {
@@ -264,13 +280,21 @@ public final class CrashText {
   private static String scope(CrashResult result) {
     Coverage coverage = result.coverage();
     Count posix = coverage.posixStates();
-    return "The states are those of %s. Also checked: %s after the failed calls%s."
-        .formatted(
-            result.plan().isPosixBinding()
-                ? "any POSIX file system"
-                : FileSystemKind.describe(result.plan().fileSystems()),
-            CrashResult.counted(coverage.statesAfterFailedCalls(), "state"),
-            posix.total() == 0 ? "" : ", and " + posix.of("state") + " that only POSIX allows");
+    List<String> more = new ArrayList<>();
+    if (coverage.statesAfterFailedCalls() > 0) {
+      more.add(
+          CrashResult.counted(coverage.statesAfterFailedCalls(), "state")
+              + " after the failed calls");
+    }
+    if (posix.total() > 0) {
+      more.add(posix.of("state") + " that only POSIX allows");
+    }
+    return "These states can occur on "
+        + (result.plan().isPosixBinding()
+            ? "a POSIX file system"
+            : FileSystemKind.describe(result.plan().fileSystems()))
+        + "."
+        + (more.isEmpty() ? "" : " The test also checked " + String.join(", and ", more) + ".");
   }
 
   /** Names what the command changed outside the tested folders, if anything. */

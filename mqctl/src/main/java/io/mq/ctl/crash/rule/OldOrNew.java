@@ -296,14 +296,17 @@ public final class OldOrNew implements Rule {
     String kind =
         "is "
             + file(state, path).map(it -> size(it) == 0 ? "emptied" : "overwritten").orElse("gone");
+    // Only such a target is known to get the data. Any other may just be written at the same time.
+    boolean replaces = isLost && target.tie() == Replacement.Tie.NEEDED;
+    boolean isOld = found.isPresent() && isSame(found, file(run.first(), target.path()));
     String sentence =
         "%s %s, and %s, which %s it, is %s"
             .formatted(
                 path,
                 kind,
                 target.path(),
-                isLost ? "replaces" : "may replace",
-                lacks.get(target.path()));
+                replaces ? "replaces" : "the command writes after reading",
+                isOld ? "still old" : lacks.get(target.path()));
     Inode old = file(run.first(), path).orElseThrow();
     Harm harm = found.filter(it -> startsWith(it, old)).isPresent() ? Harm.CUT_APPEND : Harm.DAMAGE;
     return Optional.of(new Damage(isLost ? harm : Harm.MAY_RECOVER, path, kind, sentence, lacks));
@@ -328,7 +331,7 @@ public final class OldOrNew implements Rule {
           Harm.OLD_BACKUP,
           path,
           is.kind(),
-          is.details() + "; it was to get the data of " + original.get());
+          is.details() + "; the command was overwriting it with the data of " + original.get());
     } else if (journal.isPresent()) {
       return Damage.of(
           Harm.MAY_RECOVER,

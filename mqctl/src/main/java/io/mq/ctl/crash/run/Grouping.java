@@ -239,11 +239,17 @@ final class Grouping {
         switch (inquiry.subject.harm()) {
           case LEFTOVER -> finding.withAdvice(diagnosis.adviceOnLeftovers(states));
           case CUT_APPEND ->
-              finding.withAdvice(
-                  "No old data is lost. If its readers cope with that, leave the file out with"
-                      + " --ignore.");
-          default -> finding.withAdvice("Only the program can tell whether data is lost.");
+              withFixOr(
+                  finding,
+                  "No old data is lost. If the file's readers cope with a partial append, accept"
+                      + " this finding.");
+          default -> withFixOr(finding, "Only the program can tell whether data is lost.");
         });
+  }
+
+  /** A sync that is known to remove the damage is better advice than living with it. */
+  private static Explanation withFixOr(Explanation finding, String advice) {
+    return finding.isFixTried() ? finding : finding.withAdvice(advice);
   }
 
   private static boolean isMild(Harm harm) {
@@ -387,7 +393,7 @@ final class Grouping {
               || Contents.size(next.inode(inode)) < Contents.size(folder.inode(inode)))) {
         more =
             finding.with(
-                new Explanation.Line(call, calls.get(call).text(), "gives up the old contents"));
+                new Explanation.Line(call, calls.get(call).text(), "discards the old contents"));
       }
       if (inode == Folder.NONE || next.paths(inode).isEmpty()) {
         inode = Trees.find(next, file).map(Folder.Entry::number).orElse(Folder.NONE);

@@ -152,7 +152,7 @@ final class Judge {
     coverage = isInDoubt ? coverage.inDoubt() : coverage;
     note(search.doubts(), search.warnings());
     if (coverage.all().work().total() == 0) {
-      doubts.add("the command makes no call that can meet the chosen events; choose others");
+      doubts.add("none of the chosen events applies to a call of the command; choose others");
     }
     return coverage.isComplete() ? Set.of() : search.passed();
   }

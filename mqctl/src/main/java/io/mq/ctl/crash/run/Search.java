@@ -454,7 +454,9 @@ final class Search {
     List<String> all = new ArrayList<>(doubts);
     answers.rule().doubt().ifPresent(all::add);
     if (!unexplained.isEmpty() && !plan.accepted().entries().isEmpty()) {
-      all.add("too many runs did harm to compare them all with the accepted findings; fix some");
+      all.add(
+          "too many runs damaged files to compare them all with the accepted findings; fix some of"
+              + " those first");
     }
     missed.stream()
         .filter(item -> !failures.get(Event.of(item.work())).covers(item))
@@ -463,8 +465,8 @@ final class Search {
         .ifPresent(
             call ->
                 all.add(
-                    ("call %d (%s) was to fail, but three further runs went another way; let the"
-                            + " command do the same in each run")
+                    ("call %d (%s) could not be made to fail, because three further runs made other"
+                         + " calls; let the command do the same in each run")
                         .formatted(call + 1, clean.log().calls().get(call).text())));
     return all;
   }

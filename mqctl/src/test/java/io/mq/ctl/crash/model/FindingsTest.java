@@ -183,7 +183,7 @@ class FindingsTest {
     assertEquals(
         """
         a full disk
-        2 write 1 byte to tmp at 0: the last that fits
+        2 write 1 byte to tmp at 0: the last write that fits
         3 write to tmp fails with ENOSPC: fails
         5 print "ok":\s
         Call 3 failed, and the command went on to print "ok".

@@ -152,7 +152,7 @@ class OldOrNewTest {
   void a_source_may_go_only_when_what_replaces_it_is_whole() {
     assertTrue(
         reasons(old().create("f.gz").append("f.gz", "packed").unlink("f"))
-            .contains("f is gone, and f.gz, which replaces it, is empty"));
+            .contains("f is gone, and f.gz, which the command writes after reading it, is empty"));
     assertEquals(
         Set.of("f DAMAGE"),
         harms(old().append("other", "old").unlink("f")).stream()

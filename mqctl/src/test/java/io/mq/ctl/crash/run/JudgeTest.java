@@ -69,14 +69,16 @@ class JudgeTest {
     String both = "write a csv; write b note; sync %s; unlink f";
 
     assertSays("OK .*", migration(both.formatted("a")));
-    assertSays("VIOLATION .*f is gone, and a, which replaces it.*", migration(both.formatted("b")));
+    assertSays(
+        "VIOLATION .*f is gone, and a, which the command writes after reading it.*",
+        migration(both.formatted("b")));
     assertSays("VIOLATION after a kill .*f is gone.*", migration("unlink f; write a csv; sync a"));
   }
 
   @Test
   void a_file_with_words_that_no_experiment_could_change_is_not_ruled_out() throws Exception {
     assertSays(
-        "UNDECIDED .*f is gone, and b, which may replace it.*",
+        "UNDECIDED .*f is gone, and b, which the command writes after reading it.*",
         migration("let key copy name; write a csv; sync a; write b key; unlink f"));
   }
 
@@ -126,7 +128,8 @@ class JudgeTest {
     String steps = "read x f; let y %s; unlink f; write t y; sync t; rename t g";
 
     assertSays(
-        "VIOLATION .*f is gone, and g, which replaces it.*", script(steps.formatted("sum x")));
+        "VIOLATION .*f is gone, and g, which the command writes after reading it.*",
+        script(steps.formatted("sum x")));
     assertSays("OK .*", script(steps.formatted("stamp now")));
   }
 
@@ -156,7 +159,7 @@ class JudgeTest {
   @Test
   void the_user_is_asked_about_a_backup_that_is_overwritten() throws Exception {
     assertSays(
-        "UNDECIDED is g only a backup\\?.*g is empty; it was to get the data of f",
+        "UNDECIDED is g only a backup\\?.*g is empty; .* with the data of f",
         script(
             "read x f; let z pack x; write g z; sync g; let y edit x; write t y; sync t; rename"
                 + " t f"));
@@ -191,5 +194,24 @@ class JudgeTest {
 
     assertEquals(List.of("f"), first.places());
     assertEquals("rebuild 1", first.evidence().command());
+  }
+
+  @Test
+  void a_file_that_was_not_seen_to_get_the_data_is_not_said_to_replace_it() throws Exception {
+    assertSays(
+        ".*f is gone, and g, which the command writes after reading it, is still old",
+        script("read x f; let y sum x; unlink f; write t y; sync t; rename t g"));
+  }
+
+  @Test
+  void a_partial_append_that_one_sync_prevents_gets_that_sync_as_its_advice() throws Exception {
+    Script script = script("read x f; write t x; sync t; append t x; rename t f");
+    script.files.put("f", "old line\n".repeat(1_000));
+
+    CrashResult.Found found = SimulatedWorker.test(script, 1).findings().getFirst();
+
+    assertEquals(Harm.CUT_APPEND, found.harm());
+    assertTrue(
+        found.finding().advice().startsWith("Fix: sync the file `t`"), found.finding().advice());
   }
 }
