@@ -34,6 +34,7 @@ public final class Clusters {
   /** The number of nodes of a new cluster by default. */
   public static final int DEFAULT_SIZE = 3;
 
+  private final PeerPortFinder peerPorts = new PeerPortFinder(this);
   private final StateHome home;
   private final Map<String, String> environment;
 
@@ -80,6 +81,21 @@ public final class Clusters {
       long timeoutMillis,
       Progress progress) {
     ClusterFolder folder = home.folder(name);
+    if (awaitsLeader
+        && backup.isEmpty()
+        && !folder.exists()
+        && file.filter(PeerPortFinder::isNeeded).isPresent()) {
+      return file.get().isTemporary()
+          ? peerPorts.start(name, file.get(), timeoutMillis, progress)
+          : up(
+              folder,
+              folder::disown,
+              file.map(it -> peerPorts.completed(it, timeoutMillis, progress)),
+              backup,
+              true,
+              timeoutMillis,
+              progress);
+    }
     return file.filter(ClusterFile::isTemporary).isPresent()
         ? new TemporaryClusters(this)
             .start(

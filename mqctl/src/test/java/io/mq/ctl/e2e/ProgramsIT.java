@@ -216,4 +216,23 @@ class ProgramsIT {
     assertEquals(1, advice.status(), advice.toString());
     assertTrue(advice.out().contains("-> write peers_dial: internal_port"), advice.toString());
   }
+
+  @Test
+  @Execution(CONCURRENT)
+  void a_program_whose_nodes_use_their_client_ports_needs_no_hint() throws Exception {
+    Files.writeString(
+        mqctl.state().resolve("ports.py"),
+        Files.readString(Tool.naiveProgram().resolveSibling("naive.py"))
+            .replace("address['internal_port']", "address['port']")
+            .replace("class Clients(Handler)", "class Api(Handler)")
+            .replace("def main(", "class Clients(Api, Peers): pass\ndef main("));
+    Path file =
+        Files.writeString(
+            mqctl.state().resolve("ports.yaml"),
+            "nodes: 2\ncommand: [python3, ports.py, '{config}', '{index}']");
+
+    mqctl.run("cluster up --name ports -f " + file).done();
+
+    mqctl.run("isolate n1 --cluster ports").done();
+  }
 }

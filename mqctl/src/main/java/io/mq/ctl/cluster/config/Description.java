@@ -6,11 +6,14 @@ import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.ConfigValue;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * What a cluster file says about the cluster as a whole: a value for each of the {@link Fields}.
@@ -19,12 +22,16 @@ import java.util.function.Predicate;
 public final class Description {
 
   /** All fields have their defaults. */
-  public static final Description DEFAULT = new Description(Map.of());
+  public static final Description DEFAULT = new Description(Map.of(), Set.of());
 
   /** Holds no default values, so that descriptions with the same meaning are equal. */
   private final Map<Field<?>, Object> values;
 
-  private Description(Map<Field<?>, Object> values) {
+  /** The fields that were set, if only to their defaults. Equality ignores this. */
+  private final Set<Field<?>> given;
+
+  private Description(Map<Field<?>, Object> values, Set<Field<?>> given) {
+    this.given = given;
     this.values = values;
   }
 
@@ -83,6 +90,11 @@ public final class Description {
     return values.containsKey(field) ? Optional.of((T) values.get(field)) : field.defaultValue();
   }
 
+  /** Returns true if a field was set, if only to its default. */
+  public boolean isGiven(Field<?> field) {
+    return given.contains(field);
+  }
+
   /** Returns the value of a field that is set or has a default. */
   public <T> T get(Field<T> field) {
     return find(field).orElseThrow();
@@ -100,14 +112,18 @@ public final class Description {
     } else {
       copy.put(field, value.get());
     }
-    return new Description(copy);
+    Set<Field<?>> named = new HashSet<>(given);
+    named.remove(field);
+    value.ifPresent(_ -> named.add(field));
+    return new Description(copy, named);
   }
 
   /** Returns a copy in which these fields have their defaults. */
   public Description without(Predicate<Field<?>> fields) {
     Map<Field<?>, Object> copy = new HashMap<>(values);
     copy.keySet().removeIf(fields);
-    return new Description(copy);
+    return new Description(
+        copy, given.stream().filter(fields.negate()).collect(Collectors.toSet()));
   }
 
   /** Returns the program that runs instead of mqnode, or mqnode itself if it is in a sandbox. */

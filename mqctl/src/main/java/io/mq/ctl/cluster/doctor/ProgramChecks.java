@@ -2,21 +2,18 @@ package io.mq.ctl.cluster.doctor;
 
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.Clusters;
+import io.mq.ctl.cluster.PeerPortFinder;
 import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.ctl.cluster.config.OtherProgram.PeerPort;
-import io.mq.ctl.cluster.fault.FaultPlan;
-import io.mq.ctl.cluster.fault.Faults;
-import io.mq.ctl.cluster.fault.Link;
+import io.mq.ctl.cluster.host.SupervisorClient;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.shared.client.Http;
 import io.mq.shared.client.HttpRequest;
 import io.mq.shared.client.HttpResponse;
 import io.mq.shared.client.NoResponseException;
-import io.mq.shared.fault.Effect.Block;
-import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,6 +43,9 @@ public final class ProgramChecks {
             Optional.of(file.temporary().with(Fields.PEERS_DIAL, port));
         Cluster cluster =
             clusters.up(name, settings, Optional.empty(), START_MILLIS, Progress.NONE);
+        // A start sends no requests, so it finds only a port that the nodes use by themselves.
+        boolean isFoundAtStart =
+            port == PeerPort.PORT && PeerPortFinder.isNeeded(file) && PeerPortFinder.fits(cluster);
         if (results.stream().noneMatch(result -> result.check().equals("put"))) {
           results.addAll(answers(cluster));
         }
@@ -53,9 +53,9 @@ public final class ProgramChecks {
           results.add(CheckResult.ok("network", "a single node has no peers"));
           return results;
         }
-        if (isAffected(cluster)) {
+        if (SupervisorClient.carriesPeers(cluster.state())) {
           results.add(
-              port == program.peersDial()
+              port == program.peersDial() || isFoundAtStart
                   ? CheckResult.ok("network", setting + " fits: network faults take effect")
                   : CheckResult.problem(
                       "network", "network faults take no effect", "write " + setting));
@@ -88,17 +88,6 @@ public final class ProgramChecks {
             "no peers_dial fits: the nodes connect around the proxies",
             "make the program use the addresses in {config}"));
     return results;
-  }
-
-  /** Returns true if the proxies accept a short cut of all links. */
-  private static boolean isAffected(Cluster cluster) {
-    List<NodeId> nodes = cluster.state().nodeIds();
-    FaultPlan cut =
-        FaultPlan.ofLinks(
-            new Block(), Link.between(nodes, nodes, true), FaultPlan.Options.lease(1));
-    try (Faults faults = new Faults(cluster.state())) {
-      return faults.apply(cut).refused().isEmpty();
-    }
   }
 
   /** Returns how the leader answers. */

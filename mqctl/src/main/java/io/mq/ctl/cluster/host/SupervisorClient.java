@@ -172,6 +172,16 @@ public final class SupervisorClient {
     }
   }
 
+  /** Returns true if traffic between the nodes has passed the proxies, so that faults reach it. */
+  public static boolean carriesPeers(ClusterState state) {
+    NodeId any = state.nodeIds().getFirst();
+    try {
+      return Boolean.TRUE.equals(ask(state, any, "GET", "peers").fields().get("carried"));
+    } catch (IOException e) {
+      throw failed("ask about the peers of", any, e);
+    }
+  }
+
   /** Counts all that a node has written so far as synced. */
   public static void sync(ClusterState state, NodeId node) {
     try {

@@ -65,6 +65,11 @@ public final class ProxyNetwork implements Network {
     specs.forEach(faults::requireSupported);
   }
 
+  @Override
+  public boolean carriesPeers() {
+    return faults.carriedTraffic();
+  }
+
   /** A fault proves little if the nodes also have connections that no proxy sees. */
   private void watchBypasses() {
     try {

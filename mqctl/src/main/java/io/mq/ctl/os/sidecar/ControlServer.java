@@ -198,6 +198,7 @@ final class ControlServer implements AutoCloseable {
         long since = number(exchange, "since").orElse(0);
         yield Json.fields(disks.of(node, Job.DISK).record(since));
       }
+      case "GET peers" -> Map.of("carried", sidecar.carriesPeers());
       case "GET clock" -> Json.fields(disks.of(node, Job.CLOCK).clockRecord());
       default -> throw new Refusal("nodes that run another program do not support this");
     };

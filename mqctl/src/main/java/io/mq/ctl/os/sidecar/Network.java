@@ -41,6 +41,11 @@ public interface Network extends Closeable {
     throw new Refusal("only a sandbox sees the connections of clients");
   }
 
+  /** Returns false if nodes can bypass this network, and none has used it so far. */
+  default boolean carriesPeers() {
+    return true;
+  }
+
   /** Returns what the nodes have sent each other; nothing if this kind of network cannot tell. */
   default List<Conversation> conversations() {
     return List.of();

@@ -90,6 +90,10 @@ public final class Sidecar implements AutoCloseable {
     }
   }
 
+  boolean carriesPeers() {
+    return network.carriesPeers();
+  }
+
   FaultTable faults(NodeId node) {
     return faults.of(node);
   }
