@@ -209,6 +209,7 @@ public record RunVerdict(
             : "")
         + facts.recoveryMillis().map(it -> "; recovered in " + it + " ms").orElse("")
         + facts.history().unknownOutcomes()
+        + InvalidAnswers.describe(facts).map(text -> "; " + text).orElse("")
         + ForgottenTerms.describe(facts).map(text -> "; but " + text).orElse("");
   }
 

@@ -188,19 +188,20 @@ public final class Stories {
             period.stream().dropWhile(it -> !told.contains(it) && it.nanos() < first).toList(),
             told);
     long begin = Math.min(first, events.isEmpty() ? first : events.getFirst().nanos());
-    context.reversed().stream()
-        .filter(it -> it instanceof Story.Leads && it.nanos() < begin)
-        .findFirst()
-        .ifPresent(
-            leader ->
-                events.addAll(
-                    0,
-                    withGaps(
-                        context.stream()
-                            .filter(it -> it.nanos() >= leader.nanos() && it.nanos() < begin)
-                            .toList(),
-                        Set.of(leader))));
+    events.addAll(0, leaderBefore(begin, context));
     return events;
+  }
+
+  /** Returns the last election before a time, so that a story begins with a known leader. */
+  private static List<Event> leaderBefore(long nanos, List<Event> context) {
+    List<Event> earlier = context.stream().filter(it -> it.nanos() < nanos).toList();
+    return earlier.reversed().stream()
+        .filter(Story.Leads.class::isInstance)
+        .findFirst()
+        .map(
+            leader ->
+                withGaps(earlier.subList(earlier.indexOf(leader), earlier.size()), Set.of(leader)))
+        .orElse(List.of());
   }
 
   private static List<Event> withGaps(List<Event> period, Set<Event> told) {
