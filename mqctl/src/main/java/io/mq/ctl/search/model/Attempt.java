@@ -27,8 +27,8 @@ public record Attempt(
    * has met plain outages all its life, so there the points get more of the time.
    */
   public enum Share {
-    /** The storms of a system that elects a leader. */
-    STORMS(96),
+    /** The first two passes of the storms, which outweigh all other trials together. */
+    STORMS(768),
     /** Their last pass, which must leave time for the points. */
     LONG_STORMS(16),
     /** The cells of the everyday answer. The rest of the table does not pay for them. */
