@@ -7,11 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.faults.Situation;
+import io.mq.ctl.chaos.faults.StepFault;
 import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.support.finding.Status;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +46,7 @@ class StormPlanTest {
         search
             .verdict()
             .matches(
-                "OK .*72 elections in the 36 storms without a finding; reached: cut-leader, .*"),
+                "OK .*102 elections in the 51 storms without a finding; reached: cut-leader, .*"),
         search.verdict());
     assertFalse(search.result().table().lines(true).toString().contains("overloaded"));
   }
@@ -59,7 +62,7 @@ class StormPlanTest {
             .verdict()
             .matches(
                 "UNDECIDED .* 0 elections .*; not reached: cut-leader, blackout, staggered-stops;"
-                    + " not tried: quick-leaders, .*"),
+                    + " not tried: random, quick-leaders, .*"),
         search.verdict());
   }
 
@@ -105,5 +108,31 @@ class StormPlanTest {
     search = search.call(1);
     assertFalse(search.isOverdueAfter(299_000));
     assertTrue(search.isOverdueAfter(300_000));
+  }
+
+  @Test
+  void storms_keep_most_of_the_time_until_each_has_had_its_second_round() {
+    SimulatedSearch search = search(raft, "", "").withJobs(1).call(HOURS);
+    List<SimulatedSearch.Running> storms =
+        search.jobs.stream()
+            .filter(
+                it ->
+                    it.job().task().attempts().stream()
+                        .anyMatch(attempt -> attempt.share() == Attempt.Share.STORMS))
+            .toList();
+
+    long stormMillis = storms.stream().mapToLong(SimulatedSearch.Running::millis).sum();
+    long percent = 100 * stormMillis / storms.getLast().endMillis();
+    assertTrue(percent >= 75, percent + "%");
+  }
+
+  @Test
+  void the_random_storm_does_without_the_faults_that_are_skipped() {
+    assertEquals(
+        Set.of(StepFault.PARTITION, StepFault.ONE_WAY, StepFault.DELAY, StepFault.POWER_LOSS),
+        Attempt.moves(search(raft, "storm random", "n2:kill,pause").call(1).progress().storms())
+            .stream()
+            .flatMap(it -> it.storm().orElseThrow().steps().orElseThrow().stream())
+            .collect(Collectors.toSet()));
   }
 }

@@ -66,6 +66,18 @@ public final class Cued {
     }
   }
 
+  /**
+   * A step of the random storm. Its fault is also in the history, like any other.
+   *
+   * @param round the number of its try, from 1
+   * @param text such as {@code partition of n2 (the leader), after reads alone}
+   */
+  public record StormStep(long time, int round, String text) implements Observation {
+    public String describe() {
+      return "storm random, try " + round + ": " + text;
+    }
+  }
+
   /** The nodes have reached more points than can be counted. */
   public record PointsCutOff(long time) implements Observation {}
 

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
  */
 public enum Situation {
   CUT_LEADER("a leader is cut from its peers, but not from its clients"),
+  RANDOM("random faults hit any node at any moment"),
   QUICK_LEADERS("leaders follow each other quickly, on slow links"),
   STALE_LOG("a deposed leader with uncommitted writes takes part in an election"),
   BLACKOUT("all nodes lose power at once"),
@@ -31,13 +32,13 @@ public enum Situation {
     this.aim = aim;
   }
 
-  /** Returns the outages of which it consists, the harshest first. */
+  /** Returns the outages that it cannot do without, the harshest first. */
   public List<Outage> outages() {
     Outage cut = Outage.plainest(Open.SILENT);
     Outage kill = Outage.plainest(Open.CLOSED);
     Outage slow = Outage.plainest(Open.SLOW);
     return switch (this) {
-      case CUT_LEADER, STALE_LOG, SHORT_LOG, PARTIAL_CUT -> List.of(cut);
+      case CUT_LEADER, RANDOM, STALE_LOG, SHORT_LOG, PARTIAL_CUT -> List.of(cut);
       case QUICK_LEADERS, LATE_MESSAGES -> List.of(cut, slow);
       case BLACKOUT -> List.of(Outage.plainest(Returns.WITH_ONLY_SYNCED));
       case VOTER_RESTART -> List.of(kill, cut, slow, Outage.plainest(Open.FROZEN));

@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.faults;
 import io.mq.ctl.chaos.system.Need;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.support.ClusterException;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -19,9 +20,19 @@ public final class StormFault {
   /** Seeds its choices. */
   public static final Setting<Long> VARIANT = Setting.number("variant").orElse(1L);
 
+  /**
+   * What the random storm may draw. Power losses need supervisors, so they are not in the default.
+   */
+  public static final Setting<List<StepFault>> STEPS =
+      Setting.list(
+              "steps",
+              "some of delay, one-way, partition, pause, kill and power-loss",
+              StepFault::parse)
+          .orElse(List.copyOf(EnumSet.range(StepFault.DELAY, StepFault.KILL)));
+
   public static final FaultKind KIND =
       FaultKind.named("storm", "Bring about a hard situation for consensus, again and again")
-          .settings(SITUATION, VARIANT)
+          .settings(SITUATION, VARIANT, STEPS)
           .needs(Need.NETWORK)
           .planner(
               random ->
@@ -31,6 +42,7 @@ public final class StormFault {
                           SITUATION,
                           random.oneOf(
                               Stream.of(Situation.values())
+                                  .filter(it -> it != Situation.RANDOM)
                                   .filter(it -> !it.outages().getFirst().stopsNodes())
                                   .toList()))
                       .with(VARIANT, random.generator().nextLong(1_000)))
@@ -49,10 +61,30 @@ public final class StormFault {
         .map(it -> it.settings().get(SITUATION));
   }
 
-  static boolean needs(Situation situation, Need need) {
-    return situation
-        .kinds()
+  static boolean needs(PlannedFault fault, Need need) {
+    return of(fault).stream()
+        .flatMap(
+            it ->
+                Stream.concat(
+                    it.kinds(),
+                    fault.settings().get(STEPS).stream()
+                        .filter(step -> it == Situation.RANDOM && step == StepFault.POWER_LOSS)
+                        .map(StepFault::toString)))
         .anyMatch(it -> FaultCatalog.find(it).orElseThrow().needs().contains(need));
+  }
+
+  /**
+   * Returns those steps of a random storm that a system supports and must survive, or else
+   * partitions.
+   */
+  public static List<StepFault> steps(PlannedFault storm, Traits system) {
+    List<String> supported = new SupportedFaults(system).names();
+    List<StepFault> steps =
+        storm.settings().get(STEPS).stream()
+            .filter(it -> supported.contains(it.toString()))
+            .filter(it -> system.keepsData() || !it.outage().stopsNodes())
+            .toList();
+    return steps.isEmpty() ? List.of(StepFault.PARTITION) : steps;
   }
 
   /** Returns a sentence if a system cannot get into a situation. */

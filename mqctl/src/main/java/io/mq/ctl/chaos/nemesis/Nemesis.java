@@ -338,6 +338,11 @@ public final class Nemesis {
     return item;
   }
 
+  void note(Cued.StormStep step) {
+    evidence.add(step);
+    log.accept(step.describe());
+  }
+
   /** Ends the faults that are due while a storm waits. Returns false if the run is decided. */
   boolean attend() {
     exits.pollIfDue(this::mayEnd);

@@ -1,8 +1,11 @@
 package io.mq.ctl.chaos.nemesis;
 
+import static io.mq.ctl.chaos.nemesis.StormSteps.READ_MILLIS;
+
 import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.Situation;
+import io.mq.ctl.chaos.faults.StepFault;
 import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.chaos.faults.Target;
 import io.mq.ctl.chaos.load.RunClock;
@@ -29,21 +32,21 @@ import java.util.stream.Stream;
 final class Storm {
 
   private static final long AWAY_MILLIS = 6_000;
-  private static final long READ_MILLIS = 250;
-
-  /** On slower links, the leases of many leaders expire. */
-  private static final long MAX_LINK_MILLIS = 120;
-
   private static final int LEADERS_IN_A_ROW = 4;
 
   private final StormSteps steps;
   private final Target target;
   private final RandomGenerator random;
 
-  private Storm(StormSteps steps, Target target, long seed) {
+  private final long seed;
+  private final List<StepFault> allowed;
+
+  private Storm(StormSteps steps, Target target, PlannedFault fault) {
     this.steps = steps;
     this.target = target;
+    seed = fault.settings().get(StormFault.VARIANT);
     random = new SplittableRandom(seed);
+    allowed = StormFault.steps(fault, target.system().traits());
   }
 
   /** Begins tries for as long as the fault lasts, but at least one, and finishes the last. */
@@ -51,7 +54,7 @@ final class Storm {
       throws InterruptedException {
     Situation situation = StormFault.of(fault).orElseThrow();
     StormSteps steps = new StormSteps(nemesis, target, clock);
-    Storm storm = new Storm(steps, target, fault.settings().get(StormFault.VARIANT));
+    Storm storm = new Storm(steps, target, fault);
     long endMillis = clock.millis() + fault.forMillis();
     int tries = 0;
     int reached = 0;
@@ -59,7 +62,7 @@ final class Storm {
       do {
         NodeId leader = steps.settle();
         tries++;
-        reached += storm.reaches(situation, leader) ? 1 : 0;
+        reached += storm.reaches(situation, leader, tries) ? 1 : 0;
       } while (clock.millis() < endMillis);
       // The final reads should meet a leader at each node.
       var _ = steps.settle();
@@ -69,13 +72,18 @@ final class Storm {
     return new Cued.Stormed(clock.nanos(), situation, tries, reached, steps.elections());
   }
 
-  private boolean reaches(Situation situation, NodeId leader) throws InterruptedException {
+  private boolean reaches(Situation situation, NodeId leader, int round)
+      throws InterruptedException {
     boolean isReached = true;
     try {
       steps.commit(leader);
       steps.sleep(READ_MILLIS);
       switch (situation) {
         case CUT_LEADER -> cutLeader(leader);
+        case RANDOM ->
+            new RandomStorm(
+                    steps, target, RandomTry.draw(allowed, seed, round), round, measured(leader))
+                .play();
         case QUICK_LEADERS -> quickLeaders(measured(leader));
         case STALE_LOG -> staleLog(leader);
         case BLACKOUT -> blackout(leader);
@@ -123,8 +131,8 @@ final class Storm {
   }
 
   private void quickLeaders(NodeId first) throws Missed, InterruptedException {
-    long delay = linkMillis(random.nextInt(6, 16));
-    delay(target.all(), "out", delay);
+    long delay = steps.linkMillis(random.nextInt(6, 16));
+    steps.delay(target.all(), "out", delay);
     NodeId leader = first;
     Optional<Item> earlier = Optional.empty();
     for (int i = 0; i < LEADERS_IN_A_ROW; i++) {
@@ -173,8 +181,8 @@ final class Storm {
     Item first = cut(List.of(leader));
     Item apart = steps.begin("isolate", others);
     steps.pileUp(leader);
-    long delay = linkMillis(random.nextInt(3, 6));
-    delay(target.all(), "out", delay);
+    long delay = steps.linkMillis(random.nextInt(3, 6));
+    steps.delay(target.all(), "out", delay);
     steps.end(apart);
     NodeId rival = steps.successor(others);
     List<NodeId> voters = without(List.of(leader, rival));
@@ -227,10 +235,10 @@ final class Storm {
     List<NodeId> sleepers = followers(leader);
     List<NodeId> awake = without(sleepers);
     Item slow =
-        delay(
+        steps.delay(
             awake.stream().filter(it -> !it.equals(leader)).toList(),
             "out",
-            linkMillis(random.nextInt(2, 6)));
+            steps.linkMillis(random.nextInt(2, 6)));
     Item cut = cut(sleepers);
     Item sleep = steps.begin("pause", sleepers);
     Item silence = steps.begin("pause", List.of(leader));
@@ -275,7 +283,7 @@ final class Storm {
 
   private void lateMessages(NodeId leader) throws Missed, InterruptedException {
     long millis = Math.min(steps.electionMillis() * random.nextInt(2, 5), Effect.MAX_MILLIS);
-    Item slow = delay(List.of(leader), random.nextBoolean() ? "out" : "both", millis);
+    Item slow = steps.delay(List.of(leader), random.nextBoolean() ? "out" : "both", millis);
     steps.flood(leader);
     NodeId next = steps.successor(without(List.of(leader)));
     steps.commit(next);
@@ -338,15 +346,6 @@ final class Storm {
 
   private Item cut(List<NodeId> side) throws Missed {
     return steps.begin("partition", side);
-  }
-
-  private Item delay(List<NodeId> nodes, String direction, long millis) throws Missed {
-    return steps.begin(
-        "delay", nodes, Map.of("direction", direction, "delayMillis", Long.toString(millis)));
-  }
-
-  private long linkMillis(int partsOfElection) {
-    return Math.min(steps.electionMillis() / partsOfElection, MAX_LINK_MILLIS);
   }
 
   /** Returns the largest minority without the leader. */

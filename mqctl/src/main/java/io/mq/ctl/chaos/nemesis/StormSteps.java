@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.nemesis;
 
+import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.PlannedFault;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -35,6 +37,12 @@ final class StormSteps {
   private static final long START_MILLIS = 30_000;
   private static final long POLL_MILLIS = 10;
   private static final int PILE = 100;
+
+  /** In this time, clients read a few times at each node. */
+  static final long READ_MILLIS = 250;
+
+  /** On slower links, the leases of many leaders expire. */
+  private static final long MAX_LINK_MILLIS = 120;
 
   private final Nemesis nemesis;
   private final Target target;
@@ -91,6 +99,20 @@ final class StormSteps {
     return item;
   }
 
+  Item delay(List<NodeId> nodes, String direction, long millis) throws Missed {
+    return begin(
+        "delay", nodes, Map.of("direction", direction, "delayMillis", Long.toString(millis)));
+  }
+
+  long linkMillis(int partsOfElection) {
+    return Math.min(electionMillis() / partsOfElection, MAX_LINK_MILLIS);
+  }
+
+  /** Records a step of the random storm, whose fault has just begun. */
+  void note(int round, String text) {
+    nemesis.note(new Cued.StormStep(clock.nanos(), round, text));
+  }
+
   void end(Item fault) {
     fault.isCalledOff = true;
     var _ = nemesis.attend();
@@ -125,6 +147,14 @@ final class StormSteps {
       Thread.sleep(Math.clamp((clock.millis() - start) / 200, POLL_MILLIS, 10 * POLL_MILLIS));
     }
     return true;
+  }
+
+  /** Waits for a node that meets a condition; empty if none does in time. */
+  Optional<NodeId> first(long millis, Supplier<Stream<NodeId>> matching)
+      throws Missed, InterruptedException {
+    List<NodeId> found = new ArrayList<>();
+    var _ = within(millis, () -> found.addAll(matching.get().limit(1).toList()));
+    return found.stream().findFirst();
   }
 
   private long patience() {
@@ -173,8 +203,25 @@ final class StormSteps {
     return leader.orElseThrow().id();
   }
 
+  /** Waits until one of some nodes leads, unless it has only not heard of a later term yet. */
+  Optional<NodeId> leaderWithin(long millis, List<NodeId> among)
+      throws Missed, InterruptedException {
+    long term = term();
+    return within(millis, () -> sees(status(among).filter(it -> it.term() >= term)))
+        ? leader.map(NodeStatus::id)
+        : Optional.empty();
+  }
+
   void awaitUp(List<NodeId> nodes) throws Missed, InterruptedException {
-    require(within(START_MILLIS, () -> status(nodes).allMatch(it -> it.state().isPresent())));
+    require(within(START_MILLIS, () -> areUp(nodes)));
+  }
+
+  boolean areUpSoon(List<NodeId> nodes) throws Missed, InterruptedException {
+    return within(patience(), () -> areUp(nodes));
+  }
+
+  private boolean areUp(List<NodeId> nodes) {
+    return status(nodes).allMatch(it -> it.state().isPresent());
   }
 
   /** Waits until all faults are over, and all nodes are up under one leader. Returns that. */
@@ -204,15 +251,19 @@ final class StormSteps {
 
   /** Writes at a node until that is acknowledged. */
   void commit(NodeId node) throws Missed, InterruptedException {
-    long end = clock.millis() + patience();
+    require(commitsWithin(patience(), node));
+  }
+
+  boolean commitsWithin(long millis, NodeId node) throws Missed, InterruptedException {
+    long end = clock.millis() + millis;
     while (clock.millis() < end) {
       Optional<Future<Boolean>> write = clients.write(index(node));
-      if (write.isPresent() && within(patience(), write.get()::isDone) && write.get().resultNow()) {
-        return;
+      if (write.isPresent() && within(millis, write.get()::isDone) && write.get().resultNow()) {
+        return true;
       }
       sleep(5 * POLL_MILLIS);
     }
-    throw new Missed();
+    return false;
   }
 
   /** Sends several writes to a node, without waiting for them. */

@@ -2,9 +2,13 @@ package io.mq.ctl.search.model;
 
 import io.mq.ctl.chaos.faults.Cue;
 import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.Situation;
+import io.mq.ctl.chaos.faults.StepFault;
+import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.os.point.Point;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -99,12 +103,28 @@ public record Move(
         Optional.empty());
   }
 
-  /** The settings of a storm. */
-  public record Storm(Situation situation, long variant) {}
+  /**
+   * The settings of a storm.
+   *
+   * @param steps present for the random storm
+   */
+  public record Storm(Situation situation, long variant, Optional<List<StepFault>> steps) {
+
+    /** Returns the entry of a schedule with these settings. */
+    public PlannedFault configure(PlannedFault storm) {
+      PlannedFault fault =
+          storm.with(StormFault.SITUATION, situation).with(StormFault.VARIANT, variant);
+      return steps.map(it -> fault.with(StormFault.STEPS, it)).orElse(fault);
+    }
+
+    private Outage harshest() {
+      return steps.map(it -> Collections.max(it).outage()).orElse(situation.outages().getFirst());
+    }
+  }
 
   public static Move of(Storm storm, long forMillis) {
     return new Move(
-        storm.situation().outages().getFirst(),
+        storm.harshest(),
         "all",
         false,
         Pace.SETTLE_MILLIS,

@@ -1,12 +1,16 @@
 package io.mq.ctl.search.plan;
 
 import io.mq.ctl.chaos.evidence.Cued;
+import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.Situation;
+import io.mq.ctl.chaos.faults.StepFault;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Move;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Plans what breaks consensus: each situation briefly, and then in longer passes with other
@@ -19,26 +23,30 @@ record Storms(Knowledge known) {
   /** Only some tries win a race, and each takes several elections. */
   private static final long RACE_MILLIS = 24_000;
 
+  /** This is shorter than a repeat, so that the repeat gets to all tries of the first trial. */
+  private static final long RANDOM_MILLIS = 20_000;
+
+  /**
+   * After the first pass, a new variant of the random storm comes before every so many situations.
+   */
+  private static final int SCRIPTS_PER_RANDOM = 2;
+
   List<Attempt> attempts() {
     List<Attempt> attempts = new ArrayList<>();
+    int randoms = 0;
     for (int pass = 0; pass < PASS_MILLIS.size() && known.baseline.hasRoles(); pass++) {
-      for (Situation situation : known.layout.situations()) {
-        String name = situation.storm();
-        if (isWanted(situation)) {
-          attempts.add(
-              new Attempt(
-                  name + Attempt.SECOND.repeat(pass),
-                  "",
-                  pass < PASS_MILLIS.size() - 1 ? Attempt.Share.STORMS : Attempt.Share.LONG_STORMS,
-                  List.of(
-                      Move.of(
-                          new Move.Storm(situation, pass + 1L),
-                          Math.max(PASS_MILLIS.get(pass), situation.isRace() ? RACE_MILLIS : 0))),
-                  known.targets(),
-                  pass == 0 ? "" : name));
+      List<Situation> situations = known.layout.situations();
+      for (int i = 0; i < situations.size(); i++) {
+        boolean isRandom = situations.get(i) == Situation.RANDOM;
+        if (pass == 0 ? isRandom : i % SCRIPTS_PER_RANDOM == 0) {
+          attempts.add(random(pass, ++randoms));
+        }
+        if (!isRandom) {
+          attempts.add(scripted(situations.get(i), pass));
         }
       }
     }
+    attempts.removeIf(it -> !isWanted(it.situation()));
     // Each further storm would wait a minute for a primary that nothing ever replaces.
     List<Cued.Stormed> cuts =
         known
@@ -54,14 +62,47 @@ record Storms(Knowledge known) {
     return attempts;
   }
 
-  /** A storm may hit any node, so a fault that is skipped for one rules it out. */
+  private Attempt scripted(Situation situation, int pass) {
+    return attempt(
+        new Move.Storm(situation, pass + 1L, Optional.empty()),
+        pass,
+        Math.max(PASS_MILLIS.get(pass), situation.isRace() ? RACE_MILLIS : 0));
+  }
+
+  private Attempt random(int pass, int variant) {
+    // Power losses need supervisors, which slow the nodes down, so only some variants have them.
+    boolean losesPower = variant % 3 == 0 && known.layout.situations().contains(Situation.BLACKOUT);
+    List<StepFault> steps =
+        Stream.of(StepFault.values())
+            .filter(it -> it != StepFault.POWER_LOSS || losesPower)
+            .filter(it -> it != StepFault.KILL || known.layout.keepsData())
+            .filter(it -> it == StepFault.PARTITION || isAllowed(it.outage()))
+            .toList();
+    return attempt(
+        new Move.Storm(Situation.RANDOM, variant, Optional.of(steps)), pass, RANDOM_MILLIS);
+  }
+
+  private Attempt attempt(Move.Storm storm, int pass, long millis) {
+    String name = storm.situation().storm();
+    return new Attempt(
+        name + Attempt.SECOND.repeat((int) storm.variant() - 1),
+        "",
+        pass < PASS_MILLIS.size() - 1 ? Attempt.Share.STORMS : Attempt.Share.LONG_STORMS,
+        List.of(Move.of(storm, millis)),
+        known.targets(),
+        pass == 0 ? "" : name);
+  }
+
   private boolean isWanted(Situation situation) {
-    return known.options.selection().includes(situation)
-        && situation.outages().stream()
-            .allMatch(
-                outage ->
-                    (known.baseline.canSupervise() || !outage.needsDisk())
-                        && known.layout.targets().stream()
-                            .noneMatch(it -> known.options.selection().skips(it, outage)));
+    return known.layout.situations().contains(situation)
+        && known.options.selection().includes(situation)
+        && situation.outages().stream().allMatch(this::isAllowed);
+  }
+
+  /** A storm may hit any node, so a fault that is skipped for one rules it out. */
+  private boolean isAllowed(Outage outage) {
+    return (known.baseline.canSupervise() || !outage.needsDisk())
+        && known.layout.targets().stream()
+            .noneMatch(it -> known.options.selection().skips(it, outage));
   }
 }

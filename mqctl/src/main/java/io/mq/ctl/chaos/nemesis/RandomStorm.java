@@ -1,0 +1,306 @@
+package io.mq.ctl.chaos.nemesis;
+
+import io.mq.ctl.chaos.faults.StepFault;
+import io.mq.ctl.chaos.faults.Target;
+import io.mq.ctl.chaos.nemesis.Agenda.Item;
+import io.mq.ctl.chaos.nemesis.RandomTry.Hold;
+import io.mq.ctl.chaos.nemesis.RandomTry.Moment;
+import io.mq.ctl.chaos.nemesis.RandomTry.Step;
+import io.mq.ctl.chaos.nemesis.StormSteps.Missed;
+import io.mq.ctl.cluster.admin.NodeStatus;
+import io.mq.shared.fault.Effect;
+import io.mq.shared.id.NodeId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * Plays one {@link RandomTry}. Each step brings about a moment, injects a fault, and holds it until
+ * the system has reacted. Before it waits, it ends the oldest faults until a majority is free of
+ * them.
+ */
+final class RandomStorm {
+  private static final long FILE_MILLIS = 3_000;
+  private static final long MAX_BACKLOG_MILLIS = 2_000;
+
+  /** Some faults need not cause an election, so a step waits only for so many election times. */
+  private static final int ELECTIONS = 3;
+
+  private record Active(StepFault fault, List<NodeId> nodes, Item item) {}
+
+  /** The node that a moment is about, and what was really seen of that moment. */
+  private record Occasion(NodeId node, String words) {}
+
+  private final StormSteps steps;
+  private final Target target;
+  private final RandomTry plan;
+  private final int round;
+  private final List<Active> active = new ArrayList<>();
+
+  /** The first leader comes first, so that a repeat hits the same roles whichever node leads. */
+  private final List<NodeId> nodes;
+
+  private NodeId leader;
+
+  RandomStorm(StormSteps steps, Target target, RandomTry plan, int round, NodeId leader) {
+    this.steps = steps;
+    this.target = target;
+    this.plan = plan;
+    this.round = round;
+    this.leader = leader;
+    nodes = Stream.concat(Stream.of(leader), target.all().stream()).distinct().toList();
+  }
+
+  void play() throws Missed, InterruptedException {
+    if (plan.hasSlowLinks()) {
+      steps.delay(nodes, "out", steps.linkMillis(8));
+      steps.note(round, "delay of all links, for the whole try");
+    }
+    for (Step step : plan.steps()) {
+      RandomGenerator random = new SplittableRandom(step.seed());
+      List<NodeId> order = new ArrayList<>(nodes);
+      Collections.shuffle(order, random);
+      target.load().hold(plan.isQuiet() || step.moment() == Moment.READS);
+      Occasion occasion = bringAbout(step.moment(), order, random);
+      Active fault = inject(step.fault(), victims(step, occasion.node(), order), random);
+      note(fault, occasion.words());
+      hold(step, fault, random);
+    }
+  }
+
+  private Occasion bringAbout(Moment moment, List<NodeId> order, RandomGenerator random)
+      throws Missed, InterruptedException {
+    return switch (moment) {
+      case AT_ONCE -> new Occasion(leader, "at once");
+      case WRITES -> {
+        serve();
+        steps.flood(leader);
+        yield new Occasion(leader, "after writes");
+      }
+      case READS -> {
+        serve();
+        steps.sleep(2 * StormSteps.READ_MILLIS);
+        yield new Occasion(leader, "after reads alone");
+      }
+      case ELECTION -> election();
+      case NEW_LEADER -> {
+        depose();
+        yield awaitLeader()
+            ? new Occasion(leader, "just after " + leader + " was elected")
+            : new Occasion(leader, "while no new leader was seen");
+      }
+      case CATCH_UP ->
+          catchUp(
+              random.nextBoolean() ? leader : order.getFirst(),
+              random.nextBoolean() ? 0 : random.nextLong(MAX_BACKLOG_MILLIS));
+      case NEW_FILE -> newFile(order);
+    };
+  }
+
+  private void depose() throws Missed, InterruptedException {
+    requireLeader();
+    cut(leader, "to cause an election");
+    freeMajority();
+  }
+
+  /** Not every program reports its candidates, but a candidate also has a new term. */
+  private Occasion election() throws Missed, InterruptedException {
+    depose();
+    return steps
+        .first(
+            ELECTIONS * steps.electionMillis(),
+            () ->
+                steps
+                    .status(free())
+                    .filter(
+                        it ->
+                            it.term() > steps.term()
+                                || it.state()
+                                    .filter(state -> state.role().contains("CANDIDATE"))
+                                    .isPresent()
+                                || (it.term() == 0 && it.claimsToLead()))
+                    .map(NodeStatus::id))
+        .map(it -> new Occasion(it, "just after " + it + " entered an election"))
+        .orElse(new Occasion(leader, "while no election was seen"));
+  }
+
+  private Occasion catchUp(NodeId drawn, long backlogMillis) throws Missed, InterruptedException {
+    if (active.isEmpty()) {
+      cut(drawn, "to leave it behind");
+      // If it leads, its log then ends with entries that must be replaced.
+      steps.flood(drawn);
+    }
+    NodeId node = active.getLast().nodes().getFirst();
+    serve();
+    var _ = underFullLoad(backlogMillis, Stream::empty);
+    long goal = steps.applied(leader);
+    end(_ -> true);
+    boolean hasCaughtUp =
+        steps.within(
+            ELECTIONS * steps.electionMillis(), () -> goal >= 0 && steps.applied(node) >= goal);
+    return new Occasion(
+        node, (hasCaughtUp ? "just after %s caught up" : "after %s returned").formatted(node));
+  }
+
+  private Occasion newFile(List<NodeId> order) throws Missed, InterruptedException {
+    serve();
+    Map<NodeId, DataFiles> files = new LinkedHashMap<>();
+    for (NodeId node : order) {
+      target
+          .system()
+          .disks()
+          .flatMap(it -> it.folderOf(node))
+          .ifPresent(it -> files.put(node, new DataFiles(it)));
+    }
+    return underFullLoad(
+            files.isEmpty() ? 0 : FILE_MILLIS,
+            () -> files.keySet().stream().filter(it -> files.get(it).hasReplacedOne()))
+        .map(it -> new Occasion(it, "just after " + it + " replaced or removed a file"))
+        .orElse(new Occasion(leader, "after writes"));
+  }
+
+  private Optional<NodeId> underFullLoad(long millis, Supplier<Stream<NodeId>> awaited)
+      throws Missed, InterruptedException {
+    return steps.first(
+        millis,
+        () -> {
+          steps.flood(leader);
+          return awaited.get();
+        });
+  }
+
+  private List<NodeId> victims(Step step, NodeId node, List<NodeId> order) {
+    List<NodeId> others = order.stream().filter(it -> !it.equals(node)).toList();
+    return switch (step.victims()) {
+      case THAT_NODE -> List.of(node);
+      case ITS_MINORITY ->
+          Stream.concat(Stream.of(node), others.stream()).limit((nodes.size() - 1) / 2).toList();
+      case ANOTHER -> others.subList(0, 1);
+      case ALL_OTHERS -> others;
+      case ALL ->
+          step.fault().isOfProcess() || step.fault() == StepFault.DELAY ? order : List.of(node);
+    };
+  }
+
+  private void cut(NodeId node, String purpose) throws Missed {
+    active.add(
+        new Active(StepFault.PARTITION, List.of(node), steps.begin("partition", List.of(node))));
+    note(active.getLast(), purpose);
+  }
+
+  private Active inject(StepFault fault, List<NodeId> victims, RandomGenerator random)
+      throws Missed, InterruptedException {
+    // A node that is down or paused cannot take another fault.
+    end(it -> it.fault().isOfProcess() && !Collections.disjoint(it.nodes(), victims));
+    String direction = random.nextBoolean() ? "in" : "out";
+    Item item =
+        switch (fault) {
+          case DELAY ->
+              steps.delay(
+                  victims,
+                  direction,
+                  Math.min(
+                      (long) (steps.electionMillis() * random.nextDouble(0.5, ELECTIONS)),
+                      Effect.MAX_MILLIS));
+          case ONE_WAY -> steps.begin("one-way", victims, Map.of("direction", direction));
+          case POWER_LOSS -> steps.begin("power-loss", victims, Map.of("tells", "all"));
+          case PARTITION, PAUSE, KILL -> steps.begin(fault.toString(), victims);
+        };
+    active.add(new Active(fault, victims, item));
+    return active.getLast();
+  }
+
+  private void note(Active fault, String words) {
+    String names = String.join(" ", fault.nodes().stream().sorted().map(NodeId::toString).toList());
+    steps.note(round, fault.fault() + " of " + names + ", " + words);
+  }
+
+  private void hold(Step step, Active fault, RandomGenerator random)
+      throws Missed, InterruptedException {
+    if (step.moment() != Moment.READS && !plan.isQuiet()) {
+      steps.flood(leader);
+    }
+    boolean leavesMajority = 2 * fault.nodes().size() < nodes.size();
+    if (step.hold() == Hold.BRIEFLY || !leavesMajority) {
+      long longest = (step.hold() == Hold.BRIEFLY ? 1 : ELECTIONS) * steps.electionMillis();
+      steps.sleep(fault.fault().outage().stopsNodes() ? 0 : (long) (random.nextDouble() * longest));
+      end(fault::equals);
+    }
+    if (step.hold() != Hold.BRIEFLY && awaitLeader() && step.hold() == Hold.UNTIL_COMMIT) {
+      commit();
+      steps.sleep(StormSteps.READ_MILLIS);
+    }
+    end(it -> it.equals(fault) && !step.stays());
+  }
+
+  /** Returns true once a node without a fault leads. */
+  private boolean awaitLeader() throws Missed, InterruptedException {
+    freeMajority();
+    Optional<NodeId> seen = steps.leaderWithin(ELECTIONS * steps.electionMillis(), free());
+    leader = seen.orElse(leader);
+    return seen.isPresent();
+  }
+
+  private void requireLeader() throws Missed, InterruptedException {
+    if (!awaitLeader()) {
+      heal();
+    }
+  }
+
+  private void serve() throws Missed, InterruptedException {
+    requireLeader();
+    commit();
+  }
+
+  /**
+   * A node that only sends can depose one leader after another, so a commit may need the faults to
+   * end.
+   */
+  private void commit() throws Missed, InterruptedException {
+    for (int i = 0; i < ELECTIONS; i++) {
+      if (steps.commitsWithin(steps.electionMillis(), leader)) {
+        return;
+      }
+      requireLeader();
+    }
+    heal();
+    steps.commit(leader);
+  }
+
+  private void heal() throws Missed, InterruptedException {
+    end(_ -> true);
+    leader = steps.anyLeader(nodes);
+  }
+
+  private void freeMajority() throws Missed, InterruptedException {
+    while (2 * free().size() <= nodes.size()) {
+      end(active.getFirst()::equals);
+    }
+  }
+
+  private List<NodeId> free() {
+    return nodes.stream()
+        .filter(node -> active.stream().noneMatch(it -> it.nodes().contains(node)))
+        .toList();
+  }
+
+  private void end(Predicate<Active> which) throws Missed, InterruptedException {
+    List<Active> ended = active.stream().filter(which).toList();
+    active.removeAll(ended);
+    ended.forEach(it -> steps.end(it.item()));
+    // Some programs report nothing until they have a quorum, and then need the other faults to end.
+    if (ended.stream().anyMatch(it -> it.fault().outage().stopsNodes())
+        && !steps.areUpSoon(free())) {
+      end(_ -> true);
+      steps.awaitUp(nodes);
+    }
+  }
+}

@@ -1,0 +1,124 @@
+package io.mq.ctl.chaos.nemesis;
+
+import io.mq.ctl.chaos.faults.StepFault;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+
+/**
+ * The steps of one try of the random storm. They are all drawn before it begins, so that they do
+ * not depend on the timing of a run.
+ *
+ * @param hasSlowLinks whether all links are slow throughout, which widens races
+ * @param isQuiet whether the usual clients rest, so that only the steps change the logs
+ */
+record RandomTry(boolean hasSlowLinks, boolean isQuiet, List<Step> steps) {
+
+  /** What the storm brings about before a fault. Those that the scripts cover least come first. */
+  enum Moment {
+    READS,
+    CATCH_UP,
+    ELECTION,
+    NEW_FILE,
+    NEW_LEADER,
+    WRITES,
+    AT_ONCE
+  }
+
+  /** The nodes that a fault hits, relative to the node that its moment is about. */
+  enum Victims {
+    THAT_NODE,
+    /** That node, with as many others as still make a minority. */
+    ITS_MINORITY,
+    ANOTHER,
+    ALL_OTHERS,
+    /** A cut needs two sides, so it takes {@link #THAT_NODE} instead. */
+    ALL
+  }
+
+  /** How long a fault lasts. */
+  enum Hold {
+    /** It ends before the others need to react, as in a quick restart. */
+    BRIEFLY,
+    UNTIL_LEADER,
+    UNTIL_COMMIT
+  }
+
+  /**
+   * One fault.
+   *
+   * @param stays whether it continues after that, until its nodes are needed for a majority
+   * @param seed for its lesser choices, such as a direction
+   */
+  record Step(
+      Moment moment, StepFault fault, Victims victims, Hold hold, boolean stays, long seed) {}
+
+  private static final List<Victims> VICTIMS =
+      List.of(
+          Victims.THAT_NODE,
+          Victims.THAT_NODE,
+          Victims.ITS_MINORITY,
+          Victims.ITS_MINORITY,
+          Victims.ANOTHER,
+          Victims.ALL_OTHERS,
+          Victims.ALL);
+  private static final List<Hold> HOLDS =
+      List.of(Hold.BRIEFLY, Hold.UNTIL_LEADER, Hold.UNTIL_COMMIT, Hold.UNTIL_COMMIT);
+
+  /**
+   * Enables only a few faults and moments, as in swarm testing, so that those come several times in
+   * a row.
+   */
+  static RandomTry draw(List<StepFault> allowed, long variant, int round) {
+    RandomGenerator random = new SplittableRandom(variant * 1_000_003 + round);
+    List<StepFault> weighted =
+        allowed.stream().flatMap(it -> Collections.nCopies(weight(it), it).stream()).toList();
+    // A storm has time for about three tries, and chance would leave plain cases out. So the first
+    // steps take all pairs of a moment and a fault in turn, beginning with a partition.
+    long turn = 3 * (variant - 1) + round - 1;
+    List<Moment> all = List.of(Moment.values());
+    Moment first = all.get(Math.floorMod(turn, all.size()));
+    StepFault opening =
+        allowed.get(Math.floorMod(allowed.indexOf(StepFault.PARTITION) + turn, allowed.size()));
+    List<StepFault> faults = List.of(opening, oneOf(weighted, random));
+    List<Moment> moments = List.of(first, oneOf(all, random));
+    List<Step> steps = new ArrayList<>();
+    steps.add(
+        new Step(
+            first,
+            opening,
+            Victims.ITS_MINORITY,
+            Hold.UNTIL_COMMIT,
+            random.nextBoolean(),
+            random.nextLong()));
+    for (int left = random.nextInt(2, 5); left > 0; left--) {
+      steps.add(
+          new Step(
+              oneOf(moments, random),
+              oneOf(faults, random),
+              oneOf(VICTIMS, random),
+              oneOf(HOLDS, random),
+              random.nextBoolean(),
+              random.nextLong()));
+    }
+    return new RandomTry(
+        random.nextInt(3) == 0 && allowed.contains(StepFault.DELAY),
+        random.nextInt(3) == 0,
+        List.copyOf(steps));
+  }
+
+  /** Only a restart shows what a node has stored, so restarts are the most likely. */
+  private static int weight(StepFault fault) {
+    return switch (fault) {
+      case ONE_WAY, PAUSE -> 1;
+      case DELAY, PARTITION -> 2;
+      case KILL, POWER_LOSS -> 3;
+    };
+  }
+
+  private static <T> T oneOf(List<T> values, RandomGenerator random) {
+    return values.get(random.nextInt(values.size()));
+  }
+}
