@@ -314,11 +314,10 @@ record Grid(Layout layout, Traits traits) {
 
   private List<PlannedFault> planned(Move move) {
     if (move.storm().isPresent()) {
-      Move.Storm storm = move.storm().get();
       return List.of(
-          planned(move, new Outage.Fault(StormFault.KIND.name(), Map.of()), true)
-              .with(StormFault.SITUATION, storm.situation())
-              .with(StormFault.VARIANT, storm.variant()));
+          move.storm()
+              .get()
+              .configure(planned(move, new Outage.Fault(StormFault.KIND.name(), Map.of()), true)));
     }
     if (move.aim().isPresent()) {
       return List.of(

@@ -91,7 +91,7 @@ public record PlannedFault(
   /** Returns true if its kind or its point needs that from a cluster. */
   public boolean needs(Need need) {
     return kind.needs().contains(need)
-        || StormFault.of(this).filter(it -> StormFault.needs(it, need)).isPresent()
+        || StormFault.needs(this, need)
         || cue.aim().filter(aim -> aim.need() == need).isPresent();
   }
 
