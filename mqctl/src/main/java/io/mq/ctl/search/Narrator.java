@@ -67,7 +67,7 @@ final class Narrator {
       hasAnswered = answer.isPresent();
       trialsUntilEstimate = hasAnswered ? 0 : trialsUntilEstimate;
     }
-    if (trialsUntilEstimate <= 0) {
+    if (trialsUntilEstimate <= 0 && outlook.time().isPresent()) {
       outlook
           .remaining()
           .ifPresent(

@@ -519,8 +519,8 @@ public final class SearchResult {
     if (back + points > 0) {
       lines.add(
           "Passed: "
-              + Outlook.count(back, "outage")
-              + (points == 0 ? "" : " and the faults at " + Outlook.count(points, "point"))
+              + (back == 0 ? "" : Outlook.count(back, "outage") + (points == 0 ? "" : " and "))
+              + (points == 0 ? "" : "the faults at " + Outlook.count(points, "point"))
               + "."
               + (cells(it -> it.is(Outcome.Kind.BACK)).anyMatch(it -> it.outcome().failures() > 0)
                   ? " In brackets: the test runs or requests that failed meanwhile."

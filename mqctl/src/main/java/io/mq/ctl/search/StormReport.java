@@ -134,7 +134,7 @@ record StormReport(Progress progress) {
   /** Returns the headings and a row for each situation; empty if no storm is planned. */
   List<List<String>> table() {
     return Stream.concat(
-            Stream.of(List.of("storm", "result", "tries that met the aim", "elections", "aim"))
+            Stream.of(List.of("storm", "result", "complete tries", "elections", "aim"))
                 .filter(_ -> !isEmpty()),
             rows()
                 .map(

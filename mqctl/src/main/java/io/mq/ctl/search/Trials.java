@@ -184,7 +184,10 @@ final class Trials {
     List<Object> key = List.of(failed, times);
     // The cluster of a first trial with a shortened limit is still needed, and a repeat follows.
     if (!blocks.containsKey(key) && (script.limitMillis() == 0 || task instanceof Task.Repeat)) {
-      log.steps().accept("Cutting off only the tests, to see whether they block themselves.");
+      log.steps()
+          .accept(
+              "Interrupting the tests on a healthy cluster, to see whether that alone makes them"
+                  + " keep failing.");
       blocks.put(
           key,
           cluster

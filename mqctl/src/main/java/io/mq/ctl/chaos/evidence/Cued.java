@@ -61,8 +61,14 @@ public final class Cued {
   public record Stormed(long time, Situation situation, int tries, int reached, int elections)
       implements Observation {
     public String describe() {
-      return "storm %s: reached in %d of %d tries, with %d election%s"
-          .formatted(situation, reached, tries, elections, elections == 1 ? "" : "s");
+      return "storm %s: %d %s (%d complete), %d election%s"
+          .formatted(
+              situation,
+              tries,
+              tries == 1 ? "try" : "tries",
+              reached,
+              elections,
+              elections == 1 ? "" : "s");
     }
   }
 

@@ -49,6 +49,8 @@ public record FaultText(Wording wording) {
   public String begin(FaultSpan fault) {
     return switch (fault.catalogName()) {
       case "new-address", "reschedule", "failover" -> nodes(fault) + " went down" + point(fault);
+      case "isolate" ->
+          clause(fault) + (clause(fault).endsWith("cut off") ? " from the other nodes" : "");
       case "terminate" -> nodes(fault) + was(fault) + "stopped with SIGTERM" + point(fault);
       case "delay",
           "client-delay",

@@ -116,6 +116,7 @@ public record RunVerdict(
     Optional<Symptom> symptom = accusation.map(Answer.Accusation::symptom);
     List<String> advice = new ArrayList<>(worst.advice());
     ForgottenTerms.describe(facts).ifPresent(advice::addFirst);
+    InvalidAnswers.describe(facts).filter(it -> !worst.doubt().contains(it)).ifPresent(advice::add);
     symptom
         .filter(it -> it.kind() == Symptom.Kind.WRONG_RESULT)
         .flatMap(it -> facts.disks().missingSyncs(it.millis()))

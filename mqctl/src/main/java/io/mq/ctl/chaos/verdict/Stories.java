@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
 import io.mq.ctl.chaos.evidence.LoggedError;
 import io.mq.ctl.chaos.evidence.TimedLogs;
@@ -81,7 +82,7 @@ public final class Stories {
     List<Event> anchors = sorted(proof, quotes.errors(failed, proof));
     List<Event> context = context(anchors.getLast().nanos());
     List<Event> events = sorted(around(anchors, context), sorted(anchors, quotes.mentions(proof)));
-    return Optional.of(new Story(events, sorted(context, proof), notes()));
+    return Optional.of(new Story(events, sorted(context, proof), notes(events)));
   }
 
   private static List<Event> sorted(List<Event> some, List<Event> more) {
@@ -235,7 +236,7 @@ public final class Stories {
     return verdict.accusation().map(it -> it.headline().occasion()).orElse(Occasion.Plain.UNKNOWN);
   }
 
-  private List<String> notes() {
+  private List<String> notes(List<Event> told) {
     List<String> notes = new ArrayList<>(facts.history().reasoning());
     if (occasion() == Occasion.Plain.NO_FAULT
         && !faults.isEmpty()
@@ -245,8 +246,26 @@ public final class Stories {
               + Operation.millis(faults.getFirst().fromNanos())
               + ".");
     }
+    notes.addAll(randomSteps(told));
     verdict.story().ifPresent(it -> notes.addAll(it.calls()));
     verdict.advice().forEach(it -> notes.add(it + "."));
     return notes;
+  }
+
+  /** The events show the faults of the random storm, but not the moments that it chose for them. */
+  private List<String> randomSteps(List<Event> told) {
+    List<Cued.StormStep> steps =
+        facts.evidence().all(Cued.StormStep.class).stream()
+            .filter(
+                it -> it.time() >= told.getFirst().nanos() && it.time() <= told.getLast().nanos())
+            .toList();
+    List<String> lines = new ArrayList<>();
+    steps.stream()
+        .filter(it -> it.round() == steps.getLast().round())
+        .forEach(it -> lines.add("  " + it.text()));
+    if (!lines.isEmpty()) {
+      lines.addFirst("The last steps of the random storm were:");
+    }
+    return lines;
   }
 }

@@ -49,7 +49,7 @@ class StoryTest {
         After n1 was cut off, a read missed an earlier write.
         12:00:00.000 n1 reported that it leads term 1
         12:00:00.200 write 237 to k7 on n1: ok (sent by c1 at 12:00:00.100)
-        12:00:00.300 n1 was cut off
+        12:00:00.300 n1 was cut off from the other nodes
         12:00:00.400 the cut of n1 was healed
         12:00:00.600 n2 reported that it leads term 2
         12:00:00.700 n2 | dropping k7
@@ -131,7 +131,7 @@ class StoryTest {
         """
         After n2 was cut off, n2 was running, but still failed mqctl's status check after 60s.
         12:00:00.200 n2 acknowledged a request for the last time
-        12:00:00.300 n2 was cut off
+        12:00:00.300 n2 was cut off from the other nodes
         12:00:00.400 the cut of n2 was healed
         12:00:00.700 n2 | ERROR the index went back
         12:00:00.900 n2 | ERROR already closed
