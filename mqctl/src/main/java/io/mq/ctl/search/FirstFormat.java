@@ -104,24 +104,8 @@ final class FirstFormat {
     for (JsonObject finding : rest.objects("findings")) {
       readFinding(finding, rest.number("controlledMillis"));
     }
-    Optional<Outcome> obstacle =
-        table.has("obstacle")
-            ? Optional.of(outcome(table.object("obstacle"), List.of()))
-            : Optional.empty();
-    // That release learnt its points only after the table.
-    long calmMillis = points.isPresent() ? rest.number("calmMillis") : 4_000;
     return new Saved(
-        new Baseline.Saved(
-            pace,
-            calmMillis,
-            false,
-            List.of(),
-            List.of(),
-            Topology.UNKNOWN,
-            false,
-            "",
-            obstacle,
-            Optional.empty()),
+        baseline(rest),
         ParallelSafety.Answer.UNKNOWN,
         new PointCatalog.Saved(
             known,
@@ -135,6 +119,26 @@ final class FirstFormat {
         List.of(),
         slowestMillis,
         Map.of(),
+        Optional.empty());
+  }
+
+  private Baseline.Saved baseline(JsonObject rest) throws JsonException {
+    Optional<Outcome> obstacle =
+        table.has("obstacle")
+            ? Optional.of(outcome(table.object("obstacle"), List.of()))
+            : Optional.empty();
+    // That release learnt its points only after the table.
+    long calmMillis = points.isPresent() ? rest.number("calmMillis") : 4_000;
+    return new Baseline.Saved(
+        pace,
+        calmMillis,
+        false,
+        List.of(),
+        List.of(),
+        Topology.UNKNOWN,
+        false,
+        "",
+        obstacle,
         Optional.empty());
   }
 

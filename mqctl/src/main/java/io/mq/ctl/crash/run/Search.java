@@ -466,7 +466,7 @@ final class Search {
             call ->
                 all.add(
                     ("call %d (%s) could not be made to fail, because three further runs made other"
-                         + " calls; let the command do the same in each run")
+                            + " calls; let the command do the same in each run")
                         .formatted(call + 1, clean.log().calls().get(call).text())));
     return all;
   }
