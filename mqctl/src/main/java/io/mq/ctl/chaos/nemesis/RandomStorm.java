@@ -88,7 +88,9 @@ final class RandomStorm {
       case READS -> {
         serve();
         steps.sleep(2 * StormSteps.READ_MILLIS);
-        yield new Occasion(leader, "after reads alone");
+        yield new Occasion(
+            leader,
+            steps.servesAgain(leader) ? "after reads alone" : "after a time without writes");
       }
       case ELECTION -> election();
       case NEW_LEADER -> {

@@ -2,7 +2,6 @@ package io.mq.ctl.chaos.nemesis;
 
 import io.mq.ctl.chaos.faults.StepFault;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -73,8 +72,6 @@ record RandomTry(boolean hasSlowLinks, boolean isQuiet, List<Step> steps) {
    */
   static RandomTry draw(List<StepFault> allowed, long variant, int round) {
     RandomGenerator random = new SplittableRandom(variant * 1_000_003 + round);
-    List<StepFault> weighted =
-        allowed.stream().flatMap(it -> Collections.nCopies(weight(it), it).stream()).toList();
     // A storm has time for about three tries, and chance would leave plain cases out. So the first
     // steps take all pairs of a moment and a fault in turn, beginning with a partition.
     long turn = 3 * (variant - 1) + round - 1;
@@ -82,7 +79,7 @@ record RandomTry(boolean hasSlowLinks, boolean isQuiet, List<Step> steps) {
     Moment first = all.get(Math.floorMod(turn, all.size()));
     StepFault opening =
         allowed.get(Math.floorMod(allowed.indexOf(StepFault.PARTITION) + turn, allowed.size()));
-    List<StepFault> faults = List.of(opening, oneOf(weighted, random));
+    List<StepFault> faults = List.of(opening, partner(opening, allowed, random));
     List<Moment> moments = List.of(first, oneOf(all, random));
     List<Step> steps = new ArrayList<>();
     steps.add(
@@ -109,13 +106,17 @@ record RandomTry(boolean hasSlowLinks, boolean isQuiet, List<Step> steps) {
         List.copyOf(steps));
   }
 
-  /** Only a restart shows what a node has stored, so restarts are the most likely. */
-  private static int weight(StepFault fault) {
-    return switch (fault) {
-      case ONE_WAY, PAUSE -> 1;
-      case DELAY, PARTITION -> 2;
-      case KILL, POWER_LOSS -> 3;
-    };
+  /**
+   * Faults of links make the logs differ, and only a restart shows what was stored, so most tries
+   * have both.
+   */
+  private static StepFault partner(
+      StepFault first, List<StepFault> allowed, RandomGenerator random) {
+    List<StepFault> unlike =
+        allowed.stream()
+            .filter(it -> it.outage().stopsNodes() != first.outage().stopsNodes())
+            .toList();
+    return oneOf(unlike.isEmpty() || random.nextInt(3) == 0 ? allowed : unlike, random);
   }
 
   private static <T> T oneOf(List<T> values, RandomGenerator random) {

@@ -266,6 +266,13 @@ final class StormSteps {
     return false;
   }
 
+  /** Returns true once a node has answered a request that began after this call. */
+  boolean servesAgain(NodeId node) throws Missed, InterruptedException {
+    long nanos = clock.nanos();
+    return within(
+        MIN_WAIT_MILLIS, () -> target.load().counts().hasServedSince(node.toString(), nanos));
+  }
+
   /** Sends several writes to a node, without waiting for them. */
   void flood(NodeId node) {
     clients.writeMany(index(node));
