@@ -204,7 +204,7 @@ class CrashIT {
     String isKept = "! grep -q saved \"$MQ_SAID\" || grep -qx new \"$MQ_DATA/g\"";
 
     assertSays(4, "^VIOLATION after a power loss on ext4 \\(", crash("echo 1 >> f", hasNoZeros));
-    assertSays(0, "^OK.*those of XFS", crash("echo 1 >> f", hasNoZeros, "--fs", "xfs"));
+    assertSays(0, "^OK.*file system is XFS", crash("echo 1 >> f", hasNoZeros, "--fs", "xfs"));
     assertSays(0, "^OK.*Note: .*POSIX", crash(create, isKept));
     assertSays(4, "^VIOLATION .*POSIX", crash(create, isKept, "--fs", "posix"));
   }

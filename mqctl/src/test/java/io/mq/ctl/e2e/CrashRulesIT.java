@@ -101,7 +101,7 @@ class CrashRulesIT {
         5,
         "^UNDECIDED the command changes no file that exists before and after",
         crash("echo new > g"));
-    assertSays(5, "no call that can meet", crash("echo new > f", "--only", "failed-sync"));
+    assertSays(5, "none of the chosen events", crash("echo new > f", "--only", "failed-sync"));
     assertSays(2, "must print the same", crash(SAVE, "--read", "date +%N"));
     assertSays(2, "--read must succeed", crash(SAVE, "--read", "false"));
     assertSays(2, "exclude each other", crash(SAVE, "--read", "true", "--check", "true"));
@@ -262,7 +262,8 @@ class CrashRulesIT {
 
     assertSays(
         5,
-        "^UNDECIDED call 5 .create g. was to fail, but three further runs went another way",
+        "^UNDECIDED call 5 .create g. could not be made to fail, but three further runs went"
+            + " another way",
         crash(script, "--writable", once.getParent().toString(), "--only=full-disk"));
   }
 
@@ -303,7 +304,7 @@ class CrashRulesIT {
         crash("echo one > t; echo two >> t && mv t f", "--only=full-disk"));
     assertSays(
         4,
-        "unlink f +gives up.*exited with 3.*stayed full",
+        "unlink f +discards.*exited with 3.*stayed full",
         crash("echo new > t || { rm f; exit 3; }; mv t f", "--only=full-disk"));
   }
 

@@ -142,6 +142,9 @@ public record CrashResult(
     }
 
     public String text() {
+      if (states().total() == 0) {
+        return "checked " + failedCalls().of("failed call");
+      }
       return "checked %s that %s can leave".formatted(states().of("state"), counted(calls, "call"))
           + (failedCalls().total() == 0 ? "" : ", and " + failedCalls().of("failed call"));
     }

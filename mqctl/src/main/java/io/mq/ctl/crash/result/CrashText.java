@@ -289,9 +289,9 @@ public final class CrashText {
     if (posix.total() > 0) {
       more.add(posix.of("state") + " that only POSIX allows");
     }
-    return "These states can occur on "
+    return "The simulated file system is "
         + (result.plan().isPosixBinding()
-            ? "a POSIX file system"
+            ? "any that POSIX allows"
             : FileSystemKind.describe(result.plan().fileSystems()))
         + "."
         + (more.isEmpty() ? "" : " The test also checked " + String.join(", and ", more) + ".");
