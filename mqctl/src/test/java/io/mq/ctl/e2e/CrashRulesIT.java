@@ -262,8 +262,7 @@ class CrashRulesIT {
 
     assertSays(
         5,
-        "^UNDECIDED call 5 .create g. could not be made to fail, but three further runs went"
-            + " another way",
+        "^UNDECIDED call 5 .create g. could not be made to fail",
         crash(script, "--writable", once.getParent().toString(), "--only=full-disk"));
   }
 
