@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Sentences about the user's tests: what they miss, and how they were run and judged. */
 final class Notes {
@@ -47,7 +48,7 @@ final class Notes {
    * Returns a sentence about the trials that had a finding before the last change, and have passed
    * since.
    */
-  static Optional<String> notSeenAgain(Progress progress) {
+  private static Optional<String> notSeenAgain(Progress progress) {
     Map<String, Integer> tries = new LinkedHashMap<>();
     for (Attempt attempt : progress.failedBeforeChange()) {
       progress
@@ -71,6 +72,17 @@ final class Notes {
                 + ". If it depends on timing, that does not prove a fix; its repeat command makes"
                 + " more tries.")
         .filter(_ -> !places.isEmpty());
+  }
+
+  /** Returns the notes that a result shows even without {@code -v}. */
+  static List<String> warnings(Progress progress) {
+    Optional<String> ofTrial =
+        progress.tallies().stream()
+            .flatMap(it -> it.outcome().stream())
+            .filter(it -> it.kind() == Outcome.Kind.BACK && it.notes().forgotTerm())
+            .map(Outcome::reason)
+            .findFirst();
+    return Stream.concat(notSeenAgain(progress).stream(), ofTrial.stream()).toList();
   }
 
   static List<String> all(Progress progress) {
@@ -106,11 +118,7 @@ final class Notes {
           "The tests pass only once on a cluster, so each trial got a new one, and ran them only"
               + " after its outage.");
     }
-    progress.cells().stream()
-        .filter(cell -> cell.is(Outcome.Kind.BACK) && cell.outcome().notes().forgotTerm())
-        .map(cell -> cell.outcome().reason())
-        .findFirst()
-        .ifPresent(notes::add);
+
     if (onlyDeadConnectionsHurt(progress.cells())) {
       // No cure is named: a client may lack a timeout, or may have given up because of one.
       notes.add("The system got over a kill, but not over an outage that closes no connection.");

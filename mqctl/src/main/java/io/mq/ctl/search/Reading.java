@@ -18,6 +18,7 @@ import io.mq.ctl.chaos.story.Headline.Occasion;
 import io.mq.ctl.chaos.story.HeadlineText;
 import io.mq.ctl.chaos.verdict.Facts;
 import io.mq.ctl.chaos.verdict.ForgottenTerms;
+import io.mq.ctl.chaos.verdict.InvalidAnswers;
 import io.mq.ctl.chaos.verdict.Occasions;
 import io.mq.ctl.chaos.verdict.Rules;
 import io.mq.ctl.chaos.verdict.RunVerdict;
@@ -336,8 +337,7 @@ final class Reading {
   private Outcome back() throws IOException {
     long millis = backMillis();
     String time = Math.max(1, Math.ceilDiv(millis, 1_000)) + " s";
-    String term =
-        ForgottenTerms.describe(facts).map(it -> " But " + facts.named(it) + ".").orElse("");
+
     Occasion occasion = Occasions.until(facts, Long.MAX_VALUE);
     String opening =
         occasion instanceof Occasion.Plain
@@ -357,8 +357,16 @@ final class Reading {
     return outcome(
         Outcome.Kind.BACK,
         "back in " + time + (failures() == 0 ? "" : " (" + failures() + ")"),
-        opening + "the system was back in " + time + "." + restarts + term + wait,
+        opening + "the system was back in " + time + "." + restarts + warnings() + wait,
         millis);
+  }
+
+  /** Returns what was wrong without being a violation, in sentences that each follow a blank. */
+  private String warnings() {
+    return Stream.of(ForgottenTerms.describe(facts), InvalidAnswers.describe(facts))
+        .flatMap(Optional::stream)
+        .map(it -> " But " + facts.wording().recorded(it) + ".")
+        .collect(Collectors.joining());
   }
 
   private String names(FaultBegun fault) {
@@ -449,7 +457,7 @@ final class Reading {
                 new Outcome.Notes(
                     isGood ? List.of() : details(commands, true),
                     slowWait,
-                    ForgottenTerms.describe(facts).isPresent(),
+                    !warnings().isEmpty(),
                     verdict.errors().lasting(),
                     facts.evidence().all(Cued.Stormed.class))));
     return new Outcome(kind, verdict.symptom(), text, reason, run, failures(), backMillis);

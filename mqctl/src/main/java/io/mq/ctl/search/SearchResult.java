@@ -297,10 +297,7 @@ public final class SearchResult {
 
   /** Returns what the user should know about how the tests were run and judged. */
   public List<String> notes() {
-    return Stream.of(
-            Notes.notSeenAgain(progress).stream().toList(),
-            remarks(),
-            new FailureList(progress).lines())
+    return Stream.of(Notes.warnings(progress), remarks(), new FailureList(progress).lines())
         .flatMap(List::stream)
         .toList();
   }
@@ -484,7 +481,7 @@ public final class SearchResult {
     } else {
       storms.sentence().filter(_ -> verdict != Status.OK).ifPresent(before::add);
       before.addAll(folded());
-      Notes.notSeenAgain(progress).ifPresent(before::add);
+      before.addAll(Notes.warnings(progress));
       boolean hasRoom = shown.getLast().evidence().equals(Finding.Evidence.NONE);
       int room = ResultText.rows(before) + (hasRoom ? 12 : 3);
       before.addAll(new FailureList(progress).rows(hasRoom ? 6 : 2));

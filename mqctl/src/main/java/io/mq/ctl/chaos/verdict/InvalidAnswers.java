@@ -8,12 +8,12 @@ import java.util.Optional;
 /**
  * Reports the answers that broke the API. In the history, they only look like failed operations.
  */
-final class InvalidAnswers {
+public final class InvalidAnswers {
 
   private InvalidAnswers() {}
 
   /** Returns a clause that counts them and quotes the first, if there are any. */
-  static Optional<String> describe(Facts facts) {
+  public static Optional<String> describe(Facts facts) {
     List<Operation> all =
         facts.history().history().operations().stream()
             .filter(it -> it.error() != null && it.error().startsWith(ClientProgram.INVALID_ANSWER))

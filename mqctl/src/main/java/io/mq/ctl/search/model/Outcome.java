@@ -89,6 +89,8 @@ public record Outcome(
    *
    * @param brief the few details that prove its failure
    * @param slowWait a blank and a sentence on what a slow comeback waited for, or empty
+   * @param forgotTerm whether its reason warns of a forgotten term, or of answers that broke the
+   *     API. Saved searches have this name
    * @param lastingErrors the kinds of those that services went on logging after the faults
    */
   public record Notes(
