@@ -26,7 +26,7 @@ record StormReport(Progress progress) {
 
   private enum Standing {
     REACHED("Passed"),
-    FAILED("Failed"),
+    FAILED("Showed a failure"),
     NOT_REACHED("Ran without bringing about the situation"),
     NOT_TRIED("Not tried"),
     NOT_POSSIBLE("Not possible on this cluster");

@@ -48,7 +48,7 @@ class StormIT {
     try (Tool mqctl = new Tool()) {
       assertSays(
           0,
-          "storm cut-leader: 1 try .1 complete..*storm random.*storm member-change",
+          "storm cut-leader: 1 try, .*storm random.*storm member-change",
           mqctl.run("chaos run -n 3 -c 3 --rate 30 --schedule " + schedule + " --runs " + folder));
     }
   }

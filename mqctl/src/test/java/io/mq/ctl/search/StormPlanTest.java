@@ -88,7 +88,8 @@ class StormPlanTest {
             .callUntilViolation(HOURS);
 
     String screen = String.join("\n", search.result().lines(false));
-    assertTrue(screen.contains("1 storm ran, with 2 elections. Failed: cut-leader."), screen);
+    assertTrue(
+        screen.contains("1 storm ran, with 2 elections. Showed a failure: cut-leader."), screen);
     assertFalse(screen.contains("about a minute") || screen.contains("new cluster"), screen);
   }
 

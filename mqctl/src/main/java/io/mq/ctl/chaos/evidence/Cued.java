@@ -61,12 +61,12 @@ public final class Cued {
   public record Stormed(long time, Situation situation, int tries, int reached, int elections)
       implements Observation {
     public String describe() {
-      return "storm %s: %d %s (%d complete), %d election%s"
+      return "storm %s: %d %s%s, %d election%s"
           .formatted(
               situation,
               tries,
               tries == 1 ? "try" : "tries",
-              reached,
+              reached < tries ? " (" + (tries - reached) + " cut short)" : "",
               elections,
               elections == 1 ? "" : "s");
     }

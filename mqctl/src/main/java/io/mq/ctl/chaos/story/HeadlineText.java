@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.story;
 import io.mq.ctl.chaos.evidence.ExitWatch;
 import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
 import io.mq.ctl.chaos.evidence.LogWatch.NewError;
+import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.story.Headline.Failure;
 import io.mq.ctl.chaos.story.Headline.Occasion;
 import io.mq.ctl.chaos.story.Headline.Remark;
@@ -67,7 +68,9 @@ public record HeadlineText(Wording wording) {
       case Occasion.After it -> "After " + faults.sequence(it.faults(), ", and then ") + ", ";
       case Occasion.During it -> "When " + faults.sequence(it.faults(), " and ") + ", ";
       case Occasion.Storm it ->
-          (it.hasEnded() ? "After the " : "In the ") + it.situation().storm() + ", ";
+          (it.hasEnded() ? "After the " : "In the ")
+              + (it.situation() == Situation.RANDOM ? "random storm" : it.situation().storm())
+              + ", ";
       case Occasion.RivalLeaders it ->
           wording.names(it.nodes()) + " both led term " + it.term() + ": ";
       case Occasion.StaleLeader it ->

@@ -27,7 +27,9 @@ record WrongAnswerText(Wording wording, Violation worst) {
     }
     if (worst.kind() == Violation.Kind.PHANTOM) {
       if (worst.operations().stream().anyMatch(each -> each.outcome() == Operation.Outcome.FAIL)) {
-        return things + " came out that had been refused";
+        return things.equals("messages")
+            ? "a message was delivered although its put had been refused"
+            : "a value was stored although its write had been refused";
       }
       if (List.of("add", "enqueue", "write").contains(worst.operations().getLast().f())
           && worst.operations().getLast().topic().equals(worst.topic())) {
@@ -37,7 +39,16 @@ record WrongAnswerText(Wording wording, Violation worst) {
           .map(topic -> "a message put to " + topic + " came out of " + worst.topic())
           .orElse(things + " came out that were never put");
     }
+    if (worst.kind() == Violation.Kind.STALE_READ && isContradictedLater()) {
+      return "later answers contradicted a read";
+    }
     return worst.kind().headline();
+  }
+
+  /** The checker may accuse a read that looked right when it came, and so missed no write. */
+  private boolean isContradictedLater() {
+    long accused = worst.operations().stream().mapToLong(Operation::returnIndex).max().orElse(0);
+    return worst.subHistory().stream().anyMatch(it -> it.callIndex() > accused);
   }
 
   private boolean haveOverlappingGets() {

@@ -34,7 +34,7 @@ final class HistoryRule {
     Violation worst = history.worst().get();
     Scene scene = Scene.of(worst, history.history());
     Cause cause = Cause.find(scene, facts.timeline(), facts.spans(), facts.disks());
-    Occasion occasion = Occasions.of(facts, cause.occasion(), scene.toNanos());
+    Occasion occasion = Occasions.of(facts, cause.occasion(), worst, scene.toNanos());
     List<Remark> remarks = new ArrayList<>(cause.remarks());
     remarks.removeIf(
         it -> it == Remark.Plain.NO_SINGLE_FAULT && occasion != Occasion.Plain.UNKNOWN);

@@ -6,6 +6,8 @@ import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.chaos.story.FaultSpan;
 import io.mq.ctl.chaos.story.FaultText;
 import io.mq.ctl.chaos.story.Headline.Occasion;
+import io.mq.shared.check.Violation;
+import io.mq.shared.history.Operation;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,14 +29,32 @@ public final class Occasions {
   }
 
   /** Completes what the {@link Cause} of a wrong answer has found with what only the run knows. */
-  static Occasion of(Facts facts, Occasion found, long nanos) {
+  static Occasion of(Facts facts, Occasion found, Violation worst, long nanos) {
     List<FaultSpan> earlier = facts.spansUntil(nanos);
     if (found == Occasion.Plain.NO_FAULT || isAimedSequence(earlier)) {
       return until(facts, nanos);
     }
-    return found == Occasion.Plain.UNKNOWN && !earlier.isEmpty()
+    boolean isUnclear = found == Occasion.Plain.UNKNOWN || hasRival(found, worst, earlier);
+    return isUnclear && !earlier.isEmpty()
         ? storm(facts, earlier.getLast(), nanos).orElse(found)
         : found;
+  }
+
+  /**
+   * Returns true if another fault was active during the proof, or since the named one began. A
+   * storm combines its faults on purpose, so the one nearest to the wrong answer says little: a
+   * kill just before it may have lost the write.
+   */
+  private static boolean hasRival(Occasion found, Violation worst, List<FaultSpan> earlier) {
+    if (!(found instanceof Occasion.After(List<FaultSpan> named))) {
+      return false;
+    }
+    long fromNanos =
+        Violation.shown(worst.operations(), worst.subHistory()).stream()
+            .mapToLong(Operation::callNanos)
+            .reduce(named.getFirst().fromNanos(), Math::min);
+    return FaultSpan.withoutTwins(earlier).stream()
+        .anyMatch(it -> it.toNanos() >= fromNanos && named.stream().noneMatch(it::isLike));
   }
 
   /** A fault at a point and the restart that checks it belong together, so a headline names all. */

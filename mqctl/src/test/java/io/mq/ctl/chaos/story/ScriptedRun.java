@@ -1,11 +1,13 @@
 package io.mq.ctl.chaos.story;
 
 import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.EvidenceLog;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.evidence.LogTimes;
 import io.mq.ctl.chaos.evidence.NodeWitness;
 import io.mq.ctl.chaos.evidence.Observation;
+import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.run.RunResult;
@@ -88,6 +90,27 @@ public final class ScriptedRun {
     return this;
   }
 
+  ScriptedRun writesWithoutAnswer(long value) {
+    var _ = history.invoke(step(), "c3", "write", KEY, value);
+    return this;
+  }
+
+  /** Does something while a fault lasts. */
+  ScriptedRun during(String kind, String node, Runnable meanwhile) {
+    long op = history.beginFault(step(), kind, "", node);
+    evidence.add(
+        new FaultOutcome(now, kind, op, List.of(node), "", Optional.empty(), List.of(), ""));
+    meanwhile.run();
+    history.endFault(step(), op, kind, "ended", node);
+    return this;
+  }
+
+  ScriptedRun storms(Situation situation, Runnable steps) {
+    sees(time -> new Cued.FaultBegun(time, time, 0, "storm", List.of(), "", Optional.empty()));
+    steps.run();
+    return sees(time -> new Cued.Stormed(time, situation, 1, 1, 1));
+  }
+
   public ScriptedRun reads(String node, Long value) {
     long op = history.invoke(now, "c2", "read", KEY, null);
     history.ok(step(), op, value, node, 0);
@@ -95,11 +118,7 @@ public final class ScriptedRun {
   }
 
   public ScriptedRun suffers(String kind, String node) {
-    long op = history.beginFault(step(), kind, "", node);
-    evidence.add(
-        new FaultOutcome(now, kind, op, List.of(node), "", Optional.empty(), List.of(), ""));
-    history.endFault(step(), op, kind, "ended", node);
-    return this;
+    return during(kind, node, () -> {});
   }
 
   public ScriptedRun logs(String node, String text) throws IOException {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.run.RunResult;
 import io.mq.ctl.support.finding.Finding;
 import java.io.IOException;
@@ -93,6 +94,44 @@ class StoryTest {
             "(?s).*write 237 to k7.*\\(88 more events are in the logs\\).*read k7 on n2.*"),
         screen);
     assertEquals(102, Files.readAllLines(path.resolve("finding.log")).size());
+  }
+
+  @Test
+  void a_storm_is_named_if_another_of_its_faults_came_between_the_write_and_the_read()
+      throws IOException {
+    run.storms(
+        Situation.RANDOM,
+        () ->
+            run.writes("n3", 1)
+                .suffers("kill", "n3")
+                .during("isolate", "n2", () -> run.reads("n2", null)));
+
+    String screen = screen();
+    assertTrue(screen.startsWith("In the random storm, a read missed an earlier write."), screen);
+  }
+
+  @Test
+  void but_a_fault_of_a_storm_that_was_alone_during_the_proof_is_named_itself() throws IOException {
+    run.storms(
+        Situation.RANDOM,
+        () ->
+            run.suffers("kill", "n3")
+                .leads("n3", 2)
+                .during("isolate", "n2", () -> run.writes("n3", 1).reads("n2", null)));
+
+    String screen = screen();
+    assertTrue(screen.startsWith("After n2 was cut off, a read missed"), screen);
+  }
+
+  @Test
+  void a_read_that_only_later_answers_show_to_be_wrong_is_not_said_to_have_missed_a_write()
+      throws IOException {
+    run.writesWithoutAnswer(149).reads("n1", 149L).reads("n3", null).reads("n2", null);
+
+    String screen = screen();
+    assertTrue(
+        screen.matches("(?s)[^\\n]*later answers contradicted a read.*got 149[^\\n]*violation.*"),
+        screen);
   }
 
   @Test

@@ -360,7 +360,8 @@ class HeadlineTest {
             });
 
     assertEquals(
-        "No fault needed: messages came out that had been refused (1 invented).", headline);
+        "No fault needed: a message was delivered although its put had been refused (1 invented).",
+        headline);
   }
 
   @Test
