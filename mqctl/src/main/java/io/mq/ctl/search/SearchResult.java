@@ -26,6 +26,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -262,7 +263,12 @@ public final class SearchResult {
     return cells.stream().filter(test);
   }
 
+  /** Returns what is left, for people. A violation that lacks some repeats is confirmed already. */
   private List<String> left() {
+    return left(it -> it.isProven() ? "more repeats of " : "confirming ");
+  }
+
+  private List<String> left(Function<Suspicion, String> verb) {
     Stream<String> untried =
         progress.pace().isEmpty()
             ? cells.stream().map(Cell::name)
@@ -276,7 +282,7 @@ public final class SearchResult {
             .orElse(progress.seeksPoints() ? List.of("all points") : List.of());
     return Stream.of(
             untried,
-            progress.unsettled().stream().map(it -> "confirming " + it.subject().place()),
+            progress.unsettled().stream().map(it -> verb.apply(it) + it.subject().place()),
             points.stream())
         .flatMap(names -> names)
         .toList();
@@ -360,7 +366,7 @@ public final class SearchResult {
             "test_failures",
             new FailureList(progress).asMaps(),
             "left",
-            left(),
+            left(_ -> "confirming "),
             "left_ms",
             progress.leftMillis().stream().boxed().findFirst().orElse(null),
             "not_tried",

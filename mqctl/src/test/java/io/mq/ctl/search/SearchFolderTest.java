@@ -286,6 +286,8 @@ class SearchFolderTest {
         search.verdict());
     assertEquals(
         List.of("n1:pause", "n1:slow", "confirming n1:kill"), search.result().asMap().get("left"));
+    String screen = String.join("\n", search.result().lines(true));
+    assertTrue(screen.contains("more repeats of n1:kill"), screen);
     assertEquals(
         List.of("n1", "UNAVAILABLE", "BACK", "BACK"), Stories.column(search.call(HOURS), 0));
   }
