@@ -175,13 +175,12 @@ public record JsonObject(Map<String, Object> fields, String path) {
         return has(name) ? Optional.of(value(name, last)) : Optional.empty();
       }
       List<Object> records = new ArrayList<>();
-      if (last instanceof ParameterizedType) {
+      if (!(last instanceof Class<?> element) || element.isEnum()) {
         for (Object each : fields.get(name) instanceof List<?> lists ? lists : List.of()) {
           records.add(new JsonObject(Json.object(name, each), path).value(name, last));
         }
         return records;
       }
-      Class<?> element = (Class<?>) last;
       if (element == String.class) {
         return texts(name);
       }

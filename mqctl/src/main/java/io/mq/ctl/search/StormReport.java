@@ -27,7 +27,7 @@ record StormReport(Progress progress) {
   private enum Standing {
     REACHED("Passed"),
     FAILED("Showed a failure"),
-    NOT_REACHED("Ran without bringing about the situation"),
+    NOT_REACHED("Cut short in every try"),
     NOT_TRIED("Not tried"),
     NOT_POSSIBLE("Not possible on this cluster");
 

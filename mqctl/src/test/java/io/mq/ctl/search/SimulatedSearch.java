@@ -18,6 +18,9 @@ import io.mq.ctl.search.order.Heuristic;
 import io.mq.ctl.search.order.Lanes;
 import io.mq.ctl.support.finding.AcceptedFindings;
 import io.mq.ctl.support.finding.Status;
+import io.mq.shared.json.Json;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -140,7 +143,7 @@ final class SimulatedSearch {
   }
 
   private SimulatedSearch call(long timeMillis, Supplier<Boolean> isEnough) {
-    from(loop.saved());
+    from(stored(loop.saved()));
     long endMillis = now + timeMillis;
     long lookMillis = now + LOOK_MILLIS;
     Map<Integer, SimulatedCluster> clusters = new HashMap<>();
@@ -176,6 +179,15 @@ final class SimulatedSearch {
       }
     }
     return this;
+  }
+
+  /** Each call of the command reads what the one before it has written. */
+  private static Saved stored(Saved saved) {
+    try {
+      return Json.parse(Json.write(Json.fields(saved))).as(Saved.class);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private double load(int clusters) {

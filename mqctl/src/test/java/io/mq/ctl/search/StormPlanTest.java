@@ -58,7 +58,7 @@ class StormPlanTest {
         search
             .verdict()
             .matches(
-                "UNDECIDED .* 0 elections. Ran without .*: cut-leader, blackout, staggered-stops."
+                "UNDECIDED .* 0 elections. Cut short .*: cut-leader, blackout, staggered-stops."
                     + " Not tried: random, quick-leaders, .*"),
         search.verdict());
   }
@@ -91,6 +91,17 @@ class StormPlanTest {
     assertTrue(
         screen.contains("1 storm ran, with 2 elections. Showed a failure: cut-leader."), screen);
     assertFalse(screen.contains("about a minute") || screen.contains("new cluster"), screen);
+  }
+
+  @Test
+  void a_search_continues_after_a_finding_of_the_random_storm() {
+    SimulatedSearch search =
+        search(raft, "storm random", "")
+            .distorting(Stories.failingOnce(Symptom.Kind.WRONG_RESULT))
+            .callUntilViolation(HOURS);
+
+    assertTrue(search.call(HOURS).progress().isFinished());
+    assertTrue(search.verdict().startsWith("VIOLATION"), search.verdict());
   }
 
   @Test
