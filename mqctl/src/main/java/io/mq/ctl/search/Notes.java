@@ -74,6 +74,18 @@ final class Notes {
         .filter(_ -> !places.isEmpty());
   }
 
+  /** A fix often removes the very call at which a fault had shown its bug. */
+  private static Optional<String> notReachedAgain(Progress progress) {
+    List<String> places =
+        progress.failedAtLostPoints().stream().map(Attempt::place).distinct().toList();
+    return Optional.of(
+            "An earlier finding did not show again, because its request or file operation has not"
+                + " occurred since the change: "
+                + SearchResult.some(places)
+                + ".")
+        .filter(_ -> !places.isEmpty());
+  }
+
   /** Returns the notes that a result shows even without {@code -v}. */
   static List<String> warnings(Progress progress) {
     Optional<String> ofTrial =
@@ -82,7 +94,9 @@ final class Notes {
             .filter(it -> it.kind() == Outcome.Kind.BACK && it.notes().forgotTerm())
             .map(Outcome::reason)
             .findFirst();
-    return Stream.concat(notSeenAgain(progress).stream(), ofTrial.stream()).toList();
+    return Stream.of(notSeenAgain(progress), notReachedAgain(progress), ofTrial)
+        .flatMap(Optional::stream)
+        .toList();
   }
 
   static List<String> all(Progress progress) {

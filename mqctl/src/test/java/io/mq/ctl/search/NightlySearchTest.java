@@ -79,6 +79,22 @@ class NightlySearchTest {
   }
 
   @Test
+  void a_finding_at_a_point_that_its_fix_has_removed_is_mentioned() {
+    Options options = SimulatedSearch.options("", "");
+    Model broken = Models.named("crash in recovery");
+    Saved found = new SimulatedSearch(broken, 1, options).callUntilViolation(HOURS).saved();
+    Model fixed =
+        Models.named("crash in recovery")
+            .with(
+                it ->
+                    it.spots.removeIf(spot -> spot.point().toString().contains("checkpoint.tmp")));
+
+    String screen = night(fixed, options, found, HOURS).result().lines(false).toString();
+
+    assertTrue(screen.matches("(?s).*did not show again, because its .*checkpoint.tmp.*"), screen);
+  }
+
+  @Test
   void a_point_that_failed_is_not_forgotten_although_only_a_recovery_shows_it() {
     Model model = Models.named("crash in recovery");
     Options options = SimulatedSearch.options("", "");
