@@ -154,6 +154,9 @@ final class ChaosGradeCommand extends BaseCommand {
       List<Object> cells = new ArrayList<>(grade.values());
       csv.append(String.join(",", cells.stream().map(ChaosGradeCommand::quoted).toList()))
           .append('\n');
+      if (isTable()) {
+        cells.set(3, inOneLine(grade.get("finding").toString()));
+      }
       table.add(cells.subList(0, 5).toArray());
     }
     LocalFiles.writeResult(runs.resolve("grades.csv"), csv);
@@ -268,6 +271,7 @@ final class ChaosGradeCommand extends BaseCommand {
     String finding = "";
     String report = "";
     try {
+      requireCommand(file);
       Subject.FromFile program =
           ChaosCommand.subject(this, Optional.of(ClusterSource.of(file))).orElseThrow();
       for (Level level : Level.values()) {
@@ -309,6 +313,22 @@ final class ChaosGradeCommand extends BaseCommand {
     }
     junit.add(asCase(grade));
     return null;
+  }
+
+  private static void requireCommand(Path file) {
+    Optional<String> typo = Submissions.typo(file);
+    if (typo.isPresent()) {
+      throw ClusterException.usage(
+          "the file has the unknown field \"" + typo.get() + "\"; did you mean command?");
+    }
+  }
+
+  /** A program that does not start has its output in its finding, which ends with the reason. */
+  static String inOneLine(String finding) {
+    List<String> lines = finding.strip().lines().toList();
+    return lines.size() < 2
+        ? finding
+        : lines.getFirst() + (lines.size() > 2 ? " [...] " : " ") + lines.getLast().strip();
   }
 
   /** The short form stays in the table and in the CSV file, which scripts read. */

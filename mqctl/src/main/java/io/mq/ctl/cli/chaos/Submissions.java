@@ -2,6 +2,7 @@ package io.mq.ctl.cli.chaos;
 
 import io.mq.ctl.cluster.compose.ComposeFile;
 import io.mq.ctl.cluster.config.Fields;
+import io.mq.ctl.support.Suggestions;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.ConfigValue;
 import java.io.IOException;
@@ -9,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -38,7 +41,10 @@ record Submissions(List<Path> files, List<Path> skipped) {
                             && !isResult.test(it.getParent()))
                 .sorted()
                 .toList();
-        List<Path> programs = withKey(yaml, Fields.COMMAND.name(), "x-mq");
+        List<Path> programs =
+            yaml.stream()
+                .filter(it -> hasKey(it, Fields.COMMAND.name(), "x-mq") || typo(it).isPresent())
+                .toList();
         // A file without a command starts mqnode, which must not earn a student's grade.
         files.addAll(programs.isEmpty() ? withKey(yaml, "nodes", "addresses") : programs);
         skipped.addAll(yaml);
@@ -48,13 +54,35 @@ record Submissions(List<Path> files, List<Path> skipped) {
     return new Submissions(List.copyOf(files), List.copyOf(skipped));
   }
 
+  /**
+   * Returns the field of a cluster file that is one slip away from {@code command}, which it lacks.
+   * Its student must neither be skipped nor get the grade of mqnode.
+   */
+  static Optional<String> typo(Path file) {
+    String command = Fields.COMMAND.name();
+    try {
+      Set<String> keys = ConfigValue.parse(text(file), false, "").fields().keySet();
+      return keys.stream()
+          .filter(it -> keys.contains("nodes") && !keys.contains(command))
+          .filter(it -> Math.abs(it.length() - command.length()) <= 1)
+          .filter(it -> Suggestions.distance(it.toLowerCase(Locale.ROOT), command) <= 1)
+          .findFirst();
+    } catch (IOException | ConfigException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static String text(Path file) throws IOException, ConfigException {
+    return ConfigValue.read(file).replace("\uFEFF", "");
+  }
+
   private static List<Path> withKey(List<Path> files, String... keys) {
     return files.stream().filter(file -> hasKey(file, keys)).toList();
   }
 
   private static boolean hasKey(Path file, String... keys) {
     try {
-      return ComposeFile.hasKey(ConfigValue.read(file).replace("\uFEFF", ""), keys);
+      return ComposeFile.hasKey(text(file), keys);
     } catch (IOException | ConfigException e) {
       return false;
     }

@@ -97,6 +97,24 @@ class CiOptionsTest {
   }
 
   @Test
+  void a_student_who_mistypes_the_field_command_gets_a_row_that_says_so() throws Exception {
+    Files.writeString(folder.resolve("ann.yaml"), "command: [unclosed");
+    Files.writeString(folder.resolve("cy.yaml"), "{nodes: 3, comand: [python3, raft.py]}");
+
+    chaos("grade", folder, "--runs", folder.resolve("grades"));
+
+    String grades = Files.readString(folder.resolve("grades/grades.csv"));
+    assertTrue(grades.matches("(?s).*cy.yaml.*does not run.*did you mean command.*"), grades);
+  }
+
+  @Test
+  void a_traceback_takes_one_line_in_the_table_of_grades() {
+    assertEquals(
+        "n1 exited. Its output: [...] ImportError: raft",
+        ChaosGradeCommand.inOneLine("n1 exited. Its output:\n  Traceback\n  ImportError: raft\n"));
+  }
+
+  @Test
   void grading_an_empty_folder_is_no_pass() throws Exception {
     chaos("grade", Files.createDirectory(folder.resolve("empty")), "--runs", folder);
 
