@@ -112,7 +112,7 @@ record FailureList(Progress progress) {
 
   private static String because(Course.Unchecked reason) {
     return switch (reason) {
-      case UNKNOWN -> "no saved trial says anything about that";
+      case UNKNOWN -> "the trials have recorded too little to judge that";
       case NO_WAIT -> "no test gave up waiting for work";
       case NO_RECOVERY -> "the tests did not pass again";
       case MET_ERROR -> "the tests that gave up waiting had also got an error";

@@ -57,7 +57,10 @@ final class Narrator {
   private void lookAhead(Progress progress) {
     Outlook outlook = new Outlook(progress);
     outlook.remaining().ifPresent(log.status());
-    if (!hasReportedStorms && !progress.passedStorms().isEmpty() && isStormSummaryDue(progress)) {
+    if (!hasReportedStorms
+        && !progress.passedStorms().isEmpty()
+        && !progress.isFinished()
+        && isStormSummaryDue(progress)) {
       hasReportedStorms = true;
       new StormReport(progress).sentence().ifPresent(log.news());
     }

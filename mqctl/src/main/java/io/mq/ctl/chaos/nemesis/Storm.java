@@ -80,10 +80,7 @@ final class Storm {
       steps.sleep(READ_MILLIS);
       switch (situation) {
         case CUT_LEADER -> cutLeader(leader);
-        case RANDOM ->
-            new RandomStorm(
-                    steps, target, RandomTry.draw(allowed, seed, round), round, measured(leader))
-                .play();
+        case RANDOM -> randomSteps(leader, round);
         case QUICK_LEADERS -> quickLeaders(measured(leader));
         case STALE_LOG -> staleLog(leader);
         case BLACKOUT -> blackout(leader);
@@ -102,6 +99,15 @@ final class Storm {
     steps.endAllBut();
     target.load().hold(false);
     return isReached;
+  }
+
+  private void randomSteps(NodeId leader, int round) throws Missed, InterruptedException {
+    if (steps.electionMillis() == 0) {
+      steps.note(
+          round, "partition of the leader " + leader + ", to see how long an election takes");
+    }
+    new RandomStorm(steps, target, RandomTry.draw(allowed, seed, round), round, measured(leader))
+        .play();
   }
 
   /** Causes an election unless its time is known, and returns the leader. */

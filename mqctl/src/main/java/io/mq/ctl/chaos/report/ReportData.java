@@ -7,6 +7,7 @@ import io.mq.ctl.chaos.evidence.ExitWatch;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.files.SentMessages;
 import io.mq.ctl.chaos.run.RunSpec;
+import io.mq.ctl.chaos.story.Repeat;
 import io.mq.ctl.chaos.story.StoryText;
 import io.mq.ctl.chaos.story.Wording;
 import io.mq.ctl.checker.txn.Transactions;
@@ -114,15 +115,17 @@ record ReportData(String journal, String run) {
                 verdict.text("verdict", "The run did not finish."),
                 "detail",
                 verdict.text("reason", "")));
-    run.put("command", verdict.has("run") ? command(verdict.object("run")) : "");
+    run.put("command", verdict.has("run") ? command(verdict) : "");
     run.put(
         "dataCommand", verdict.has("run") ? verdict.object("run").text("data_command", "") : "");
     run.put("told", verdict.has("story") ? verdict.object("story").fields() : null);
   }
 
-  private static String command(JsonObject run) throws IOException {
+  private static String command(JsonObject verdict) throws IOException {
+    JsonObject run = verdict.object("run");
+    String command = run.text("command", "");
     List<String> others = RunSpec.unneeded(run);
-    return run.text("command", "")
+    return (verdict.text("verdict", "").equals("VIOLATION") ? Repeat.onPage(command) : command)
         + (others.isEmpty()
             ? ""
             : "\n# Variables that were set, and may matter: " + String.join(", ", others));

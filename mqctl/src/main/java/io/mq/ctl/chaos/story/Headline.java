@@ -84,6 +84,9 @@ public record Headline(Occasion occasion, Failure failure, List<Remark> remarks)
     /** The tests did not pass without faults either, and perhaps failed in the same way. */
     record ControlFailed(String folder, boolean isAlike) implements Remark {}
 
+    /** A clause that counts the answers that broke the API, and quotes one. */
+    record BrokeApi(String clause) implements Remark {}
+
     record TestSaid(String quote) implements Remark {}
 
     /** The first new error of a service, and another one that went on after the faults. */

@@ -159,6 +159,7 @@ public record HeadlineText(Wording wording) {
                   : "A run without faults did not pass either; see ")
               + it.folder()
               + ".";
+      case Remark.BrokeApi it -> "Meanwhile, " + wording.recorded(it.clause()) + ".";
       case Remark.TestSaid it -> "The test said: " + Wording.quoted(it.quote()) + ".";
       case Remark.ServiceLogged it -> logged(it);
       case Remark.DeadConnections it ->

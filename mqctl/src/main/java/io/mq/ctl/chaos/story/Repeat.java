@@ -42,18 +42,31 @@ public final class Repeat {
         + ". One that depends on timing may need more.";
   }
 
+  /** Returns the command for a violation, as lines of a shell script. */
+  public static String onPage(String command) {
+    return command.contains(RUN)
+        ? withTries(command)
+            + "\n# A violation may depend on timing, so this makes up to "
+            + count(TRIES)
+            + "."
+        : command;
+  }
+
+  /** The run of a JUnit test has no command that could take the option, and must not get here. */
+  private static String withTries(String command) {
+    int end = command.indexOf(RUN) + RUN.length();
+    return command.substring(0, end) + " --tries " + TRIES + command.substring(end);
+  }
+
   private static List<String> lines(String command, String shown, boolean isReliable) {
     if (command.isEmpty()) {
       return List.of();
     }
-    // The run of a JUnit test has no command that could take the option.
-    int end = command.indexOf(RUN) + RUN.length();
     if (isReliable || !command.contains(RUN)) {
       return List.of("repeat: " + command, "        " + shown + ".");
     }
     return List.of(
-        "repeat: " + command.substring(0, end) + " --tries " + TRIES + command.substring(end),
-        "        " + shown + ", and may depend on timing.");
+        "repeat: " + withTries(command), "        " + shown + ", and may depend on timing.");
   }
 
   private static String count(long tries) {

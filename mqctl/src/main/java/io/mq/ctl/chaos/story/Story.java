@@ -5,6 +5,7 @@ import io.mq.ctl.os.disk.PowerLoss;
 import io.mq.shared.history.Operation;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /**
  * What led to a finding, in order. Times are in nanoseconds since the run began.
@@ -20,8 +21,14 @@ public record Story(List<Event> events, List<Event> all, List<String> notes) {
     long nanos();
   }
 
-  /** A fault has begun, and has dropped some unsynced data of these nodes. */
-  public record FaultBegan(long nanos, FaultSpan fault, Map<String, PowerLoss> losses)
+  /**
+   * mqctl has begun to inject a fault, which has dropped some unsynced data of these nodes.
+   *
+   * @param confirmedNanos when it was seen to be in force; present if a part of the proof came
+   *     before that
+   */
+  public record FaultBegan(
+      long nanos, FaultSpan fault, Map<String, PowerLoss> losses, OptionalLong confirmedNanos)
       implements Event {}
 
   public record FaultEnded(long nanos, FaultSpan fault) implements Event {}

@@ -54,7 +54,8 @@ public record StoryText(Wording wording) {
   public List<String> of(Story.Event event) {
     FaultText faults = new FaultText(wording);
     return switch (event) {
-      case Story.FaultBegan it -> above(faults.begin(it.fault()), "  ", losses(it.losses()));
+      case Story.FaultBegan it ->
+          above(faults.begin(it.fault()) + confirmed(it), "  ", losses(it.losses()));
       case Story.FaultEnded it -> faults.end(it.fault()).stream().toList();
       case Story.Leads it ->
           List.of(
@@ -114,6 +115,12 @@ public record StoryText(Wording wording) {
             + ": "
             + end
             + (operation.error() == null ? "" : " (" + Excerpt.of(operation.error()) + ")"));
+  }
+
+  private String confirmed(Story.FaultBegan fault) {
+    return fault.confirmedNanos().isPresent()
+        ? " (this took until " + wording.clock(fault.confirmedNanos().getAsLong()) + " at most)"
+        : "";
   }
 
   /** A proof depends on which operations overlap, so a line also says when its request was sent. */

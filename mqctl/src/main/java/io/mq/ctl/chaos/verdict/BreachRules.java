@@ -49,8 +49,8 @@ final class BreachRules {
     }
     String cause =
         facts.plan().faults().isEmpty()
-            ? "without any fault"
-            : "although all faults were cleared at " + Operation.millis(healed.get().time());
+            ? ""
+            : ", although all faults were cleared at " + Operation.millis(healed.get().time());
     String problem = healed.get().recovery().problem();
     Optional<String> partial = facts.partialService();
     Breach breach =
@@ -61,7 +61,6 @@ final class BreachRules {
                     .orElse(
                         "the system stalled: nothing was acknowledged since "
                             + Operation.millis(lastServed(facts)))
-                + ", "
                 + cause
                 + (facts.areAllUp() ? "" : "; " + problem),
             partial.isPresent() ? healed.get().time() : lastServed(facts));

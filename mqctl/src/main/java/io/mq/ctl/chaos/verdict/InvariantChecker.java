@@ -56,7 +56,7 @@ public final class InvariantChecker {
     }
     String known = leadersByTerm.putIfAbsent(term, node);
     if (known != null && !known.equals(node)) {
-      add(Kind.TWO_LEADERS, known + " and " + node + " were both leader of term " + term, nanos);
+      add(Kind.TWO_LEADERS, "term " + term + " had two leaders, " + known + " and " + node, nanos);
     }
   }
 

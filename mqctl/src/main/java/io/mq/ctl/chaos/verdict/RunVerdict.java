@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.evidence.SeenFailure;
+import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.story.Headline;
@@ -12,6 +13,7 @@ import io.mq.ctl.chaos.story.HeadlineText;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
 import io.mq.ctl.support.finding.Finding;
 import io.mq.ctl.support.finding.Status;
+import io.mq.shared.check.Accounting;
 import io.mq.shared.check.Violation;
 import io.mq.shared.json.Json;
 import java.io.IOException;
@@ -116,7 +118,12 @@ public record RunVerdict(
     Optional<Symptom> symptom = accusation.map(Answer.Accusation::symptom);
     List<String> advice = new ArrayList<>(worst.advice());
     ForgottenTerms.describe(facts).ifPresent(advice::addFirst);
-    InvalidAnswers.describe(facts).filter(it -> !worst.doubt().contains(it)).ifPresent(advice::add);
+    List<Remark> remarks = new ArrayList<>();
+    // Such answers count as failed, so they can be all that there is to a stall.
+    boolean hasStalled = symptom.filter(it -> it.kind() == Symptom.Kind.STALLED).isPresent();
+    InvalidAnswers.describe(facts)
+        .filter(it -> !worst.doubt().contains(it))
+        .ifPresent(hasStalled ? it -> remarks.add(new Remark.BrokeApi(it)) : advice::add);
     symptom
         .filter(it -> it.kind() == Symptom.Kind.WRONG_RESULT)
         .flatMap(it -> facts.disks().missingSyncs(it.millis()))
@@ -127,7 +134,6 @@ public record RunVerdict(
             .toList();
     // What a service has logged stays as it is, so it is added after the nodes have their names.
     List<String> shown = new ArrayList<>(facts.names().in(evidence));
-    List<Remark> remarks = new ArrayList<>();
     if (needsErrors(facts, symptom)) {
       ServiceErrors errors = new ServiceErrors(facts);
       shown.addAll(errors.lines());
@@ -196,7 +202,12 @@ public record RunVerdict(
       return "no faults";
     }
     List<String> parts = new ArrayList<>();
-    facts.effectiveFaults().forEach((kind, count) -> parts.add(count + " " + kind));
+    Map<String, Integer> counts = facts.effectiveFaults();
+    // A storm acts only through its steps, which are counted under their own kinds.
+    if (counts.size() > 1) {
+      counts.remove(StormFault.KIND.name(), 0);
+    }
+    counts.forEach((kind, count) -> parts.add(count + " " + kind));
     return "effective faults: " + String.join(", ", parts);
   }
 
@@ -236,6 +247,13 @@ public record RunVerdict(
   public List<String> mainCounts() {
     List<String> lines = new ArrayList<>();
     lines.add(history().counts());
+    Accounting messages = history().report().accounting();
+    if (messages.unaccounted() > messages.lost()
+        && history().isOfQueue()
+        && facts.drained().filter(it -> !it.problem().isEmpty()).isPresent()) {
+      lines.add(
+          "The topics were not emptied at the end, so missing messages may still be in them.");
+    }
     lines.addAll(testFailures());
     lines.add(describeFaults(facts));
     return lines;

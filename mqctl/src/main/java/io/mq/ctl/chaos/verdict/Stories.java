@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -80,7 +81,7 @@ public final class Stories {
             .distinct()
             .toList();
     List<Event> anchors = sorted(proof, quotes.errors(failed, proof));
-    List<Event> context = context(anchors.getLast().nanos());
+    List<Event> context = context(proof);
     List<Event> events = sorted(around(anchors, context), sorted(anchors, quotes.mentions(proof)));
     return Optional.of(new Story(events, sorted(context, proof), notes(events)));
   }
@@ -93,7 +94,7 @@ public final class Stories {
   }
 
   /** Returns all faults, elections and restarts of the run. */
-  private List<Event> context(long lastNanos) {
+  private List<Event> context(List<Event> proof) {
     List<Event> events = new ArrayList<>();
     FaultText words = new FaultText(facts.wording());
     List<String> failed = proofs.unrecovered();
@@ -106,7 +107,8 @@ public final class Stories {
               it ->
                   it.getValue().droppedNothing()
                       || !(failed.isEmpty() || failed.contains(it.getKey())));
-      events.add(new Story.FaultBegan(effectiveNanos(fault, lastNanos), fault, losses));
+      events.add(
+          new Story.FaultBegan(fault.fromNanos(), fault, losses, confirmedNanos(fault, proof)));
       if (fault.toNanos() != Long.MAX_VALUE && words.end(fault).isPresent()) {
         events.add(new Story.FaultEnded(fault.toNanos(), fault));
       }
@@ -130,15 +132,18 @@ public final class Stories {
   }
 
   /**
-   * Returns when a fault of the network was confirmed. Injecting one takes a moment, and a write
-   * that succeeded meanwhile would otherwise seem to have crossed a cut.
+   * Returns when a fault of the network was confirmed, if that matters. Injecting one takes a
+   * moment, and a write that succeeded meanwhile would otherwise seem to have crossed a cut.
    */
-  private long effectiveNanos(FaultSpan fault, long lastNanos) {
+  private OptionalLong confirmedNanos(FaultSpan fault, List<Event> proof) {
     return linkChanges.stream()
+        .mapToLong(Long::longValue)
+        .filter(nanos -> fault.has(Impact.LINKS) && fault.overlaps(nanos, nanos))
+        .limit(1)
         .filter(
-            nanos -> fault.has(Impact.LINKS) && fault.overlaps(nanos, nanos) && nanos < lastNanos)
-        .findFirst()
-        .orElse(fault.fromNanos());
+            nanos ->
+                proof.stream().anyMatch(it -> it.nanos() > fault.fromNanos() && it.nanos() < nanos))
+        .findFirst();
   }
 
   /** Returns the part of the context that is told, and a gap wherever some of it is left out. */

@@ -97,7 +97,7 @@ class ReportIT {
     assertFalse(page.contains("src=\"http"), "a script from the network");
     assertFalse(page.contains("src=\""), "something in another file");
     assertTrue(page.contains("messages came out twice"));
-    assertTrue(page.contains("mqctl chaos run -n 3 --seed 5"));
+    assertTrue(page.contains("mqctl chaos run --tries 10 -n 3 --seed 5"));
   }
 
   @Test

@@ -187,6 +187,16 @@ class ChaosRunTest {
   }
 
   @Test
+  void the_headline_of_a_stall_has_the_answers_that_broke_the_api() throws Exception {
+    Schedule schedule = new Schedule(OptionalLong.of(1), 30, List.of());
+
+    String reason =
+        run(new FakeSystem(true, Bug.ALWAYS_ANSWERS_NULL), schedule, SHORT_IDLE).verdict().reason();
+
+    assertTrue(reason.matches("No fault needed: .* stalled.* answered a get with null\\."), reason);
+  }
+
+  @Test
   void a_fault_that_cannot_be_cleared_is_cleared_later() throws Exception {
     FakeSystem system = new FakeSystem(true, Bug.KEEPS_FAULTS_AT_FIRST);
 

@@ -44,6 +44,7 @@ public final class FakeSystem implements SystemUnderTest {
   /** What it does wrong. */
   public enum Bug {
     ANSWERS_NULL,
+    ALWAYS_ANSWERS_NULL,
     FORGETS_MESSAGES_WHEN_A_NODE_STOPS,
     FORGETS_TOPICS_WHEN_A_NODE_STOPS,
     DELIVERS_TWICE,
@@ -179,7 +180,8 @@ public final class FakeSystem implements SystemUnderTest {
       case DEQUEUE -> {
         boolean refuses =
             hadFault && key.endsWith("q2") && bugs.contains(Bug.BLOCKS_A_TOPIC_AFTER_A_FAULT);
-        if (refuses && bugs.contains(Bug.ANSWERS_NULL)) {
+        if (bugs.contains(Bug.ALWAYS_ANSWERS_NULL)
+            || (refuses && bugs.contains(Bug.ANSWERS_NULL))) {
           yield new Reply(Outcome.UNKNOWN, null, "n1", 200, "invalid answer: null");
         }
         if (topic == null || topic.isEmpty() || refuses) {

@@ -135,6 +135,19 @@ class StoryTest {
   }
 
   @Test
+  void a_cut_has_the_time_of_its_beginning_and_says_if_a_write_may_have_slipped_through()
+      throws IOException {
+    run.during("isolate", "n1", () -> run.writes("n1", 1).confirmsCut().reads("n2", null));
+
+    String screen = screen();
+    assertTrue(
+        screen.contains(
+            "12:00:00.100 n1 was cut off from the other nodes (this took until 12:00:00.300 at"
+                + " most)\n12:00:00.200 write 1"),
+        screen);
+  }
+
+  @Test
   void a_violation_before_the_first_fault_blames_none() throws IOException {
     run.writes("n1", 1).reads("n2", null).suffers("kill", "n2");
 

@@ -32,7 +32,7 @@ class InvariantCheckerTest {
 
     Breach breach = checker.breaches().getFirst();
     assertEquals(Kind.TWO_LEADERS, breach.kind());
-    assertTrue(breach.explanation().startsWith("n1 and n3 were both leader of term 4"));
+    assertTrue(breach.explanation().startsWith("term 4 had two leaders, n1 and n3"));
   }
 
   @Test
