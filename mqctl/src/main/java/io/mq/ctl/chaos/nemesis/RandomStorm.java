@@ -68,11 +68,19 @@ final class RandomStorm {
       RandomGenerator random = new SplittableRandom(step.seed());
       List<NodeId> order = new ArrayList<>(nodes);
       Collections.shuffle(order, random);
+      boolean isFirst = step.equals(plan.steps().getFirst());
+      if (isFirst || (active.isEmpty() && step.moment() != Moment.AT_ONCE)) {
+        serve();
+        steps.awaitReplicas(leader);
+      }
       target.load().hold(plan.isQuiet() || step.moment() == Moment.READS);
+      List<Active> earlier = List.copyOf(active);
       Occasion occasion = bringAbout(step.moment(), order, random);
       Active fault = inject(step.fault(), victims(step, occasion.node(), order), random);
       note(fault, occasion.words());
       hold(step, fault, random);
+      // A cut that has brought about the moment stays or ends with the fault.
+      end(it -> !step.stays() && !earlier.contains(it));
     }
   }
 
@@ -92,17 +100,20 @@ final class RandomStorm {
             leader,
             steps.servesAgain(leader) ? "after reads alone" : "after a time without writes");
       }
-      case ELECTION -> election();
+      case ELECTION -> plan.mayDelay() && random.nextBoolean() ? slowElection(random) : election();
       case NEW_LEADER -> {
         depose();
         yield awaitLeader()
             ? new Occasion(leader, "just after " + leader + " was elected")
             : new Occasion(leader, "while no new leader was seen");
       }
-      case CATCH_UP ->
-          catchUp(
-              random.nextBoolean() ? leader : order.getFirst(),
-              random.nextBoolean() ? 0 : random.nextLong(MAX_BACKLOG_MILLIS));
+      case CATCH_UP -> {
+        NodeId drawn = random.nextBoolean() ? leader : order.getFirst();
+        yield plan.mayDelay() && random.nextBoolean()
+            ? midCatchUp(leaveBehind(drawn, MAX_BACKLOG_MILLIS), random)
+            : catchUp(
+                leaveBehind(drawn, random.nextBoolean() ? 0 : random.nextLong(MAX_BACKLOG_MILLIS)));
+      }
       case NEW_FILE -> newFile(order);
     };
   }
@@ -134,7 +145,40 @@ final class RandomStorm {
         .orElse(new Occasion(leader, "while no election was seen"));
   }
 
-  private Occasion catchUp(NodeId drawn, long backlogMillis) throws Missed, InterruptedException {
+  /**
+   * If votes take about as long as a candidate waits for them, candidates compete, and the messages
+   * of one term arrive in the next.
+   */
+  private Occasion slowElection(RandomGenerator random) throws Missed, InterruptedException {
+    heal();
+    List<Item> delays = new ArrayList<>();
+    for (NodeId node : nodes) {
+      delays.add(steps.delay(List.of(node), "out", partOfElection(random.nextDouble(0.2, 0.8))));
+    }
+    steps.note(round, "delay of all links, so that elections overlap");
+    var _ = election();
+    end(_ -> true);
+    Optional<NodeId> winner =
+        steps.first(
+            2 * ELECTIONS * steps.electionMillis(),
+            () ->
+                steps
+                    .status(nodes)
+                    .filter(it -> it.claimsToLead() && !it.id().equals(leader))
+                    .map(NodeStatus::id));
+    // A rival learns of its own votes up to one round trip later.
+    steps.sleep(random.nextLong(steps.electionMillis()));
+    delays.forEach(steps::end);
+    leader = winner.orElse(leader);
+    return new Occasion(leader, "after an election on slow links");
+  }
+
+  private long partOfElection(double part) {
+    return Math.min((long) (steps.electionMillis() * part), Effect.MAX_MILLIS);
+  }
+
+  /** Returns a node that is missing some writes, and still has its fault. */
+  private NodeId leaveBehind(NodeId drawn, long backlogMillis) throws Missed, InterruptedException {
     if (active.isEmpty()) {
       cut(drawn, "to leave it behind");
       // If it leads, its log then ends with entries that must be replaced.
@@ -143,6 +187,37 @@ final class RandomStorm {
     NodeId node = active.getLast().nodes().getFirst();
     serve();
     var _ = underFullLoad(backlogMillis, Stream::empty);
+    return node;
+  }
+
+  /** A node catches up in a few round trips, and slow links make those long enough to be hit. */
+  private Occasion midCatchUp(NodeId node, RandomGenerator random)
+      throws Missed, InterruptedException {
+    long millis = steps.linkMillis(4);
+    Item slow = steps.delay(List.of(leader), "both", millis);
+    long goal = steps.applied(leader);
+    end(_ -> true);
+    var _ =
+        steps.within(
+            ELECTIONS * steps.electionMillis(),
+            () ->
+                steps
+                    .status(List.of(node))
+                    .anyMatch(it -> it.term() == steps.term() && isFollower(it)));
+    steps.sleep(random.nextLong(8 * millis));
+    steps.end(slow);
+    return new Occasion(
+        node,
+        (steps.applied(node) < goal ? "while %s was catching up" : "after %s returned")
+            .formatted(node));
+  }
+
+  private static boolean isFollower(NodeStatus node) {
+    return !node.claimsToLead()
+        && node.state().filter(it -> !it.role().contains("CANDIDATE")).isPresent();
+  }
+
+  private Occasion catchUp(NodeId node) throws Missed, InterruptedException {
     long goal = steps.applied(leader);
     end(_ -> true);
     boolean hasCaughtUp =
@@ -206,12 +281,7 @@ final class RandomStorm {
     Item item =
         switch (fault) {
           case DELAY ->
-              steps.delay(
-                  victims,
-                  direction,
-                  Math.min(
-                      (long) (steps.electionMillis() * random.nextDouble(0.5, ELECTIONS)),
-                      Effect.MAX_MILLIS));
+              steps.delay(victims, direction, partOfElection(random.nextDouble(0.5, ELECTIONS)));
           case ONE_WAY -> steps.begin("one-way", victims, Map.of("direction", direction));
           case POWER_LOSS -> steps.begin("power-loss", victims, Map.of("tells", "all"));
           case PARTITION, PAUSE, KILL -> steps.begin(fault.toString(), victims);
@@ -240,7 +310,6 @@ final class RandomStorm {
       commit();
       steps.sleep(StormSteps.READ_MILLIS);
     }
-    end(it -> it.equals(fault) && !step.stays());
   }
 
   /** Returns true once a node without a fault leads. */

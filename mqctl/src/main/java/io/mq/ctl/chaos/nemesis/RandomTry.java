@@ -10,10 +10,11 @@ import java.util.random.RandomGenerator;
  * The steps of one try of the random storm. They are all drawn before it begins, so that they do
  * not depend on the timing of a run.
  *
+ * @param mayDelay whether slow links may help to bring about a moment
  * @param hasSlowLinks whether all links are slow throughout, which widens races
  * @param isQuiet whether the usual clients rest, so that only the steps change the logs
  */
-record RandomTry(boolean hasSlowLinks, boolean isQuiet, List<Step> steps) {
+record RandomTry(boolean mayDelay, boolean hasSlowLinks, boolean isQuiet, List<Step> steps) {
 
   /** What the storm brings about before a fault. Those that the scripts cover least come first. */
   enum Moment {
@@ -101,6 +102,7 @@ record RandomTry(boolean hasSlowLinks, boolean isQuiet, List<Step> steps) {
               random.nextLong()));
     }
     return new RandomTry(
+        allowed.contains(StepFault.DELAY),
         random.nextInt(3) == 0 && allowed.contains(StepFault.DELAY),
         random.nextInt(3) == 0,
         List.copyOf(steps));

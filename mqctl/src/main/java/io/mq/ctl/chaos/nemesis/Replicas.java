@@ -65,6 +65,14 @@ public final class Replicas {
     status.leader().filter(_ -> !keptUp.isEmpty()).ifPresent(it -> keptUp.add(it.id()));
   }
 
+  /**
+   * Lets the next call of {@link #behind} begin a new wait, for what the leader has applied then.
+   */
+  synchronized void forgetGoal() {
+    goal = -1;
+    rises.clear();
+  }
+
   /** Returns a clause about a node that has not caught up. The caller keeps writing meanwhile. */
   public synchronized Optional<String> behind(SystemStatus status) {
     see(status);

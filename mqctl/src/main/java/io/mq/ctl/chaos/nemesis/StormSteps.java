@@ -49,6 +49,7 @@ final class StormSteps {
   private final RunClock clock;
   private final AimedClients clients;
   private final List<Item> active = new ArrayList<>();
+  private final Replicas replicas = new Replicas();
   private Optional<NodeStatus> leader = Optional.empty();
   private int elections;
   private long latestFaultMillis;
@@ -164,7 +165,9 @@ final class StormSteps {
   }
 
   Stream<NodeStatus> status(List<NodeId> nodes) {
-    return target.system().status().nodes().stream().filter(it -> nodes.contains(it.id()));
+    SystemStatus status = target.system().status();
+    replicas.see(status, clock.nanos());
+    return status.nodes().stream().filter(it -> nodes.contains(it.id()));
   }
 
   private boolean sees(Stream<NodeStatus> nodes) {
@@ -247,6 +250,24 @@ final class StormSteps {
                                   && (!wantsOneTerm || it.term() == 0 || it.term() == term()));
             }));
     return leader.orElseThrow().id();
+  }
+
+  /**
+   * Waits until each replica that used to keep up has caught up. An election cures many a replica
+   * that is stuck, so a try must end there, and leave the judgement to the recovery of the run.
+   */
+  void awaitReplicas(NodeId leader) throws Missed, InterruptedException {
+    replicas.forgetGoal();
+    require(
+        within(
+            patience(),
+            () -> {
+              boolean isBehind = replicas.behind(target.system().status()).isPresent();
+              if (isBehind) {
+                var _ = clients.write(index(leader));
+              }
+              return !isBehind;
+            }));
   }
 
   /** Writes at a node until that is acknowledged. */

@@ -12,6 +12,7 @@ import io.mq.ctl.chaos.load.WorkloadPlan;
 import io.mq.ctl.chaos.load.WorkloadPlan.Sessions;
 import io.mq.ctl.chaos.run.FakeSystem.Bug;
 import io.mq.ctl.chaos.schedule.Schedule;
+import io.mq.ctl.chaos.schedule.ScheduleFile;
 import io.mq.ctl.chaos.schedule.ScheduleShrinker;
 import io.mq.ctl.chaos.trial.SchedulePlan;
 import io.mq.ctl.chaos.trial.Site;
@@ -33,6 +34,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -194,6 +196,22 @@ class ChaosRunTest {
         run(new FakeSystem(true, Bug.ALWAYS_ANSWERS_NULL), schedule, SHORT_IDLE).verdict().reason();
 
     assertTrue(reason.matches("No fault needed: .* stalled.* answered a get with null\\."), reason);
+  }
+
+  @Test
+  @Tag("slow")
+  void the_random_storm_does_not_cure_a_stuck_replica_with_its_next_election() throws Exception {
+    FakeSystem system = new FakeSystem(true, Bug.PAUSED_FOLLOWER_STAYS_BEHIND_UNTIL_AN_ELECTION);
+    // This variant pauses and resumes a minority, and would then depose the leader.
+    Schedule schedule =
+        ScheduleFile.parse(
+            "{duration: 1h, linger: 0s, faults: [{kind: storm, situation: random, steps: [pause],"
+                + " variant: 7, for: 1ms}]}",
+            _ -> {});
+
+    RunVerdict verdict = run(system, schedule, new Patience(500, 250)).verdict();
+
+    assertTrue(verdict.reason().contains("does not catch up"), verdict.reason() + log);
   }
 
   @Test

@@ -52,6 +52,8 @@ public final class FakeSystem implements SystemUnderTest {
     STOPS_SERVING,
     BLOCKS_A_TOPIC_AFTER_A_FAULT,
     KEEPS_FAULTS_AT_FIRST,
+    /** Only with this bug do the nodes report their roles. */
+    PAUSED_FOLLOWER_STAYS_BEHIND_UNTIL_AN_ELECTION,
     N1_DOES_NOT_START_AGAIN,
     N2_CANNOT_BE_ADDED_AGAIN
   }
@@ -65,6 +67,7 @@ public final class FakeSystem implements SystemUnderTest {
   private final Set<NodeId> paused = new TreeSet<>();
   private final Set<FaultPlan> faults = new HashSet<>();
   private final AtomicInteger clients = new AtomicInteger();
+  private final FakeRoles roles = new FakeRoles();
   private int deliveries;
   private int failuresToClear;
   private boolean hadFault;
@@ -113,15 +116,27 @@ public final class FakeSystem implements SystemUnderTest {
 
   @Override
   public synchronized SystemStatus status() {
+    List<NodeId> free = nodes().stream().filter(it -> !paused.contains(it) && !isCut(it)).toList();
+    if (2 * free.size() > NODES) {
+      roles.elect(free);
+    }
+    boolean hasRoles = bugs.contains(Bug.PAUSED_FOLLOWER_STAYS_BEHIND_UNTIL_AN_ELECTION);
     List<NodeStatus> all = new ArrayList<>();
     for (NodeId id : nodes()) {
       Condition condition =
           stopped.contains(id)
               ? Condition.DOWN
               : paused.contains(id) ? Condition.PAUSED : Condition.UP;
-      all.add(new NodeStatus(id, condition, Optional.empty()));
+      boolean reports = hasRoles && condition == Condition.UP;
+      all.add(new NodeStatus(id, condition, Optional.of(roles.of(id)).filter(_ -> reports)));
     }
     return new SystemStatus(all);
+  }
+
+  private boolean isCut(NodeId node) {
+    return faults.stream()
+        .flatMap(it -> it.specs().getOrDefault(node, List.of()).stream())
+        .anyMatch(it -> 2 * it.peers().size() > NODES);
   }
 
   /** Returns true if no node is down or paused and no fault is active. */
@@ -169,6 +184,7 @@ public final class FakeSystem implements SystemUnderTest {
     if (hangs || 2 * (stopped.size() + paused.size()) > NODES) {
       return refused();
     }
+    roles.apply();
     return switch (kind) {
       case CREATE_TOPIC ->
           topics.putIfAbsent(key, new ArrayDeque<>()) == null ? ok(null) : refused();
@@ -233,7 +249,7 @@ public final class FakeSystem implements SystemUnderTest {
 
   @Override
   public synchronized void resume(List<NodeId> nodes) {
-    nodes.forEach(paused::remove);
+    nodes.stream().filter(paused::remove).forEach(roles::getStuck);
   }
 
   @Override
