@@ -94,11 +94,10 @@ class CalibrationIT {
           new Case("bank interleaves", CALM, VIOLATION, "WRONG_TOTAL.* the total must be 100"),
           new Case("g-counter lazy", CALM, OK, "all sums right"),
           new Case("broadcast restless", "-n 2 --duration 2s --faults none", OK, "no element lost"),
-          new Case(
-              "echo half-fails", CALM, VIOLATION, "UNAVAILABLE in echo: .* but 100% must succeed"),
+          new Case("echo half-fails", CALM, VIOLATION, "UNAVAILABLE: .* but 100% must succeed"),
           new Case("echo wrong-echo", CALM, VIOLATION, "answered echo .* type must be echo_ok"),
           new Case("echo wrong-init", CALM, VIOLATION, "answered init .* type must be init_ok"),
-          new Case("unique-ids same-ids", CALM, VIOLATION, "DUPLICATE in unique-ids: the id \\{"),
+          new Case("unique-ids same-ids", CALM, VIOLATION, "DUPLICATE: the id \\{"),
           new Case("broadcast texts", CALM, VIOLATION, "PHANTOM.* found \"[0-9]+\" .* never added"),
           new Case(
               "g-set last-is-selfish",
@@ -126,7 +125,7 @@ class CalibrationIT {
           new Case("broadcast gives-up", "-n 5", VIOLATION, "[Vv]alues .* are missing on"),
           new Case("broadcast wrong-topology", CALM, VIOLATION, "type must be topology_ok"),
           new Case("g-set selfish", CALM, VIOLATION, "No fault needed: values .* missing on"),
-          new Case("set-full selfish", CALM, VIOLATION, "MISSING in set-full"),
+          new Case("set-full selfish", CALM, VIOLATION, "MISSING: "),
           new Case("set-full central flickers", CALM, OK, "of them stale for up to"),
           new Case(
               "set-full central flickers", CALM + " --linearizable", VIOLATION, "STALE_ELEMENT"),
@@ -159,11 +158,11 @@ class CalibrationIT {
               "no anomaly that read-committed forbids \\(.* rules out"),
           new Case("txn-rw-register selfish", CALM, VIOLATION, "rules out .*strict-serializable"),
           new Case("kafka selfish", CALM, VIOLATION, "OFFSET_CONFLICT"),
-          new Case("kafka drops", CALM, VIOLATION, "LOST in log"),
+          new Case("kafka drops", CALM, VIOLATION, "LOST: "),
           new Case("kafka rewinds", CALM, VIOLATION, "POLL_BACKWARD"),
           new Case("kafka forgets-commits", "-n 1 --duration 15s", VIOLATION, "COMMIT_LOST"),
           new Case("queue doubles", "--workload at-least-once-queue", OK, "no message lost"),
-          new Case("queue drops", "--workload at-least-once-queue", VIOLATION, "LOST in topic"),
+          new Case("queue drops", "--workload at-least-once-queue", VIOLATION, "LOST: "),
           new Case("queue doubles", "", VIOLATION, "DUPLICATE"),
           new Case("queue takes-over forking renaming", "", VIOLATION, "FALSE_EMPTY|LOST"));
 

@@ -124,7 +124,8 @@ class ExperimentsIT {
     String result = search(4, true, POLLS);
 
     assertTrue(result.contains("Checked: recovery and lost work."), result);
-    assertTrue(result.contains("Does it answer wrongly? Not judged: "), result);
+    assertTrue(
+        result.contains("Not checked: wrong answers, because no fault was tried at a"), result);
   }
 
   @Test

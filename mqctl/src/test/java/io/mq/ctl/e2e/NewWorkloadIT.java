@@ -59,8 +59,8 @@ class NewWorkloadIT {
       for (String words :
           List.of(
               "No fault needed: a node cannot add.",
-              "MISCALCULATED in addition: setup got 4 instead of 3.",
-              "setup ask for the sum of [1, 2] on n0")) {
+              "MISCALCULATED: setup got 4 instead of 3.",
+              "ask for the sum of [1, 2] on n0: got 4 (sent by setup")) {
         assertTrue(wrong.out().contains(words), wrong.toString());
       }
       assertTrue(

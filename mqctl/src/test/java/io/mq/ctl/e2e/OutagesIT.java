@@ -279,8 +279,8 @@ class OutagesIT {
   void a_service_that_connects_only_once_exits_when_it_starts_first() throws Exception {
     assertSays(
         4,
-        "stopped at its first violation.*VIOLATION After bank was down while [^\\v]* shop exited"
-            + " with 1 [^\\v]*no bank at the start.*Verdict: VIOLATION",
+        "VIOLATION After bank was down while [^\\v]* shop exited with 1 [^\\v]*no bank at the start"
+            + ".*stopped at its first violation.*Verdict: VIOLATION",
         chaos("tries-once", "search --only bank:late-start --fail-fast"));
     String page = Files.readString(folder.resolve("runs/latest/report.html"));
     assertTrue(

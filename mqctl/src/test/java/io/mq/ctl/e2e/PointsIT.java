@@ -85,8 +85,8 @@ class PointsIT {
     assertTrue(table.contains("\ttried\tkill failed\tat work\n"), table);
     assertEquals(
         1, table.lines().filter(row -> row.contains("rename bob.tmp after sync")).count(), table);
-    assertSays(4, "VIOLATION (After|During) kill of n1 " + point, shell(commands.get(2)));
-    assertSays(0, "OK \\d+ of the \\d+ points", shell(commands.get(3)));
+    assertSays(4, "VIOLATION (After|When) n1 was killed " + point, shell(commands.get(2)));
+    assertSays(0, "OK Faults were tried at \\d+ of \\d+ points", shell(commands.get(3)));
     assertEquals(4, commands.size());
   }
 

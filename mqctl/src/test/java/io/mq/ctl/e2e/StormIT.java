@@ -31,7 +31,7 @@ class StormIT {
     try (Tool mqctl = new Tool(MutantProgram.environment(folder, "calls-unknown-done"))) {
       assertSays(
           4,
-          "failed: cut-leader.*VIOLATION In the storm cut-leader",
+          "Showed a failure: cut-leader.*VIOLATION [^\\n]*(cut off|cut-leader)",
           mqctl.shell(
               folder, "mqctl chaos search -n 3 --only 'storm cut-leader' --fail-fast --rate 50"));
     }
