@@ -52,13 +52,7 @@ public record FaultText(Wording wording) {
       case "isolate" ->
           clause(fault) + (clause(fault).endsWith("cut off") ? " from the other nodes" : "");
       case "terminate" -> nodes(fault) + was(fault) + "stopped with SIGTERM" + point(fault);
-      case "delay",
-          "client-delay",
-          "drop",
-          "client-drop",
-          "late-start",
-          "late-boot",
-          "warming-up" ->
+      case "delay", "client-delay", "drop", "client-drop" ->
           clause(fault) + " (" + detail(fault) + ")";
       default -> clause(fault);
     };
@@ -106,12 +100,12 @@ public record FaultText(Wording wording) {
         + point(fault);
   }
 
-  private static Optional<String> ofProcess(FaultSpan fault) {
+  private Optional<String> ofProcess(FaultSpan fault) {
     String was = was(fault);
+    // The recorded detail is the only place that names the callers.
+    int clause = detail(fault).indexOf(" while ");
     String callers =
-        " while the services that use "
-            + (fault.victims().size() == 1 ? "it" : "them")
-            + " started";
+        clause >= 0 ? detail(fault).substring(clause) : " while " + its(fault) + " callers started";
     return Optional.ofNullable(
         switch (fault.catalogName()) {
           case "kill", "restart" -> was + "killed";

@@ -93,10 +93,7 @@ final class ExitRules {
             .limit(exit.lastLines().isEmpty() ? 0 : Long.MAX_VALUE)
             .toList();
     Breach breach = new Breach(Kind.EXITED, facts.words().exit(exit), exit.time());
-    String advice =
-        "If something starts "
-            + exit.node()
-            + " again in production, say so with restart: on-failure";
+    String advice = "If something starts it again in production, say so with restart: on-failure";
     return Answer.violation(accusation(facts).orElseThrow(), output, List.of(breach))
         .hinting(List.of(), hasPolicy ? List.of() : List.of(advice));
   }

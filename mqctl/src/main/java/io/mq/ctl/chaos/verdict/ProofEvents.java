@@ -6,6 +6,7 @@ import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.story.Story;
 import io.mq.ctl.chaos.story.Story.Event;
+import io.mq.ctl.checker.workload.Availability;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.support.ErrorLine;
@@ -44,8 +45,11 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
     Set<Operation> shown =
         new LinkedHashSet<>(Violation.shown(worst.operations(), worst.subHistory()));
     shown.addAll(List.of(scene.lastSeen(), scene.last()));
-    // No single transaction of a cycle is the wrong one.
-    boolean hasCulprit = worst.cycle().isEmpty() && verdict.status() == Status.VIOLATION;
+    // No single transaction of a cycle is the wrong one, nor is one of too many failed requests.
+    boolean hasCulprit =
+        worst.cycle().isEmpty()
+            && !worst.kind().equals(Availability.UNAVAILABLE)
+            && verdict.status() == Status.VIOLATION;
     return shown.stream()
         .<Event>map(
             it -> new Story.Answered(it.endNanos(), it, hasCulprit && it.equals(scene.last())))
