@@ -95,6 +95,9 @@ final class RandomStorm {
       }
       case READS -> {
         serve();
+        if (!steps.writesEnd(free())) {
+          yield new Occasion(leader, "while writes were waiting");
+        }
         steps.sleep(2 * StormSteps.READ_MILLIS);
         yield new Occasion(
             leader,

@@ -263,7 +263,7 @@ final class StormSteps {
             patience(),
             () -> {
               boolean isBehind = replicas.behind(target.system().status()).isPresent();
-              if (isBehind) {
+              if (isBehind && clients.isIdle(index(leader))) {
                 var _ = clients.write(index(leader));
               }
               return !isBehind;
@@ -292,6 +292,14 @@ final class StormSteps {
     long nanos = clock.nanos();
     return within(
         MIN_WAIT_MILLIS, () -> target.load().counts().hasServedSince(node.toString(), nanos));
+  }
+
+  /**
+   * Returns true once the writes that steps have sent to some nodes are over. A client is started
+   * for its first write, which can therefore arrive seconds late.
+   */
+  boolean writesEnd(List<NodeId> nodes) throws Missed, InterruptedException {
+    return within(MIN_WAIT_MILLIS, () -> nodes.stream().allMatch(it -> clients.isIdle(index(it))));
   }
 
   /** Sends several writes to a node, without waiting for them. */
