@@ -7,6 +7,7 @@ import io.mq.shared.wire.Version;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -20,6 +21,7 @@ class VersionsTest {
 
   private static final Path ROOT = Path.of("..");
   private static final String UPGRADING = "docs/operating/upgrading.md";
+  private static final String OLD_RELEASES = "docs/operating/upgrading-from-old-releases.md";
 
   @ParameterizedTest
   @CsvSource(
@@ -43,7 +45,9 @@ class VersionsTest {
 
     assertEquals(Version.current(), releases.getFirst());
     assertEquals(releases, find("CHANGELOG.md", "(?m)^## (.*)"));
-    assertEquals(releases.subList(1, releases.size()), find(UPGRADING, "(?m)^### From (.*)"));
+    List<String> withSteps = new ArrayList<>(find(UPGRADING, "(?m)^### From (.*)"));
+    withSteps.addAll(find(OLD_RELEASES, "(?m)^### From (.*)"));
+    assertEquals(releases.subList(1, releases.size()), withSteps);
   }
 
   @Test
