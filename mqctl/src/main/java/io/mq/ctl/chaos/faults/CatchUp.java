@@ -74,7 +74,8 @@ public final class CatchUp {
   }
 
   private static boolean followsLeader(NodeStatus node, Optional<NodeStatus> leader) {
-    return node.state().filter(state -> !state.role().contains("CANDIDATE")).isPresent()
+    return node.state().isPresent()
+        && !node.isCandidate()
         && leader.filter(known -> known.term() == node.term()).isPresent();
   }
 

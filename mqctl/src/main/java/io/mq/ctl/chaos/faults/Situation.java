@@ -42,9 +42,9 @@ public enum Situation {
       case QUICK_LEADERS, LATE_MESSAGES -> List.of(cut, slow);
       case BLACKOUT -> List.of(Outage.plainest(Returns.WITH_ONLY_SYNCED));
       case VOTER_RESTART -> List.of(kill, cut, slow, Outage.plainest(Open.FROZEN));
-      case OLD_ENTRIES -> List.of(kill, cut, slow);
+      case OLD_ENTRIES, FAR_BEHIND -> List.of(kill, cut, slow);
       case STAGGERED_STOPS -> List.of(kill);
-      case FAR_BEHIND, MEMBER_CHANGE -> List.of(kill, cut);
+      case MEMBER_CHANGE -> List.of(kill, cut);
     };
   }
 

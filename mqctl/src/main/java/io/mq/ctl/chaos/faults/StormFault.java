@@ -31,7 +31,7 @@ public final class StormFault {
           .orElse(List.copyOf(EnumSet.range(StepFault.DELAY, StepFault.KILL)));
 
   public static final FaultKind KIND =
-      FaultKind.named("storm", "Bring about a hard situation for consensus, again and again")
+      FaultKind.named("storm", "Cause many elections, with faults that follow the leader")
           .settings(SITUATION, VARIANT, STEPS)
           .needs(Need.NETWORK)
           .planner(

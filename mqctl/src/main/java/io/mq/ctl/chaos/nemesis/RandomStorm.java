@@ -139,9 +139,7 @@ final class RandomStorm {
                     .filter(
                         it ->
                             it.term() > steps.term()
-                                || it.state()
-                                    .filter(state -> state.role().contains("CANDIDATE"))
-                                    .isPresent()
+                                || it.isCandidate()
                                 || (it.term() == 0 && it.claimsToLead()))
                     .map(NodeStatus::id))
         .map(it -> new Occasion(it, "just after " + it + " entered an election"))
@@ -200,24 +198,13 @@ final class RandomStorm {
     Item slow = steps.delay(List.of(leader), "both", millis);
     long goal = steps.applied(leader);
     end(_ -> true);
-    var _ =
-        steps.within(
-            ELECTIONS * steps.electionMillis(),
-            () ->
-                steps
-                    .status(List.of(node))
-                    .anyMatch(it -> it.term() == steps.term() && isFollower(it)));
+    steps.awaitFollower(node);
     steps.sleep(random.nextLong(8 * millis));
     steps.end(slow);
     return new Occasion(
         node,
         (steps.applied(node) < goal ? "while %s was catching up" : "after %s returned")
             .formatted(node));
-  }
-
-  private static boolean isFollower(NodeStatus node) {
-    return !node.claimsToLead()
-        && node.state().filter(it -> !it.role().contains("CANDIDATE")).isPresent();
   }
 
   private Occasion catchUp(NodeId node) throws Missed, InterruptedException {

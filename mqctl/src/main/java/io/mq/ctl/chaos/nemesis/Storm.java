@@ -33,6 +33,7 @@ final class Storm {
 
   private static final long AWAY_MILLIS = 6_000;
   private static final int LEADERS_IN_A_ROW = 4;
+  private static final int RESTARTS_IN_A_ROW = 2;
 
   private final StormSteps steps;
   private final Target target;
@@ -61,13 +62,17 @@ final class Storm {
     try {
       do {
         NodeId leader = steps.settle();
+        if (tries > 0) {
+          steps.awaitReplicas(leader);
+        }
         tries++;
         reached += storm.reaches(situation, leader, tries) ? 1 : 0;
       } while (clock.millis() < endMillis);
       // The final reads should meet a leader at each node.
       var _ = steps.settle();
     } catch (Missed e) {
-      // The recovery at the end of the run judges a system that does not settle.
+      // The recovery at the end of the run judges a system that does not settle, or a replica
+      // that the last try has left stuck.
     }
     return new Cued.Stormed(clock.nanos(), situation, tries, reached, steps.elections());
   }
@@ -90,7 +95,7 @@ final class Storm {
         case STAGGERED_STOPS -> staggeredStops();
         case OLD_ENTRIES -> oldEntries(measured(leader));
         case LATE_MESSAGES -> lateMessages(measured(leader));
-        case FAR_BEHIND -> farBehind(leader);
+        case FAR_BEHIND -> farBehind(measured(leader));
         case MEMBER_CHANGE -> memberChange(measured(leader));
       }
     } catch (Missed e) {
@@ -251,11 +256,7 @@ final class Storm {
     var _ =
         steps.within(
             3 * steps.electionMillis(),
-            () ->
-                steps
-                    .status(awake)
-                    .flatMap(it -> it.state().stream())
-                    .anyMatch(it -> it.term() > steps.term() || it.role().contains("CANDIDATE")));
+            () -> steps.status(awake).anyMatch(it -> it.term() > steps.term() || it.isCandidate()));
     steps.end(silence);
     NodeId winner = steps.successor(awake);
     List<NodeId> voters = awake.stream().filter(it -> !it.equals(winner)).toList();
@@ -324,18 +325,41 @@ final class Storm {
   private void farBehind(NodeId leader) throws Missed, InterruptedException {
     List<NodeId> node = random.nextBoolean() ? List.of(leader) : followers(leader).subList(0, 1);
     Item cut = cut(node);
-    steps.commit(steps.anyLeader(without(node)));
+    NodeId sender = steps.anyLeader(without(node));
+    steps.commit(sender);
     Runnable stop = target.load().addClients(2 * target.all().size());
     try {
       steps.sleep(AWAY_MILLIS);
     } finally {
       stop.run();
     }
-    steps.end(cut);
-    var _ = steps.settle();
-    steps.sleep(random.nextLong(4 * READ_MILLIS));
+    interruptCatchUp(node.getFirst(), cut, sender);
+    steps.awaitReplicas(steps.settle());
+    steps.sleep(random.nextLong(2 * READ_MILLIS));
     steps.end(steps.begin("kill", node));
     cutLeader(steps.settle());
+  }
+
+  /**
+   * Lets a node return, and restarts it while it catches up. On fast links it would have caught up
+   * before any fault could hit it.
+   */
+  private void interruptCatchUp(NodeId node, Item cut, NodeId leader)
+      throws Missed, InterruptedException {
+    long goal = steps.applied(leader);
+    long millis = steps.linkMillis(4);
+    Item slow = steps.delay(List.of(leader), "both", millis);
+    steps.end(cut);
+    for (int i = 0; i < RESTARTS_IN_A_ROW; i++) {
+      steps.awaitFollower(node);
+      steps.sleep(random.nextLong(2 * millis, 8 * millis));
+      if (goal >= 0 && steps.applied(node) >= goal) {
+        break;
+      }
+      steps.end(steps.begin("kill", List.of(node)));
+      steps.awaitUp(List.of(node));
+    }
+    steps.end(slow);
   }
 
   private void memberChange(NodeId leader) throws Missed, InterruptedException {

@@ -215,6 +215,17 @@ final class StormSteps {
         : Optional.empty();
   }
 
+  /** Waits until a node follows the latest leader, but only for a few election times. */
+  void awaitFollower(NodeId node) throws Missed, InterruptedException {
+    var _ =
+        within(
+            3 * electionMillis,
+            () ->
+                status(List.of(node))
+                    .anyMatch(
+                        it -> it.term() == term() && !it.claimsToLead() && !it.isCandidate()));
+  }
+
   void awaitUp(List<NodeId> nodes) throws Missed, InterruptedException {
     require(within(START_MILLIS, () -> areUp(nodes)));
   }

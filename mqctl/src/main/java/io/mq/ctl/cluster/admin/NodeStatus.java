@@ -62,6 +62,11 @@ public record NodeStatus(NodeId id, Condition condition, Optional<State> state) 
     return state.filter(known -> known.role().equals("LEADER")).isPresent();
   }
 
+  /** Returns true if the node reports that it asks for votes, or for pre-votes. */
+  public boolean isCandidate() {
+    return state.filter(known -> known.role().contains("CANDIDATE")).isPresent();
+  }
+
   /** Returns the term, or -1 if it is unknown. */
   public long term() {
     return state.map(State::term).orElse(-1L);

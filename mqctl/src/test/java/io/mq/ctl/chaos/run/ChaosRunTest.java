@@ -34,10 +34,13 @@ import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whole runs on a system in memory. */
 @Timeout(180)
@@ -202,16 +205,80 @@ class ChaosRunTest {
   @Tag("slow")
   void the_random_storm_does_not_cure_a_stuck_replica_with_its_next_election() throws Exception {
     FakeSystem system = new FakeSystem(true, Bug.PAUSED_FOLLOWER_STAYS_BEHIND_UNTIL_AN_ELECTION);
+    system.hasRoles = true;
+
     // This variant pauses and resumes a minority, and would then depose the leader.
+    RunVerdict verdict = run(system, oneRandomTry("pause", 7), new Patience(500, 250)).verdict();
+
+    assertTrue(verdict.reason().contains("does not catch up"), verdict.reason() + log);
+  }
+
+  @Test
+  @Tag("slow")
+  void a_storm_ends_instead_of_curing_a_stuck_replica_with_its_next_try() throws Exception {
+    FakeSystem system = new FakeSystem(true, Bug.CUT_FOLLOWER_STAYS_BEHIND_UNTIL_AN_ELECTION);
+    system.hasRoles = true;
     Schedule schedule =
         ScheduleFile.parse(
-            "{duration: 1h, linger: 0s, faults: [{kind: storm, situation: random, steps: [pause],"
-                + " variant: 7, for: 1ms}]}",
+            "{duration: 1h, linger: 0s, faults: [{kind: storm, situation: far-behind, for: 1m}]}",
             _ -> {});
 
     RunVerdict verdict = run(system, schedule, new Patience(500, 250)).verdict();
 
     assertTrue(verdict.reason().contains("does not catch up"), verdict.reason() + log);
+    assertTrue(log.toString().contains("storm far-behind: 1 try"), log.toString());
+  }
+
+  @Test
+  @Tag("slow")
+  void no_fault_is_after_reads_alone_while_a_write_of_the_storm_is_still_to_arrive()
+      throws Exception {
+    FakeSystem system = new FakeSystem(true);
+    system.hasRoles = true;
+    // The storm sends five writes to its first leader, each from a new client. The last two start
+    // only after the storm's first step, which in this variant is meant to follow reads alone.
+    AtomicInteger clientsOfN1 = new AtomicInteger();
+    system.beforeConnect =
+        node -> {
+          if (node == 0 && clientsOfN1.incrementAndGet() > 6) {
+            waitFor("the first step").until(() -> stormSteps().size() > 1);
+          }
+        };
+
+    var _ = run(system, oneRandomTry("partition", 1));
+
+    assertTrue(stormSteps().get(1).endsWith(", while writes were waiting"), log.toString());
+  }
+
+  @ParameterizedTest
+  @Tag("slow")
+  @CsvSource({
+    "11, so that elections overlap, after an election on slow links",
+    "6, to leave it behind, after n. returned"
+  })
+  void the_random_storm_strikes_after_a_slow_election_and_as_a_node_returns(
+      int variant, String preparation, String moment) throws Exception {
+    FakeSystem system = new FakeSystem(true);
+    system.hasRoles = true;
+
+    RunVerdict verdict = run(system, oneRandomTry("partition, delay", variant)).verdict();
+
+    String steps = String.join("\n", stormSteps());
+    assertTrue(steps.matches("(?s).*" + preparation + ".*" + moment + ".*"), steps);
+    assertEquals(Status.OK, verdict.status(), verdict.reason());
+    assertTrue(system.isUndisturbed());
+  }
+
+  private static Schedule oneRandomTry(String steps, int variant) throws Exception {
+    return ScheduleFile.parse(
+        "{duration: 1h, linger: 0s, faults: [{kind: storm, situation: random, steps: [%s],"
+                .formatted(steps)
+            + " variant: %d, for: 1ms}]}".formatted(variant),
+        _ -> {});
+  }
+
+  private List<String> stormSteps() {
+    return log.stream().filter(it -> it.contains("storm random, try")).toList();
   }
 
   @Test

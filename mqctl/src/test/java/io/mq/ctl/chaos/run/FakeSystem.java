@@ -12,6 +12,7 @@ import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
+import io.mq.shared.fault.Effect;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;
 import io.mq.shared.id.NodeId;
@@ -31,6 +32,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
 /**
@@ -52,8 +54,8 @@ public final class FakeSystem implements SystemUnderTest {
     STOPS_SERVING,
     BLOCKS_A_TOPIC_AFTER_A_FAULT,
     KEEPS_FAULTS_AT_FIRST,
-    /** Only with this bug do the nodes report their roles. */
     PAUSED_FOLLOWER_STAYS_BEHIND_UNTIL_AN_ELECTION,
+    CUT_FOLLOWER_STAYS_BEHIND_UNTIL_AN_ELECTION,
     N1_DOES_NOT_START_AGAIN,
     N2_CANNOT_BE_ADDED_AGAIN
   }
@@ -78,6 +80,12 @@ public final class FakeSystem implements SystemUnderTest {
 
   /** How long it takes to connect a client, and to inject a fault. */
   volatile int setupMillis;
+
+  /** Whether the nodes report their roles, which a storm needs. */
+  boolean hasRoles;
+
+  /** Runs before a client connects to the node with the given index. */
+  IntConsumer beforeConnect = _ -> {};
 
   /** The clients that were connected when the last fault was injected. */
   int clientsAtFault;
@@ -120,7 +128,6 @@ public final class FakeSystem implements SystemUnderTest {
     if (2 * free.size() > NODES) {
       roles.elect(free);
     }
-    boolean hasRoles = bugs.contains(Bug.PAUSED_FOLLOWER_STAYS_BEHIND_UNTIL_AN_ELECTION);
     List<NodeStatus> all = new ArrayList<>();
     for (NodeId id : nodes()) {
       Condition condition =
@@ -136,7 +143,7 @@ public final class FakeSystem implements SystemUnderTest {
   private boolean isCut(NodeId node) {
     return faults.stream()
         .flatMap(it -> it.specs().getOrDefault(node, List.of()).stream())
-        .anyMatch(it -> 2 * it.peers().size() > NODES);
+        .anyMatch(it -> !(it.effect() instanceof Effect.Delay) && 2 * it.peers().size() > NODES);
   }
 
   /** Returns true if no node is down or paused and no fault is active. */
@@ -150,6 +157,7 @@ public final class FakeSystem implements SystemUnderTest {
 
   @Override
   public Client connect(String name, int firstNode, boolean withSession) {
+    beforeConnect.accept(firstNode % NODES);
     Threads.sleep(setupMillis);
     clients.incrementAndGet();
     return new Client() {
@@ -249,7 +257,12 @@ public final class FakeSystem implements SystemUnderTest {
 
   @Override
   public synchronized void resume(List<NodeId> nodes) {
-    nodes.stream().filter(paused::remove).forEach(roles::getStuck);
+    for (NodeId node : nodes) {
+      if (paused.remove(node)
+          && bugs.contains(Bug.PAUSED_FOLLOWER_STAYS_BEHIND_UNTIL_AN_ELECTION)) {
+        roles.getStuck(node);
+      }
+    }
   }
 
   @Override
@@ -257,6 +270,9 @@ public final class FakeSystem implements SystemUnderTest {
     clientsAtFault = clients.get();
     Threads.sleep(setupMillis);
     faults.add(plan);
+    if (bugs.contains(Bug.CUT_FOLLOWER_STAYS_BEHIND_UNTIL_AN_ELECTION)) {
+      nodes().stream().filter(this::isCut).forEach(roles::getStuck);
+    }
     hadFault = true;
     RunClock inEffect = RunClock.startNow();
     return new Injection(
