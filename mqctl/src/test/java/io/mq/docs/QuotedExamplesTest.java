@@ -17,10 +17,17 @@ class QuotedExamplesTest {
     "README.md, examples/registers/cluster.yaml",
     "docs/start/tutorial.md, examples/orders/cluster.yaml",
     "docs/start/tutorial.md, examples/registers/cluster.yaml",
-    "docs/testing/points.md, examples/bank/between.yaml"
+    "docs/testing/points.md, examples/bank/between.yaml",
+    "docs/testing/raft.md, examples/raft/cluster.yaml",
+    "docs/testing/raft.md, examples/raft/client.py",
+    "docs/queue/http.md, examples/queue/worker.py"
   })
   void a_page_quotes_the_whole_file(String page, String file) throws IOException {
-    assertTrue(read(page).contains("```yaml\n" + read(file) + "```"), page + " misquotes " + file);
+    String language = file.endsWith(".py") ? "python" : "yaml";
+
+    assertTrue(
+        read(page).contains("```" + language + "\n" + read(file) + "```"),
+        page + " misquotes " + file);
   }
 
   @Test

@@ -282,7 +282,7 @@ public final class NodeProcesses {
       return ClusterException.unreachable(
           late
               + (cluster.state().isSandboxed() ? hint : "")
-              + "\nThey keep running; mqctl status shows when they answer.");
+              + "\nUnless the cluster is temporary, its nodes keep running; see mqctl status.");
     }
     boolean isMqnode = cluster.state().kind().isMqnode();
     return ClusterException.unreachable(

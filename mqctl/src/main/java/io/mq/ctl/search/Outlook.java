@@ -74,7 +74,9 @@ record Outlook(Progress progress) {
             == everydayOutages * progress.layout().targetCount();
     return "So far the system came back from %s%s, %s "
         .formatted(
-            back.size() == tried ? count(tried, "fault") : back.size() + " of " + tried + " faults",
+            back.size() == tried
+                ? count(tried, "outage")
+                : back.size() + " of " + tried + " outages",
             hasEveryday ? ", among them a kill, restart, pause and cut-off of each service" : "",
             within(back));
   }

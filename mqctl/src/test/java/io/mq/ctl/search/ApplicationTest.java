@@ -64,7 +64,7 @@ class ApplicationTest {
         search
             .verdict()
             .matches(
-                "UNDECIDED So far the system came back from [0-9]+ faults, among them a kill, .*"
+                "UNDECIDED So far the system came back from [0-9]+ outages, among them a kill, .*"
                     + " continues, for about [0-9]+ minutes. Left: .*"),
         search.verdict());
   }

@@ -28,7 +28,7 @@ public final class HelpPage extends Help {
       """;
 
   /** Headings in the list of all commands, by the command that follows each. */
-  private static final Map<String, String> HEADINGS =
+  static final Map<String, String> HEADINGS =
       Map.of(
           "cluster", "Run a cluster",
           "topic", "Use its queues",

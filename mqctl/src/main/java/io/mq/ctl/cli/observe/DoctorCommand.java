@@ -29,8 +29,9 @@ import picocli.CommandLine.Mixin;
       "",
       "Covers Java, the build, ports, disk speed and space, limits, the sandbox,",
       "secrets, stale state, orphaned processes and active faults. Changes nothing.",
-      "With -f, starts the program of a cluster file instead, and shows how it",
-      "answers and which peers_dial fits. Exit code 1 if there is a problem."
+      "With -f, starts a program with the RRMQ API instead, and shows how it answers",
+      "and which peers_dial fits. For a file that uses the sandbox, checks only that",
+      "this machine can run it. Exit code 1 if there is a problem."
     },
     footer = {"  mqctl doctor", "  mqctl doctor -f program.yaml"})
 public final class DoctorCommand extends BaseCommand {

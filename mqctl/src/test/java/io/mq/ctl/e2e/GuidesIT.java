@@ -1,0 +1,119 @@
+package io.mq.ctl.e2e;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.e2e.Tool.Ended;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** Types the commands of the guides on the queue over HTTP, your own Raft, and courses. */
+class GuidesIT {
+
+  /** A command, and what the guide shows below it. */
+  private record Step(String command, String shown) {}
+
+  @Test
+  void each_command_of_the_http_guide_prints_what_the_guide_shows() throws Exception {
+    RequiredProgram.find("curl");
+    RequiredProgram.find("python3");
+    List<Step> steps = steps("docs/queue/http.md");
+    assertTrue(steps.size() > 10, steps.toString());
+
+    try (Tool mqctl = new Tool()) {
+      String variables = "";
+      for (Step step : steps) {
+        if (step.command().matches("\\w+=.*")) {
+          // The assignment runs once, as it does in a shell.
+          String name = step.command().split("=", -1)[0];
+          String value =
+              mqctl.shell(Tool.root(), step.command() + "; echo \"$" + name + '"').done();
+          variables += "%s='%s'; ".formatted(name, value);
+        } else {
+          String printed = mqctl.shell(Tool.root(), variables + step.command()).done();
+          assertEquals(withShortReceipts(step.shown()), withShortReceipts(printed), step.command());
+        }
+      }
+    }
+  }
+
+  @Test
+  void the_raft_guide_finds_the_stale_read_and_does_not_find_it_after_the_fix() throws Exception {
+    String page = "docs/testing/raft.md";
+    List<Step> searches = steps(page);
+    assertEquals(2, searches.size());
+
+    try (Tool mqctl = new Tool()) {
+      Files.createSymbolicLink(mqctl.state().resolve("examples"), Tool.root().resolve("examples"));
+      String copy = blocks(page, "sh").getFirst();
+      Path folder = Path.of(mqctl.shell(mqctl.state(), copy + "pwd").done());
+
+      Ended before = mqctl.shell(folder, searches.getFirst().command());
+
+      assertEquals(4, before.status(), before.toString());
+      String logs = before.out().replaceFirst("(?s).*\n  logs: (\\S+).*", "$1");
+      String merged = Files.readString(folder.resolve(logs));
+      assertTrue(merged.matches("(?s).*: became leader.* read .*<- the violation.*"), merged);
+
+      apply(blocks(page, "diff").getFirst(), folder.resolve("raft.py"));
+      // What had failed comes first, so a shorter search shows the same.
+      Ended after = mqctl.shell(folder, searches.getLast().command().replace(" 2m", " 40s"));
+
+      assertEquals(5, after.status(), after.toString());
+      assertTrue(after.toString().contains("raft.py has changed"), after.toString());
+      assertTrue(after.out().endsWith("Verdict: UNDECIDED (unfinished)\n"), after.toString());
+    }
+  }
+
+  @Test
+  void the_file_for_a_course_starts_a_program_whose_search_finds_its_bug() throws Exception {
+    String page = "docs/testing/courses.md";
+    List<Step> steps = steps(page);
+
+    try (Tool mqctl = new Tool()) {
+      Path folder = Files.createDirectory(mqctl.state().resolve("course"));
+      Files.writeString(folder.resolve("cluster.yaml"), blocks(page, "yaml").getLast());
+      Files.copy(Tool.naiveProgram().resolveSibling("naive.py"), folder.resolve("node.py"));
+
+      mqctl.shell(folder, steps.getFirst().command()).done();
+      Ended search = mqctl.shell(folder, steps.getLast().command());
+
+      assertEquals(4, search.status(), search.toString());
+    }
+  }
+
+  private static void apply(String diff, Path file) throws IOException {
+    String old = diff.replaceAll("(?m)^\\+.*\n|^[ -]", "");
+    String text = Files.readString(file);
+    assertTrue(text.contains(old), old);
+    Files.writeString(file, text.replace(old, diff.replaceAll("(?m)^-.*\n|^[ +]", "")));
+  }
+
+  private static String withShortReceipts(String text) {
+    return text.replaceAll("(\"\\d+-\\d+)-[0-9a-f]+\"", "$1\"").strip();
+  }
+
+  private static List<String> blocks(String page, String language) throws IOException {
+    return Pattern.compile("(?s)```" + language + "\n(.*?)```")
+        .matcher(Files.readString(Tool.root().resolve(page)))
+        .results()
+        .map(block -> block.group(1))
+        .toList();
+  }
+
+  private static List<Step> steps(String page) throws IOException {
+    List<Step> steps = new ArrayList<>();
+    for (String block : blocks(page, "console")) {
+      Pattern.compile("(?ms)^\\$ (.*?)\n(.*?)(?=^\\$ |\\z)")
+          .matcher(block)
+          .results()
+          .forEach(step -> steps.add(new Step(step.group(1), step.group(2))));
+    }
+    return steps;
+  }
+}
