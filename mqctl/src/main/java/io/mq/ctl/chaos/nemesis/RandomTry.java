@@ -18,12 +18,28 @@ record RandomTry(boolean mayDelay, boolean hasSlowLinks, boolean isQuiet, List<S
 
   /** What the storm brings about before a fault. Those that the scripts cover least come first. */
   enum Moment {
+    /** The clients have sent no write for half a second, and the leader has answered a read. */
     READS,
+    /**
+     * A node has missed two seconds of writes and has returned. Either it is still catching up over
+     * the leader's slowed links, or it has just reported the leader's {@code applied}.
+     */
     CATCH_UP,
+    /**
+     * The leader is cut off, and another node is a candidate or has a later term. On slow links,
+     * the votes arrive late, so several nodes may be candidates at once.
+     */
     ELECTION,
+    /**
+     * A node has replaced or removed a file in its data folder, as after a snapshot. The clients
+     * write for up to three seconds to cause that.
+     */
     NEW_FILE,
+    /** The leader is cut off, and another node reports that it leads. */
     NEW_LEADER,
+    /** The leader has acknowledged a write, and more writes are under way. */
     WRITES,
+    /** The previous step has just ended. */
     AT_ONCE
   }
 

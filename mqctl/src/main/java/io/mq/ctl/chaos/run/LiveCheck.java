@@ -13,6 +13,10 @@ import java.util.function.Consumer;
 /**
  * Checks a history while it grows, so that a run need not continue after a wrong answer. The
  * verdict still comes from the recorded history. Thread-safe.
+ *
+ * <p>It checks the first 50,000 operations of {@code lin-kv}. The answers of other workloads are
+ * checked only after the run. A broken invariant, such as two leaders in one term, also ends a run
+ * early. A run that ends early skips the recovery and the final reads.
  */
 final class LiveCheck implements Consumer<HistoryEvent>, AutoCloseable {
 
