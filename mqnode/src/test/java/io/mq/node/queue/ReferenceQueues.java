@@ -24,7 +24,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** A slow and simple implementation of {@link QueueState}, to compare it with. */
+/**
+ * A slow and simple implementation of {@link QueueState}, to compare it with. It omits prefetching
+ * and SQS.
+ */
 final class ReferenceQueues {
 
   private static final long MAX_DELIVERED = 1 << 20;
