@@ -15,6 +15,10 @@ import java.util.function.Consumer;
  *
  * <p>Each command does one slice before its own work. So the slices are proposed as commands that
  * ask for nothing, such as a put of no messages.
+ *
+ * <p>Some work is not sliced. A snapshot begins by visiting each message group, and a timer visits
+ * each topic every second. A redrive scans past the messages that it cannot move, and a peek past
+ * those that have just expired, or whose delay has just ended.
  */
 final class Backlogs {
 
