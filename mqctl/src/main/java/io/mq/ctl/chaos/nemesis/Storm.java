@@ -258,6 +258,12 @@ final class Storm {
             3 * steps.electionMillis(),
             () -> steps.status(awake).anyMatch(it -> it.term() > steps.term() || it.isCandidate()));
     steps.end(silence);
+    if (!steps.within(
+        steps.electionMillis(),
+        () -> steps.status(awake).anyMatch(it -> it.term() > steps.term()))) {
+      // With pre-vote, a minority begins no new term, and the old leader would just carry on.
+      steps.end(steps.begin("kill", List.of(leader)));
+    }
     NodeId winner = steps.successor(awake);
     List<NodeId> voters = awake.stream().filter(it -> !it.equals(winner)).toList();
     Item kill = steps.begin("kill", voters);

@@ -269,6 +269,20 @@ class ChaosRunTest {
     assertTrue(system.isUndisturbed());
   }
 
+  /** As with pre-vote, a minority of this system's nodes begins no new term. */
+  @Test
+  @Tag("slow")
+  void voters_restart_in_an_election_even_if_a_pause_does_not_depose_the_leader() throws Exception {
+    FakeSystem system = new FakeSystem(true);
+    system.hasRoles = true;
+    String schedule =
+        "{duration: 1h, linger: 0s, faults: [{kind: storm, situation: voter-restart}]}";
+
+    var _ = run(system, ScheduleFile.parse(schedule, _ -> {}));
+
+    assertTrue(log.toString().contains("storm voter-restart: 1 try, "), log.toString());
+  }
+
   private static Schedule oneRandomTry(String steps, int variant) throws Exception {
     return ScheduleFile.parse(
         "{duration: 1h, linger: 0s, faults: [{kind: storm, situation: random, steps: [%s],"

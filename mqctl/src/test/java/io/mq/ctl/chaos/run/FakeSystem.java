@@ -240,6 +240,10 @@ public final class FakeSystem implements SystemUnderTest {
   public synchronized List<NodeId> stop(List<NodeId> nodes, boolean gracefully) {
     List<NodeId> ended = nodes.stream().filter(stopped::add).toList();
     mostStopped = Math.max(mostStopped, stopped.size());
+    List<NodeId> rest = nodes().stream().filter(it -> !stopped.contains(it) && !isCut(it)).toList();
+    if (!rest.isEmpty()) {
+      roles.elect(rest);
+    }
     if (bugs.contains(Bug.FORGETS_MESSAGES_WHEN_A_NODE_STOPS)) {
       topics.values().forEach(Deque::clear);
       forgetsNextMessage = true;
