@@ -113,6 +113,9 @@ public final class Nemesis {
 
   private long nextStatusMillis;
 
+  /** The latest time of the run at which a fault was active; 0 if none was. */
+  private long disturbedMillis;
+
   /**
    * Creates a nemesis; {@link #run} starts it.
    *
@@ -161,7 +164,6 @@ public final class Nemesis {
     target.system().endStartUp();
     RunClock scheduleClock = RunClock.startNow();
     agenda.start(clock.millis());
-    long disturbedMillis = 0;
     while (scheduleClock.millis() < schedule.durationMillis()) {
       disturbedMillis = active.isEmpty() ? disturbedMillis : clock.millis();
       exits.pollIfDue(this::mayEnd);
@@ -176,7 +178,7 @@ public final class Nemesis {
       }
       clearExpired();
       target.catchUp().poll();
-      strike(disturbedMillis, false);
+      strike(false);
       injectDue(scheduleClock, hasServed);
       Thread.sleep(isNothingImminent() ? IDLE_POLL_MILLIS : POLL_MILLIS);
     }
@@ -199,7 +201,7 @@ public final class Nemesis {
 
   /** Gives up the faults that still wait, so that none holds a node while no one looks after it. */
   private void endWaiting() {
-    strike(0, true);
+    strike(true);
     for (Item item : agenda.waiting()) {
       if (item.isCued()) {
         miss(item, false, "never began, because the run ended first");
@@ -363,6 +365,8 @@ public final class Nemesis {
             this,
             target,
             clock);
+    // The faults of a storm come and go while the loop of the schedule stands still.
+    disturbedMillis = clock.millis();
     evidence.add(storm);
     log.accept(storm.describe());
     add(
@@ -397,7 +401,7 @@ public final class Nemesis {
   }
 
   /** Injects the faults whose points have come, and gives up those that have waited too long. */
-  private void strike(long disturbedMillis, boolean isLastCall) {
+  private void strike(boolean isLastCall) {
     for (Armed each : List.copyOf(armed)) {
       OptionalLong within = each.item().plan.cue().aim().orElseThrow().withinMillis();
       long waitedMillis = clock.millis() - Math.max(each.sinceMillis(), disturbedMillis);

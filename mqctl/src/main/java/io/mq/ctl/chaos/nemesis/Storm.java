@@ -102,6 +102,7 @@ final class Storm {
       isReached = false;
     }
     steps.endAllBut();
+    steps.holdReads(false);
     target.load().hold(false);
     return isReached;
   }
@@ -242,7 +243,11 @@ final class Storm {
    */
   private void voterRestart(NodeId leader) throws Missed, InterruptedException {
     target.load().hold(true);
+    // Many systems send reads through their logs. Logs that differ would cost the election several
+    // terms, and the sleepers every vote.
+    steps.holdReads(true);
     steps.sleep(READ_MILLIS);
+    long term = steps.term();
     List<NodeId> sleepers = followers(leader);
     List<NodeId> awake = without(sleepers);
     Item slow =
@@ -265,9 +270,11 @@ final class Storm {
       steps.end(steps.begin("kill", List.of(leader)));
     }
     NodeId winner = steps.successor(awake);
+    boolean isNextTerm = steps.term() <= term + 1;
     List<NodeId> voters = awake.stream().filter(it -> !it.equals(winner)).toList();
     Item kill = steps.begin("kill", voters);
     cut(List.of(winner));
+    steps.holdReads(false);
     steps.end(slow);
     if (random.nextInt(3) == 0) {
       // The sleepers then learn that their connections are dead, but also get old heartbeats.
@@ -279,6 +286,8 @@ final class Storm {
     steps.end(cut);
     steps.end(sleep);
     serve(steps.anyLeader(without(List.of(winner))));
+    // The sleepers can ask only for the term after their own.
+    StormSteps.require(isNextTerm);
   }
 
   private void partialCut(NodeId leader) throws Missed, InterruptedException {

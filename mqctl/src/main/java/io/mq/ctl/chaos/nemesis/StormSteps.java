@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /**
  * The steps of which a {@link Storm} consists: faults, requests, and waits for what the nodes
- * report. Clients read at each node during every wait.
+ * report. Clients read at each node during every wait, unless a storm holds the reads.
  */
 final class StormSteps {
 
@@ -53,6 +53,7 @@ final class StormSteps {
   private Optional<NodeStatus> leader = Optional.empty();
   private int elections;
   private long latestFaultMillis;
+  private boolean holdsReads;
 
   /** The shortest time from cutting a leader off until another was seen; 0 until that is known. */
   private long electionMillis;
@@ -124,10 +125,14 @@ final class StormSteps {
     var _ = nemesis.attend();
   }
 
-  private static void require(boolean holds) throws Missed {
+  static void require(boolean holds) throws Missed {
     if (!holds) {
       throw new Missed();
     }
+  }
+
+  void holdReads(boolean holds) {
+    holdsReads = holds;
   }
 
   void sleep(long millis) throws Missed, InterruptedException {
@@ -143,7 +148,9 @@ final class StormSteps {
       }
       require(nemesis.attend());
       target.load().adapt(false);
-      clients.read(target.all().size());
+      if (!holdsReads) {
+        clients.read(target.all().size());
+      }
       // A slow system needs no quick reaction, and each look costs it a request.
       Thread.sleep(Math.clamp((clock.millis() - start) / 200, POLL_MILLIS, 10 * POLL_MILLIS));
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.driver.WorkloadDriver;
+import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Witness;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.load.Connector.Client;
@@ -281,6 +282,37 @@ class ChaosRunTest {
     var _ = run(system, ScheduleFile.parse(schedule, _ -> {}));
 
     assertTrue(log.toString().contains("storm voter-restart: 1 try, "), log.toString());
+  }
+
+  @Test
+  @Tag("slow")
+  void a_restart_of_voters_is_cut_short_if_the_sleepers_have_missed_several_terms()
+      throws Exception {
+    FakeSystem system = new FakeSystem(true);
+    system.hasRoles = true;
+    system.roles.termsPerElection = 3;
+    String schedule =
+        "{duration: 1h, linger: 0s, faults: [{kind: storm, situation: voter-restart}]}";
+
+    var _ = run(system, ScheduleFile.parse(schedule, _ -> {}));
+
+    assertTrue(
+        log.toString().matches("(?s).*voter-restart: 1 try[^,]*cut short.*"), log.toString());
+  }
+
+  @Test
+  @Tag("slow")
+  void slow_answers_in_a_storm_are_not_said_to_have_come_without_a_fault() throws Exception {
+    FakeSystem system = new FakeSystem(true);
+    system.hasRoles = true;
+    system.disturbedAnswerMillis = PLAN.timeoutMillis() / 4;
+    String schedule =
+        "{duration: 1h, linger: 600ms, faults: [{kind: storm, situation: cut-leader, for: 4s}]}";
+
+    RunVerdict verdict = run(system, ScheduleFile.parse(schedule, _ -> {})).verdict();
+
+    Course.LastServed end = verdict.facts().evidence().last(Course.LastServed.class).orElseThrow();
+    assertEquals(Optional.empty(), end.chokedAt());
   }
 
   private static Schedule oneRandomTry(String steps, int variant) throws Exception {

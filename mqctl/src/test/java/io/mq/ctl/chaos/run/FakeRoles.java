@@ -15,6 +15,9 @@ final class FakeRoles {
   private long applied;
   private boolean hasStruck;
 
+  /** More than one, as after split votes. */
+  int termsPerElection = 1;
+
   void apply() {
     applied++;
   }
@@ -31,7 +34,7 @@ final class FakeRoles {
   void elect(List<NodeId> majority) {
     if (!majority.contains(leader)) {
       leader = majority.getFirst();
-      term++;
+      term += termsPerElection;
       stuckAt.clear();
     }
   }

@@ -69,7 +69,6 @@ public final class FakeSystem implements SystemUnderTest {
   private final Set<NodeId> paused = new TreeSet<>();
   private final Set<FaultPlan> faults = new HashSet<>();
   private final AtomicInteger clients = new AtomicInteger();
-  private final FakeRoles roles = new FakeRoles();
   private int deliveries;
   private int failuresToClear;
   private boolean hadFault;
@@ -83,6 +82,13 @@ public final class FakeSystem implements SystemUnderTest {
 
   /** Whether the nodes report their roles, which a storm needs. */
   boolean hasRoles;
+
+  final FakeRoles roles = new FakeRoles();
+
+  /** The additional time of each answer, from the first network fault until the final healing. */
+  int disturbedAnswerMillis;
+
+  private volatile boolean isDisturbed;
 
   /** Runs before a client connects to the node with the given index. */
   IntConsumer beforeConnect = _ -> {};
@@ -164,6 +170,7 @@ public final class FakeSystem implements SystemUnderTest {
       @Override
       public Reply invoke(Request request, int timeoutMillis) {
         try {
+          Thread.sleep(isDisturbed ? disturbedAnswerMillis : 0);
           Thread.sleep(Math.min(answerMillis, timeoutMillis));
         } catch (InterruptedException e) {
           Thread.currentThread().interrupt();
@@ -271,6 +278,7 @@ public final class FakeSystem implements SystemUnderTest {
 
   @Override
   public synchronized Injection inject(FaultPlan plan) {
+    isDisturbed = true;
     clientsAtFault = clients.get();
     Threads.sleep(setupMillis);
     faults.add(plan);
@@ -297,6 +305,7 @@ public final class FakeSystem implements SystemUnderTest {
 
   @Override
   public synchronized void heal() {
+    isDisturbed = false;
     faults.clear();
   }
 
