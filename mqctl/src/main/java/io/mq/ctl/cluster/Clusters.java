@@ -1,7 +1,6 @@
 package io.mq.ctl.cluster;
 
 import io.mq.ctl.cluster.config.ClusterFile;
-import io.mq.ctl.cluster.config.Description;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.Host;
@@ -116,13 +115,6 @@ public final class Clusters {
     try (ClusterLock _ = ClusterLock.take(folder)) {
       Optional<ClusterState> existing = Host.load(folder);
       check(name, existing, file, backup);
-      if (existing.isPresent()
-          && file.isPresent()
-          && !has(existing.get(), file.get().description())) {
-        progress.note(
-            "Cluster %s exists, and keeps its shared_port, host_names, forward and sqs_credentials. Run mqctl cluster down --purge first to apply those of the file."
-                .formatted(name));
-      }
       if (existing.isEmpty()) {
         requireNoLeftovers(folder);
         setOwner.run();
@@ -294,14 +286,6 @@ public final class Clusters {
       case NodeKind.Mqnode _ -> file.nodes().stream().allMatch(node -> node.initial().isEmpty());
       case NodeKind.Other _ -> false;
     };
-  }
-
-  /** Returns true if a cluster has the port, names and credentials that a file asks for. */
-  private static boolean has(ClusterState state, Description wanted) {
-    return wanted.find(Fields.SHARED_PORT).orElse(state.sharedPort()) == state.sharedPort()
-        && wanted.get(Fields.FORWARD).equals(state.description().get(Fields.FORWARD))
-        && wanted.get(Fields.HOST_NAMES).equals(state.setup().hostNames())
-        && wanted.find(Fields.SQS_CREDENTIALS).equals(state.setup().sqsCredentials());
   }
 
   private static void requireNoLeftovers(ClusterFolder folder) {

@@ -279,8 +279,14 @@ public final class NodeProcesses {
             .stripTrailing();
     if (!late.isEmpty()) {
       String hint = "\nIn a sandbox, a server must listen on {ip} or 0.0.0.0, not on localhost.";
+      boolean assumesApi =
+          cluster.state().kind() instanceof NodeKind.Rrmq(var program) && !program.isMqnode();
+      String assumption =
+          "\nThe cluster file has neither client nor ready, so mqctl has asked for GET /status of"
+              + " the RRMQ API. For a server with another protocol, add one of these fields.";
       return ClusterException.unreachable(
           late
+              + (assumesApi ? assumption : "")
               + (cluster.state().isSandboxed() ? hint : "")
               + "\nUnless the cluster is temporary, its nodes keep running; see mqctl status.");
     }

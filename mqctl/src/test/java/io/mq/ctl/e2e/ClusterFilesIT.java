@@ -59,6 +59,9 @@ class ClusterFilesIT {
               + "timing: {electionMinMillis: 400, electionMaxMillis: 700}\n"
               + "jvm_options: [-Dmq.test=1]\n");
       mqctl.run("cluster up --name demo -f " + file).done();
+      Ended repeated = mqctl.run("cluster up --name demo -f " + file);
+      assertEquals(0, repeated.status());
+      assertTrue(repeated.err().contains("keeps its program and its settings"), repeated.err());
       mqctl.run("cluster add").done();
       mqctl.run("cluster remove n3").done();
       final List<String> urls = mqctl.clientUrls("demo");

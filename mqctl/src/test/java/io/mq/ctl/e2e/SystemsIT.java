@@ -225,6 +225,18 @@ class SystemsIT {
   }
 
   @Test
+  void a_silent_server_without_a_client_is_told_which_api_was_expected() throws Exception {
+    Path cluster = folder.resolve("cluster.yaml");
+    Files.writeString(cluster, "nodes: 1\ncommand: [sleep, 1h]\n");
+    try (Tool mqctl = new Tool()) {
+      Ended up = mqctl.run("cluster up --timeout 5s -f " + cluster);
+
+      assertEquals(3, up.status(), up.toString());
+      assertTrue(up.err().contains("has neither client nor ready"), up.toString());
+    }
+  }
+
+  @Test
   void a_system_without_a_leader_is_told_what_is_missing() throws Exception {
     Path cluster = folder.resolve("cluster.yaml");
     Files.writeString(

@@ -158,6 +158,7 @@ final class ClusterUpCommand extends BaseCommand {
     if (temporary) {
       useTemporary(cluster);
     }
+    noteIgnoredSettings(cluster);
     long millis =
         settings
             .filter(_ -> timeout == null)
@@ -175,6 +176,22 @@ final class ClusterUpCommand extends BaseCommand {
     started.state().credentials().ca().ifPresent(ca -> note("Clients must trust " + ca + "."));
     restored.ifPresent(this::noteRestored);
     return ExitCode.OK;
+  }
+
+  /** Without this, a user who has changed the file would take the old cluster for the new one. */
+  private void noteIgnoredSettings(String cluster) {
+    boolean hasFile = files.source().isPresent();
+    if ((hasFile || electionTimeout != null)
+        && context().clusters().home().folder(cluster).exists()) {
+      note(
+          ("Cluster %s exists, and keeps its program and its settings, so %s. To change them, first"
+                  + " remove it with mqctl cluster down %1$s --purge, or choose another --name.")
+              .formatted(
+                  cluster,
+                  hasFile
+                      ? "it takes only the topics and the users from " + files.first()
+                      : "--election-timeout has no effect"));
+    }
   }
 
   private Cluster up(String cluster, Optional<ClusterFile> settings, long millis) {
@@ -409,12 +426,7 @@ final class ClusterUpCommand extends BaseCommand {
             + (plan.isNew() ? " would be created; " : " exists; ")
             + (starts.isEmpty() ? "nothing" : names(starts))
             + " would be started.");
-    if (files.source().isPresent() && !plan.isNew()) {
-      note(
-          "Only the node count and the topics of "
-              + files.first()
-              + " would be applied. Run mqctl cluster down --purge first to apply all settings.");
-    }
+    noteIgnoredSettings(cluster);
     if (plan.trouble().isPresent()) {
       throw plan.trouble().get();
     }
