@@ -20,6 +20,8 @@ def post(path: str, body: Any = None) -> Any:
         problem = json.load(error)
         if problem["code"] == "QUEUE_EMPTY":
             return {"messages": []}
+        if problem["code"] == "RECEIPT_STALE":
+            return {}  # The lease has expired, so the message will be delivered again.
         sys.exit(f"{problem['code']}: {problem['detail']}")
 
 
