@@ -62,6 +62,9 @@ class ClusterFilesIT {
       Ended repeated = mqctl.run("cluster up --name demo -f " + file);
       assertEquals(0, repeated.status());
       assertTrue(repeated.err().contains("keeps its program and its settings"), repeated.err());
+      Ended resized = mqctl.run("cluster up --name demo -n 7 --election-timeout 1s");
+      assertEquals(2, resized.status());
+      assertFalse(resized.err().contains("keeps its program"), resized.err());
       mqctl.run("cluster add").done();
       mqctl.run("cluster remove n3").done();
       final List<String> urls = mqctl.clientUrls("demo");

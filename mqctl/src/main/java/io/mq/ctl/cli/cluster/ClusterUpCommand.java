@@ -158,7 +158,7 @@ final class ClusterUpCommand extends BaseCommand {
     if (temporary) {
       useTemporary(cluster);
     }
-    noteIgnoredSettings(cluster);
+    boolean existed = context().clusters().home().folder(cluster).exists();
     long millis =
         settings
             .filter(_ -> timeout == null)
@@ -175,22 +175,21 @@ final class ClusterUpCommand extends BaseCommand {
             url -> note("Clients and AWS SDKs for SQS reach any running node at " + url + "."));
     started.state().credentials().ca().ifPresent(ca -> note("Clients must trust " + ca + "."));
     restored.ifPresent(this::noteRestored);
+    if (existed) {
+      noteKeptSettings(cluster);
+    }
     return ExitCode.OK;
   }
 
   /** Without this, a user who has changed the file would take the old cluster for the new one. */
-  private void noteIgnoredSettings(String cluster) {
-    boolean hasFile = files.source().isPresent();
-    if ((hasFile || electionTimeout != null)
-        && context().clusters().home().folder(cluster).exists()) {
+  private void noteKeptSettings(String cluster) {
+    if (files.source().isPresent() || electionTimeout != null) {
       note(
-          ("Cluster %s exists, and keeps its program and its settings, so %s. To change them, first"
-                  + " remove it with mqctl cluster down %1$s --purge, or choose another --name.")
-              .formatted(
-                  cluster,
-                  hasFile
-                      ? "it takes only the topics and the users from " + files.first()
-                      : "--election-timeout has no effect"));
+          ("Cluster %s already exists, so it keeps its program and its settings; only topics and"
+                  + " users can change. To get a cluster with other settings, choose another"
+                  + " --name, or first delete this one and its data with mqctl cluster down %1$s"
+                  + " --purge.")
+              .formatted(cluster));
     }
   }
 
@@ -426,9 +425,11 @@ final class ClusterUpCommand extends BaseCommand {
             + (plan.isNew() ? " would be created; " : " exists; ")
             + (starts.isEmpty() ? "nothing" : names(starts))
             + " would be started.");
-    noteIgnoredSettings(cluster);
     if (plan.trouble().isPresent()) {
       throw plan.trouble().get();
+    }
+    if (!plan.isNew()) {
+      noteKeptSettings(cluster);
     }
     return ExitCode.OK;
   }
