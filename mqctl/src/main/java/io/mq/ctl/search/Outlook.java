@@ -88,7 +88,7 @@ record Outlook(Progress progress) {
     List<String> parts = new ArrayList<>();
     long storms = open.stream().filter(Attempt::isStorm).count();
     if (storms > 0) {
-      parts.add(count(storms, "storm"));
+      parts.add(count(storms, "storm trial"));
     }
     if (cells > 0) {
       parts.add(count(cells, "outage"));

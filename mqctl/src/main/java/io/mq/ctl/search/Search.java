@@ -163,7 +163,7 @@ public final class Search implements AutoCloseable {
       while (failure.isEmpty()) {
         narrator.announce(loop.progress(), failsFast);
         if (failsFast && loop.progress().findings().stream().anyMatch(Suspicion::isProven)) {
-          return Optional.of("The search has stopped at its first violation");
+          return Optional.of(SearchResult.FAILED_FAST);
         }
         loop.next(millisUntil(endNanos)).forEach(this::begin);
         releaseUnused();

@@ -36,6 +36,8 @@ public final class SearchResult {
 
   static final String INTERRUPTED = "The search was interrupted";
 
+  static final String FAILED_FAST = "The search has stopped at its first violation";
+
   static final String UNFINISHED = "UNFINISHED";
 
   private static final int MAX_NAMED = 6;
@@ -116,8 +118,7 @@ public final class SearchResult {
               UNFINISHED,
               Status.UNDECIDED,
               new Outlook(progress).survived()
-                  + stop.orElse("The time has ended")
-                  + "; the same command continues"
+                  + stopAndHowToContinue()
                   + new Outlook(progress).time().map(it -> ", for " + it + ".").orElse(".")
                   + (left().isEmpty() ? "" : " Left: " + some(left()) + ".")
                   + coverage.map(it -> " " + it.sentence()).orElse("")));
@@ -539,8 +540,15 @@ public final class SearchResult {
   }
 
   private String unfinished() {
-    return stop.orElse("The time has ended")
-        + "; the same command continues. "
+    return stopAndHowToContinue()
+        + ". "
         + new Outlook(progress).remaining().orElse("Left: " + Excerpt.some(left(), 2) + ".");
+  }
+
+  private String stopAndHowToContinue() {
+    String reason = stop.orElse("The time has ended");
+    // The saved violation would stop an unchanged command again at once.
+    String condition = reason.equals(FAILED_FAST) ? " after a fix, or without --fail-fast" : "";
+    return reason + "; the same command continues" + condition;
   }
 }

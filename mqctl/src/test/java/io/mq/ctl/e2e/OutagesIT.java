@@ -280,7 +280,7 @@ class OutagesIT {
     assertSays(
         4,
         "VIOLATION After bank was down while [^\\v]* shop exited with 1 [^\\v]*no bank at the start"
-            + ".*stopped at its first violation.*Verdict: VIOLATION",
+            + ".*stopped at its first violation.*or without --fail-fast.*Verdict: VIOLATION",
         chaos("tries-once", "search --only bank:late-start --fail-fast"));
     String page = Files.readString(folder.resolve("runs/latest/report.html"));
     assertTrue(
