@@ -185,10 +185,10 @@ final class ClusterUpCommand extends BaseCommand {
   private void noteKeptSettings(String cluster) {
     if (files.source().isPresent() || electionTimeout != null) {
       note(
-          ("Cluster %s already exists, so it keeps its program and its settings; only topics and"
-                  + " users can change. To get a cluster with other settings, choose another"
-                  + " --name, or first delete this one and its data with mqctl cluster down %1$s"
-                  + " --purge.")
+          ("Cluster %s already exists, so it keeps its program and its settings; cluster up changes"
+                  + " only its topics and users. To get a cluster with other settings, choose"
+                  + " another --name, or first delete this one and its data with mqctl cluster down"
+                  + " %1$s --purge.")
               .formatted(cluster));
     }
   }
