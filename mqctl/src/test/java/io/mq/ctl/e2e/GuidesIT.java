@@ -59,7 +59,11 @@ class GuidesIT {
       assertEquals(4, before.status(), before.toString());
       String logs = before.out().replaceFirst("(?s).*\n  logs: (\\S+).*", "$1");
       String merged = Files.readString(folder.resolve(logs));
-      assertTrue(merged.matches("(?s).*: became leader.* read .*<- the violation.*"), merged);
+      // These two lines come in either order: a new leader can answer the stale read at once,
+      // before
+      // mqctl has looked at its log again. StoryTest checks the order with a clock of its own.
+      assertTrue(hasLine(merged, "n\\d +\\| term \\d+: became leader"), merged);
+      assertTrue(hasLine(merged, "mqctl \\| read .*<- the violation"), merged);
 
       apply(blocks(page, "diff").getFirst(), folder.resolve("raft.py"));
       // What had failed comes first, so a shorter search shows the same.
@@ -86,6 +90,10 @@ class GuidesIT {
 
       assertEquals(4, search.status(), search.toString());
     }
+  }
+
+  private static boolean hasLine(String log, String afterItsTime) {
+    return log.lines().anyMatch(line -> line.matches("[0-9:.]+ " + afterItsTime));
   }
 
   private static void apply(String diff, Path file) throws IOException {
