@@ -197,14 +197,7 @@ public final class SearchResult {
             .filter(cell -> back.isEmpty() || cell.outage().status().isEmpty())
             .map(Cell::name)
             .toList();
-    boolean lacksPoints = options.selection().hasPoints() && !progress.seeksPoints();
-    String points =
-        coverage
-            .map(Coverage::sentence)
-            .orElse(
-                lacksPoints
-                    ? "Points need sandbox: true in a cluster file, and were not tried."
-                    : "");
+    String points = coverage.map(Coverage::sentence).orElseGet(this::whyNoPoints);
     List<String> places = review().accepted().stream().map(FindingKey::place).toList();
     String accepted =
         places.isEmpty() ? "" : " Accepted: " + some(places.stream().distinct().toList()) + ".";
@@ -238,6 +231,15 @@ public final class SearchResult {
             + accepted
             + (progress.unreached().isEmpty() ? "" : " " + blindSpots().getFirst())
             + (points.isEmpty() ? "" : " " + points));
+  }
+
+  private String whyNoPoints() {
+    if (!options.selection().hasPoints() || progress.seeksPoints()) {
+      return "";
+    }
+    return progress.passesOnce()
+        ? "Points need tests that can run again, and were not tried."
+        : "Points need sandbox: true in a cluster file, and were not tried.";
   }
 
   private static Finding ok(String reason) {

@@ -526,5 +526,8 @@ class LoopTest {
 
     assertEquals(Status.OK, search.status(), search.verdict());
     assertTrue(search.result().notes().getLast().startsWith("The tests pass only once"));
+    assertTrue(
+        search.verdict().endsWith("Points need tests that can run again, and were not tried."),
+        search.verdict());
   }
 }
