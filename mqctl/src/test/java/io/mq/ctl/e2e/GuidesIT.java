@@ -59,9 +59,8 @@ class GuidesIT {
       assertEquals(4, before.status(), before.toString());
       String logs = before.out().replaceFirst("(?s).*\n  logs: (\\S+).*", "$1");
       String merged = Files.readString(folder.resolve(logs));
-      // These two lines come in either order: a new leader can answer the stale read at once,
-      // before
-      // mqctl has looked at its log again. StoryTest checks the order with a clock of its own.
+      // These two lines come in either order, because a new leader can answer the stale read
+      // before mqctl has polled its log again. StoryTest checks the order with its own clock.
       assertTrue(hasLine(merged, "n\\d +\\| term \\d+: became leader"), merged);
       assertTrue(hasLine(merged, "mqctl \\| read .*<- the violation"), merged);
 
