@@ -63,7 +63,8 @@ class ReleaseUpgradeIT {
     "0.6, 10",
     "0.7, 10",
     "0.8.0, 11",
-    "0.9.0, 12"
+    "0.9.0, 12",
+    "0.10.0, 12"
   })
   void a_cluster_of_a_release_is_upgraded_under_load_and_its_mqctl_keeps_working(
       String release, int format) throws Exception {
