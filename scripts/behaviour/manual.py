@@ -125,8 +125,8 @@ def schedules(root: Path, written: list[str]) -> Story:
 
 def crash_tests(blocks: list[Block]) -> Story:
     story = Story("manual-crashes", {"keep": ["accepted"]}, {"d/f": b"old\n"})
-    for before, _, code in blocks:
-        if script := re.search(r"`(\w+\.sh)`:$", before):
+    for before, language, code in blocks:
+        if language == "sh" and (script := re.search(r"`(\w+\.sh)`.*:$", before)):
             story.files[script[1]] = code.encode()
         for words in re.findall(r"(?m)^\$ mqctl chaos crash (--data d .*)", code):
             options = "-o json --time 5m --check-timeout 2m"
