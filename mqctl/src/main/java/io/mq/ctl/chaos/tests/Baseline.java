@@ -24,7 +24,6 @@ public final class Baseline {
 
   private final long connections;
   private final long answers;
-  private final long slowestMillis;
   private final Set<String> nodes;
   private final Set<String> httpNodes;
 
@@ -44,7 +43,6 @@ public final class Baseline {
             .collect(Collectors.groupingBy(TestCase::name, Collectors.counting()));
     connections = traffic.connections();
     answers = traffic.contacts().stream().mapToLong(Contact::answers).sum();
-    slowestMillis = traffic.slowestMillis();
     nodes = nodes(traffic, Contact::isAccepted);
     httpNodes = nodes(traffic, it -> it.route() != 0);
     closing = nodes(traffic, Contact::isEndedByNode);
@@ -75,10 +73,6 @@ public final class Baseline {
 
   boolean speaksHttp(String node) {
     return httpNodes.contains(node);
-  }
-
-  long slowestMillis() {
-    return slowestMillis;
   }
 
   /** Returns true if all its answers were plain HTTP. */

@@ -97,9 +97,7 @@ final class FailureSigns {
   }
 
   private boolean isLate() {
-    return isReadable
-        && !outages.isEmpty()
-        && traffic.slowestMillis() >= baseline.slowestMillis() + LATE_MILLIS;
+    return isReadable && !outages.isEmpty() && http.longestDelayMillis() >= LATE_MILLIS;
   }
 
   private boolean mayHaveTimedOut(int index, List<String> words) {

@@ -67,6 +67,11 @@ final class HttpAnswers {
           || status == HttpURLConnection.HTTP_NOT_IMPLEMENTED;
     }
 
+    /** Returns how long the test has waited for the whole answer; 0 if none has begun. */
+    long waitedMillis() {
+      return status == LOST || askedMillis == 0 ? 0 : millis - askedMillis;
+    }
+
     KeptRequests.Reply reply() {
       return new KeptRequests.Reply(status, answer);
     }
@@ -465,6 +470,19 @@ final class HttpAnswers {
       }
     }
     return routes;
+  }
+
+  /**
+   * Returns the most by which an answer has taken longer than without faults. Each route is
+   * compared with itself, so that a stream or a long poll cannot hide the delay of another request.
+   */
+  long longestDelayMillis() {
+    Map<Integer, Long> slowest = new HashMap<>();
+    usual.forEach(it -> slowest.merge(route(it), it.waitedMillis(), Math::max));
+    return steps.stream()
+        .mapToLong(it -> it.waitedMillis() - slowest.getOrDefault(route(it), 0L))
+        .max()
+        .orElse(0);
   }
 
   /** Returns true if the pass without faults got each of its answers, too. */

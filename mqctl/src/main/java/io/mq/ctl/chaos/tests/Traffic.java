@@ -41,15 +41,6 @@ public record Traffic(List<Contact> contacts, View view, boolean usesOlder) {
     return contacts.stream().filter(Contact::isAccepted).count();
   }
 
-  /** Returns the longest time that an HTTP request has waited for its answer. */
-  long slowestMillis() {
-    return contacts.stream()
-        .flatMap(it -> it.exchanges().stream())
-        .mapToLong(it -> it.askedMillis() == 0 ? 0 : it.answeredMillis() - it.askedMillis())
-        .max()
-        .orElse(0);
-  }
-
   /** Returns the same, for a command beside which another one ran. */
   Traffic mixed() {
     return view == View.EXACT ? new Traffic(contacts, View.MIXED, usesOlder) : this;

@@ -56,6 +56,7 @@ public record Contact(
   /**
    * An HTTP request, and the status of its answer.
    *
+   * @param answeredMillis when the answer was complete, or else when its contact ended
    * @param request a hash of the method, the target and the body
    * @param route a hash of the method and the path without numbers and ids, which comes again in
    *     the next run
@@ -78,6 +79,10 @@ public record Contact(
 
     /** The status of a success without a body or a length. It may have been cut short, or not. */
     public static final int EMPTY = 1;
+
+    Exchange ended(long millis, int finalStatus) {
+      return new Exchange(millis, request, route, finalStatus, answer, words, askedMillis, method);
+    }
   }
 
   /** Clients send a goodbye, such as that of TLS, and close without waiting for an answer. */

@@ -3,6 +3,7 @@ package io.mq.ctl.os.sidecar;
 import io.mq.ctl.os.point.StableText;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
@@ -67,6 +68,10 @@ public final class ContactLog {
     private long firstAnswerMillis;
     private long lastAnswerMillis;
     private long askedMillis;
+
+    /** When the test last began to wait. Unlike {@link #askedMillis}, an answer leaves it set. */
+    private long lastAskedMillis;
+
     private long closedMillis;
     private final Deque<Contact.Exchange> exchanges = new ArrayDeque<>(1);
     private int answers;
@@ -103,6 +108,7 @@ public final class ContactLog {
           return true;
         }
         askedMillis = clock.getAsLong();
+        lastAskedMillis = askedMillis;
         boolean passes = requestsLeft != 0;
         requestsLeft -= requestsLeft > 0 ? 1 : 0;
         return passes;
@@ -150,14 +156,18 @@ public final class ContactLog {
     /** Takes a piece of data of the node, which is read only after an HTTP request. */
     public void received(Supplier<String> data) {
       synchronized (ContactLog.this) {
+        if (hasGivenUp()) {
+          return;
+        }
         if (answer.isPresent() && !exchanges.isEmpty()) {
           answer.get().add(data.get());
-          note(exchanges.removeLast().answeredMillis(), answer.get().status());
+          exchanges.removeLast();
+          note(answer.get());
         } else if (isAnswerDue && open.contains(this)) {
           answer = HttpAnswer.begunBy(data.get(), method);
           if (answer.isPresent()) {
             isAnswerDue = false;
-            note(clock.getAsLong(), answer.get().status());
+            note(answer.get());
             exchangeCount++;
             forgetOldest();
           }
@@ -165,27 +175,31 @@ public final class ContactLog {
       }
     }
 
-    private void note(long millis, int status) {
-      HttpAnswer known = answer.orElseThrow();
+    private void note(HttpAnswer known) {
       exchanges.add(
           new Contact.Exchange(
-              millis,
+              clock.getAsLong(),
               request,
               route,
-              status,
+              known.status(),
               known.bodyHash(),
               known.words(requestWords),
               requestMillis,
               method));
     }
 
+    /** Returns true if the test has waited and then left, so that it reads no further data. */
+    private boolean hasGivenUp() {
+      return closedMillis != 0
+          && lastAskedMillis != 0
+          && closedMillis - lastAskedMillis >= Contact.GOODBYE_MILLIS;
+    }
+
     /** Notes data of the node. */
     public void answered() {
       synchronized (ContactLog.this) {
-        if (closedMillis != 0
-            && askedMillis != 0
-            && closedMillis - askedMillis >= Contact.GOODBYE_MILLIS) {
-          return; // The test has waited for this, and has given up.
+        if (hasGivenUp()) {
+          return;
         }
         lastAnswerMillis = clock.getAsLong();
         firstAnswerMillis = firstAnswerMillis == 0 ? lastAnswerMillis : firstAnswerMillis;
@@ -207,12 +221,6 @@ public final class ContactLog {
     public void end(Contact.End how) {
       synchronized (ContactLog.this) {
         if (open.remove(this)) {
-          if (how == Contact.End.BROKEN
-              && closedMillis == 0
-              && !exchanges.isEmpty()
-              && answer.filter(HttpAnswer::endsWithConnection).isPresent()) {
-            note(exchanges.removeLast().answeredMillis(), Contact.Exchange.CUT_SHORT);
-          }
           ended.addLast(contact(how));
           exchanges.clear();
           forgetOldest();
@@ -222,6 +230,8 @@ public final class ContactLog {
 
     private Contact contact(Contact.End how) {
       boolean isClosed = closedMillis != 0;
+      long endedMillis = isClosed ? closedMillis : clock.getAsLong();
+      Contact.End end = isClosed ? Contact.End.BY_TEST : how;
       return new Contact(
           node,
           openedMillis,
@@ -229,12 +239,34 @@ public final class ContactLog {
           firstAnswerMillis,
           lastAnswerMillis,
           askedMillis,
-          isClosed ? closedMillis : clock.getAsLong(),
-          isClosed ? Contact.End.BY_TEST : how,
-          List.copyOf(exchanges),
+          endedMillis,
+          end,
+          exchangesAt(endedMillis, end),
           route,
           request,
           answers);
+    }
+
+    /** The test has waited for the rest of an incomplete answer until the contact ended. */
+    private List<Contact.Exchange> exchangesAt(long endedMillis, Contact.End end) {
+      if (exchanges.isEmpty() || answer.isEmpty() || answer.get().hasEnded()) {
+        return List.copyOf(exchanges);
+      }
+      List<Contact.Exchange> all = new ArrayList<>(exchanges);
+      Contact.Exchange last = all.removeLast();
+      boolean isCutShort =
+          switch (end) {
+            case BY_NODE -> false;
+            case BROKEN -> true;
+            // A test that has read all it needs may close a moment before the node does.
+            case BY_TEST, OPEN, UNSEEN ->
+                endedMillis - last.answeredMillis() >= Contact.GOODBYE_MILLIS;
+          };
+      all.add(
+          last.ended(
+              Math.max(endedMillis, last.answeredMillis()),
+              isCutShort ? Contact.Exchange.CUT_SHORT : last.status()));
+      return List.copyOf(all);
     }
   }
 

@@ -116,9 +116,9 @@ final class HttpAnswer {
     return isInBody && (!hasBody || (isChunked ? hasLastChunk() : missingBytes <= 0));
   }
 
-  /** Returns true if only the orderly end of its connection says that its body is whole. */
-  boolean endsWithConnection() {
-    return hasBody && !isChunked && !hasLength;
+  /** Returns true if no more of it can come. A body without a length ends with its connection. */
+  boolean hasEnded() {
+    return isWhole() && (!hasBody || isChunked || hasLength);
   }
 
   private boolean hasLastChunk() {

@@ -76,7 +76,7 @@ public final class KeptRequests {
     HttpAnswer answer =
         HttpAnswer.begunBy(start, "GET").orElseThrow(() -> new IOException("not HTTP"));
     byte[] buffer = new byte[MAX_HEAD];
-    while (!answer.isWhole() || answer.endsWithConnection()) {
+    while (!answer.hasEnded()) {
       int count = in.read(buffer);
       if (count < 0 || System.nanoTime() - endNanos > 0) {
         break;

@@ -257,6 +257,36 @@ class TestResultTest {
         1);
   }
 
+  private static Contact slow(long millis, String request, long waitedMillis) {
+    int hash = request.hashCode();
+    long end = millis + waitedMillis;
+    Contact.Exchange exchange = new Contact.Exchange(end, hash, hash, 200, 0, "", millis, "GET");
+    return new Contact(
+        "n2",
+        millis,
+        true,
+        millis,
+        end,
+        0,
+        end,
+        Contact.End.BY_TEST,
+        List.of(exchange),
+        hash,
+        hash,
+        1);
+  }
+
+  @Test
+  void a_long_download_does_not_hide_that_another_answer_came_late() {
+    Contact download = slow(0, "GET /export", 5_000);
+    Baseline usual = usually(download, slow(5_000, "GET /total", 10));
+
+    TestResult late =
+        inOutage(usual, "Zeit abgelaufen", download, slow(5_000, "GET /total", 3_000));
+
+    assertEquals(Sign.WAITED, late.failures().getFirst().sign());
+  }
+
   private static Baseline usually(Contact... contacts) {
     return new Baseline(List.of(), new Traffic(List.of(contacts), View.EXACT));
   }

@@ -174,4 +174,82 @@ class ContactLogTest {
         exchange("GET /a", Contact.End.BY_NODE, head, "waiting").answer(),
         exchange("GET /a", Contact.End.BY_NODE, head, "working").answer());
   }
+
+  /** A request at 1000 ms, whose answer begins at once. */
+  private static final class SlowAnswer {
+    private long millis = 1_000;
+    private final ContactLog log = new ContactLog(() -> millis);
+    private final ContactLog.Flow flow = log.open(new NodeId(1), 80);
+
+    SlowAnswer(String start) {
+      flow.accepted();
+      assertTrue(flow.asked());
+      flow.sent(() -> "GET /report HTTP/1.1\r\n\r\n");
+      receive(1_010, start);
+    }
+
+    void receive(long at, String data) {
+      millis = at;
+      flow.answered();
+      flow.received(() -> data);
+    }
+
+    void close(long at) {
+      millis = at;
+      flow.closedByTest();
+    }
+
+    Contact contact() {
+      return log.since(0).contacts().getFirst();
+    }
+
+    Contact.Exchange exchange() {
+      return contact().exchanges().getFirst();
+    }
+  }
+
+  @Test
+  void an_answer_is_timed_by_its_last_byte() {
+    SlowAnswer answer = new SlowAnswer(OK + "Content-Length: 5\r\n\r\n");
+
+    answer.receive(4_000, "hello");
+    answer.close(9_000);
+
+    assertEquals(200, answer.exchange().status());
+    assertEquals(4_000, answer.exchange().answeredMillis());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Content-Length: 5", "Connection: close"})
+  void what_arrives_after_the_test_has_given_up_completes_no_answer(String header) {
+    SlowAnswer answer = new SlowAnswer(OK + header + "\r\n\r\nhe");
+
+    answer.close(4_000);
+    answer.receive(4_050, "llo");
+
+    assertEquals(CUT_SHORT, answer.exchange().status());
+    assertEquals(4_000, answer.exchange().answeredMillis());
+    assertEquals(1_010, answer.contact().lastAnswerMillis());
+  }
+
+  @Test
+  void an_answer_without_a_length_is_complete_when_the_node_closes_its_connection() {
+    SlowAnswer answer = new SlowAnswer(OK + "\r\nhello");
+
+    answer.millis = 4_000;
+    answer.flow.end(Contact.End.BY_NODE);
+
+    assertEquals(200, answer.exchange().status());
+    assertEquals(4_000, answer.exchange().answeredMillis());
+  }
+
+  @Test
+  void a_test_that_closes_its_side_right_after_a_request_still_reads_the_answer() {
+    SlowAnswer answer = new SlowAnswer(OK + "Content-Length: 5\r\n\r\n");
+
+    answer.close(1_020);
+    answer.receive(4_000, "hello");
+
+    assertEquals(200, answer.exchange().status());
+  }
 }
