@@ -139,9 +139,9 @@ final class Signature {
     List<String> error = String.valueOf(test.error()).lines().toList();
     return facts.evidence().all(Course.TestQuote.class).stream()
         .filter(it -> it.op() == test.op())
-        .map(Course.TestQuote::quote)
+        .map(Course.TestQuote::key)
         .findFirst()
-        .or(() -> ErrorLine.ofTest(error.subList(1, error.size())))
+        .or(() -> ErrorLine.keyOfTest(error.subList(1, error.size())))
         .or(() -> EXIT_CODE.matcher(error.getFirst()).results().map(it -> it.group()).findFirst())
         .orElse("");
   }
@@ -151,7 +151,7 @@ final class Signature {
     List<String> known = new ArrayList<>(lines);
     facts.evidence().all(SeenFailure.class).stream()
         .filter(it -> it.sign().isAnswered())
-        .flatMap(it -> it.names().stream().map(name -> line("", name, it.quote())))
+        .flatMap(it -> it.names().stream().map(name -> line("", name, it.key())))
         .filter(words -> known.stream().noneMatch(it -> it.endsWith(words)))
         .forEach(words -> lines.add("wrong answer" + words));
   }

@@ -62,21 +62,54 @@ public final class ErrorLine {
     return position(lines).stream().mapToObj(index -> lines.get(index).strip()).findFirst();
   }
 
-  /** Returns the line of a failed test that most likely says what was wrong. */
+  /** Returns the message of a failed test, which is never a frame. */
   public static Optional<String> ofTest(List<String> lines) {
-    return positionInTest(lines).map(index -> Excerpt.of(lines.get(index).strip()));
+    return positionInTest(lines).map(index -> Excerpt.of(FailureMessage.at(lines, index)));
+  }
+
+  /**
+   * Returns the line by which a team accepts a failed test. Accepted entries quote it, so the
+   * choice must stay that of earlier releases, unless their line is the same for unrelated
+   * failures.
+   */
+  public static Optional<String> keyOfTest(List<String> lines) {
+    return last(lines, 0, OF_TEST.asPredicate().and(ErrorLine::saysSomethingOfTest))
+        .or(() -> last(lines, 0, ErrorLine::saysSomething))
+        .map(index -> lines.get(index).strip())
+        .filter(
+            line ->
+                !FailureMessage.isLibraryFrame(line)
+                    && !FailureMessage.isTotals(line)
+                    && !FailureMessage.isDiffLegend(line))
+        .map(Excerpt::of)
+        .or(() -> ofTest(lines));
+  }
+
+  /** Returns true if a text has one of the words by which {@link #keyOfTest} chooses a line. */
+  public static boolean hasWordOfFailure(String text) {
+    return OF_TEST.matcher(text).find();
   }
 
   /** Returns at most so many lines of a failed test, around that one. */
   public static List<String> aroundTest(List<String> output, int count) {
-    List<String> lines = output.stream().filter(ErrorLine::saysSomethingOfTest).toList();
+    List<String> lines =
+        output.stream().filter(line -> saysSomethingOfTest(line) && mayBeMessage(line)).toList();
     int end = Math.min(lines.size(), positionInTest(lines).orElse(0) + count / 2 + 1);
     return lines.subList(Math.max(0, end - count), end);
   }
 
   private static Optional<Integer> positionInTest(List<String> lines) {
-    return last(lines, 0, OF_TEST.asPredicate().and(ErrorLine::saysSomethingOfTest))
-        .or(() -> last(lines, 0, ErrorLine::saysSomething));
+    Predicate<String> hasWords = OF_TEST.asPredicate().and(ErrorLine::saysSomethingOfTest);
+    return FailureMessage.start(lines)
+        .or(() -> last(lines, 0, hasWords.and(ErrorLine::mayBeMessage)))
+        .or(() -> last(lines, 0, ErrorLine::mayBeMessage));
+  }
+
+  private static boolean mayBeMessage(String line) {
+    return saysSomething(line)
+        && !FailureMessage.isDiffLegend(line)
+        && !FailureMessage.isFrame(line)
+        && !FailureMessage.isTotals(line);
   }
 
   private static boolean saysSomethingOfTest(String line) {

@@ -78,11 +78,18 @@ public final class Course {
    * Why a run of the tests has failed, in its own words.
    *
    * @param op its number in the history
+   * @param otherKey the line by which a team accepts the failure, if that is not the quote
    */
-  public record TestQuote(long time, long op, String quote) implements Observation {}
+  public record TestQuote(long time, long op, String quote, Optional<String> otherKey)
+      implements Observation {
+
+    public String key() {
+      return otherKey.orElse(quote);
+    }
+  }
 
   /**
-   * Why one case has failed in a run of a command.
+   * Why one case has failed in a run of a command, in the line by which a team accepts that.
    *
    * @param isLatest whether that is its latest run that failed, or its first with a wrong answer
    */

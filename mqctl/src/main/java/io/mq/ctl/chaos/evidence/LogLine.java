@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.evidence;
 
 import io.mq.ctl.os.point.StableText;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -17,7 +18,7 @@ public final class LogLine {
   }
 
   private static final int MAX_CHARS = 1_000;
-  private static final int MAX_FRAMES = 60;
+  private static final int MAX_FRAMES = 200;
 
   private static final Pattern EXCEPTION =
       Pattern.compile("\\w(Error|Exception)\\b|\\b(Error|Exception|panic):");
@@ -100,9 +101,12 @@ public final class LogLine {
   }
 
   /**
-   * Returns the innermost frame of an exception that is not in a library; or else an empty text.
+   * Returns the first frame of an exception or its causes in the user's code. If the user's sources
+   * have none of them, returns the first one outside the runtime; or else an empty text.
+   *
+   * @param isSource see {@link LoggedError#shrunk}
    */
-  static String place(List<String> lines, int error) {
+  static String place(List<String> lines, int error, Predicate<String> isSource) {
     // Python prints its frames above the error, and the innermost one last.
     Stream<String> above =
         lines.subList(0, error).reversed().stream()
@@ -110,10 +114,16 @@ public final class LogLine {
             .takeWhile(line -> line.startsWith(" "))
             .filter(line -> line.contains("File \""));
     Stream<String> below =
-        lines.stream().skip(error + 1L).limit(MAX_FRAMES).takeWhile(line -> line.startsWith(" "));
-    return Stream.concat(above, below)
-        .filter(FRAME.asMatchPredicate().and(LIBRARY.asPredicate().negate()))
+        lines.stream().skip(error + 1L).limit(MAX_FRAMES).takeWhile(LoggedError::isOfTrace);
+    List<String> trace = Stream.concat(above, below).toList();
+    return trace.stream()
+        .filter(line -> LoggedError.isOwnFrame(line, isSource))
         .findFirst()
+        .or(
+            () ->
+                trace.stream()
+                    .filter(line -> FRAME.matcher(line).matches() && !isInLibrary(line))
+                    .findFirst())
         .orElse("")
         .strip();
   }

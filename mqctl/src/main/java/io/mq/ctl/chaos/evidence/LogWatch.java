@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -67,6 +68,7 @@ public final class LogWatch implements AutoCloseable {
   private final UsualErrors usual;
   private final boolean isUnharmed;
   private final Supplier<Faults> faults;
+  private final Predicate<String> isSource;
   private final RunClock clock;
   private final EvidenceLog evidence;
   private final Map<NodeId, Long> offsets = new HashMap<>();
@@ -80,18 +82,21 @@ public final class LogWatch implements AutoCloseable {
    * Begins at the present end of each log.
    *
    * @param isUnharmed whether no earlier run has injected a fault into this cluster
+   * @param isSource see {@link LoggedError#shrunk}
    */
   public LogWatch(
       Map<NodeId, NodeLog> logs,
       UsualErrors usual,
       boolean isUnharmed,
       Supplier<Faults> faults,
+      Predicate<String> isSource,
       RunClock clock,
       EvidenceLog evidence) {
     this.logs = logs;
     this.usual = usual;
     this.isUnharmed = isUnharmed;
     this.faults = faults;
+    this.isSource = isSource;
     this.clock = clock;
     this.evidence = evidence;
     for (NodeId node : logs.keySet()) {
@@ -149,7 +154,7 @@ public final class LogWatch implements AutoCloseable {
                 node + " " + LogLine.kind(line),
                 severity,
                 line.strip(),
-                LogLine.place(lines, i),
+                LogLine.place(lines, i, isSource),
                 1));
       }
     }

@@ -83,6 +83,11 @@ public record LoggedError(long nanos, String node, List<String> lines) {
           lines.size() > 2 && lines.get(lines.size() - 2).matches("(During handling|The above) .*");
       return isOfLogger || isChained;
     }
+    return isOfTrace(text);
+  }
+
+  /** Returns true for a line that continues a stack trace. */
+  static boolean isOfTrace(String text) {
     return text.startsWith(CAUSE) || (OF_TRACE.matcher(text).matches() && level(text).isEmpty());
   }
 
@@ -144,7 +149,7 @@ public record LoggedError(long nanos, String node, List<String> lines) {
         .toList();
   }
 
-  private static boolean isOwnFrame(String line, Predicate<String> isSource) {
+  static boolean isOwnFrame(String line, Predicate<String> isSource) {
     Matcher frame = JVM_FRAME.matcher(line);
     return frame.matches()
         ? isSource.test(Objects.toString(frame.group(1), "").replace('.', '/') + frame.group(2))

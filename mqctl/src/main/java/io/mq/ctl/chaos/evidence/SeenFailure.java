@@ -2,10 +2,12 @@ package io.mq.ctl.chaos.evidence;
 
 import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.support.Escape;
+import io.mq.ctl.support.FailureMessage;
 import io.mq.shared.json.Json;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -16,10 +18,22 @@ import java.util.stream.Stream;
  * @param cases the first that failed like this; none for a command without a report
  * @param quote the line that says why; empty for the failures beyond the limit of a table
  * @param count how often a case failed like this
+ * @param otherKey the line by which a team accepts the failure, if that is not the quote
  */
 public record SeenFailure(
-    long time, List<String> cases, String quote, Sign sign, Absence absence, int count)
+    long time,
+    List<String> cases,
+    String quote,
+    Sign sign,
+    Absence absence,
+    int count,
+    Optional<String> otherKey)
     implements Observation {
+
+  public SeenFailure(
+      long time, List<String> cases, String quote, Sign sign, Absence absence, int count) {
+    this(time, cases, quote, sign, absence, count, Optional.empty());
+  }
 
   /** A message that comes with so many different small numbers has a counter in it. */
   public static final int MAX_VARIANTS = 3;
@@ -81,6 +95,11 @@ public record SeenFailure(
     LATE_WORK
   }
 
+  /** Returns the line by which a team accepts it. */
+  public String key() {
+    return otherKey.orElse(quote);
+  }
+
   /** Returns the quote without any numbers and ids. */
   public String shape() {
     return StableText.of(quote);
@@ -96,7 +115,7 @@ public record SeenFailure(
     List<String> names =
         Stream.concat(cases.stream(), more.cases.stream()).distinct().limit(MAX_CASES).toList();
     Absence met = more.absence == Absence.NONE ? Absence.NONE : absence;
-    return new SeenFailure(time, names, quote, sign, met, count + more.count);
+    return new SeenFailure(time, names, quote, sign, met, count + more.count, otherKey);
   }
 
   /** Returns the quote with all its values, but without times and ids. */
@@ -130,7 +149,9 @@ public record SeenFailure(
 
   /** Returns the question that only the user can answer. */
   public String question() {
-    String allowed = quote.isEmpty() ? "REGEX" : Escape.shell(pattern());
+    // Earlier releases have saved frames as quotes, and a frame would excuse unrelated failures.
+    String allowed =
+        quote.isEmpty() || FailureMessage.isFrame(quote) ? "REGEX" : Escape.shell(pattern());
     return "%s failed %s: %s. This may be a bug. If it is acceptable during an outage, add --tolerate %s."
         .formatted(
             cases.isEmpty()

@@ -41,6 +41,7 @@ import io.mq.shared.id.NodeId;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.List;
@@ -234,6 +235,7 @@ public final class ChaosRun {
             run.site().usualErrors(),
             run.site().isUnharmed(),
             this::faultsSoFar,
+            new UserSources(Path.of("")),
             clock,
             evidence)) {
       breakAndRecover(logs);

@@ -3,7 +3,9 @@ package io.mq.ctl.chaos.run;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -18,6 +20,10 @@ final class UserSources implements Predicate<String> {
 
   private static final Set<String> SKIPPED = Set.of("node_modules", "runs", "target", "build");
 
+  /** A flood of exceptions asks about the same few files again and again. */
+  private static final int MAX_KNOWN = 10_000;
+
+  private final Map<String, Boolean> known = new HashMap<>();
   private final Path root;
   private final List<File> folders = new ArrayList<>();
 
@@ -27,6 +33,13 @@ final class UserSources implements Predicate<String> {
 
   @Override
   public boolean test(String source) {
+    if (known.size() == MAX_KNOWN) {
+      known.clear();
+    }
+    return known.computeIfAbsent(source, this::exists);
+  }
+
+  private boolean exists(String source) {
     if (folders.isEmpty()) {
       folders.add(root.toAbsolutePath().toFile());
       for (int i = 0; i < folders.size(); i++) {

@@ -89,7 +89,9 @@ public record Headline(Occasion occasion, Failure failure, List<Remark> remarks)
 
     record TestSaid(String quote) implements Remark {}
 
-    /** The first new error of a service, and another one that went on after the faults. */
+    /**
+     * The new error that most likely shows the bug, and another one that went on after the faults.
+     */
     record ServiceLogged(NewError first, boolean hasEnded, Optional<NewError> lasting)
         implements Remark {}
 

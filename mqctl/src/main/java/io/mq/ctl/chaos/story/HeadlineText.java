@@ -184,6 +184,7 @@ public record HeadlineText(Wording wording) {
     return wording.name(node)
         + " logged "
         + error(errors.first())
+        + place(errors.first())
         + (errors.hasEnded() ? " during or just after the outage" : "")
         + errors
             .lasting()
@@ -194,6 +195,12 @@ public record HeadlineText(Wording wording) {
                         + error(it))
             .orElse("")
         + ".";
+  }
+
+  private static String place(NewError error) {
+    return error.place().isEmpty()
+        ? ""
+        : " at " + Excerpt.of(error.place().replaceFirst("^at ", ""));
   }
 
   /** Returns the line of an error in quotes, and how often it came. */

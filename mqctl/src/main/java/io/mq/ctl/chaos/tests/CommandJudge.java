@@ -110,7 +110,8 @@ final class CommandJudge {
     List<Failure> failures = result.failures();
     if (isCut && isExcused && TapReport.lacksFirstResult(ended.output())) {
       String detail = "the start of its report was dropped; write it to a .tap file";
-      failures = List.of(new Failure("", detail, Sign.CUT_OFF, Absence.NONE, false, false));
+      failures =
+          List.of(new Failure("", Quote.of(detail), Sign.CUT_OFF, Absence.NONE, false, false));
       result = new TestResult(TestEnd.UNCLEAR, detail, result.output());
     }
     failedCases.add(command, ended, phase == Phase.BEFORE ? TestEnd.PASSED : result.end());
@@ -151,7 +152,7 @@ final class CommandJudge {
     if (result.end() == TestEnd.FAILED) {
       List<String> failures =
           result.failures().stream()
-              .map(it -> it.name() + ": " + StableText.ofFailure(it.quote()))
+              .map(it -> it.name() + ": " + StableText.ofFailure(it.quote().key()))
               .toList();
       suspect = Optional.of(signs.suspect(failures));
     }
@@ -166,7 +167,9 @@ final class CommandJudge {
             Stream.concat(
                     statuses,
                     result.failures().stream()
-                        .map(it -> it.name().isEmpty() ? StableText.of(it.quote()) : it.name()))
+                        .map(
+                            it ->
+                                it.name().isEmpty() ? StableText.of(it.quote().key()) : it.name()))
                 .distinct()
                 .sorted()
                 .toList());

@@ -28,7 +28,7 @@ final class FailedCases {
             .stream()
                 .filter(it -> it.hasFailed() && !it.passedLater())
                 .limit(MAX_CASES)
-                .map(it -> Map.entry(it.name(), TestResult.quote(it, run)))
+                .map(it -> Map.entry(it.name(), TestResult.quote(it, run).key()))
                 .toList();
     latest.put(command, cases);
     if (end == TestEnd.FAILED) {

@@ -39,7 +39,7 @@ final class LostWork {
    * them.
    */
   record GivenUp(
-      TestResult.Ended run, String detail, String quote, HttpAnswers http, List<Step> polls) {}
+      TestResult.Ended run, String detail, Quote quote, HttpAnswers http, List<Step> polls) {}
 
   private final List<GivenUp> runs = new ArrayList<>();
   private volatile boolean wasAsked;

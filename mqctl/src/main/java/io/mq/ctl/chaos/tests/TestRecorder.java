@@ -84,8 +84,10 @@ final class TestRecorder {
           UNSTARTABLE ->
           history.fail(clock.nanos(), test.op(), null, 0, end.error(result.detail(), tail));
     }
-    if (keepsOutput && !result.quote().isEmpty()) {
-      quotes.add(new Course.TestQuote(clock.nanos(), test.op(), result.quote()));
+    if (keepsOutput && !result.quote().message().isEmpty()) {
+      quotes.add(
+          new Course.TestQuote(
+              clock.nanos(), test.op(), result.quote().message(), result.quote().otherKey()));
     }
     if (keepsOutput && (log.length() < MAX_LOG_CHARS || end == TestEnd.FAILED)) {
       log.append(

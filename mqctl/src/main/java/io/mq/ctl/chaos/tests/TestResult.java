@@ -4,7 +4,6 @@ import io.mq.ctl.chaos.evidence.SeenFailure.Absence;
 import io.mq.ctl.chaos.evidence.SeenFailure.Sign;
 import io.mq.ctl.chaos.tests.TestCase.Status;
 import io.mq.ctl.checker.workload.TestEnd;
-import io.mq.ctl.support.ErrorLine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,17 +22,16 @@ import java.util.stream.Stream;
  * @param quote why the worst case has failed, in its own words; may be empty
  */
 record TestResult(
-    TestEnd end, String detail, List<String> output, List<Failure> failures, String quote) {
+    TestEnd end, String detail, List<String> output, List<Failure> failures, Quote quote) {
 
   /**
    * How a case has failed.
    *
-   * @param quote the line that says why
    * @param mayBeEarly whether the system may only have said that it is not ready
    */
   record Failure(
       String name,
-      String quote,
+      Quote quote,
       Sign sign,
       Absence absence,
       boolean mayBeEarly,
@@ -53,18 +51,14 @@ record TestResult(
   record Leniency(Optional<Pattern> tolerated, Predicate<String> isFragile, boolean allowsOutages) {
 
     private TestEnd end(
-        TestEnd plain,
-        FailureSigns signs,
-        TestCase failed,
-        int index,
-        Map<Integer, String> quotes) {
+        TestEnd plain, FailureSigns signs, TestCase failed, int index, Map<Integer, Quote> quotes) {
       TestEnd end = allowsOutages || signs.hasMetStandIn(index) ? signs.inOutage(plain) : plain;
       // A plain run has no later experiment, so the error of another case must not excuse this one.
       boolean mayBeOwn =
           end == TestEnd.REJECTED
               && failed.status() == Status.FAILED_CHECK
               && !allowsOutages
-              && signs.outnumbersErrors(quotes.size(), quotes.get(index));
+              && signs.outnumbersErrors(quotes.size(), quotes.get(index).message());
       return mayBeOwn || (end == TestEnd.FAILED && isFragile.test(failed.name()))
           ? TestEnd.UNCONFIRMED
           : end;
@@ -78,7 +72,7 @@ record TestResult(
   }
 
   TestResult(TestEnd end, String detail, List<String> output) {
-    this(end, detail, output, List.of(), "");
+    this(end, detail, output, List.of(), Quote.NONE);
   }
 
   /** EX_TEMPFAIL of sysexits.h, with which a test says that it could not decide. */
@@ -150,10 +144,10 @@ record TestResult(
 
   private static TestResult ofFailures(
       Ended run, List<TestCase> cases, Leniency leniency, Baseline baseline) {
-    Map<Integer, String> quotes = new TreeMap<>();
+    Map<Integer, Quote> quotes = new TreeMap<>();
     for (int i = 0; i < cases.size(); i++) {
       if (cases.get(i).hasFailed()) {
-        quotes.put(i, quote(cases.get(i), words(cases.get(i), run.output())));
+        quotes.put(i, Quote.of(cases.get(i), words(cases.get(i), run.output())));
       }
     }
     FailureSigns signs = new FailureSigns(run, cases, baseline);
@@ -173,7 +167,7 @@ record TestResult(
           quotes.size() == 1 && !isCheck
               ? concat(words, ListedSource.without(run.output()))
               : words;
-      if (leniency.tolerates(excuses)
+      if (leniency.tolerates(concat(excuses, List.of(quotes.get(i).message())))
           || (run.exitCode() == TEMPORARY_FAILURE && !(isCheck && plain == TestEnd.FAILED))) {
         end = TestEnd.TOLERATED;
         sign = Sign.TOLERATED;
@@ -189,7 +183,7 @@ record TestResult(
       boolean mayBeEarly =
           signs.wasTooEarly(i)
               || (!isCheck && !sign.isAnswered() && Clue.last(words) == Clue.NO_ANSWER);
-      String quote = quotes.get(i).isEmpty() ? code : quotes.get(i);
+      Quote quote = quotes.get(i).orElse(code);
       failures.add(
           new Failure(each.name(), quote, sign, signs.absence(), mayBeEarly, each.wasCancelled()));
       if (WEIGHTS.indexOf(end) > WEIGHTS.indexOf(worst)) {
@@ -200,7 +194,7 @@ record TestResult(
     if (blamed < 0) {
       // Something else than these cases may have failed the command.
       return run.exitCode() == 0
-          ? new TestResult(TestEnd.PASSED, code, run.output(), failures, "")
+          ? new TestResult(TestEnd.PASSED, code, run.output(), failures, Quote.NONE)
           : ofFailures(run, unreported(run), leniency, baseline);
     }
     String detail = detail(run.exitCode(), cases.get(blamed), quotes.size());
@@ -213,20 +207,8 @@ record TestResult(
         || signs.hasOnlyGoodAnswers();
   }
 
-  /** A report has the whole assertion, which the summary of a runner cuts to fit a terminal. */
-  private static String quote(TestCase failed, List<String> words) {
-    // The TAP of Node.js has the class of an error in a line of its own, behind the message.
-    Optional<String> type = ErrorLine.ofTest(words).filter(line -> line.matches("name: '\\w+'"));
-    if (type.isPresent() && failed.status() != Status.FAILED_CHECK && !failed.message().isBlank()) {
-      return OutputTail.name(type.get().split("'", -1)[1] + ": " + failed.message().strip());
-    }
-    return failed.status() == Status.FAILED_CHECK && !failed.message().isBlank()
-        ? OutputTail.name(failed.message().strip())
-        : ErrorLine.ofTest(words).map(OutputTail::line).orElse("");
-  }
-
-  static String quote(TestCase failed, Ended run) {
-    return quote(failed, words(failed, run.output()));
+  static Quote quote(TestCase failed, Ended run) {
+    return Quote.of(failed, words(failed, run.output()));
   }
 
   /** A failed check is about its message, and not about the errors that the test has handled. */

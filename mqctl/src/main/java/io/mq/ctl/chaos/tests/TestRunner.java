@@ -259,7 +259,8 @@ final class TestRunner implements AutoCloseable {
   /** A test that has stopped asking does not wait for the system, so its end says nothing of it. */
   private TestResult hung(Command command, Phase phase, Traffic traffic, List<String> output) {
     String detail = "killed after " + timeout;
-    judge.sights.add(new TestResult.Failure("", detail, Sign.HUNG, Absence.NONE, false, false));
+    judge.sights.add(
+        new TestResult.Failure("", Quote.of(detail), Sign.HUNG, Absence.NONE, false, false));
     if (phase != Phase.DURING
         || !judge.leniency.allowsOutages()
         || !traffic.hasFallenSilent(outages.get(), System.currentTimeMillis())) {

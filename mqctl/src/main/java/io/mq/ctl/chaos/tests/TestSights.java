@@ -89,7 +89,14 @@ final class TestSights {
   synchronized void add(Failure failure) {
     List<String> cases = failure.name().isEmpty() ? List.of() : List.of(failure.name());
     SeenFailure seen =
-        new SeenFailure(0, cases, failure.quote(), failure.sign(), failure.absence(), 1);
+        new SeenFailure(
+            0,
+            cases,
+            failure.quote().message(),
+            failure.sign(),
+            failure.absence(),
+            1,
+            failure.quote().otherKey());
     List<Object> key = List.of(seen.sign(), seen.absence(), seen.shape());
     if (failures.size() >= MAX_FAILURES && !failures.containsKey(key)) {
       seen = new SeenFailure(0, cases, "", seen.sign(), Absence.NONE, 1);
@@ -125,7 +132,9 @@ final class TestSights {
     failedCases.forEach((name, runs) -> log.add(new Course.FailedCase(nanos, name, runs)));
     for (SeenFailure it : failures.values().stream().flatMap(List::stream).toList()) {
       Absence absence = hasLateWork ? Absence.LATE_WORK : it.absence();
-      log.add(new SeenFailure(nanos, it.cases(), it.quote(), it.sign(), absence, it.count()));
+      log.add(
+          new SeenFailure(
+              nanos, it.cases(), it.quote(), it.sign(), absence, it.count(), it.otherKey()));
     }
     log.add(
         new Course.TestReach(

@@ -69,7 +69,11 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
         .flatMap(
             odd ->
                 failed.stream()
-                    .filter(it -> output(it).stream().anyMatch(line -> line.contains(odd.quote()))))
+                    .filter(
+                        it ->
+                            TestSymptom.quote(it, facts).filter(odd.quote()::equals).isPresent()
+                                || output(it).stream()
+                                    .anyMatch(line -> line.contains(odd.quote()))))
         .findFirst()
         .ifPresent(shown::add);
     if (shown.isEmpty() && verdict.status() == Status.UNDECIDED) {

@@ -81,21 +81,32 @@ public final class ServiceErrors {
         .orElse(0L);
   }
 
-  /** A service that a fault has hit reports that fault. The bug is more often in its callers. */
+  /**
+   * Returns true for a service that others call, if a fault has hit it or it calls none itself.
+   * Such a service mostly reports the fault, and the bug is more often in its callers.
+   */
   private boolean isDependency(String node) {
-    boolean isHit =
-        facts.spans().stream()
+    boolean isHit = facts.spans().stream().anyMatch(it -> it.victims().contains(node));
+    return isCalled(node) && (isHit || connections().noneMatch(it -> it.from().equals(node)));
+  }
+
+  /** Such a service logs errors while it recovers from each restart. */
+  private boolean isRestartedDependency(String node) {
+    return isCalled(node)
+        && facts.spans().stream()
             .anyMatch(
                 it ->
                     it.victims().contains(node)
                         && (it.has(Impact.RESTARTS) || it.has(Impact.RESTARTS_OTHER_PROGRAMS)));
-    return isHit && isCalled(node);
   }
 
   private boolean isCalled(String node) {
+    return connections().anyMatch(it -> it.to().equals(node));
+  }
+
+  private Stream<Course.Talk> connections() {
     return facts.evidence().last(Course.Talks.class).stream()
-        .flatMap(it -> it.connections().stream())
-        .anyMatch(it -> it.to().equals(node));
+        .flatMap(it -> it.connections().stream());
   }
 
   private boolean isLasting(NewError error) {
@@ -112,33 +123,42 @@ public final class ServiceErrors {
     return errors.stream().filter(this::isLasting).map(NewError::kind).toList();
   }
 
-  private Optional<NewError> first(Predicate<NewError> test) {
+  /** Returns the error that most likely shows a bug. Among equals, the earliest explains others. */
+  private Optional<NewError> likeliest(Predicate<NewError> test) {
+    Set<String> dependencies =
+        errors.stream()
+            .map(NewError::node)
+            .distinct()
+            .filter(this::isDependency)
+            .collect(Collectors.toSet());
     return errors.stream()
         .filter(test)
         .min(
             Comparator.comparing((NewError it) -> it.severity() == Severity.WARNING)
+                .thenComparing(it -> it.place().isEmpty())
+                .thenComparing(it -> dependencies.contains(it.node()))
                 .thenComparingLong(NewError::time)
                 .thenComparing(NewError::severity, Comparator.reverseOrder()));
   }
 
   private Optional<NewError> cause() {
-    return first(it -> !isDependency(it.node())).or(() -> first(this::isLasting));
+    return likeliest(it -> !isRestartedDependency(it.node())).or(() -> likeliest(this::isLasting));
   }
 
-  /** Returns the first error, and the one that has lasted if that is another. */
+  /** Returns the likeliest error, and the one that has lasted if that is another. */
   Optional<Remark> remark() {
     return cause()
         .map(
             cause ->
                 new Remark.ServiceLogged(
-                    cause, hasEnded(cause), first(it -> isLasting(it) && !isLasting(cause))));
+                    cause, hasEnded(cause), likeliest(it -> isLasting(it) && !isLasting(cause))));
   }
 
   /** Returns a clause with an error that began before one time, and still came after another. */
   Optional<String> stillLogged(long afterNanos, long beforeNanos) {
     Predicate<NewError> isLate = it -> it.lastTime() >= afterNanos && it.time() <= beforeNanos;
-    return first(isLate.and(it -> !isDependency(it.node())))
-        .or(() -> first(isLate))
+    return likeliest(isLate.and(it -> !isRestartedDependency(it.node())))
+        .or(() -> likeliest(isLate))
         .map(it -> facts.named(it.node()) + " still logged " + HeadlineText.error(it));
   }
 
@@ -159,7 +179,9 @@ public final class ServiceErrors {
       List<NewError> own = errors.stream().filter(it -> it.node().equals(node)).toList();
       List<NewError> shown =
           own.stream()
-              .sorted(Comparator.comparing(NewError::severity).reversed())
+              .sorted(
+                  Comparator.comparing((NewError it) -> it.place().isEmpty())
+                      .thenComparing(NewError::severity, Comparator.reverseOrder()))
               .limit(MAX_PER_SERVICE)
               .toList();
       for (NewError error : own.stream().filter(shown::contains).toList()) {

@@ -161,9 +161,7 @@ public final class Oddities {
   }
 
   static List<String> lines(String label, SeenFailure failure) {
-    return failure.names().stream()
-        .map(name -> Outcome.line(label, name, failure.quote()))
-        .toList();
+    return failure.names().stream().map(name -> Outcome.line(label, name, failure.key())).toList();
   }
 
   private void add(Seen seen) {

@@ -52,12 +52,32 @@ public record AcceptReview(
     return notes;
   }
 
+  private List<String> refusals() {
+    return source.entries().stream()
+        .flatMap(
+            entry ->
+                entry.failures().stream()
+                    .filter(FailureMatch::quotesLibraryFrame)
+                    .map(
+                        line ->
+                            ("Refused entry: %s, line %d, has \"%s\". That is a stack frame of a"
+                                    + " test library, so it would accept every failed assertion."
+                                    + " Replace the frame with the message of the test.")
+                                .formatted(source.file(), entry.line(), line)))
+        .distinct()
+        .limit(MAX_PRINTED)
+        .toList();
+  }
+
   /**
-   * Returns a sentence for each entry that nearly matches or is stale, or for the first of many.
+   * Returns a sentence for each entry that is refused, nearly matches or is stale, or for the first
+   * of many.
    */
   public List<String> notes() {
-    List<String> notes = new ArrayList<>(nearMisses().values());
-    for (AcceptedEntry entry : stale.stream().limit(MAX_PRINTED).toList()) {
+    List<String> notes = new ArrayList<>(refusals());
+    notes.addAll(nearMisses().values());
+    for (AcceptedEntry entry :
+        stale.stream().limit(MAX_PRINTED).filter(it -> !it.isRefused()).toList()) {
       boolean failsOtherwise = open().stream().anyMatch(key -> entry.names(key.place()));
       notes.add(
           "Stale entry: %s, line %d, matches nothing at %s%s."

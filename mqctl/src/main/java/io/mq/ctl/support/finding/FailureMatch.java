@@ -1,5 +1,7 @@
 package io.mq.ctl.support.finding;
 
+import io.mq.ctl.support.ErrorLine;
+import io.mq.ctl.support.FailureMessage;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -22,6 +24,9 @@ final class FailureMatch {
           "doubt", Set.of("TEST FAILS", "wrong answer"),
           "TEST FAILS", Set.of("doubt", "wrong answer"),
           "NOT BACK", Set.of("wrong answer"));
+
+  private static final Set<String> OF_TESTS =
+      Set.of("doubt", "TEST FAILS", "NOT BACK", "wrong answer");
 
   /** Release 0.8.0 cut lines there. */
   private static final int OLD_MAX_CHARS = 240;
@@ -51,7 +56,43 @@ final class FailureMatch {
   static boolean accepts(String written, String failure) {
     boolean isRelabelled =
         ALSO_ACCEPTED.getOrDefault(label(written), Set.of()).contains(label(failure));
-    return hasSameWords(isRelabelled ? withLabelOf(failure, written) : written, failure);
+    String line = isRelabelled ? withLabelOf(failure, written) : written;
+    return !quotesLibraryFrame(written)
+        && (hasSameWords(line, failure) || acceptsByRunnersLine(line, failure));
+  }
+
+  /**
+   * Releases up to 0.10.0 could quote a frame of JUnit as the words of a test. Such a line would
+   * accept every failed assertion.
+   */
+  static boolean quotesLibraryFrame(String written) {
+    return OF_TESTS.contains(label(written)) && FailureMessage.isLibraryFrame(lastPart(written));
+  }
+
+  /**
+   * Those releases quoted the legend of a diff for a failed comparison, and the totals of a runner
+   * for a failure without any of the words that they looked for. Such a line still accepts these
+   * failures of its test.
+   */
+  private static boolean acceptsByRunnersLine(String written, String failure) {
+    String quoted = lastPart(written);
+    boolean isLegend = FailureMessage.isDiffLegend(quoted);
+    if (!isLegend && !FailureMessage.isTotals(quoted)) {
+      return false;
+    }
+    String start = written.substring(0, written.length() - quoted.length());
+    Matcher test = Pattern.compile(FindingKey.pattern(start, "\\S*")).matcher(failure);
+    if (!test.lookingAt()) {
+      return false;
+    }
+    String words = failure.substring(test.end());
+    return isLegend
+        ? words.startsWith("AssertionError") || words.startsWith("expect(")
+        : !ErrorLine.hasWordOfFailure(words);
+  }
+
+  private static String lastPart(String line) {
+    return line.substring(line.contains(": ") ? line.lastIndexOf(": ") + 2 : 0);
   }
 
   /** Says how a line that does not accept a failure differs from it, if that is only a little. */

@@ -38,6 +38,7 @@ class LogWatchTest {
                 usual,
                 isFirst,
                 () -> new LogWatch.Faults(faults.get(), Set.of()),
+                "shop/Mailer.java"::equals,
                 RunClock.startNow(),
                 evidence)) {
       log(before);
@@ -77,5 +78,22 @@ class LogWatchTest {
     assertEquals(List.of("1 cannot connect"), trial(true, "", error));
     assertEquals(List.of(), trial(false, error, ""));
     assertEquals(List.of("1 cannot connect"), trial(false, "", error));
+  }
+
+  @Test
+  void the_place_of_an_exception_is_in_the_users_code_even_if_only_its_cause_has_that()
+      throws IOException {
+    String after =
+        """
+        org.jobs.SchedulerException: listener failed
+        \tat org.jobs.Scheduler.notify(Scheduler.java:20)
+        Caused by: java.lang.IllegalStateException: closed
+        \tat org.pool.Pool.get(Pool.java:7)
+        \tat shop.Mailer.record(Mailer.java:48)
+        """;
+
+    assertEquals(
+        "1 org.jobs.SchedulerException: listener failed at shop.Mailer.record(Mailer.java:48)",
+        trial(true, "", after).getFirst());
   }
 }

@@ -391,7 +391,7 @@ class TestResultTest {
           List.of(Sign.HTTP_ERROR, Sign.HTTP_ERROR),
           failures.stream().map(TestResult.Failure::sign).toList(),
           output);
-      assertTrue(failures.getLast().quote().endsWith("unpaid"), failures.toString());
+      assertTrue(failures.getLast().quote().message().endsWith("unpaid"), failures.toString());
     }
   }
 
@@ -458,7 +458,7 @@ class TestResultTest {
             http(9_000, "GET /job", 200));
 
     assertEquals(TestEnd.UNCONFIRMED, lost.end());
-    assertEquals("timed out waiting for the job", lost.failures().getFirst().quote());
+    assertEquals("timed out waiting for the job", lost.failures().getFirst().quote().message());
   }
 
   private static String idleness(Baseline baseline, String output, Contact... contacts) {
@@ -568,6 +568,7 @@ class TestResultTest {
                 new KeptRequests.Reply(
                     200, (request == "GET /DURING1".hashCode() ? "waiting" : "done").hashCode()));
 
-    assertEquals("FAIL: second", judge.findLostWork("test", system).orElseThrow().quote());
+    assertEquals(
+        "FAIL: second", judge.findLostWork("test", system).orElseThrow().quote().message());
   }
 }

@@ -8,6 +8,8 @@ import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.EvidenceLog;
 import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
+import io.mq.ctl.chaos.evidence.LogLine;
+import io.mq.ctl.chaos.evidence.LogWatch;
 import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.nemesis.Recovery;
@@ -159,5 +161,47 @@ class SymptomTest {
     assertEquals(
         "worker exited with 1 and stayed down: \"Error: connection lost\"", symptom.clause());
     assertEquals(4, symptom.millis());
+  }
+
+  private String reasonWith(LogWatch.NewError... errors) throws IOException {
+    List<Course.Talk> calls = List.of(new Course.Talk("n2", "n3"));
+    String wrong = fails("failed: exit code 1");
+    return verdict(
+            LIMIT,
+            wrong,
+            wrong,
+            log -> {
+              log.add(new Course.Talks(0, calls, calls, Optional.empty()));
+              List.of(errors).forEach(log::add);
+            })
+        .reason();
+  }
+
+  private static LogWatch.NewError logged(int millis, String node, String line, String place) {
+    long nanos = millis * 1_000_000L;
+    return new LogWatch.NewError(nanos, nanos, node, line, LogLine.Severity.ERROR, line, place, 1);
+  }
+
+  @Test
+  void a_finding_quotes_the_error_of_the_application_and_not_an_earlier_one_of_its_database()
+      throws IOException {
+    LogWatch.NewError routine = logged(3, "n3", "could not receive data from client", "");
+    LogWatch.NewError plain = logged(4, "n2", "cannot send", "");
+    LogWatch.NewError thrown = logged(5, "n2", "SendError", "at shop.Mailer.send(Mailer.java:48)");
+
+    assertTrue(reasonWith(routine, plain).contains("worker logged \"cannot send\""));
+    assertTrue(
+        reasonWith(routine, plain, thrown)
+            .contains("worker logged \"SendError\" at shop.Mailer.send(Mailer.java:48)"));
+  }
+
+  @Test
+  void a_frame_that_an_earlier_release_has_saved_as_a_quote_is_never_offered_for_tolerate() {
+    String frame = "org.junit.jupiter.api.Assertions.assertEquals(Assertions.java:1145)";
+    SeenFailure saved =
+        new SeenFailure(
+            0, List.of(), frame, SeenFailure.Sign.ANSWERED, SeenFailure.Absence.NONE, 1);
+
+    assertTrue(saved.question().endsWith("--tolerate REGEX."), saved.question());
   }
 }

@@ -315,4 +315,49 @@ class AcceptedFindingsTest {
     assertTrue(file.reason(key("db:kill", "TEST FAILS: got 0")).isPresent());
     assertEquals(Optional.empty(), file.reason(key("db:kill", "TEST FAILS: got 2")));
   }
+
+  private AcceptedFindings accepting(String finding) throws IOException, ConfigException {
+    return read("- {search: 'db:kill', finding: '" + finding + "', reason: Known.}", "search");
+  }
+
+  @Test
+  void an_entry_that_quotes_a_frame_of_junit_is_refused_and_the_result_says_why() throws Exception {
+    AcceptedFindings file =
+        accepting("TEST FAILS: org.junit.jupiter.api.Assertions.assertEquals(Assertions.java:#)");
+    FindingKey wrong = key("db:kill", "TEST FAILS: expected: <50> but was: <150>");
+
+    List<String> notes = file.review(List.of(List.of(wrong)), _ -> true).notes();
+
+    assertEquals(Optional.empty(), file.reason(wrong));
+    assertEquals(1, notes.size(), notes.toString());
+    assertTrue(notes.getFirst().contains("would accept every failed assertion"), notes.toString());
+  }
+
+  @Test
+  void an_entry_that_quotes_a_frame_of_the_users_own_test_still_holds() throws Exception {
+    String line = "TEST FAILS: shop.PointsTest.assertBalance(PointsTest.java:#)";
+
+    assertTrue(accepting(line).reason(key("db:kill", line)).isPresent());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"[ 1 tests failed ]", "Ran all test suites."})
+  void an_entry_that_quotes_the_totals_of_a_runner_still_accepts_no_failed_assertion(String totals)
+      throws Exception {
+    AcceptedFindings file = accepting("NOT BACK: " + totals);
+
+    assertTrue(file.reason(key("db:kill", "NOT BACK: the ledger is closed")).isPresent());
+    assertTrue(file.reason(key("db:kill", "NOT BACK: expected 1, got 2")).isEmpty());
+    assertTrue(file.reason(key("db:kill", "app EXITS: the ledger is closed")).isEmpty());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"+ expected - actual", "- Expected", "- Expected - 1"})
+  void an_entry_that_quotes_the_legend_of_a_diff_still_accepts_a_failed_comparison(String legend)
+      throws Exception {
+    AcceptedFindings file = accepting("TEST FAILS: " + legend);
+
+    assertTrue(file.reason(key("db:kill", "TEST FAILS: AssertionError: 1 !== 2")).isPresent());
+    assertTrue(file.reason(key("db:kill", "TEST FAILS: Error: the ledger is closed")).isEmpty());
+  }
 }
