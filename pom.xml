@@ -548,6 +548,8 @@
         <e2e.tests>**/*IT.java</e2e.tests>
         <!-- The tests tagged idle run after the others, one at a time: here, and in scripts/assemble. -->
         <tests.left.out>idle</tests.left.out>
+        <!-- A tag of end-to-end tests that the machine is too small for, among those tagged idle. -->
+        <soak.left.out/>
         <cases.stride>1</cases.stride>
         <unit.compilers>${both.compilers}</unit.compilers>
         <unit.forks>3</unit.forks>

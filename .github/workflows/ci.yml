@@ -17,7 +17,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 240 || 90 }}
     env:
-      COMMAND: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '.ci/soak' || '.ci/run' }}
+      # A runner has only 14 GB of disk space.
+      COMMAND: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '.ci/soak -Dsoak.left.out=large-disk' || '.ci/run' }}
     container:
       # The example systems are tested in the versions that Debian ships.
       image: debian:12
@@ -44,7 +45,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
-      - run: git config --global --add safe.directory "$PWD" && "$COMMAND"
+      - run: git config --global --add safe.directory "$PWD" && sh -c "$COMMAND"
 
   macos:
     runs-on: macos-latest

@@ -200,7 +200,7 @@
                 </goals>
                 <configuration>
                   <groups>idle</groups>
-                  <excludedGroups combine.self="override"/>
+                  <excludedGroups combine.self="override">${soak.left.out}</excludedGroups>
                   <reportNameSuffix>alone</reportNameSuffix>
                   <summaryFile>${project.build.directory}/failsafe-reports/alone-summary.xml</summaryFile>
                 </configuration>

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Measures the backlogs of {@code docs/operating/performance.md}. Needs 35 GB of disk space. */
 @Tag("soak")
 @Tag("idle")
+@Tag("large-disk")
 @Timeout(1800)
 class BacklogIT {
 
