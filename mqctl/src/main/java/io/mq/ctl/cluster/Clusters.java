@@ -260,8 +260,8 @@ public final class Clusters {
     file.ifPresent(settings -> checkTls(existing, settings));
     if (backup.isPresent() && existing.isPresent()) {
       throw ClusterException.usage(
-          ("cluster %s exists, but a backup can only start a new cluster: choose "
-                  + "another --name, or run mqctl cluster down --purge first.")
+          ("cluster %1$s exists, but a backup can only start a new cluster: choose another --name,"
+                  + " or delete it and its data with mqctl cluster down %1$s --purge.")
               .formatted(name));
     }
     if (backup.filter(Files::isDirectory).isPresent()) {
@@ -274,9 +274,9 @@ public final class Clusters {
         && file.isPresent()
         && file.get().nodes().size() != existing.get().nodes().size()) {
       throw ClusterException.usage(
-          ("cluster %s exists with %s nodes, not %s: change that with mqctl cluster "
-                  + "scale, choose another --name, or remove the cluster with mqctl cluster down "
-                  + "--purge.")
+          ("cluster %1$s exists with %2$s nodes, not %3$s: choose another --name, change the number"
+                  + " with mqctl cluster scale %3$s --cluster %1$s, or delete the cluster and its"
+                  + " data with mqctl cluster down %1$s --purge.")
               .formatted(name, existing.get().nodes().size(), file.get().nodes().size()));
     }
   }

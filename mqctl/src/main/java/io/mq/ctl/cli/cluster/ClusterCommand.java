@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "cluster",
     description = "Manage clusters",
-    footer = {"  mqctl cluster up -n 5", "  mqctl cluster scale 7", "  mqctl cluster down --purge"})
+    footer = {"  mqctl cluster up -n 5", "  mqctl cluster scale 7", "  mqctl cluster down"})
 public final class ClusterCommand extends CommandGroup {
 
   /** Returns the command with its subcommands. */

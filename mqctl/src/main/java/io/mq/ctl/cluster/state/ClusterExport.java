@@ -22,7 +22,9 @@ public final class ClusterExport {
         state.nodes().stream().anyMatch(node -> node.overrides().data().isPresent())
             ? " and data directories, run\n"
             : ", run\n");
-    text.append("# mqctl cluster down --purge, then mqctl cluster up -f FILE.\n");
+    text.append(
+        "# mqctl cluster down %s --purge, then mqctl cluster up -f FILE.\n"
+            .formatted(state.name()));
     text.append("# This file does not contain messages, logs, faults and secrets.\n");
     if (state.nodeIds().getLast().number() > state.nodes().size()) {
       text.append("# New clusters number their nodes from n1.\n");

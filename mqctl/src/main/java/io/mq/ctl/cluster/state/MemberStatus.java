@@ -48,7 +48,8 @@ public enum MemberStatus {
       return FOUNDER;
     } catch (IOException | IllegalArgumentException e) {
       throw ClusterException.failed(
-          "cannot read " + file + "; mqctl cluster down --purge removes the cluster.");
+          "cannot read %s; mqctl cluster down %s --purge removes the cluster."
+              .formatted(file, folder.name()));
     }
   }
 
