@@ -1,7 +1,7 @@
 # Three nodes of naive.py, a program with deliberate bugs.
 #
 #   mqctl cluster up -f examples/programs/naive.yaml
-#   mqctl partition "n1 | n2 n3"
+#   mqctl --cluster naive partition "n1 | n2 n3"
 name: naive
 nodes: 3
 

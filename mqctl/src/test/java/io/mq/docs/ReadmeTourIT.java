@@ -1,20 +1,20 @@
 package io.mq.docs;
 
+import static io.mq.ctl.e2e.ManualReader.blocks;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.Waits;
+import io.mq.ctl.e2e.ManualReader;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,16 +28,22 @@ class ReadmeTourIT {
   /** One command of the tour, the lines typed into it, and what it prints. */
   private record Step(String command, List<String> typed, List<String> shown) {}
 
-  private static final String PROMPT = "mqctl default (n3, t2)> ";
+  private static final String PROMPT = "mqctl readme-tour (n3, t2)> ";
 
-  private static final int LONGEST_SECONDS = 300;
+  @TempDir private Path folder;
 
-  @TempDir private Path state;
+  private ManualReader reader;
+
+  @BeforeEach
+  void the_reader_has_clusters_already() throws IOException {
+    reader = new ManualReader();
+  }
 
   @AfterEach
-  void leave_nothing_running() throws Exception {
-    // After a whole tour there is nothing left to stop, and the command says so.
-    carryOut("mqctl cluster down --purge", List.of());
+  void the_readers_clusters_are_whole() throws IOException {
+    try (ManualReader _ = reader) {
+      reader.assertNothingChanged();
+    }
   }
 
   @Test
@@ -45,25 +51,19 @@ class ReadmeTourIT {
     List<Step> tour = steps();
     RequiredProgram.find("curl");
     assertTrue(tour.size() >= 3, "the tour was not found in the README: " + tour.size());
-    String variables = "";
+    reader.type(blocks("README.md", "sh").getFirst().lines().findFirst().orElseThrow());
     for (Step step : tour) {
-      String command = variables + step.command();
-      if (step.command().matches("\\w+=.*")) {
-        variables = command + "; ";
-      } else if (step.command().startsWith("mqctl entries")) {
+      String command = step.command();
+      if (command.startsWith("mqctl entries")) {
         // The columns depend on which node led, and the older entries on the elections so far.
         Waits.waitFor("the entries of the README")
-            .untilAsserted(
-                () -> assertEquals(lastCells(step.shown()), lastCells(run(command, List.of()))));
-      } else if (step.command().equals("mqctl explain")) {
+            .untilAsserted(() -> assertEquals(lastCells(step.shown()), lastCells(run(step))));
+      } else if (command.equals("mqctl explain")) {
         // It only looks, and a busy machine may be holding another election.
         Waits.waitFor("the explanation of the README")
-            .untilAsserted(
-                () ->
-                    assertEquals(
-                        normal(step.shown()), normal(carryOut(command, List.of()).lines())));
+            .untilAsserted(() -> assertEquals(normal(step.shown()), normal(run(step))));
       } else {
-        assertEquals(normal(step.shown()), normal(run(command, step.typed())), command);
+        assertEquals(normal(step.shown()), normal(run(step)), command);
       }
     }
   }
@@ -71,68 +71,42 @@ class ReadmeTourIT {
   @Test
   @Tag("e2e")
   void the_message_of_the_tutorials_first_chapter_survives() throws Exception {
-    String tutorial = Files.readString(root().resolve("docs/start/tutorial.md"));
-    List<String> printed = new ArrayList<>();
-    for (String command : tutorial.split("```(sh)?\n", -1)[1].lines().toList()) {
-      printed.addAll(run(command, List.of()));
-    }
-    assertTrue(printed.contains("first order"), printed.toString());
+    String printed = reader.paste(blocks("docs/start/tutorial.md", "sh").getFirst());
+
+    assertTrue(printed.lines().anyMatch("first order"::equals), printed);
   }
 
   @Test
   @Tag("e2e")
   void the_scripts_in_the_manual_pass() throws Exception {
-    List<String> scripts =
-        Pattern.compile("```mq\n(.*?)```", Pattern.DOTALL)
-            .matcher(Files.readString(root().resolve("docs/start/scripts.md")))
-            .results()
-            .map(block -> block.group(1))
-            .toList();
+    List<String> scripts = blocks("docs/start/scripts.md", "mq");
     assertEquals(2, scripts.size());
     for (String script : scripts) {
-      run("mqctl run '" + Files.writeString(state.resolve("script.mq"), script) + "'", List.of());
+      reader.type("mqctl run '" + Files.writeString(folder.resolve("script.mq"), script) + "'");
     }
   }
 
   private static List<Step> steps() throws IOException {
     List<Step> steps = new ArrayList<>();
-    boolean inside = false;
-    for (String line : Files.readAllLines(root().resolve("README.md"))) {
-      if (line.startsWith("```")) {
-        inside = line.equals("```console");
-      } else if (inside && line.startsWith("$ ")) {
+    for (String line : String.join("", blocks("README.md", "console")).lines().toList()) {
+      if (line.startsWith("$ ")) {
         steps.add(new Step(line.substring(2), new ArrayList<>(), new ArrayList<>()));
-      } else if (inside && line.startsWith(PROMPT)) {
+      } else if (line.startsWith(PROMPT)) {
         steps.getLast().typed().add(line.substring(PROMPT.length()));
-      } else if (inside) {
+      } else {
         steps.getLast().shown().add(line);
       }
     }
     return steps;
   }
 
-  private record Outcome(int exitStatus, List<String> lines) {}
-
-  private List<String> run(String command, List<String> typed) throws Exception {
-    Outcome outcome = carryOut(command, typed);
-    assertEquals(0, outcome.exitStatus(), command + " failed: " + outcome.lines());
-    return outcome.lines();
-  }
-
-  private Outcome carryOut(String command, List<String> typed) throws Exception {
+  private List<String> run(Step step) throws Exception {
     // Off a terminal, the shell has to be asked for by name.
-    String line = command.equals("mqctl") ? "mqctl repl" : command;
-    ProcessBuilder shell = new ProcessBuilder("sh", "-c", line);
-    shell.environment().put("PATH", root().resolve("mqctl/bin") + ":" + System.getenv("PATH"));
-    shell.directory(root().toFile());
-    shell.environment().put("XDG_STATE_HOME", state.toString());
-    shell.redirectInput(Files.write(state.resolve("typed"), typed).toFile());
-    shell.redirectErrorStream(true);
-    Path output = Files.createTempFile(state, "output", ".txt");
-    shell.redirectOutput(output.toFile());
-    Process process = shell.start();
-    assertTrue(process.waitFor(LONGEST_SECONDS, TimeUnit.SECONDS), command + " does not end");
-    return new Outcome(process.exitValue(), Files.readAllLines(output, StandardCharsets.UTF_8));
+    String line =
+        step.command().equals("mqctl")
+            ? "mqctl repl < '" + Files.write(folder.resolve("typed"), step.typed()) + "'"
+            : step.command();
+    return reader.type(line).lines().toList();
   }
 
   /** A leader that is killed very early leaves the entry of the format to its successor. */
@@ -156,13 +130,5 @@ class ReadmeTourIT {
             .filter(line -> !line.isEmpty())
             .sorted()
             .toList());
-  }
-
-  private static Path root() {
-    Path here = Path.of("").toAbsolutePath();
-    while (!Files.exists(here.resolve("README.md"))) {
-      here = here.getParent();
-    }
-    return here;
   }
 }

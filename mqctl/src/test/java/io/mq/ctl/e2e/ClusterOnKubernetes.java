@@ -152,7 +152,7 @@ class ClusterOnKubernetes {
       printed.add(
           mqctl(
               line.substring("mqctl ".length())
-                  .replace("orders", name)
+                  .replace("kube-guide", name)
                   .replace("CONTEXT/shop", PLACE)
                   .replaceAll(" --image \\S+", IMAGE_OPTION)));
     }

@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.e2e.ManualReader.blocks;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,8 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Types the commands of the guides on the queue over HTTP, your own Raft, and courses. */
+/** Types the commands of the guides on HTTP, users, faults, your own Raft, and courses. */
 class GuidesIT {
 
   /** A command, and what the guide shows below it. */
@@ -26,20 +29,28 @@ class GuidesIT {
     List<Step> steps = steps("docs/queue/http.md");
     assertTrue(steps.size() > 10, steps.toString());
 
-    try (Tool mqctl = new Tool()) {
-      String variables = "";
+    try (ManualReader reader = new ManualReader()) {
       for (Step step : steps) {
-        if (step.command().matches("\\w+=.*")) {
-          // The assignment runs once, as it does in a shell.
-          String name = step.command().split("=", -1)[0];
-          String value =
-              mqctl.shell(Tool.root(), step.command() + "; echo \"$" + name + '"').done();
-          variables += "%s='%s'; ".formatted(name, value);
-        } else {
-          String printed = mqctl.shell(Tool.root(), variables + step.command()).done();
-          assertEquals(withShortReceipts(step.shown()), withShortReceipts(printed), step.command());
-        }
+        String printed = reader.type(step.command());
+        assertEquals(withShortReceipts(step.shown()), withShortReceipts(printed), step.command());
       }
+      reader.assertNothingChanged();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "docs/operating/users.md, lacks the right manage",
+    "docs/testing/faults.md, Blocked n1 <-> n2"
+  })
+  void the_first_example_of_a_guide_leaves_the_readers_clusters_alone(String page, String expected)
+      throws Exception {
+    RequiredProgram.find("curl");
+    try (ManualReader reader = new ManualReader()) {
+      String printed = reader.paste(blocks(page, "sh").getFirst());
+
+      assertTrue(printed.contains(expected), printed);
+      reader.assertNothingChanged();
     }
   }
 
@@ -104,14 +115,6 @@ class GuidesIT {
 
   private static String withShortReceipts(String text) {
     return text.replaceAll("(\"\\d+-\\d+)-[0-9a-f]+\"", "$1\"").strip();
-  }
-
-  private static List<String> blocks(String page, String language) throws IOException {
-    return Pattern.compile("(?s)```" + language + "\n(.*?)```")
-        .matcher(Files.readString(Tool.root().resolve(page)))
-        .results()
-        .map(block -> block.group(1))
-        .toList();
   }
 
   private static List<Step> steps(String page) throws IOException {

@@ -20,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -231,20 +230,12 @@ class TlsIT {
   @Tag("soak")
   @Tag("share-7")
   void the_commands_of_the_manual_work() throws Exception {
-    String manual = Files.readString(Tool.root().resolve("docs/operating/security.md"));
-    String commands =
-        Pattern.compile("(?s)```sh\n(.*?)```")
-            .matcher(manual)
-            .results()
-            .findFirst()
-            .orElseThrow()
-            .group(1);
-    String script = "PATH=\"$0:$PATH\"\n" + commands;
-    String out =
-        mqctl
-            .runProgram(Path.of("/bin/sh"), "-ec", script, mqctl.launcher().getParent().toString())
-            .done();
-    assertTrue(out.contains("\"orders\""), out);
+    try (ManualReader reader = new ManualReader()) {
+      String out = reader.paste(ManualReader.blocks("docs/operating/security.md", "sh").getFirst());
+
+      assertTrue(out.contains("\"orders\""), out);
+      reader.assertNothingChanged();
+    }
   }
 
   /** Needs the right to capture packets. */
