@@ -28,7 +28,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
 
-    <!-- Libraries. jackson, kotlin and slf4j follow what Javalin is built against. -->
+    <!-- Libraries. jackson and slf4j follow what Javalin is built against. -->
     <archunit.version>1.5.1</archunit.version>
     <awaitility.version>4.4.1</awaitility.version>
     <awssdk.version>2.59.7</awssdk.version>
@@ -41,12 +41,13 @@
     <jline.version>4.7.0</jline.version>
     <jol.version>0.17</jol.version>
     <junit.version>5.14.5</junit.version>
-    <kotlin.version>2.2.20</kotlin.version>
+    <kotlin.version>2.5.0</kotlin.version>
     <okhttp.version>5.5.1</okhttp.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
     <pty4j.version>0.13.12</pty4j.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <source-sans.version>5.2.5</source-sans.version>
     <teavm.version>0.16.0</teavm.version>
 
@@ -228,10 +229,16 @@
         <version>${hdrhistogram.version}</version>
       </dependency>
       <dependency>
-        <!-- OkHttp asks for an older one than Javalin; one version for all modules. -->
+        <!-- OkHttp and Javalin ask for older ones, which vulnerability scanners flag. -->
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-stdlib</artifactId>
         <version>${kotlin.version}</version>
+      </dependency>
+      <dependency>
+        <!-- Jackson asks for an older one. -->
+        <groupId>org.yaml</groupId>
+        <artifactId>snakeyaml</artifactId>
+        <version>${snakeyaml.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jetbrains.pty4j</groupId>
