@@ -110,12 +110,12 @@ final class Effects {
     return target.inject(
         FaultPlan.of(seeded, nodes, target.all()),
         nodes,
-        spec.effect().describe() + where + describePort(fault));
+        FaultDetails.of(spec.effect().describe() + where).onPort(port(fault)));
   }
 
-  /** Returns the end of a sentence about a fault, such as {@code " (port 80)"}. */
-  static String describePort(PlannedFault fault) {
-    return fault.settings().has(PORT) ? " (port " + fault.settings().get(PORT) + ")" : "";
+  /** Returns the only port that a fault affects, or 0. */
+  static int port(PlannedFault fault) {
+    return fault.settings().has(PORT) ? fault.settings().get(PORT) : 0;
   }
 
   /** Returns true if the settings of a fault select a port or the clients. */

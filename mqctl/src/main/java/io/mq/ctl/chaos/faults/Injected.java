@@ -10,7 +10,6 @@ import java.util.function.Supplier;
 /**
  * An injected fault.
  *
- * @param detail what happened to the victims, such as {@code killed}
  * @param victims the nodes that confirmed it; empty if it had no effect
  * @param clear ends the fault; called again later if it fails
  * @param needsQuorum whether {@code clear} can only succeed while the cluster has a leader
@@ -18,7 +17,7 @@ import java.util.function.Supplier;
  * @param hasActed whether it has affected anything, once it is cleared
  */
 public record Injected(
-    String detail,
+    FaultDetails details,
     List<NodeId> victims,
     Runnable clear,
     boolean needsQuorum,
@@ -27,7 +26,7 @@ public record Injected(
 
   /** Creates a fault that is not one of the network. */
   public Injected(String detail, List<NodeId> victims, Runnable clear, boolean needsQuorum) {
-    this(detail, victims, clear, needsQuorum, Optional::empty, () -> true);
+    this(FaultDetails.of(detail), victims, clear, needsQuorum, Optional::empty, () -> true);
   }
 
   /** Creates a fault that can be cleared without a leader. */
@@ -37,7 +36,7 @@ public record Injected(
 
   /** Returns the same fault with another way to end it. */
   public Injected withClear(Runnable other) {
-    return new Injected(detail, victims, other, needsQuorum, evidence, hasActed);
+    return new Injected(details, victims, other, needsQuorum, evidence, hasActed);
   }
 
   /** Returns the same fault with one more step after it is cleared. */
@@ -51,6 +50,6 @@ public record Injected(
 
   /** Returns the same fault, which counts only if a condition holds once it is cleared. */
   Injected countingIf(BooleanSupplier condition) {
-    return new Injected(detail, victims, clear, needsQuorum, evidence, condition);
+    return new Injected(details, victims, clear, needsQuorum, evidence, condition);
   }
 }

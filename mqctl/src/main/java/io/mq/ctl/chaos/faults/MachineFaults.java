@@ -160,7 +160,7 @@ final class MachineFaults {
     Map<NodeId, FaultEvidence> seen = new HashMap<>();
     nodes.forEach(node -> machines.standIn(node, status));
     return new Injected(
-        detail,
+        FaultDetails.of(detail),
         nodes,
         () -> nodes.forEach(node -> seen.computeIfAbsent(node, machines::endStandIn)),
         false,
@@ -193,7 +193,7 @@ final class MachineFaults {
               return Optional.of(done).filter(all -> all.containsAll(starting));
             });
     return new Injected(
-        begun.detail() + " while " + names(starting) + " started",
+        begun.details().whileStarting(starting),
         begun.victims(),
         begun.clear(),
         false,

@@ -77,11 +77,15 @@ final class PartitionFaults {
   }
 
   private static Injected inject(
-      PlannedFault fault, Target target, FaultPlan plan, List<NodeId> victims, String detail) {
+      PlannedFault fault,
+      Target target,
+      FaultPlan plan,
+      List<NodeId> victims,
+      FaultDetails details) {
     return target.inject(
         plan.onPort(fault.settings().get(Effects.PORT)),
         victims,
-        detail + Effects.describePort(fault));
+        details.onPort(Effects.port(fault)));
   }
 
   private static FaultKind.Builder shaped(String name, Shape shape, String summary) {
@@ -97,7 +101,7 @@ final class PartitionFaults {
         target,
         partition.plan(LEASE_MILLIS),
         partition.groups().getFirst(),
-        "separated (" + partition.describe() + ")");
+        FaultDetails.of("separated").between(partition.groups()));
   }
 
   private static Injected cut(Shape shape, PlannedFault fault, Target target) {
@@ -107,7 +111,7 @@ final class PartitionFaults {
             new Block(),
             shape.links(nodes, target.all(), target.random()),
             FaultPlan.Options.lease(LEASE_MILLIS));
-    return inject(fault, target, cut, nodes, shape.effect());
+    return inject(fault, target, cut, nodes, FaultDetails.of(shape.effect()));
   }
 
   /** A node can send but not receive, or receive but not send (lesson 8). */
@@ -122,6 +126,6 @@ final class PartitionFaults {
         target,
         FaultPlan.of(block, nodes, target.all()),
         nodes,
-        (way == Direction.IN ? "receives " : "sends ") + lost);
+        FaultDetails.of((way == Direction.IN ? "receives " : "sends ") + lost));
   }
 }

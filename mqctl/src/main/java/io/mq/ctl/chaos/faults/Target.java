@@ -149,14 +149,18 @@ public final class Target {
 
   /** Injects a fault into nodes. */
   public Injected inject(FaultPlan plan, List<NodeId> victims, String detail) {
+    return inject(plan, victims, FaultDetails.of(detail));
+  }
+
+  Injected inject(FaultPlan plan, List<NodeId> victims, FaultDetails details) {
     if (plan.specs().isEmpty()) {
-      return new Injected(detail, List.of(), () -> {});
+      return new Injected(details.words(), List.of(), () -> {});
     }
     SystemUnderTest.Injection injection = system.inject(plan);
     active.add(plan);
     onChange.accept(active);
     return new Injected(
-        detail,
+        details,
         victims,
         () -> {
           injection.clear().run();

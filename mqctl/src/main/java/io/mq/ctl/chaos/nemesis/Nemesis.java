@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.nemesis;
 import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.EvidenceLog;
 import io.mq.ctl.chaos.evidence.ExitWatch;
+import io.mq.ctl.chaos.evidence.FaultInjected;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.faults.AimedFault;
 import io.mq.ctl.chaos.faults.FaultKind;
@@ -475,8 +476,9 @@ public final class Nemesis {
         fail(item, beganNanos, "");
         return;
       }
-      String detail = injected.detail() + before(point);
+      String detail = injected.details().describe() + before(point);
       long op = recorder.beginFault(beganNanos, plan.name(), detail, nodes);
+      evidence.add(new FaultInjected(beganNanos, injected.details(), point));
       if (starting.containsAll(injected.victims())) {
         early.add(op);
       }

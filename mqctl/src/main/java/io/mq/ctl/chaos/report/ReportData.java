@@ -1,12 +1,12 @@
 package io.mq.ctl.chaos.report;
 
 import io.mq.ctl.chaos.evidence.Course;
-import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.Evidence;
 import io.mq.ctl.chaos.evidence.ExitWatch;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.files.SentMessages;
 import io.mq.ctl.chaos.run.RunSpec;
+import io.mq.ctl.chaos.story.FaultSpan;
 import io.mq.ctl.chaos.story.Repeat;
 import io.mq.ctl.chaos.story.StoryText;
 import io.mq.ctl.chaos.story.Wording;
@@ -60,21 +60,18 @@ record ReportData(String journal, String run) {
     NodeNames names =
         Course.Name.all(evidence.map(it -> it.all(Course.Name.class)).orElse(List.of()));
     List<ExitWatch.Exit> exits = evidence.map(it -> it.all(ExitWatch.Exit.class)).orElse(List.of());
-    Wording wording =
-        new Wording(
-            history,
-            names,
-            events.isEmpty() ? List.of() : events.getFirst().texts("nodes"),
-            SentMessages.started(events));
+    Wording wording = new Wording(history, names, SentMessages.started(events));
     List<Highlight> findings = Highlight.read(verdict, history, wording);
     SentMessages messages =
         SentMessages.read(
             folder, SentMessages.started(events), moments(findings, history.faults()));
-    List<Cued.FaultBegun> cued =
-        evidence.map(it -> it.all(Cued.FaultBegun.class)).orElse(List.of());
+    List<FaultSpan> spans =
+        evidence
+            .map(it -> FaultSpan.of(history.faults(), List.of(), it))
+            .orElseGet(() -> FaultSpan.of(history.faults()));
     String journal =
         RunJournal.write(
-            withExits(events, exits), exits, history.faults(), cued, findings, messages, wording);
+            withExits(events, exits), exits, history.faults(), spans, findings, messages, wording);
     Map<String, Object> run = new LinkedHashMap<>();
     run.put("name", folder.path().toAbsolutePath().normalize().getFileName().toString());
     addVerdict(run, verdict);

@@ -1,6 +1,5 @@
 package io.mq.ctl.chaos.report;
 
-import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.ExitWatch;
 import io.mq.ctl.chaos.files.SentMessage;
 import io.mq.ctl.chaos.files.SentMessages;
@@ -52,13 +51,13 @@ final class RunJournal {
       List<JsonObject> recorded,
       List<ExitWatch.Exit> exits,
       List<FaultEvent> faults,
-      List<Cued.FaultBegun> cued,
+      List<FaultSpan> spans,
       List<Highlight> findings,
       SentMessages messages,
       Wording wording)
       throws IOException {
     RunJournal journal = new RunJournal(wording);
-    journal.addFaults(faults, cued);
+    journal.addFaults(spans);
     journal.addExits(exits);
     journal.addNodes(NodeReport.read(recorded, faults));
     for (JsonObject event : recorded) {
@@ -100,10 +99,9 @@ final class RunJournal {
     return writer.take();
   }
 
-  private void addFaults(List<FaultEvent> faults, List<Cued.FaultBegun> cued) {
+  private void addFaults(List<FaultSpan> faults) {
     FaultText words = new FaultText(wording);
-    for (FaultSpan span : FaultSpan.of(faults, List.of())) {
-      FaultSpan fault = span.withPoint(cued);
+    for (FaultSpan fault : faults) {
       long id = add(0, fault.fromNanos(), NOBODY, words.begin(fault) + ".", new Detail.Nothing());
       if (fault.toNanos() != Long.MAX_VALUE) {
         add(

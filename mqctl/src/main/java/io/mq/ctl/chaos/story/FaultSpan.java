@@ -1,61 +1,78 @@
 package io.mq.ctl.chaos.story;
 
 import io.mq.ctl.chaos.evidence.Cued;
+import io.mq.ctl.chaos.evidence.Evidence;
+import io.mq.ctl.chaos.evidence.FaultInjected;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.faults.FaultCatalog;
+import io.mq.ctl.chaos.faults.FaultDetails;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.Operation;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * A fault from its beginning to its end.
  *
  * @param toNanos {@link Long#MAX_VALUE} if it never ended
  * @param point the name of the point before which it struck, or empty
- * @param detail what the history says that it did, such as {@code delay 40 ms}
  */
 public record FaultSpan(
-    String kind, List<String> victims, long fromNanos, long toNanos, String point, String detail) {
+    String kind,
+    List<String> victims,
+    long fromNanos,
+    long toNanos,
+    String point,
+    FaultDetails details) {
 
-  /** Returns this fault with its point, if it is one of those that had a cue. */
-  public FaultSpan withPoint(List<Cued.FaultBegun> cued) {
-    return cued.stream()
-        .filter(begun -> begun.time() == fromNanos)
-        .findFirst()
-        .map(begun -> new FaultSpan(kind, victims, fromNanos, toNanos, begun.point(), detail))
-        .orElse(this);
+  /** Returns the faults of a run by their beginnings, except those that touched nothing. */
+  public static List<FaultSpan> of(
+      List<FaultEvent> events, List<FaultOutcome> results, Evidence evidence) {
+    Map<Long, FaultInjected> recorded = new HashMap<>();
+    evidence.all(FaultInjected.class).forEach(it -> recorded.put(it.time(), it));
+    List<Cued.FaultBegun> cued = evidence.all(Cued.FaultBegun.class);
+    return of(
+        events,
+        results,
+        event ->
+            Optional.ofNullable(recorded.get(event.timeNanos()))
+                .orElseGet(() -> OldFaultWords.read(event, cued)));
   }
 
-  /** Returns the faults of a history by their beginnings, except those that touched nothing. */
-  public static List<FaultSpan> of(List<FaultEvent> events, List<FaultOutcome> results) {
+  /** Does the same for a history without the folder of its run. */
+  public static List<FaultSpan> of(List<FaultEvent> events) {
+    return of(events, List.of(), event -> OldFaultWords.read(event, List.of()));
+  }
+
+  private static List<FaultSpan> of(
+      List<FaultEvent> events,
+      List<FaultOutcome> results,
+      Function<FaultEvent, FaultInjected> begin) {
     Map<Long, FaultSpan> spans = new LinkedHashMap<>();
     for (FaultEvent event : events) {
-      List<String> victims = event.node() == null ? List.of() : List.of(event.node().split(" "));
-      spans.merge(
+      spans.compute(
           event.op(),
-          new FaultSpan(
-              event.action(),
-              victims,
-              event.timeNanos(),
-              Long.MAX_VALUE,
-              "",
-              Objects.requireNonNullElse(event.detail(), "")),
-          (begun, end) ->
-              new FaultSpan(
-                  begun.kind(),
-                  begun.victims(),
-                  begun.fromNanos(),
-                  end.fromNanos(),
-                  "",
-                  begun.detail()));
+          (_, begun) ->
+              begun == null ? begun(event, begin.apply(event)) : begun.until(event.timeNanos()));
     }
     results.stream().filter(result -> !result.hasActed()).forEach(idle -> spans.remove(idle.op()));
     return List.copyOf(spans.values());
+  }
+
+  private static FaultSpan begun(FaultEvent event, FaultInjected fault) {
+    List<String> victims = event.node() == null ? List.of() : List.of(event.node().split(" "));
+    return new FaultSpan(
+        event.action(), victims, event.timeNanos(), Long.MAX_VALUE, fault.point(), fault.details());
+  }
+
+  private FaultSpan until(long nanos) {
+    return new FaultSpan(kind, victims, fromNanos, nanos, point, details);
   }
 
   public boolean has(Impact impact) {

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The words for faults, in the past tense. */
@@ -102,10 +101,11 @@ public record FaultText(Wording wording) {
 
   private Optional<String> ofProcess(FaultSpan fault) {
     String was = was(fault);
-    // The recorded detail is the only place that names the callers.
-    int clause = detail(fault).indexOf(" while ");
+    List<String> started = fault.details().callers();
     String callers =
-        clause >= 0 ? detail(fault).substring(clause) : " while " + its(fault) + " callers started";
+        " while "
+            + (started.isEmpty() ? its(fault) + " callers" : wording.names(started))
+            + " started";
     return Optional.ofNullable(
         switch (fault.catalogName()) {
           case "kill", "restart" -> was + "killed";
@@ -135,18 +135,9 @@ public record FaultText(Wording wording) {
 
   private Optional<String> ofNetwork(FaultSpan fault) {
     String was = was(fault);
-    // The recorded detail is the only place that has a port, or a third group of a partition.
-    boolean isPlain =
-        !fault.detail().contains("(port ")
-            && fault.detail().indexOf('|') == fault.detail().lastIndexOf('|');
-    List<String> others =
-        wording.others(fault.victims()).stream()
-            .filter(
-                it ->
-                    Pattern.compile("\\b" + Pattern.quote(it) + "\\b")
-                        .matcher(fault.detail())
-                        .find())
-            .toList();
+    List<List<String>> groups = fault.details().groups();
+    boolean isPlain = fault.details().port() == 0 && groups.size() <= 2;
+    List<String> others = groups.stream().skip(1).flatMap(List::stream).toList();
     String cut = was + "cut off";
     return Optional.ofNullable(
         switch (fault.catalogName()) {
@@ -188,7 +179,7 @@ public record FaultText(Wording wording) {
   }
 
   private String detail(FaultSpan fault) {
-    return wording.recorded(fault.detail().replace(" before \"" + fault.point() + '"', ""));
+    return fault.details().describe(wording::name);
   }
 
   private String point(FaultSpan fault) {

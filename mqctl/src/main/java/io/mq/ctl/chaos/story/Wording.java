@@ -26,23 +26,17 @@ public final class Wording {
 
   private final History history;
   private final NodeNames names;
-  private final List<String> nodes;
   private final Instant start;
 
-  /** Takes the history of a run, the ids of all its nodes, and the time at which it began. */
-  public Wording(History history, NodeNames names, List<String> nodes, Instant start) {
+  /** Takes the history of a run, the names of its nodes, and the time at which it began. */
+  public Wording(History history, NodeNames names, Instant start) {
     this.history = history;
     this.names = names;
-    this.nodes = nodes;
     this.start = start;
   }
 
   History history() {
     return history;
-  }
-
-  List<String> others(List<String> some) {
-    return nodes.stream().filter(it -> !some.contains(it)).toList();
   }
 
   public String name(String node) {

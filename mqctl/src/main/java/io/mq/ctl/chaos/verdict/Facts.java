@@ -1,7 +1,6 @@
 package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.chaos.evidence.Course;
-import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.Evidence;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.evidence.NodeWitness.MissingNode;
@@ -79,7 +78,7 @@ public record Facts(
 
   /** Returns how people refer to the nodes, the keys and the times of this run. */
   public Wording wording() {
-    return new Wording(history.history(), names(), timeline.nodes(), SentMessages.started(events));
+    return new Wording(history.history(), names(), SentMessages.started(events));
   }
 
   HeadlineText words() {
@@ -205,10 +204,7 @@ public record Facts(
 
   /** Returns the faults that have acted, each from its beginning to its end. */
   List<FaultSpan> spans() {
-    List<Cued.FaultBegun> cued = evidence.all(Cued.FaultBegun.class);
-    return FaultSpan.of(history.history().faults(), faults).stream()
-        .map(span -> span.withPoint(cued))
-        .toList();
+    return FaultSpan.of(history.history().faults(), faults, evidence);
   }
 
   /** Returns true if a server has kept serving although it was stopped or paused. */

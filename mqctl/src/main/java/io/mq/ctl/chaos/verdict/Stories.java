@@ -12,7 +12,6 @@ import io.mq.ctl.chaos.story.Headline.Occasion;
 import io.mq.ctl.chaos.story.Story;
 import io.mq.ctl.chaos.story.Story.Event;
 import io.mq.ctl.os.disk.PowerLoss;
-import io.mq.shared.history.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -248,7 +247,7 @@ public final class Stories {
         && facts.evidence().last(Course.Control.class).isEmpty()) {
       notes.add(
           "This happened without any fault: the first one began at "
-              + Operation.millis(faults.getFirst().fromNanos())
+              + facts.wording().clock(faults.getFirst().fromNanos())
               + ".");
     }
     notes.addAll(randomSteps(told));

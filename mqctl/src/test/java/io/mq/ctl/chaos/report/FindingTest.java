@@ -35,7 +35,7 @@ class FindingTest {
         Highlight.read(
                 Json.parse(Json.write(verdict.asMap())),
                 history,
-                new Wording(history, new NodeNames(Map.of()), List.of(), Instant.EPOCH))
+                new Wording(history, new NodeNames(Map.of()), Instant.EPOCH))
             .getFirst();
 
     assertEquals(List.of("final-read"), finding.operations().stream().map(Operation::f).toList());

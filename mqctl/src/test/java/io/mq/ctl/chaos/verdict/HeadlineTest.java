@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.verdict;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.mq.ctl.chaos.faults.FaultDetails;
 import io.mq.ctl.chaos.story.FaultSpan;
 import io.mq.ctl.chaos.story.Headline;
 import io.mq.ctl.chaos.story.HeadlineText;
@@ -59,16 +60,14 @@ class HeadlineTest {
   private String headline(String workload, Timeline timeline, Story story) throws IOException {
     HistoryVerdict verdict = check(workload, story);
     Violation worst = verdict.worst().orElseThrow();
-    List<FaultSpan> faults = FaultSpan.of(verdict.history().faults(), List.of());
+    List<FaultSpan> faults = FaultSpan.of(verdict.history().faults());
     Cause cause = Cause.find(Scene.of(worst, verdict.history()), timeline, faults, disks);
     Headline headline =
         new Headline(
             cause.occasion(),
             new Headline.Failure.WrongAnswer(worst, verdict.report().accounting()),
             cause.remarks());
-    return new HeadlineText(
-            new Wording(
-                verdict.history(), new NodeNames(Map.of()), timeline.nodes(), Instant.EPOCH))
+    return new HeadlineText(new Wording(verdict.history(), new NodeNames(Map.of()), Instant.EPOCH))
         .line(headline);
   }
 
@@ -200,7 +199,7 @@ class HeadlineTest {
               read(recorder, 9, "final-read", "n1");
             });
     Scene scene = Scene.of(verdict.worst().orElseThrow(), verdict.history());
-    List<FaultSpan> faults = FaultSpan.of(verdict.history().faults(), List.of());
+    List<FaultSpan> faults = FaultSpan.of(verdict.history().faults());
 
     assertEquals(faults.reversed(), Cause.likeliestFirst(scene, ONE_NODE, faults, disks));
     // A replica may have been the only one to have the value.
@@ -209,10 +208,14 @@ class HeadlineTest {
 
   @Test
   void a_plain_restart_passes_the_blame_only_to_a_crash_of_its_node_at_a_point() {
-    FaultSpan check = new FaultSpan("power-loss", List.of("n1"), 3 * SECOND, 4 * SECOND, "", "");
-    FaultSpan crash = new FaultSpan("kill", List.of("n1"), SECOND, 2 * SECOND, "write log", "");
-    FaultSpan reset = new FaultSpan("reset", List.of("n1"), SECOND, 2 * SECOND, "reply put", "");
-    FaultSpan elsewhere = new FaultSpan("kill", List.of("n2"), SECOND, 2 * SECOND, "write log", "");
+    FaultSpan check =
+        new FaultSpan("power-loss", List.of("n1"), 3 * SECOND, 4 * SECOND, "", FaultDetails.of(""));
+    FaultSpan crash =
+        new FaultSpan("kill", List.of("n1"), SECOND, 2 * SECOND, "write log", FaultDetails.of(""));
+    FaultSpan reset =
+        new FaultSpan("reset", List.of("n1"), SECOND, 2 * SECOND, "reply put", FaultDetails.of(""));
+    FaultSpan elsewhere =
+        new FaultSpan("kill", List.of("n2"), SECOND, 2 * SECOND, "write log", FaultDetails.of(""));
 
     assertEquals(crash, FaultStory.origin(check, List.of(crash, check), disks));
     assertEquals(check, FaultStory.origin(check, List.of(reset, check), disks));
