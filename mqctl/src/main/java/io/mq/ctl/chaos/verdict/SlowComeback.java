@@ -3,26 +3,30 @@ package io.mq.ctl.chaos.verdict;
 import io.mq.ctl.chaos.evidence.Course.TestWait;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.shared.json.JsonObject;
+import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Says what a system that came back slowly was waiting for. It names only a service that was still
- * unready or logging errors in the second half of the wait, or that held the tests up for half of
- * it.
+ * Says what a system that came back slowly was waiting for. It names only a service that was
+ * unready or held the tests up for half of the wait, or that still logged errors in its second
+ * half.
  */
 public final class SlowComeback {
 
   private static final long SLOW_MILLIS = 10_000;
   private static final String OPENING = " It waited ";
+
+  /** A node that a fault has left unready is seen to be so within this time. */
+  private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private record Absence(String node, long fromNanos, long toNanos) {}
 
   private final Facts facts;
   private final long fromNanos;
@@ -50,16 +54,23 @@ public final class SlowComeback {
   }
 
   private Optional<String> words() {
-    Map<String, Long> ready = readyNanos();
-    long lastNanos = ready.values().stream().reduce(fromNanos, Math::max);
-    if (2 * (lastNanos - fromNanos) >= toNanos - fromNanos) {
-      List<String> last = ready.keySet().stream().filter(it -> ready.get(it) == lastNanos).toList();
+    List<Absence> absences = absences();
+    Map<String, Long> unready = new TreeMap<>();
+    absences.forEach(it -> unready.merge(it.node(), it.toNanos() - it.fromNanos(), Long::sum));
+    long longest = unready.values().stream().reduce(0L, Math::max);
+    if (2 * longest >= toNanos - fromNanos) {
+      List<String> slowest =
+          unready.keySet().stream().filter(it -> unready.get(it) == longest).toList();
       return Optional.of(
-          "%s for %s, which %s the last to be ready"
-              .formatted(
-                  seconds(Math.min(lastNanos, toNanos) - fromNanos),
-                  facts.named(String.join(" and ", last)),
-                  last.size() == 1 ? "was" : "were"));
+          "%s for %s to be ready"
+              .formatted(seconds(longest), facts.named(String.join(" and ", slowest))));
+    }
+    // A node that misses a poll later on does not move the time at which all were ready.
+    long lastNanos = fromNanos;
+    for (Absence it : absences) {
+      if (it.fromNanos() <= lastNanos + POLL_NANOS) {
+        lastNanos = Math.max(lastNanos, it.toNanos());
+      }
     }
     if (!facts.isOfTests() || TestsWorkload.runsOnce(facts.history().history())) {
       return Optional.empty();
@@ -76,23 +87,21 @@ public final class SlowComeback {
             + (seen.isEmpty() ? "" : ", while " + seen));
   }
 
-  /** Returns when each node was ready again that was not at some time before the comeback. */
-  private Map<String, Long> readyNanos() {
-    Map<String, Long> ready = new TreeMap<>();
-    Set<String> unready = new HashSet<>();
+  /** Returns the parts of the wait in which a node was not ready, by their beginnings. */
+  private List<Absence> absences() {
+    List<Absence> all = new ArrayList<>();
+    Map<String, Long> unreadySince = new TreeMap<>();
     for (JsonObject event : facts.events()) {
-      if (event.has("condition")) {
-        String node = event.text("node", "");
-        long nanos = event.number("time", 0);
-        boolean isUp = event.text("condition", "").equals("up");
-        if (isUp && unready.remove(node)) {
-          ready.put(node, nanos);
-        } else if (!isUp && nanos <= toNanos) {
-          unready.add(node);
-        }
+      String node = event.text("node", "");
+      long nanos = Math.clamp(event.number("time", 0), fromNanos, toNanos);
+      if (event.has("condition") && !event.text("condition", "").equals("up")) {
+        unreadySince.putIfAbsent(node, nanos);
+      } else if (event.has("condition") && unreadySince.containsKey(node)) {
+        all.add(new Absence(node, unreadySince.remove(node), nanos));
       }
     }
-    return ready;
+    all.sort(Comparator.comparingLong(Absence::fromNanos));
+    return all;
   }
 
   /** Returns the node for which the tests waited longest, if that was half of the time or more. */

@@ -19,7 +19,7 @@ public enum TestEnd {
   TOLERATED("could not decide"),
 
   /** It failed after it had lost a connection, or had waited in vain for an answer. */
-  UNREACHABLE("could not reach the system"),
+  UNREACHABLE("failed for lack of an answer"),
 
   /** It failed, and its connections do not tell whether it got a wrong answer or none. */
   UNCLEAR("failed, perhaps for lack of an answer"),

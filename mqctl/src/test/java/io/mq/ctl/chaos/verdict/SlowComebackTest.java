@@ -26,6 +26,8 @@ class SlowComebackTest {
 
   @TempDir Path path;
 
+  private String laterEvents = "";
+
   /** Returns the time of the run at some seconds after the kill has ended. */
   private static long at(int seconds) {
     return CLEARED + seconds * 1_000_000_000L;
@@ -62,7 +64,8 @@ class SlowComebackTest {
         {"time":%1$d,"type":"state","node":"n1","condition":"up"}
         {"time":%1$d,"type":"state","node":"n2","condition":"up"}
         """
-            .formatted(at(readySeconds)));
+                .formatted(at(readySeconds))
+            + laterEvents);
     try (EvidenceLog log = new EvidenceLog(folder)) {
       log.add(new Course.Plan(0, 1, 10, List.of("kill"), false, 1, 1_000, Optional.empty()));
       log.add(new Course.Name(0, "n1", "db"));
@@ -93,7 +96,7 @@ class SlowComebackTest {
   void the_last_service_to_be_ready_is_named_and_not_those_that_complain_about_it()
       throws IOException {
     assertEquals(
-        ". It waited 14 s for db, which was the last to be ready.",
+        ". It waited 14 s for db to be ready.",
         explanation(14, 15, log -> log.add(errorUntil(14))));
   }
 
@@ -128,5 +131,19 @@ class SlowComebackTest {
               log.add(new Course.TestWait(at(2), at(10), "n2"));
               log.add(new Course.TestWait(at(3), at(11), "n2"));
             }));
+  }
+
+  @Test
+  void a_node_that_has_missed_one_poll_near_the_end_is_not_blamed() throws IOException {
+    laterEvents =
+        """
+        {"time":%d,"type":"state","node":"n2","condition":"down"}
+        {"time":%d,"type":"state","node":"n2","condition":"up"}
+        """
+            .formatted(at(52), at(53));
+
+    assertEquals(
+        ". It waited 52 s for the tests to pass after all services were ready.",
+        explanation(2, 54, _ -> {}));
   }
 }
