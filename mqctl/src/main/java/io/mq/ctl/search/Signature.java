@@ -1,5 +1,6 @@
 package io.mq.ctl.search;
 
+import io.mq.ctl.chaos.evidence.BugWatch.BugLine;
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.ExitWatch;
 import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
@@ -35,7 +36,7 @@ import java.util.regex.Pattern;
 final class Signature {
 
   private static final Set<String> TOLD_IN_DETAIL =
-      Set.of("TEST_FAILED", "ASSERTION_FAILED", "EXITED");
+      Set.of("TEST_FAILED", "ASSERTION_FAILED", "EXITED", "BUG_LOGGED");
   private static final Pattern EXIT_CODE = Pattern.compile("exit code [0-9]+");
 
   private final RunVerdict verdict;
@@ -72,8 +73,10 @@ final class Signature {
     facts.history().report().violations().stream()
         .filter(it -> TestsWorkload.ASSERT.is(it.operations().getFirst()))
         .forEach(it -> lines.add("ASSERTION FAILS: " + portable(it.topic())));
-    // A trial ends at an exit, so it is chance what else is missing or failing at that moment.
-    if (exits.isEmpty()) {
+    List<BugLine> bugs = facts.evidence().all(BugLine.class);
+    bugs.forEach(it -> lines.add(service(it.node()) + " LOGS A BUG: " + stable(it.words())));
+    // A trial ends at either, so it is chance what else is missing or failing at that moment.
+    if (exits.isEmpty() && bugs.isEmpty()) {
       facts.evidence().all(MissingNode.class).stream()
           .filter(it -> !it.isExcused())
           .forEach(it -> lines.add("NOT BACK: " + service(it.node()) + " is not ready"));

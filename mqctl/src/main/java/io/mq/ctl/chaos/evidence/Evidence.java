@@ -25,7 +25,7 @@ public final class Evidence {
   static final String TYPE = "type";
 
   /** Readers skip types that they do not know, so a type that a verdict needs raises it. */
-  static final long VERSION = 1;
+  static final long VERSION = 2;
 
   private final Path file;
   private final Map<String, List<JsonObject>> byType = new HashMap<>();

@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -130,16 +131,17 @@ public final class ExitWatch {
   /**
    * Keeps looking while the faults are over and the run waits for other things.
    *
-   * @param onLoss is called, again and again, once a node stays down
+   * @param isLost whether the run is lost for another reason than an exit
+   * @param onLoss is called, again and again, once that holds or a node stays down
    */
-  public Polling inBackground(Runnable onLoss) {
+  public Polling inBackground(BooleanSupplier isLost, Runnable onLoss) {
     ScheduledExecutorService timer =
         Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("exits").factory());
     Runnable look =
         () -> {
           pollNow(_ -> false);
-          if (!down().isEmpty()) {
+          if (!down().isEmpty() || isLost.getAsBoolean()) {
             onLoss.run();
           }
         };

@@ -62,7 +62,11 @@ public final class LogLine {
 
   /** Returns a line without its colours and control characters. */
   static String printable(String line) {
-    return CONTROL.matcher(COLOUR.matcher(line).replaceAll("")).replaceAll(" ").stripTrailing();
+    return CONTROL.matcher(withoutColours(line)).replaceAll(" ").stripTrailing();
+  }
+
+  static String withoutColours(String line) {
+    return COLOUR.matcher(line).replaceAll("");
   }
 
   /** Returns true for a frame of a runtime or of an installed package. */

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.run;
 
+import io.mq.ctl.chaos.evidence.BugWatch;
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.EvidenceLog;
 import io.mq.ctl.chaos.evidence.ExitWatch;
@@ -71,6 +72,7 @@ public final class ChaosRun {
   private final EvidenceLog evidence;
   private final Driver driver;
   private final ExitWatch exits;
+  private final BugWatch bugs;
   private final Nemesis nemesis;
   private final Replicas replicas;
   private final BooleanSupplier hasProof;
@@ -78,14 +80,21 @@ public final class ChaosRun {
   private boolean hasAwaitedRecovery;
 
   private ChaosRun(
-      Driver.Context run, Schedule schedule, Driver driver, Monitor monitor, LiveCheck check) {
+      Driver.Context run,
+      Schedule schedule,
+      Driver driver,
+      Monitor monitor,
+      LiveCheck check,
+      BugWatch bugs) {
     boolean endsEarly = endsAtProof(run.trial(), schedule);
-    this.hasProof = () -> endsEarly && (check.hasProof() || !monitor.breaches().isEmpty());
+    this.hasProof =
+        () -> bugs.hasMatch() || (endsEarly && (check.hasProof() || !monitor.breaches().isEmpty()));
     this.run = run;
     this.system = run.site().system();
     this.clock = run.clock();
     this.evidence = run.evidence();
     this.driver = driver;
+    this.bugs = bugs;
     this.replicas = monitor.replicas;
     this.exits = new ExitWatch(system, clock, evidence, run.log());
     Target target = new Target(system, driver.load(), new Random(run.seed()), monitor::changeLinks);
@@ -141,6 +150,7 @@ public final class ChaosRun {
                   header(trial, seed));
           LiveCheck check = liveCheck(trial, schedule, seed);
           Monitor monitor = new Monitor(system, clock, folder.events());
+          BugWatch bugs = watchBugs(trial, site, clock, evidence);
           LogTimes logTimes = new LogTimes(system::logFiles, clock::nanos)) {
         Driver.Context run =
             new Driver.Context(
@@ -151,7 +161,7 @@ public final class ChaosRun {
                 clock,
                 new HistoryRecorder(history.andThen(check)),
                 evidence,
-                monitor::hasProgramFailed,
+                () -> monitor.hasProgramFailed() || bugs.hasMatch(),
                 monitor::leadership,
                 line ->
                     log.accept(
@@ -160,7 +170,7 @@ public final class ChaosRun {
         try (Driver driver = trial.driver().open(run)) {
           monitor.start();
           logTimes.start();
-          new ChaosRun(run, schedule, driver, monitor, check).breakAndRecover();
+          new ChaosRun(run, schedule, driver, monitor, check, bugs).breakAndRecover();
           monitor.finish();
           monitor.breaches().forEach(evidence::add);
           witnesses.forEach(witness -> witness.report(system, clock, evidence));
@@ -183,6 +193,14 @@ public final class ChaosRun {
     return trial.driver().tests().isEmpty()
         && (trial.driver().workload().optionsByName().containsKey(TestsWorkload.BACK_WITHIN)
             || schedule.faults().stream().anyMatch(it -> StormFault.of(it).isPresent()));
+  }
+
+  /** What a cluster that was started for this run has logged at its start counts too. */
+  private static BugWatch watchBugs(Trial trial, Site site, RunClock clock, EvidenceLog evidence) {
+    SystemUnderTest system = site.system();
+    boolean isNew = trial.system().isTemporary() && site.isUnharmed();
+    return new BugWatch(
+        system.bugPatterns(), system::logs, isNew ? Map.of() : system.logStarts(), clock, evidence);
   }
 
   private static LiveCheck liveCheck(Trial trial, Schedule schedule, long seed) {
@@ -322,7 +340,7 @@ public final class ChaosRun {
 
   private void recover(long healedNanos) {
     Patience patience = run.trial().limits().patience();
-    try (ExitWatch.Polling _ = exits.inBackground(driver::giveUp)) {
+    try (ExitWatch.Polling _ = exits.inBackground(bugs::hasMatch, driver::giveUp)) {
       IntPredicate probe = driver.probe();
       Recovery recovery =
           Recovery.await(

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.story;
 
+import io.mq.ctl.chaos.evidence.BugWatch.BugLine;
 import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
 import io.mq.ctl.chaos.evidence.LogWatch.NewError;
 import io.mq.ctl.chaos.faults.Situation;
@@ -55,6 +56,8 @@ public record Headline(Occasion occasion, Failure failure, List<Remark> remarks)
 
     record Exited(Exit exit) implements Failure {}
 
+    record LoggedBug(BugLine bug) implements Failure {}
+
     record NotReady(String node, boolean isRunning, Optional<String> limit) implements Failure {}
 
     record NotBack(String problem, Optional<String> limit) implements Failure {}
@@ -77,7 +80,6 @@ public record Headline(Occasion occasion, Failure failure, List<Remark> remarks)
     /** A remark that has no details. */
     enum Plain implements Remark {
       NO_SINGLE_FAULT,
-      NO_NODE_STARTS,
       CONTROL_PASSED
     }
 
@@ -86,6 +88,11 @@ public record Headline(Occasion occasion, Failure failure, List<Remark> remarks)
 
     /** A clause that counts the answers that broke the API, and quotes one. */
     record BrokeApi(String clause) implements Remark {}
+
+    /** No node starts after a power loss. It has the words of one, unless the headline has them. */
+    record NoNodeStarts(Optional<LastWords> words) implements Remark {}
+
+    record LastWords(String node, String line) {}
 
     record TestSaid(String quote) implements Remark {}
 

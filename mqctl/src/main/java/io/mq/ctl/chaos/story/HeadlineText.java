@@ -89,6 +89,8 @@ public record HeadlineText(Wording wording) {
           wording.shortKeys(new WrongAnswerText(wording, it.violation()).pattern());
       case Failure.Broken it -> wording.recorded(it.explanation());
       case Failure.Exited it -> exit(it.exit());
+      case Failure.LoggedBug it ->
+          wording.name(it.bug().node()) + " logged a line that matches fail_on_log";
       case Failure.NotReady it ->
           wording.name(it.node())
               + (it.isRunning()
@@ -109,6 +111,7 @@ public record HeadlineText(Wording wording) {
     return switch (failure) {
       case Failure.WrongAnswer _, Failure.Broken _, Failure.NotReady _ -> Optional.empty();
       case Failure.Exited it -> lastWords(it.exit());
+      case Failure.LoggedBug it -> Optional.of(Wording.quoted(it.bug().line()));
       case Failure.NotBack it -> Optional.of(wording.recorded(it.problem()));
       case Failure.TestFailed it -> it.quote().map(Wording::quoted);
       case Failure.TestKeepsFailing it -> it.quote().map(Wording::quoted);
@@ -150,8 +153,17 @@ public record HeadlineText(Wording wording) {
   private String remark(Remark remark) {
     return switch (remark) {
       case Remark.Plain.NO_SINGLE_FAULT -> "The evidence does not single out a fault.";
-      case Remark.Plain.NO_NODE_STARTS ->
-          "No node starts again after a power loss, so acknowledged data can no longer be read.";
+      case Remark.NoNodeStarts it ->
+          "No node starts again after a power loss, so acknowledged data can no longer be read"
+              + it.words()
+                  .map(
+                      words ->
+                          "; "
+                              + wording.name(words.node())
+                              + " logged "
+                              + Wording.quoted(words.line()))
+                  .orElse("")
+              + ".";
       case Remark.Plain.CONTROL_PASSED -> "A run without faults passed.";
       case Remark.ControlFailed it ->
           (it.isAlike()

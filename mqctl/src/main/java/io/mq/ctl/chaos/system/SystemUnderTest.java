@@ -261,6 +261,16 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
     return Map.of();
   }
 
+  /** Returns the regular expressions for the lines of those logs that mean a bug. */
+  default List<String> bugPatterns() {
+    return List.of();
+  }
+
+  /** Returns the offset in each of those logs at which the next {@link #keepLogs} begins. */
+  default Map<NodeId, Long> logStarts() {
+    return Map.of();
+  }
+
   /** Returns the files on this machine in which the output of the nodes arrives. Thread-safe. */
   default Map<NodeId, Path> logFiles() {
     return Map.of();

@@ -104,7 +104,7 @@ public interface Driver extends Closeable {
     return Optional.empty();
   }
 
-  /** Stops waiting for the system, because one of its nodes stays down. Thread-safe. */
+  /** Stops waiting for the system, because a node stays down or has logged a bug. Thread-safe. */
   default void giveUp() {}
 
   /** Ends all work at once, after an interrupt. Faults may still be active. */

@@ -6,7 +6,6 @@ import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.story.Headline;
 import io.mq.ctl.chaos.story.Headline.Failure;
 import io.mq.ctl.chaos.story.Headline.Occasion;
-import io.mq.ctl.chaos.story.Headline.Remark;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.history.Operation;
@@ -94,15 +93,12 @@ final class BreachRules {
                 !facts.wasInterrupted() && disks.isUnrecoverable(retry.nodes(), facts.faults()))
         .map(_ -> disks.unrecoverable())
         .map(
-            breach -> {
-              Answer.Accusation down = ComebackRule.accusation(facts, breach.explanation());
-              Headline headline = down.headline().with(List.of(Remark.Plain.NO_NODE_STARTS));
-              return Answer.violation(
-                      new Answer.Accusation(headline, down.symptom()),
-                      leaders(facts, breach),
-                      List.of(breach))
-                  .hinting(disks.lastLosses(), List.of());
-            });
+            breach ->
+                Answer.violation(
+                        ComebackRule.accusation(facts, breach.explanation()),
+                        leaders(facts, breach),
+                        List.of(breach))
+                    .hinting(disks.lastLosses(), List.of()));
   }
 
   /** Returns the answer that there were breaches; at least one. */

@@ -248,7 +248,7 @@ public record DiskFindings(
     return new Breach(
         InvariantChecker.Kind.UNRECOVERABLE,
         "no node starts again after a power loss, so acknowledged data can no longer be read"
-            + lastWords(),
+            + logged(),
         nanos);
   }
 
@@ -260,12 +260,16 @@ public record DiskFindings(
     return details(last);
   }
 
-  private String lastWords() {
+  private String logged() {
+    return lastWords().map(it -> "; " + it.node() + " logged: " + it.line()).orElse("");
+  }
+
+  /** Returns what the first node said that refuses to start. */
+  Optional<Remark.LastWords> lastWords() {
     return refusing.entrySet().stream()
         .filter(each -> !each.getValue().isEmpty())
-        .map(each -> "; " + each.getKey() + " logged: " + each.getValue())
-        .findFirst()
-        .orElse("");
+        .map(each -> new Remark.LastWords(each.getKey(), each.getValue()))
+        .findFirst();
   }
 
   /**
@@ -286,7 +290,7 @@ public record DiskFindings(
                 isDataWhole
                     ? "availability is lost, not data"
                     : "availability is lost, and data may be lost too",
-                lastWords()));
+                logged()));
   }
 
   /** Returns why the faults of the disks prove less than they should, if so. */

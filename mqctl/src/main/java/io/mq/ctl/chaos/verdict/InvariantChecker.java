@@ -35,7 +35,9 @@ public final class InvariantChecker {
     /** Nothing was acknowledged any more, although no fault was active. */
     STALLED,
     /** No node starts again after a power loss. */
-    UNRECOVERABLE
+    UNRECOVERABLE,
+    /** A node has logged a line that its cluster file declares to mean a bug. */
+    BUG_LOGGED
   }
 
   /** Reports about older entries are forgotten. */

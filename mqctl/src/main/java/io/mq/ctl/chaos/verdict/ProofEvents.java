@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.verdict;
 
+import io.mq.ctl.chaos.evidence.BugWatch.BugLine;
 import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
 import io.mq.ctl.chaos.evidence.NodeWitness.MissingNode;
 import io.mq.ctl.chaos.evidence.SeenFailure;
@@ -30,6 +31,13 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
     List<Event> events = new ArrayList<>(facts.isOfTests() ? tests() : operations());
     if (verdict.status() != Status.OK) {
       events.addAll(breaches());
+      facts
+          .evidence()
+          .all(BugLine.class)
+          .forEach(
+              it ->
+                  events.add(
+                      new Story.Logged(it.time(), it.node(), List.of(it.line()), List.of())));
       events.addAll(nodes());
     }
     return events;

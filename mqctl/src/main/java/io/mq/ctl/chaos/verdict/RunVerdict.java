@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.verdict;
 
+import io.mq.ctl.chaos.evidence.BugWatch.BugLine;
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
@@ -62,7 +63,8 @@ public record RunVerdict(
   private static final int MAX_FAULT_LINES = 30;
 
   /**
-   * Judges a run by the worst answer of some rules, or by the first of several that weigh the same.
+   * Judges a run by the worst answer of some rules. Among violations, that is the one whose {@link
+   * Symptom.Kind} comes first; among other answers that weigh the same, the first.
    *
    * @throws IOException if its files cannot be read
    */
@@ -91,30 +93,32 @@ public record RunVerdict(
               distortion -> answers.add(Answer.voided(distortion.reason()).coded(Rules.DISTORTED)));
     }
     List<Breach> breaches = answers.stream().flatMap(each -> each.breaches().stream()).toList();
-    Answer worst = Collections.max(answers, Comparator.comparing(Answer::weight));
-    boolean isViolation = worst.weight() == Answer.Weight.VIOLATION;
-    List<String> evidence = new ArrayList<>(worst.evidence());
-    if (isViolation) {
-      List<Breach> others = new ArrayList<>(breaches);
-      worst.breaches().stream().findFirst().ifPresent(others::remove);
-      others.forEach(more -> evidence.add("also " + more.describe()));
-    } else {
+    Answer first = Collections.max(answers, Comparator.comparing(Answer::weight));
+    if (first.weight() != Answer.Weight.VIOLATION) {
+      List<String> evidence = new ArrayList<>(first.evidence());
       evidence.addAll(facts.history().evidence());
+      return objected(facts, first, evidence, breaches);
     }
-    Optional<Answer.Accusation> accusation =
+    Answer told =
         answers.stream()
-            .filter(_ -> isViolation)
-            .flatMap(each -> each.accusation().stream())
-            .min(Comparator.comparing(it -> it.symptom().kind()));
-    return objected(facts, worst, accusation, evidence, breaches);
+            .filter(each -> each.accusation().isPresent())
+            .min(Comparator.comparing(each -> each.accusation().orElseThrow().symptom().kind()))
+            .orElseThrow();
+    List<String> evidence = new ArrayList<>(told.evidence());
+    if (!first.equals(told) && first.breaches().isEmpty()) {
+      evidence.add("also " + first.accusation().orElseThrow().symptom().clause());
+      evidence.addAll(first.evidence());
+    }
+    List<Breach> others = new ArrayList<>(breaches);
+    told.breaches().stream().findFirst().ifPresent(others::remove);
+    others.forEach(more -> evidence.add("also " + more.describe()));
+    return objected(facts, told, evidence, breaches);
   }
 
+  /** The headline, the first evidence and the hints all come from one answer. */
   private static RunVerdict objected(
-      Facts facts,
-      Answer worst,
-      Optional<Answer.Accusation> accusation,
-      List<String> evidence,
-      List<Breach> breaches) {
+      Facts facts, Answer worst, List<String> evidence, List<Breach> breaches) {
+    Optional<Answer.Accusation> accusation = worst.accusation();
     Optional<Symptom> symptom = accusation.map(Answer.Accusation::symptom);
     List<String> advice = new ArrayList<>(worst.advice());
     ForgottenTerms.describe(facts).ifPresent(advice::addFirst);
@@ -143,6 +147,11 @@ public record RunVerdict(
           .last(Course.BackAfterReset.class)
           .ifPresent(it -> remarks.add(new Remark.DeadConnections(it.nodes())));
     }
+    // Lost data must be on the screen, whichever violation has the headline.
+    if (breaches.stream().anyMatch(it -> it.kind() == InvariantChecker.Kind.UNRECOVERABLE)) {
+      boolean isQuoted = symptom.filter(it -> it.kind() == Symptom.Kind.EXIT).isPresent();
+      remarks.add(new Remark.NoNodeStarts(isQuoted ? Optional.empty() : facts.disks().lastWords()));
+    }
     Optional<Headline> headline = accusation.map(it -> it.headline().with(remarks));
     HeadlineText words = facts.words();
     String doubt = facts.named(worst.doubt());
@@ -166,9 +175,11 @@ public record RunVerdict(
     return accusation.map(Answer.Accusation::symptom);
   }
 
-  /** An exit has its own last words, and a checker its own evidence. */
+  /** An exit and a logged bug have their own words, and a checker its own evidence. */
   private static boolean needsErrors(Facts facts, Optional<Symptom> symptom) {
-    return facts.isOfTests() && symptom.filter(it -> it.kind() != Symptom.Kind.EXIT).isPresent();
+    return facts.isOfTests()
+        && symptom.filter(it -> it.kind() != Symptom.Kind.EXIT).isPresent()
+        && facts.evidence().all(BugLine.class).isEmpty();
   }
 
   public ServiceErrors errors() {

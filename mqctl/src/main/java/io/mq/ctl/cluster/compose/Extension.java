@@ -44,6 +44,7 @@ record Extension(
           "needs",
           "disk_faults",
           "clock_faults",
+          "fail_on_log",
           "name");
 
   static Extension read(ConfigValue project, Set<String> services) throws ConfigException {

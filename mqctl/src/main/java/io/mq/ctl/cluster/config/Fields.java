@@ -81,6 +81,8 @@ public final class Fields {
   public static final Field<Boolean> CLOCK_FAULTS =
       field("clock_faults", PROGRAM, Syntaxes.FLAG, false, OF_SANDBOXED_MQNODE);
   public static final Field<String> RESTART = field("restart", PROGRAM, Syntaxes.RESTART, "no");
+  public static final Field<List<String>> FAIL_ON_LOG =
+      field("fail_on_log", PROGRAM, LogPattern.SYNTAX, List.of());
   public static final Field<String> DAMAGE = optional("damage", PROGRAM, Syntaxes.GLOB);
   public static final Field<Boolean> SANDBOX =
       field("sandbox", Scope.PROGRAM, Syntaxes.FLAG, false, OF_SANDBOXED_MQNODE);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.driver.WorkloadDriver;
 import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.FaultInjected;
 import io.mq.ctl.chaos.evidence.Witness;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.load.Connector.Client;
@@ -26,10 +27,14 @@ import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.checker.workload.Reply;
 import io.mq.ctl.checker.workload.Request;
 import io.mq.ctl.checker.workload.TestsWorkload;
+import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.support.finding.Status;
 import io.mq.shared.history.Operation;
+import io.mq.shared.id.NodeId;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
@@ -94,6 +99,47 @@ class ChaosRunTest {
       thread.interrupt();
     }
     return run.get();
+  }
+
+  @Test
+  void the_groups_of_a_partition_are_recorded_as_fields() throws Exception {
+    RunResult result = run(new FakeSystem(true), 30, CUT);
+
+    assertEquals(
+        List.of(List.of("n1"), List.of("n2", "n3", "n4", "n5")),
+        result.verdict().facts().evidence().all(FaultInjected.class).getFirst().details().groups());
+  }
+
+  @Test
+  void a_line_that_means_a_bug_ends_a_long_run_as_a_violation() throws Exception {
+    FakeSystem system = new FakeSystem(true);
+    Path file = folder.resolve("n1.log");
+    system.logs = Map.of(new NodeId(1), new NodeLog(file));
+    system.bugPatterns = List.of("panic: ");
+    FutureTask<RunResult> run =
+        new FutureTask<>(
+            () -> run(system, HOUR_MILLIS, PlannedFault.at(10, "kill", "n1", HOUR_MILLIS)));
+    Thread.ofVirtual().start(run);
+
+    waitFor("the kill").until(() -> log.stream().anyMatch(it -> it.contains("killed")));
+    Files.writeString(file, "panic: index 7\n");
+    RunVerdict verdict = run.get().verdict();
+
+    assertEquals(
+        "After n1 was killed, n1 logged a line that matches fail_on_log: \"panic: index 7\".",
+        verdict.reason());
+    assertEquals(List.of("BUG_LOGGED"), verdict.kinds());
+    assertTrue(system.isUndisturbed());
+  }
+
+  @Test
+  void a_run_whose_logs_could_not_be_checked_is_not_ok() throws Exception {
+    FakeSystem system = new FakeSystem(true);
+    Path file = Files.writeString(folder.resolve("n1.log"), "a".repeat(200) + "\n");
+    system.logs = Map.of(new NodeId(1), new NodeLog(file));
+    system.bugPatterns = List.of("(.*a){20}b");
+
+    assertEquals("UNCHECKED_LOGS", run(system, 30, KILL).verdict().code());
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.cluster.fault.FaultPlan;
+import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.fault.Effect;
@@ -101,6 +102,10 @@ public final class FakeSystem implements SystemUnderTest {
 
   /** The most nodes that have been stopped at the same time. */
   int mostStopped;
+
+  Map<NodeId, NodeLog> logs = Map.of();
+
+  List<String> bugPatterns = List.of();
 
   public FakeSystem(boolean keepsData, Bug... bugs) {
     this.keepsData = keepsData;
@@ -312,6 +317,16 @@ public final class FakeSystem implements SystemUnderTest {
   @Override
   public Runnable follow(Consumer<NodeEvent> events, Consumer<Checkpoint> checkpoints) {
     return () -> {};
+  }
+
+  @Override
+  public Map<NodeId, NodeLog> logs() {
+    return logs;
+  }
+
+  @Override
+  public List<String> bugPatterns() {
+    return bugPatterns;
   }
 
   @Override

@@ -454,7 +454,7 @@ class RunVerdictTest {
     String evidence = Files.readString(folder.evidence());
     for (String wrong :
         List.of(
-            evidence.replace("\"evidence\":1", "\"evidence\":2"),
+            evidence.replace("\"evidence\":2", "\"evidence\":3"),
             evidence.replace("\"escape\"", "\"other\""),
             evidence.replace("\"drain\",", "\"drain\""),
             "")) {
@@ -525,11 +525,15 @@ class RunVerdictTest {
 
     assertEquals(List.of("UNRECOVERABLE", "TWO_LEADERS"), verdict.kinds());
     assertTrue(
-        verdict.breaches().getFirst().explanation().endsWith("n1 logged: bad log"),
-        verdict.breaches().toString());
+        verdict.reason().endsWith("can no longer be read; n1 logged \"bad log\"."),
+        verdict.reason());
+    assertTrue(verdict.summary().title().endsWith("n1 and n2."), verdict.reason());
     assertEquals(
-        List.of("also TWO_LEADERS at 0.00 ms: n1 and n2"),
-        verdict.evidence().stream().filter(line -> line.startsWith("also")).toList());
+        List.of("also UNRECOVERABLE"),
+        verdict.evidence().stream()
+            .filter(line -> line.startsWith("also"))
+            .map(line -> line.split(" at ", 2)[0])
+            .toList());
     assertEquals(
         List.of(
             "effective faults: 1 power-loss",

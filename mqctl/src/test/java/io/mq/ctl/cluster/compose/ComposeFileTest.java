@@ -375,6 +375,9 @@ class ComposeFileTest {
         refusal(services + "{tests: a}"));
     assertTrue(refusal(services + "{spared: [a]}").startsWith("x-mq.spared: unknown field;"));
     assertTrue(refusal(services + "{ready: 0}").startsWith("x-mq.ready: expected a whole number"));
+    assertTrue(
+        refusal(services + "{fail_on_log: ['(']}")
+            .startsWith("x-mq.fail_on_log[0]: expected a regular expression"));
   }
 
   @Test

@@ -64,6 +64,7 @@ class SavedDescriptionTest {
       needs: {server: install it}
       disk_faults: strict
       clock_faults: true
+      fail_on_log: ['^panic: \\d{2}']
       damage: "**.wal"
       client: client.py
       peer: "{ip}:{peer_port}"

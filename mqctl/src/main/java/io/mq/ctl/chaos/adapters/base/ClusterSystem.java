@@ -371,6 +371,16 @@ public abstract class ClusterSystem implements SystemUnderTest {
   }
 
   @Override
+  public final List<String> bugPatterns() {
+    return cluster.state().description().get(Fields.FAIL_ON_LOG);
+  }
+
+  @Override
+  public final Map<NodeId, Long> logStarts() {
+    return Map.copyOf(logSizes);
+  }
+
+  @Override
   public final Map<NodeId, Path> logFiles() {
     return cluster.layout().nodeIds().stream()
         .collect(Collectors.toMap(node -> node, cluster.folder()::logFile));
