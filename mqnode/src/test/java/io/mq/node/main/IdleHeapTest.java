@@ -1,5 +1,6 @@
 package io.mq.node.main;
 
+import static io.mq.node.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Duration;
@@ -24,5 +25,16 @@ class IdleHeapTest {
       heap.observe(Duration.ofSeconds(4), 500 << 20);
       assertEquals(usual, freeRatio());
     }
+  }
+
+  @Test
+  void the_first_collection_of_a_burst_lets_the_heap_grow_again() {
+    IdleHeap heap = new IdleHeap();
+    String usual = freeRatio();
+    heap.observe(Duration.ZERO, 500 << 20);
+
+    System.gc();
+
+    waitFor("the usual options").until(() -> freeRatio().equals(usual));
   }
 }
