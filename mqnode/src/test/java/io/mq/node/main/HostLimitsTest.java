@@ -138,6 +138,40 @@ final class HostLimitsTest {
     }
   }
 
+  /** Each kind of unfinished request would fill the heap, if its connections were only counted. */
+  @Test
+  void given_a_small_heap_then_slow_senders_do_not_end_the_node() throws Exception {
+    start("java=$1 && shift && exec \"$java\" -Xmx48m -XX:+ExitOnOutOfMemoryError \"$@\"");
+    String head = " HTTP/1.1\r\nHost: localhost\r\n";
+    String put = "POST " + MESSAGES + head;
+    String fields = "a:b\r\n".repeat(1_500);
+    String body = "Content-Length: 9\r\n\r\n";
+
+    sendSlowly(peerPort, 400, put + fields);
+    sendSlowly(port, 400, put + fields);
+    sendSlowly(port, 400, put + fields + body);
+    sendSlowly(port, 400, put + "Transfer-Encoding: chunked\r\n\r\n0\r\n" + fields);
+    sendSlowly(
+        port, 400, "PUT /v1/topics/u" + head + "Cookie: " + "a=b;".repeat(1_900) + "\r\n" + body);
+    sendSlowly(port, 1_500, "GET /€" + "x".repeat(8_000) + head);
+  }
+
+  private void sendSlowly(int to, int connections, String request) throws Exception {
+    List<Socket> slow = new ArrayList<>();
+    for (int i = 0; i < connections; i++) {
+      slow.add(new Socket(InetAddress.getLoopbackAddress(), to));
+      opened.add(slow.getLast());
+      slow.getLast().getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+    }
+    waitFor("a put beside the slow senders")
+        .failFast(() -> assertTrue(node.isAlive(), log()))
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .until(() -> client.call("POST", MESSAGES, "{\"messages\":[\"a\"]}").statusCode() == 201);
+    for (Socket socket : slow) {
+      socket.close();
+    }
+  }
+
   private String log() throws IOException {
     return Files.readString(folder.resolve("log"));
   }

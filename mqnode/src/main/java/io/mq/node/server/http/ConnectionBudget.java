@@ -25,7 +25,10 @@ public record ConnectionBudget(
   /** The most that the JVM asks for on macOS. */
   private static final int USUAL_LIMIT = 10_240;
 
-  /** The heap that is budgeted for each open connection. */
+  /**
+   * The heap for each connection that may stay open. {@link ConnectionMemory} counts what they
+   * take.
+   */
   private static final int HEAP_BYTES_PER_CONNECTION = 16 << 10;
 
   private static final int MIN_CONNECTIONS = 16;

@@ -83,7 +83,9 @@ final class ConnectionLimit implements SelectorManager.AcceptListener {
   }
 
   Stream<EvictableEndPoint> endPoints() {
-    return Stream.of(server.getConnectors())
+    // Connections arrive a moment before the port joins the pool.
+    return Stream.ofNullable(server)
+        .flatMap(owner -> Stream.of(owner.getConnectors()))
         .flatMap(connector -> connector.getConnectedEndPoints().stream())
         .map(EvictableEndPoint.class::cast);
   }

@@ -19,6 +19,7 @@ final class DirectTransport implements Transport {
   private final Response response;
   private final Callback done;
   private final ConnectionLimit connections;
+  private final ConnectionMemory memory;
   private DisconnectWatch watch;
   private boolean countsAsWaiting;
   private boolean closesAtEnd;
@@ -31,6 +32,7 @@ final class DirectTransport implements Transport {
     this.response = response;
     this.done = done;
     this.connections = limits.connections();
+    this.memory = limits.memory();
     // A handler may take longer than the idle timeout, which still ends reads and writes.
     request.addIdleTimeoutListener(_ -> false);
   }
@@ -89,7 +91,7 @@ final class DirectTransport implements Transport {
   @Override
   public boolean tryWait() {
     endWait();
-    countsAsWaiting = connections.tryWait();
+    countsAsWaiting = memory.hasRoomToWait() && connections.tryWait();
     return countsAsWaiting;
   }
 
@@ -130,7 +132,8 @@ final class DirectTransport implements Transport {
     if (!hasWholeBody()) {
       // The rest of a rejected body is still on its way.
       responseHeaders().put(HttpHeader.CONNECTION, "close");
-    } else if (connections.isCrowded() && status != HttpStatus.SWITCHING_PROTOCOLS_101) {
+    } else if ((connections.isCrowded() || memory.isExhausted())
+        && status != HttpStatus.SWITCHING_PROTOCOLS_101) {
       closesAtEnd = true; // Jetty would wait for the client to close its half.
       responseHeaders().put(HttpHeader.CONNECTION, "close");
     }

@@ -36,7 +36,11 @@ public final class ErrorResponses {
 
   /** Returns an error as a problem document (RFC 9457). */
   public static HttpResponse problem(HttpRequest request, ApiException error) {
-    return of(request, error, PROBLEM_JSON, document(codeOf(error), error.getMessage()));
+    return of(
+        request,
+        error,
+        PROBLEM_JSON,
+        document(codeOf(error), codeOf(error).httpStatus(), error.getMessage()));
   }
 
   /** Returns an error with this body, and the headers that tell where and when to retry. */
@@ -78,7 +82,7 @@ public final class ErrorResponses {
         : error.code();
   }
 
-  private static String document(ErrorCode code, String detail) {
+  private static String document(ErrorCode code, int status, String detail) {
     String title = code.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     return Json.write(
         Json.object(
@@ -87,7 +91,7 @@ public final class ErrorResponses {
             "title",
             title,
             "status",
-            code.httpStatus(),
+            status,
             "code",
             code,
             "definite",
@@ -105,7 +109,15 @@ public final class ErrorResponses {
           case 413 -> ErrorCode.TOO_LARGE;
           default -> status < 500 ? ErrorCode.BAD_REQUEST : ErrorCode.INTERNAL;
         };
-    return write(response, code, "rejected with HTTP status " + status, callback);
+    String limit = " the limit of " + MeteredParser.MAX_HEAD_BYTES + " bytes";
+    String detail =
+        switch (status) {
+          case 414 -> "the URL exceeds" + limit + "; send long values in the body";
+          case 431 ->
+              "the URL and the headers together exceed" + limit + "; send fewer or shorter headers";
+          default -> "rejected with HTTP status " + status;
+        };
+    return write(response, code, detail, callback);
   }
 
   /** Responds to a request in plain text at a port that requires TLS. */
@@ -120,7 +132,7 @@ public final class ErrorResponses {
       Response response, ErrorCode code, String detail, Callback callback) {
     response.getHeaders().put(HttpHeader.CONTENT_TYPE, PROBLEM_JSON);
     response.getHeaders().put(Headers.ERROR, code.name());
-    String problem = document(code, detail);
+    String problem = document(code, response.getStatus(), detail);
     response.write(true, ByteBuffer.wrap(problem.getBytes(StandardCharsets.UTF_8)), callback);
     return true;
   }

@@ -4,13 +4,18 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import org.eclipse.jetty.http.HttpParser;
 import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ManagedSelector;
 import org.eclipse.jetty.io.SocketChannelEndPoint;
 import org.eclipse.jetty.io.ssl.SslConnection;
+import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.internal.HttpConnection;
 import org.eclipse.jetty.util.thread.Scheduler;
 import org.eclipse.jetty.websocket.core.WebSocketConnection;
@@ -23,6 +28,8 @@ import org.eclipse.jetty.websocket.core.WebSocketConnection;
  * connection from a half-received request. Idle connections could otherwise take all files, and
  * hold up {@code /livez} until they time out. {@code ConnectionPoolTest} checks the parser's states
  * after an upgrade of Jetty.
+ *
+ * <p>Whenever the connection begins to wait, it tells the {@link ConnectionMemory} what it holds.
  */
 class EvictableEndPoint extends SocketChannelEndPoint {
 
@@ -46,6 +53,20 @@ class EvictableEndPoint extends SocketChannelEndPoint {
   private static final long STALLED_MILLIS = 2_000;
   private static final long UNUSED_MILLIS = 5_000;
 
+  /** The heap of a connection that has sent nothing. */
+  private static final int BASE_BYTES = 3 << 10;
+
+  /** More than the requests and handshakes of ordinary clients take. */
+  private static final int HEAVY_BYTES = 96 << 10;
+
+  private static final int CLOSED = -1;
+
+  private final ConnectionMemory memory;
+  private final Executor selector;
+
+  /** What the memory has counted for this connection, or {@link #CLOSED}. */
+  private final AtomicInteger counted = new AtomicInteger();
+
   /** Keeps Jetty from reading a request between the check and the close. */
   private final Object reading = new Object();
 
@@ -53,8 +74,100 @@ class EvictableEndPoint extends SocketChannelEndPoint {
   private boolean isEvicted;
 
   EvictableEndPoint(
-      SocketChannel channel, ManagedSelector selector, SelectionKey key, Scheduler scheduler) {
+      SocketChannel channel,
+      ManagedSelector selector,
+      SelectionKey key,
+      Scheduler scheduler,
+      ConnectionMemory memory) {
     super(channel, selector, key, scheduler);
+    this.memory = memory;
+    this.selector = task -> selector.submit(_ -> task.run());
+  }
+
+  /** Counts the memory of a request whose head has arrived. */
+  static void count(Request request, boolean usesServlet) {
+    HttpConnection http = (HttpConnection) request.getConnectionMetaData().getConnection();
+    if (usesServlet) {
+      ((MeteredParser) http.getParser()).countServlet();
+    }
+    EndPoint end = http.getEndPoint();
+    ((EvictableEndPoint) (end instanceof EndPoint.Wrapper tls ? tls.unwrap() : end)).count(false);
+  }
+
+  @Override
+  protected void needsFillInterest() {
+    boolean hasGrown = count(getWriteFlusher().isPending());
+    super.needsFillInterest();
+    if (hasGrown && memory.isExhausted()) {
+      selector.execute(() -> evictIf(this::waitsForInput));
+    }
+  }
+
+  @Override
+  protected void onIncompleteFlush() {
+    count(true);
+    super.onIncompleteFlush();
+  }
+
+  @Override
+  public void onClose(Throwable cause) {
+    memory.add(-Math.max(0, counted.getAndSet(CLOSED)), selector);
+    super.onClose(cause);
+  }
+
+  /** Returns true if the client has made the connection take more memory than before. */
+  private boolean count(boolean isWriting) {
+    int bytes = BASE_BYTES + heapBytes(getConnection(), isWriting);
+    int before = counted.getAndUpdate(old -> old == CLOSED ? CLOSED : bytes);
+    if (before == CLOSED || before == bytes) {
+      return false;
+    }
+    memory.add(bytes - before, selector);
+    return bytes > Math.max(before, BASE_BYTES);
+  }
+
+  private static int heapBytes(Connection connection, boolean isWriting) {
+    return switch (connection) {
+      case HttpConnection http -> ((MeteredParser) http.getParser()).heapBytes();
+      case MeteredTls tls ->
+          tls.heapBytes(isWriting) + heapBytes(tls.getSslEndPoint().getConnection(), isWriting);
+      case null, default -> 0;
+    };
+  }
+
+  int heapBytes() {
+    return Math.max(0, counted.get());
+  }
+
+  /** Returns true if only the client keeps this connection from giving its memory back. */
+  boolean wastesMemory() {
+    return hasStoppedReading()
+        || ((getIdleFor() >= MIN_IDLE_MILLIS || heapBytes() > HEAVY_BYTES) && waitsForInput());
+  }
+
+  /** Closes the connection if it still {@link #wastesMemory}. */
+  void evictForMemory() {
+    if (hasStoppedReading()) {
+      close();
+    } else {
+      evictIf(this::wastesMemory);
+    }
+  }
+
+  private boolean waitsForInput() {
+    return isFillInterested()
+        && (isBetweenRequests(getConnection()) || isIncomplete(getConnection()));
+  }
+
+  /** A slow peer keeps its link. */
+  private boolean hasStoppedReading() {
+    Connection inner =
+        getConnection() instanceof SslConnection tls
+            ? tls.getSslEndPoint().getConnection()
+            : getConnection();
+    return getWriteFlusher().isPending()
+        && getIdleFor() >= SILENT_MILLIS
+        && inner instanceof HttpConnection;
   }
 
   @Override
@@ -107,10 +220,14 @@ class EvictableEndPoint extends SocketChannelEndPoint {
 
   /** Returns true if it has closed the connection, which it does at no higher risk than this. */
   boolean evict(Risk accepted) {
+    return evictIf(() -> risk().compareTo(accepted) <= 0);
+  }
+
+  private boolean evictIf(BooleanSupplier isAllowed) {
     // TLS has a lock of its own, which Jetty holds while it reads. So check first, and then only
     // that nothing was read since.
     long seen = fills.get();
-    if (risk().compareTo(accepted) > 0) {
+    if (!isAllowed.getAsBoolean()) {
       return false;
     }
     synchronized (reading) {

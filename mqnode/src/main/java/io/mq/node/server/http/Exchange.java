@@ -58,8 +58,10 @@ final class Exchange {
   }
 
   void start() {
-
     try {
+      if (port.limits().memory().isExhausted() && !(route.access() instanceof Access.Probe)) {
+        throw noMemory();
+      }
       if (port.users().isOpen() && !route.api().needsCredentials()) {
         CrossSiteGuard.check(request, port.hostNames());
       } else {
@@ -265,7 +267,16 @@ final class Exchange {
     }
   }
 
+  private static ApiException noMemory() {
+    return ApiException.throttled(
+        "the connections of this node have used up their share of its heap; use fewer, send"
+            + " shorter headers, or raise its heap");
+  }
+
   ApiException noRoomToWait() {
+    if (!port.limits().memory().hasRoomToWait()) {
+      return noMemory();
+    }
     return ApiException.throttled(
         "this node has reached its limit of "
             + port.limits().maxConnections()

@@ -34,18 +34,20 @@ final class FairConnector extends ServerConnector {
   private record Group(Object address, boolean isFirstRequest, int sizeClass) {}
 
   private final LinkedHashMap<Group, ArrayDeque<Runnable>> leftOver = new LinkedHashMap<>();
+  private final ConnectionMemory memory;
   private boolean isInRound;
   private long sliceEnd;
 
-  FairConnector(Server server, ConnectionFactory... protocols) {
+  FairConnector(Server server, ConnectionMemory memory, ConnectionFactory... protocols) {
     super(server, 1, 1, protocols);
+    this.memory = memory;
   }
 
   @Override
   protected SocketChannelEndPoint newEndPoint(
       SocketChannel channel, ManagedSelector selector, SelectionKey key) {
     SocketChannelEndPoint end =
-        new EvictableEndPoint(channel, selector, key, getScheduler()) {
+        new EvictableEndPoint(channel, selector, key, getScheduler(), memory) {
           @Override
           public Runnable onSelected() {
             return nowOrLater(super.onSelected(), this, selector);

@@ -30,7 +30,9 @@ final class HotRoutes extends Handler.Wrapper {
     }
     Optional<RouteTable.Match> match =
         table.find(request.getMethod(), request.getHttpURI().getPath());
-    if (match.isPresent() && match.get().route().serving() instanceof Route.Serving.Hot) {
+    boolean isHot = match.isPresent() && match.get().route().serving() instanceof Route.Serving.Hot;
+    EvictableEndPoint.count(request, !isHot);
+    if (isHot) {
       new Exchange(port, match.get(), new DirectTransport(request, response, done, port.limits()))
           .start();
     } else {

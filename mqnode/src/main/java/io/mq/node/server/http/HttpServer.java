@@ -127,8 +127,6 @@ public final class HttpServer implements AutoCloseable {
         http -> {
           // The non-standard %u0041 cannot be decoded.
           http.setUriCompliance(http.getUriCompliance().without("mq", Violation.UTF16_ENCODINGS));
-          // Each connection would have a cache of its own, many times as large as all else in it.
-          http.setHeaderCacheSize(0);
           // Jetty keeps a pool for each size of buffer, and searches it from the start. With the
           // size of a request's buffer, each response would pass those of all requests in flight.
           http.setResponseHeaderSize(http.getInputBufferSize() + POOL_STEP_BYTES);
@@ -140,6 +138,8 @@ public final class HttpServer implements AutoCloseable {
           handler.getServletHandler().setDecodeAmbiguousURIs(true);
           // Javalin creates a session for each WebSocket; let these expire soon.
           handler.getSessionHandler().setMaxInactiveInterval(SESSION_SECONDS);
+          // No client returns to its session, and parsed cookies take 25 times their length.
+          handler.getSessionHandler().setUsingCookies(false);
         });
   }
 
@@ -149,10 +149,10 @@ public final class HttpServer implements AutoCloseable {
       ListeningPort port,
       Optional<PortTls> tls,
       Limits limits) {
-    HttpConnectionFactory plain = new HttpConnectionFactory(http);
+    HttpConnectionFactory plain = MeteredParser.connections(http);
     ConnectionFactory[] protocols =
         tls.isPresent() ? tls.get().around(plain) : new ConnectionFactory[] {plain};
-    ServerConnector connector = new FairConnector(server, protocols);
+    ServerConnector connector = new FairConnector(server, limits.memory(), protocols);
     tls.ifPresent(connector::addBean);
     connector.addBean(limits.connections());
     connector.setIdleTimeout(IDLE_MILLIS);

@@ -28,16 +28,28 @@ public final class Limits {
   /** This node opens as many to the peer, and the snapshot that it sends. */
   private static final int FILES_FOR_PEER = CONNECTIONS_OF_PEER + 1;
 
+  /** Enough for as many ordinary requests as may wait for messages, even with TLS. */
+  private static final long CLIENT_CONNECTIONS_BYTES = Runtime.getRuntime().maxMemory() / 3;
+
+  private static final long PEER_CONNECTIONS_BYTES = Runtime.getRuntime().maxMemory() / 24;
+
   private final InFlightLimit inFlight;
   private final TransferBudget transfers;
   private final ConnectionLimit connections;
+  private final ConnectionMemory memory;
   private final FairQueue largeBodies;
   private final FairQueue threads;
 
-  Limits(int maxInFlight, long transferBytes, ConnectionLimit connections, int maxQueued) {
+  Limits(
+      int maxInFlight,
+      long transferBytes,
+      ConnectionLimit connections,
+      long connectionBytes,
+      int maxQueued) {
     this.inFlight = new InFlightLimit(maxInFlight);
     this.transfers = new TransferBudget(transferBytes);
     this.connections = connections;
+    this.memory = new ConnectionMemory(connectionBytes, connections::endPoints);
     this.largeBodies = new FairQueue(LARGE_BODIES_BYTES, maxQueued, MAX_WAIT);
     int maxThreads = Math.max(MIN_THREADS, maxInFlight / IN_FLIGHT_PER_THREAD);
     this.threads = new FairQueue(maxThreads, maxQueued, MAX_WAIT);
@@ -53,7 +65,8 @@ public final class Limits {
     int maxQueued = Math.toIntExact(transferBytes / SMALL_BODY_BYTES);
     ConnectionLimit connections =
         new ConnectionLimit(ConnectionPool.OF_PROCESS, ConnectionBudget.OF_PROCESS::clientReserve);
-    return new Limits(maxInFlightRequests, transferBytes, connections, maxQueued);
+    return new Limits(
+        maxInFlightRequests, transferBytes, connections, CLIENT_CONNECTIONS_BYTES, maxQueued);
   }
 
   /** Returns new limits for a port that has few callers and bodies of at most 1 MiB. */
@@ -69,7 +82,7 @@ public final class Limits {
             () ->
                 ConnectionBudget.OF_PROCESS.peerReserve() + CONNECTIONS_OF_PEER * peers.getAsInt());
     connections.countOtherFiles(() -> FILES_FOR_PEER * peers.getAsInt());
-    return new Limits(1024, 4 << 20, connections, 1024);
+    return new Limits(1024, 4 << 20, connections, PEER_CONNECTIONS_BYTES, 1024);
   }
 
   /** Returns the limit on the requests that wait for the replica. */
@@ -94,6 +107,10 @@ public final class Limits {
 
   ConnectionLimit connections() {
     return connections;
+  }
+
+  ConnectionMemory memory() {
+    return memory;
   }
 
   FairQueue largeBodies() {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ssl.SslConnection;
@@ -44,7 +45,14 @@ record PortTls(NodeTls node, boolean needsCertificate) {
     contexts.setSslContext(node.context().ssl());
     contexts.setWantClientAuth(!needsCertificate);
     contexts.setNeedClientAuth(needsCertificate);
-    SslConnectionFactory ssl = new SslConnectionFactory(contexts, http.getProtocol());
+    SslConnectionFactory ssl =
+        new SslConnectionFactory(contexts, http.getProtocol()) {
+          @Override
+          protected SslConnection newSslConnection(
+              Connector connector, EndPoint end, SSLEngine engine) {
+            return new MeteredTls(connector, contexts, end, engine);
+          }
+        };
     // It would reject forwarded requests, whose Host is that of the follower.
     ssl.setEnsureSecureRequestCustomizer(false);
     return new ConnectionFactory[] {new DetectorConnectionFactory(ssl), http};

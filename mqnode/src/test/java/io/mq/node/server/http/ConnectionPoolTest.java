@@ -92,7 +92,7 @@ final class ConnectionPoolTest {
         port,
         Set.of(),
         List.of(route("/wait", wait), route("/now", now)),
-        new Limits(1024, 1 << 20, connections, 20),
+        new Limits(1024, 1 << 20, connections, 1 << 30, 20),
         _ -> {});
   }
 

@@ -31,7 +31,7 @@ final class FloodTest {
 
   private void start(int maxConnections, Route.Handler flooded) throws IOException {
     ConnectionPool pool = new ConnectionPool(10_000, maxConnections);
-    limits = new Limits(1024, 64 << 20, new ConnectionLimit(pool, () -> 2), 20);
+    limits = new Limits(1024, 64 << 20, new ConnectionLimit(pool, () -> 2), 1 << 30, 20);
     Route.Handler other =
         request -> {
           started.add("other");
