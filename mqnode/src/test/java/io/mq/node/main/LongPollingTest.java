@@ -277,6 +277,24 @@ final class LongPollingTest {
     assertEquals(404, client.call("GET", "/v1/topics/none/subscribe", null).statusCode());
   }
 
+  @Test
+  void given_a_subscriber_that_lets_its_leases_expire_then_it_gets_no_more_until_it_answers()
+      throws Exception {
+    put("a");
+    try (BufferedReader events =
+        client.stream("/v1/topics/t/subscribe?leaseMillis=100", "Cache-Control", "no-cache")) {
+      assertTrue(nextData(events).contains("\"attempt\":1"));
+      assertTrue(nextData(events).contains("\"attempt\":2"));
+      assertEquals("", events.readLine());
+      assertEquals(":", events.readLine(), "a keep-alive instead of a third delivery");
+
+      String late = "{\"receipts\":[\"1-1\"]}";
+      assertEquals(409, client.call("POST", MESSAGES + "/acknowledge", late).statusCode());
+
+      assertTrue(nextData(events).contains("\"attempt\":3"));
+    }
+  }
+
   private int ready() throws Exception {
     String topic = client.call("GET", "/v1/topics/t", null).body();
     return Integer.parseInt(topic.replaceAll(".*\"ready\":(\\d+).*", "$1"));

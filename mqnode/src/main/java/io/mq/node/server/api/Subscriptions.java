@@ -2,7 +2,6 @@ package io.mq.node.server.api;
 
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Query;
-import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.Result.Delivered;
 import io.mq.node.replica.Answer;
@@ -14,11 +13,7 @@ import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Collection;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,8 +21,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * {@code GET /v1/topics/{topic}/subscribe}: streams leased messages as server-sent events. Pauses
- * while a client has too many of them that it has not acknowledged. Only the leader streams, and
- * only the leader gets acknowledgements. Thread-safe.
+ * while a client has too many of them that it has not acknowledged, or seems to hang; see {@link
+ * SubscriberLeases}. Only the leader streams, and only the leader gets acknowledgements.
+ * Thread-safe.
  */
 final class Subscriptions {
 
@@ -37,6 +33,9 @@ final class Subscriptions {
   private static final long KEEP_ALIVE_MILLIS = 5_000;
 
   private static final byte[] COMMENT = ":\n\n".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] FAREWELL =
+      ": your leases have expired without an acknowledgement; subscribe again\n\n"
+          .getBytes(StandardCharsets.US_ASCII);
   private static final byte[] DATA = "data: ".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] END = "\n\n".getBytes(StandardCharsets.US_ASCII);
 
@@ -52,7 +51,9 @@ final class Subscriptions {
     this.client = client;
   }
 
-  /** Streams messages until the client disconnects or loses its right, or none can be leased. */
+  /**
+   * Streams messages until the client disconnects, hangs or loses its right, or none can be leased.
+   */
   HttpResponse subscribe(HttpRequest request) throws ApiException {
     String topic = Requests.topic(request);
     // Answers with an error or a redirect if there is one, before the stream begins.
@@ -77,11 +78,11 @@ final class Subscriptions {
     return HttpResponse.events(subscriber::run);
   }
 
-  /** Notes that leases have ended, which makes room for more messages. */
-  void settled(String topic, Collection<Receipt> receipts) {
+  /** Notes the result of a command that acknowledges, returns or extends leases. */
+  void settled(Command.TopicCommand command, Result.ReceiptsChecked checked) {
     for (Subscriber subscriber : subscribers) {
-      if (subscriber.lease.topic().equals(topic)) {
-        subscriber.settled(receipts);
+      if (subscriber.lease.topic().equals(command.topic())) {
+        subscriber.settled(command, checked);
       }
     }
   }
@@ -93,11 +94,8 @@ final class Subscriptions {
     /** Leases as many messages as may be unacknowledged. */
     private final Command.Lease lease;
 
-    /**
-     * When the leases of unacknowledged messages expire, the earliest first. A receipt may come
-     * back without its tag, so the keys have none.
-     */
-    private final Map<Receipt, Long> unacknowledged = new LinkedHashMap<>();
+    /** Guarded by this subscriber. */
+    private final SubscriberLeases leases;
 
     private volatile CompletableFuture<Answer> next = new CompletableFuture<>();
     private volatile boolean disconnected;
@@ -105,6 +103,7 @@ final class Subscriptions {
     Subscriber(HttpRequest request, Command.Lease lease) {
       this.request = request;
       this.lease = lease;
+      this.leases = new SubscriberLeases(lease.max(), lease.leaseMillis());
     }
 
     void run(OutputStream out) throws IOException {
@@ -113,10 +112,13 @@ final class Subscriptions {
         boolean isOpen = true;
         while (isOpen && !disconnected) {
           int room = awaitRoom();
-          if (room == 0) {
-            send(out, List.of());
-          } else {
+          if (room > 0) {
             isOpen = sendNext(out, room);
+          } else if (isGone()) {
+            out.write(FAREWELL);
+            isOpen = false;
+          } else {
+            send(out, List.of());
           }
         }
       } catch (InterruptedException e) {
@@ -130,9 +132,19 @@ final class Subscriptions {
       next.complete(EMPTY); // Takes no more messages.
     }
 
-    synchronized void settled(Collection<Receipt> receipts) {
-      receipts.forEach(receipt -> unacknowledged.remove(receipt.withTag(Receipt.NO_TAG)));
+    synchronized void settled(Command.TopicCommand command, Result.ReceiptsChecked checked) {
+      if (command instanceof Command.Extend extend) {
+        long expiry = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(extend.leaseMillis());
+        leases.extended(checked.honoured(), expiry);
+      } else {
+        leases.ended(checked.honoured());
+      }
+      leases.ended(checked.stale());
       notifyAll();
+    }
+
+    private synchronized boolean isGone() {
+      return leases.isGone(System.nanoTime());
     }
 
     /** Returns how many messages may be sent; 0 if there is no room in time. */
@@ -140,21 +152,11 @@ final class Subscriptions {
       long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(KEEP_ALIVE_MILLIS);
       while (true) {
         long now = System.nanoTime();
-        long wakeUp = end;
-        Iterator<Long> expiries = unacknowledged.values().iterator();
-        while (expiries.hasNext()) {
-          long expiry = expiries.next();
-          if (expiry - now > 0) {
-            wakeUp = expiry - end < 0 ? expiry : end;
-            break;
-          }
-          expiries.remove();
-        }
-        int room = lease.max() - unacknowledged.size();
+        int room = leases.room(now);
         if (room > 0 || end - now <= 0 || disconnected) {
           return room;
         }
-        wait(TimeUnit.NANOSECONDS.toMillis(wakeUp - now) + 1);
+        wait(TimeUnit.NANOSECONDS.toMillis(leases.nextExpiry(end) - now) + 1);
       }
     }
 
@@ -182,9 +184,7 @@ final class Subscriptions {
     }
 
     private synchronized void expect(List<Delivered> messages) {
-      long expiry = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(lease.leaseMillis());
-      messages.forEach(
-          message -> unacknowledged.put(message.receipt().withTag(Receipt.NO_TAG), expiry));
+      leases.delivered(messages.stream().map(Delivered::receipt).toList(), System.nanoTime());
     }
 
     /** Sends messages, or a comment if there are none. */

@@ -395,14 +395,11 @@ final class V1Routes {
             });
   }
 
-  /** Tells the subscriptions which leases have ended. Fails if all receipts were stale. */
+  /** Tells the subscriptions which receipts have come back. Fails if all receipts were stale. */
   static void settle(
       Subscriptions subscriptions, Command.TopicCommand command, Result.ReceiptsChecked checked)
       throws ApiException {
-    if (!(command instanceof Command.Extend)) {
-      subscriptions.settled(command.topic(), checked.honoured());
-      subscriptions.settled(command.topic(), checked.stale());
-    }
+    subscriptions.settled(command, checked);
     if (checked.honoured().isEmpty()) {
       throw new ApiException(ErrorCode.RECEIPT_STALE, "all receipts are stale");
     }
