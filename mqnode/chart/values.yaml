@@ -39,7 +39,7 @@ existingSecrets:
 # Further names and IP addresses by which clients call the cluster. A generated certificate includes those given at the installation.
 hostNames: []
 
-# Fields of each node's CONFIG.json: timing, limits, snapshots. Set forward: true for clients that reach only the Service.
+# Fields of each node's CONFIG.json: timing, limits, snapshots, fail_fast. Set forward: true for clients that reach only the Service.
 config: {}
 # Further options of mqnode, and further environment variables such as MQ_JAVA_OPTS.
 extraArgs: []

@@ -191,8 +191,8 @@ class BalancersIT {
     mqctl = new Tool();
     Files.writeString(
         mqctl.state().resolve("c.yaml"),
-        "{nodes: 3, tls: true, users: true, forward: true, host_names: [queue.example],"
-            + " timing: {electionMinMillis: %d, electionMaxMillis: %d}}"
+        "{nodes: 3, tls: true, users: true, forward: true, fail_fast: true,"
+            + " host_names: [queue.example], timing: {electionMinMillis: %d, electionMaxMillis: %d}}"
                 .formatted(electionMillis, electionMillis + 1_000));
     mqctl.run("cluster up -f " + mqctl.state().resolve("c.yaml")).done();
     secret = mqctl.run("user add app --produce * --consume * --manage *").done();

@@ -43,6 +43,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -180,7 +181,9 @@ final class Node {
   private Forwarder forwarder(AddressBook book) {
     return new Forwarder(
         config.limits().requestTimeoutMillis(),
-        config.timing().electionMaxMillis(),
+        config.failsFast()
+            ? OptionalInt.of(config.timing().electionMaxMillis())
+            : OptionalInt.empty(),
         memory.forwardedReceives(),
         config.forwards(),
         node -> book.clientUrl(node).map(url -> connections.wayTo(node, url)));

@@ -16,6 +16,7 @@ import java.util.Set;
  * @param sharedPort a second client port, the same for all nodes of a machine
  * @param listen the local address of both ports, if it is not the one that the node advertises
  * @param forwards whether a follower forwards the requests of clients, instead of redirecting them
+ * @param failsFast whether a node that has long known no leader refuses SQS requests at once
  */
 public record NodeConfig(
     List<NodeAddress> addresses,
@@ -27,7 +28,8 @@ public record NodeConfig(
     Set<String> hostNames,
     OptionalInt sharedPort,
     Optional<String> listen,
-    boolean forwards) {
+    boolean forwards,
+    boolean failsFast) {
 
   /** How long a node leaves the shared port when it is told that it is about to be suspended. */
   public static final long SHARED_PORT_ABSENCE_MILLIS = 1_000;
@@ -56,6 +58,7 @@ public record NodeConfig(
         Set.of(),
         OptionalInt.empty(),
         Optional.empty(),
+        false,
         false);
   }
 

@@ -20,9 +20,10 @@ import java.util.function.Consumer;
 /**
  * Reads the configuration file of a node: the RRMQ form {@code {"addresses":[{"ip","port",
  * "internal_port"?}]}}, and optionally {@code cluster_id}, {@code timing}, {@code limits}, {@code
- * snapshots}, {@code host_names}, {@code shared_port}, {@code listen}, {@code forward} and, in each
- * address, {@code node}. Without {@code node} the addresses are those of n1, n2, and so on. Unknown
- * fields are ignored with a warning, because other implementations share these files.
+ * snapshots}, {@code host_names}, {@code shared_port}, {@code listen}, {@code forward}, {@code
+ * fail_fast} and, in each address, {@code node}. Without {@code node} the addresses are those of
+ * n1, n2, and so on. Unknown fields are ignored with a warning, because other implementations share
+ * these files.
  */
 public final class NodeConfigReader {
 
@@ -39,7 +40,8 @@ public final class NodeConfigReader {
           "host_names",
           "shared_port",
           "listen",
-          "forward");
+          "forward",
+          "fail_fast");
   private static final List<String> ADDRESS_FIELDS = List.of("node", "ip", "port", "internal_port");
 
   /** Added to {@code port} if there is no {@code internal_port}. */
@@ -105,7 +107,8 @@ public final class NodeConfigReader {
             ? OptionalInt.of(sharedPort.get().number(1, MAX_PORT))
             : OptionalInt.empty(),
         listen.isPresent() ? Optional.of(host(listen.get())) : Optional.empty(),
-        object(root, "forward", false).flag());
+        object(root, "forward", false).flag(),
+        object(root, "fail_fast", false).flag());
   }
 
   private static ConfigValue object(ConfigValue root, String name, Object defaultValue)

@@ -61,7 +61,7 @@ final class NodeConfigReaderTest {
         reader.parse(
             """
             {"addresses":[{"ip":"127.0.0.1","port":1,"internal_port":2}],
-             "cluster_id":"blue","host_names":["queue.example"],
+             "cluster_id":"blue","host_names":["queue.example"],"fail_fast":true,
              "timing":{"tickMillis":5,"heartbeatMillis":20,
                        "electionMinMillis":100,"electionMaxMillis":200},
              "limits":{"maxBodyBytes":10,"maxInFlightRequests":3,"requestTimeoutMillis":77},
@@ -70,6 +70,7 @@ final class NodeConfigReaderTest {
             0);
 
     assertEquals("blue", config.clusterId());
+    assertEquals(List.of(false, true), List.of(config.forwards(), config.failsFast()));
     assertEquals(new NodeTiming(5, 20, 100, 200), config.timing());
     assertEquals(new NodeLimits(10, 3, 77), config.limits());
     assertEquals(new NodeSnapshots(65_536, 100, 4_096), config.snapshots());

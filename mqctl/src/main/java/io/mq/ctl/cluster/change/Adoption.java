@@ -170,6 +170,7 @@ public final class Adoption {
             .with(Fields.TIMING, config.timing())
             .with(Fields.SNAPSHOTS, config.snapshots())
             .with(Fields.FORWARD, config.forwards())
+            .with(Fields.FAIL_FAST, config.failsFast())
             .with(Fields.HOST_NAMES, node.config().hostNames().stream().sorted().toList())
             .withOptional(Fields.SQS_CREDENTIALS, node.variable(NodeSetup.SQS_VARIABLE))
             .with(Fields.USERS, users.map(Path::toString)),

@@ -49,6 +49,7 @@ public final class Fields {
   public static final Field<String> SQS_CREDENTIALS =
       optional("sqs_credentials", MQNODE, Syntaxes.KEY_PAIR, SECRET);
   public static final Field<Boolean> FORWARD = field("forward", MQNODE, Syntaxes.FLAG, false);
+  public static final Field<Boolean> FAIL_FAST = field("fail_fast", MQNODE, Syntaxes.FLAG, false);
   public static final Field<Tls> TLS = field("tls", MQNODE, Syntaxes.TLS, Tls.OFF);
 
   /** A file of users, {@link ClusterFile#OWN_USERS}, or empty for a cluster without users. */

@@ -44,6 +44,9 @@ public final class NodeConfig {
     if (state.description().get(Fields.FORWARD)) {
       json.put("forward", true);
     }
+    if (state.description().get(Fields.FAIL_FAST)) {
+      json.put("fail_fast", true);
+    }
     timing.ifPresent(known -> json.put("timing", known.fields()));
     state
         .description()

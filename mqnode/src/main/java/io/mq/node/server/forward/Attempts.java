@@ -147,7 +147,7 @@ final class Attempts {
       return;
     }
     if (!isRepeatedAfter(failure.code())
-        || (failure.code() == ErrorCode.NO_LEADER && forwarder.isBetterElsewhere(request))
+        || (failure.code() == ErrorCode.NO_LEADER && forwarder.isBetterElsewhere())
         || failure.isThrottled()
         || request.isAbandoned()
         || request.body().length < bodyBytes

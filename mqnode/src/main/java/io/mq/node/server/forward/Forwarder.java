@@ -10,6 +10,7 @@ import io.mq.shared.wire.Headers;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -44,7 +45,7 @@ public final class Forwarder implements AutoCloseable {
   private static final int PATIENT_ELECTIONS = 4;
 
   final int timeoutMillis;
-  private final long patienceNanos;
+  private final OptionalInt electionMillis;
   private final boolean forwardsAll;
   private final Function<NodeId, Optional<Leader>> leaders;
   private final EarlierLeader earlier;
@@ -65,7 +66,8 @@ public final class Forwarder implements AutoCloseable {
    * Creates a forwarder.
    *
    * @param timeoutMillis for how long a request is repeated
-   * @param electionMillis the longest election timeout
+   * @param electionMillis the longest election timeout, if requests are to fail fast: a node that
+   *     has known no leader for a few of them then repeats no request
    * @param maxEarlierReceives how many receives may wait at a leader of an earlier release
    * @param forwardsAll false to redirect the clients of mq's own APIs, unless they ask for
    *     forwarding
@@ -73,12 +75,12 @@ public final class Forwarder implements AutoCloseable {
    */
   public Forwarder(
       int timeoutMillis,
-      int electionMillis,
+      OptionalInt electionMillis,
       int maxEarlierReceives,
       boolean forwardsAll,
       Function<NodeId, Optional<Leader>> leaders) {
     this.timeoutMillis = timeoutMillis;
-    this.patienceNanos = PATIENT_ELECTIONS * TimeUnit.MILLISECONDS.toNanos(electionMillis);
+    this.electionMillis = electionMillis;
     this.forwardsAll = forwardsAll;
     this.leaders = leaders;
     this.earlier = new EarlierLeader(timeoutMillis, maxEarlierReceives);
@@ -122,12 +124,13 @@ public final class Forwarder implements AutoCloseable {
 
   /**
    * Returns true if a client had better try another node, because this one has known no leader for
-   * long. Without a balancer, the client may have no other node, and waits here.
+   * long. Only the operator knows whether clients have another node; by default they wait here.
    */
-  boolean isBetterElsewhere(HttpRequest request) {
-    return isBalanced(request)
+  boolean isBetterElsewhere() {
+    return electionMillis.isPresent()
         && followed.isEmpty()
-        && System.nanoTime() - leaderLostNanos > patienceNanos;
+        && System.nanoTime() - leaderLostNanos
+            > PATIENT_ELECTIONS * TimeUnit.MILLISECONDS.toNanos(electionMillis.getAsInt());
   }
 
   private static boolean isForwarded(HttpRequest request) {

@@ -38,6 +38,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /** An in-memory replica without sessions, whose leases do not expire. */
@@ -66,6 +67,7 @@ public final class FakeReplica implements ReplicaPort {
   /** The number of elections started. */
   public int elections;
 
+  private int queries;
   private boolean silent;
 
   /** Makes all further calls fail with this error. */
@@ -76,6 +78,11 @@ public final class FakeReplica implements ReplicaPort {
   /** Makes all further calls return this result. */
   public synchronized void answerWith(Result result) {
     forced = Optional.of(new Answer.Done(result));
+  }
+
+  /** Returns how many commands and queries have been received. */
+  public synchronized int calls() {
+    return commands.size() + queries;
   }
 
   /** Stops responding to calls. */
@@ -106,6 +113,7 @@ public final class FakeReplica implements ReplicaPort {
 
   @Override
   public synchronized CompletableFuture<Answer> query(Query query, AnswerMemory memory) {
+    queries++;
     if (silent) {
       return new CompletableFuture<>();
     }
@@ -336,6 +344,6 @@ public final class FakeReplica implements ReplicaPort {
 
   /** Returns the forwarder of a node that has no peers. */
   public static Forwarder alone(int timeoutMillis) {
-    return new Forwarder(timeoutMillis, timeoutMillis, 1, false, _ -> Optional.empty());
+    return new Forwarder(timeoutMillis, OptionalInt.empty(), 1, false, _ -> Optional.empty());
   }
 }

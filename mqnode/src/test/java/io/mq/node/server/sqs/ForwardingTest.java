@@ -1,5 +1,6 @@
 package io.mq.node.server.sqs;
 
+import static io.mq.node.Waits.waitFor;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -18,6 +19,7 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.eclipse.jetty.http.HttpTester;
 import org.junit.jupiter.api.AfterEach;
@@ -44,11 +46,17 @@ final class ForwardingTest {
   void start() throws IOException {
     leader = closeLater(new ServerSocket(0, 0, InetAddress.getLoopbackAddress()));
     replica.failWith(ErrorCode.NOT_LEADER, new NodeId(2));
+    startFollower(OptionalInt.empty());
+    firstConsumer = call("ReceiveMessage");
+    firstAtLeader = awaitAtLeader();
+  }
+
+  private void startFollower(OptionalInt failFastElectionMillis) throws IOException {
     forwarder =
         closeLater(
             new Forwarder(
                 600_000,
-                1,
+                failFastElectionMillis,
                 1,
                 false,
                 node ->
@@ -68,8 +76,6 @@ final class ForwardingTest {
                 forwarder,
                 sqs::routes,
                 _ -> {}));
-    firstConsumer = call("ReceiveMessage");
-    firstAtLeader = awaitAtLeader();
   }
 
   @AfterEach
@@ -124,15 +130,29 @@ final class ForwardingTest {
   }
 
   @Test
-  void behind_a_balancer_a_node_that_has_long_known_no_leader_refuses_before_its_timeout()
+  void with_fail_fast_a_node_that_has_long_known_no_leader_refuses_before_its_timeout()
       throws IOException {
+    startFollower(OptionalInt.of(1));
     replica.failWith(ErrorCode.NO_LEADER, null);
-    forwarder.onLeaderChange(Optional.empty());
 
-    HttpTester.Response response = responseOf(call("PurgeQueue\r\nMq-Forward: true"));
+    HttpTester.Response response = responseOf(call("PurgeQueue"));
 
     assertEquals(503, response.getStatus());
     assertEquals("close", response.get("Connection"));
+  }
+
+  @Test
+  void by_default_a_request_that_asks_for_forwarding_outlasts_a_time_without_a_leader()
+      throws IOException {
+    replica.failWith(ErrorCode.NO_LEADER, null);
+    int before = replica.calls();
+    Socket client = call("PurgeQueue\r\nMq-Forward: true");
+    waitFor("several attempts").until(() -> replica.calls() > before + 5);
+
+    replica.failWith(ErrorCode.NOT_LEADER, new NodeId(2));
+    answer(awaitAtLeader());
+
+    assertEquals(200, responseOf(client).getStatus());
   }
 
   @Test
