@@ -7,43 +7,56 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.management.ListenerNotFoundException;
 import javax.management.NotificationEmitter;
 import javax.management.NotificationListener;
 import javax.management.openmbean.CompositeData;
 
 /**
- * Lets the collector give the heap of a burst back while the process is idle. Under load, the same
- * options would shrink the heap again and again, and lower the peak rate. So the first collection
- * that an allocation causes takes them back, before the collector next chooses the size of the
- * heap. Thread-safe.
+ * Lets the collector give the heap of a burst back while the process is idle, and take it again as
+ * soon as the next burst begins. Under load, the options for an idle heap would shrink it again and
+ * again, and even the usual ones let a small heap grow only over seconds. Thread-safe.
  */
 final class IdleHeap {
 
   private static final Duration INTERVAL = Duration.ofSeconds(5);
   private static final Duration MAX_IDLE_CPU = INTERVAL.dividedBy(10);
 
-  /** Setting an option starts JMX, which takes more memory than a smaller heap could give back. */
-  private static final long MIN_HEAP_BYTES = 64 << 20;
-
-  /** In an order in which the least ratio never exceeds the greatest. */
-  private static final List<Map.Entry<String, String>> OPTIONS =
-      List.of(
-          Map.entry("MinHeapFreeRatio", "10"),
-          Map.entry("MaxHeapFreeRatio", "20"),
-          Map.entry("G1PeriodicGCInterval", "20000"));
+  /** An idle node fills its young generation in tens of seconds, and a burst in a moment. */
+  private static final long BURST_MILLIS = 2_000;
 
   /** The pauses of a concurrent cycle have no cause of their own. */
   private static final List<String> IDLE_CAUSES = List.of("G1 Periodic Collection", "No GC");
 
-  private final NotificationListener listener =
-      (event, _) ->
-          collected(
-              GarbageCollectionNotificationInfo.from((CompositeData) event.getUserData())
-                  .getGcCause());
+  /** Setting an option starts JMX, which takes more memory than a smaller heap could give back. */
+  private static final long MIN_HEAP_BYTES = 64 << 20;
 
-  /** The options as they are under load; empty while those apply. */
-  private List<VMOption> usual = List.of();
+  private static final String MIN_FREE = "MinHeapFreeRatio";
+  private static final String MAX_FREE = "MaxHeapFreeRatio";
+  private static final String PERIOD = "G1PeriodicGCInterval";
+
+  private enum Phase {
+    USUAL,
+    SHRINKING,
+    /** A burst has begun in this interval, perhaps at its very end. */
+    WAKING,
+    GROWING
+  }
+
+  private final NotificationListener listener =
+      (event, _) -> {
+        var info = GarbageCollectionNotificationInfo.from((CompositeData) event.getUserData());
+        collected(info.getGcCause(), info.getGcInfo().getStartTime());
+      };
+
+  private Phase phase = Phase.USUAL;
+
+  /** The options as they are under load; read when they are first changed. */
+  private Map<String, String> usual = Map.of();
+
+  private long lastCollectionMillis = -BURST_MILLIS;
 
   /** Watches this process until it ends. */
   static void watch() {
@@ -68,42 +81,63 @@ final class IdleHeap {
 
   /** Takes the processor time of one interval. */
   synchronized void observe(Duration cpu, long heapBytes) {
-    if (cpu.compareTo(MAX_IDLE_CPU) > 0) {
-      restore();
-    } else if (usual.isEmpty() && heapBytes >= MIN_HEAP_BYTES) {
-      List<VMOption> now = OPTIONS.stream().map(it -> jvm().getVMOption(it.getKey())).toList();
-      // The user's own choice stays.
-      if (now.stream()
-          .map(VMOption::getOrigin)
-          .allMatch(List.of(VMOption.Origin.DEFAULT, VMOption.Origin.MANAGEMENT)::contains)) {
-        usual = now;
-        OPTIONS.forEach(it -> jvm().setVMOption(it.getKey(), it.getValue()));
-        collectors().forEach(it -> it.addNotificationListener(listener, null, null));
-      }
-    }
+    boolean isIdle = cpu.compareTo(MAX_IDLE_CPU) <= 0;
+    phase =
+        switch (phase) {
+          case USUAL -> isIdle && heapBytes >= MIN_HEAP_BYTES ? shrink() : Phase.USUAL;
+          case SHRINKING -> isIdle ? Phase.SHRINKING : grow();
+          case WAKING -> Phase.GROWING;
+          case GROWING -> {
+            jvm().setVMOption(MIN_FREE, usual.get(MIN_FREE));
+            yield Phase.USUAL;
+          }
+        };
   }
 
-  /** Takes the cause of a collection, as the JVM names it. */
-  synchronized void collected(String cause) {
-    if (!IDLE_CAUSES.contains(cause)) {
-      restore();
-    }
-  }
-
-  private void restore() {
-    if (usual.isEmpty()) {
+  /** Takes the cause of a collection, as the JVM names it, and the JVM's uptime at its start. */
+  synchronized void collected(String cause, long millis) {
+    if (phase != Phase.SHRINKING || IDLE_CAUSES.contains(cause)) {
       return;
     }
-    usual.reversed().forEach(it -> jvm().setVMOption(it.getName(), it.getValue()));
-    usual = List.of();
+    if (millis - lastCollectionMillis < BURST_MILLIS) {
+      phase = grow();
+    }
+    lastCollectionMillis = millis;
+  }
+
+  private Phase shrink() {
+    List<VMOption> now = Stream.of(MIN_FREE, MAX_FREE, PERIOD).map(jvm()::getVMOption).toList();
+    if (!now.stream()
+        .map(VMOption::getOrigin)
+        .allMatch(List.of(VMOption.Origin.DEFAULT, VMOption.Origin.MANAGEMENT)::contains)) {
+      return Phase.USUAL; // The user's own choice stays.
+    }
+    usual = now.stream().collect(Collectors.toMap(VMOption::getName, VMOption::getValue));
+    // In an order in which the least ratio never exceeds the greatest.
+    jvm().setVMOption(MIN_FREE, "10");
+    jvm().setVMOption(MAX_FREE, "20");
+    jvm().setVMOption(PERIOD, "20000");
+    collectors().forEach(it -> it.addNotificationListener(listener, null, null));
+    return Phase.SHRINKING;
+  }
+
+  /**
+   * A heap that has shrunk is so full that a burst starts a concurrent cycle at once. That cycle
+   * then gives it the largest size that the usual options allow.
+   */
+  private Phase grow() {
+    jvm().setVMOption(PERIOD, usual.get(PERIOD));
+    jvm().setVMOption(MAX_FREE, usual.get(MAX_FREE));
+    jvm().setVMOption(MIN_FREE, usual.get(MAX_FREE));
     // Under load, describing each collection would cost time.
     for (NotificationEmitter collector : collectors()) {
       try {
         collector.removeNotificationListener(listener);
       } catch (ListenerNotFoundException e) {
-        throw new IllegalStateException("the listener is added with the options", e);
+        throw new IllegalStateException("the listener is added when the heap shrinks", e);
       }
     }
+    return Phase.WAKING;
   }
 
   private static List<NotificationEmitter> collectors() {

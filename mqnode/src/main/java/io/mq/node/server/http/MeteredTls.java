@@ -18,7 +18,7 @@ final class MeteredTls extends SslConnection {
   /** Jetty takes such a buffer for a record of any length, and so does a handshake. */
   private static final int BUFFER_BYTES = 20 << 10;
 
-  /** Each name of one letter in a handshake, such as that of a protocol, becomes a string. */
+  /** Each name of one letter in a handshake, such as that of a protocol, can become a string. */
   private static final int HANDSHAKE_PER_BYTE = 26;
 
   /** A session keeps some of what its handshake had beyond this, such as certificates. */

@@ -22,6 +22,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import okhttp3.tls.HeldCertificate;
 import org.eclipse.jetty.http.HttpTester;
 import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
@@ -70,11 +71,12 @@ final class WaitingClientsTest {
 
   @BeforeEach
   void start() throws Exception {
-    HttpConnectionFactory http = new HttpConnectionFactory();
+    HttpConnectionFactory http = MeteredParser.connections(new HttpConfiguration());
+    Limits limits = Limits.of(1, 1 << 20);
     connector =
         usesTls
-            ? new ServerConnector(server, new PortTls(tls, false).around(http))
-            : new ServerConnector(server, http);
+            ? new FairConnector(server, limits.memory(), new PortTls(tls, false).around(http))
+            : new FairConnector(server, limits.memory(), http);
     connector.setHost("127.0.0.1");
     server.addConnector(connector);
     Route route =
@@ -94,7 +96,7 @@ final class WaitingClientsTest {
         new Exchange.Port(
             Set.of(),
             Authenticator.OPEN,
-            Limits.of(1, 1 << 20),
+            limits,
             Thread::startVirtualThread,
             Runnable::run,
             RequestObserver.NONE,
