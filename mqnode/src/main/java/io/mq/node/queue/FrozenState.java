@@ -160,7 +160,8 @@ public final class FrozenState {
     return identity;
   }
 
-  int format() {
+  /** Returns the {@link QueueState#format} of that moment. */
+  public int format() {
     return format;
   }
 

@@ -1,5 +1,6 @@
 package io.mq.node.queue;
 
+import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.ClusterIdentity;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Command.Acknowledge;
@@ -147,6 +148,7 @@ public class QueueState {
     return switch (command) {
       case RemoveExpired _ ->
           retriablePuts.hasExpired(atMillis)
+                  || sessions.hasExpiredMessages(atMillis)
                   || topics.all().stream().anyMatch(topic -> topic.hasExpired(atMillis))
               ? Optional.empty()
               : Optional.of(new Result.TopicChanged());
@@ -381,6 +383,14 @@ public class QueueState {
   /** Returns the approximate disk space that a snapshot and its log entries need. */
   public long diskBytes() {
     return topics.messageBytes() + memoryBytes() + retriablePuts.memoryBytes();
+  }
+
+  /**
+   * Returns the disk space of the messages that a snapshot must keep, with their {@linkplain
+   * BodyRef#OVERHEAD_BYTES overhead}. Copies in several topics count several times.
+   */
+  public long keptBytes() {
+    return topics.messageBytes() + messageCount() * BodyRef.OVERHEAD_BYTES + sessions.keptBytes();
   }
 
   /**

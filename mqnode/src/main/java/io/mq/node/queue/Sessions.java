@@ -1,5 +1,6 @@
 package io.mq.node.queue;
 
+import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Command.InSession;
 import io.mq.node.queue.command.Hashes;
@@ -116,6 +117,7 @@ final class Sessions {
   private final TreeSet<Expiry> expiries = new TreeSet<>();
   private long answerBytes;
   private long extraBytes;
+  private long keptBytes;
   private long hash;
 
   long hash() {
@@ -146,6 +148,19 @@ final class Sessions {
   /** Returns the size of all answers as {@link #hasRoom} counts it. */
   long answerBytes() {
     return answerBytes;
+  }
+
+  /** Returns the disk space of the messages in all answers, which a retry would get again. */
+  long keptBytes() {
+    return keptBytes;
+  }
+
+  /** Returns true if a session that has expired at a log time still keeps messages on disk. */
+  boolean hasExpiredMessages(long timeMillis) {
+    return keptBytes > 0
+        && expiries.headSet(new Expiry(timeMillis, Long.MAX_VALUE), true).stream()
+            .flatMap(expiry -> byId.get(expiry.id()).answers.stream())
+            .anyMatch(remembered -> keptBytes(remembered.answer()) > 0);
   }
 
   /** Returns true if no more sessions are allowed at a log time. */
@@ -250,6 +265,13 @@ final class Sessions {
     session.answerBytes += bytes;
     answerBytes += bytes;
     extraBytes += sign * extraBytes(remembered.answer());
+    keptBytes += sign * keptBytes(remembered.answer());
+  }
+
+  private static long keptBytes(Result answer) {
+    return answer instanceof Result.References(List<Result.Reference> messages)
+        ? answer.deliveredBytes() + (long) messages.size() * BodyRef.OVERHEAD_BYTES
+        : 0;
   }
 
   /**

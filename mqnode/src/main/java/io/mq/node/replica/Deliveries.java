@@ -123,7 +123,7 @@ final class Deliveries {
         body ->
             body.index() > start
                 ? SnapshotFiles.messageIn(recent.get((int) (body.index() - start - 1)), body)
-                : SnapshotFiles.messageIn(kept.read(body.index()), body);
+                : SnapshotFiles.readMessage(kept, body);
     return new Backup(state, bodies, kept::close);
   }
 

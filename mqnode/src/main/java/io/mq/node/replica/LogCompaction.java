@@ -3,6 +3,7 @@ package io.mq.node.replica;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.RaftStatus.FollowerStatus;
 import io.mq.node.replica.ReplicaSettings.SnapshotSettings;
+import io.mq.node.storage.snapshot.KeptFile;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
@@ -35,6 +36,9 @@ final class LogCompaction {
   /** A snapshot is due when this part of the messages on disk has left the queues. */
   private static final int REMOVED_PARTS = 8;
 
+  /** Time after a snapshot at which the next one is due for a smaller part than that. */
+  private static final int REMOVED_TICKS = 1_000;
+
   /** Minimum time between snapshots that are taken only to rewrite sparse files. */
   private static final int REWRITE_TICKS = 100;
 
@@ -51,7 +55,11 @@ final class LogCompaction {
   /** Approximate disk space that the newest snapshot and its log entries need. */
   private long newestDiskBytes;
 
+  /** Disk space of the messages that the newest snapshot keeps. */
+  private long newestKeptBytes;
+
   private long takingDiskBytes;
+  private long takingKeptBytes;
   private long takingQueueBytes;
 
   /** Size of the entries applied since the newest snapshot. */
@@ -67,6 +75,7 @@ final class LogCompaction {
   private boolean isSparse;
 
   private long rewriteNotBeforeTick;
+  private long removedNotBeforeTick;
   private long notBeforeTick;
   private long freeDiskNotBeforeTick;
 
@@ -102,6 +111,33 @@ final class LogCompaction {
             || (isFull && appliedIndex.isAfter(newest))
             || bytes >= settings.everyBytes()
             || appliedIndex.value() - newest.value() >= settings.everyEntries());
+  }
+
+  /**
+   * Returns true if enough messages have left the queues, and the last snapshot is not recent. In a
+   * large backlog, too few of them may ever leave for {@link #isDue}.
+   *
+   * @param keptBytes disk space of the messages that the snapshot would keep
+   */
+  boolean wouldDropMessages(long tick, long keptBytes) {
+    return !taking
+        && tick >= Math.max(notBeforeTick, removedNotBeforeTick)
+        && newestKeptBytes - keptBytes >= settings.everyBytes();
+  }
+
+  /**
+   * Notes the size of kept files that no snapshot of this replica has examined. If they are sparse,
+   * a snapshot is due.
+   *
+   * @param keptBytes disk space of the messages that are needed now
+   */
+  void found(long fileBytes, long keptBytes) {
+    newestKeptBytes = keptBytes;
+    isSparse |= KeptFile.isSparse(keptBytes, fileBytes);
+  }
+
+  boolean isTaking() {
+    return taking;
   }
 
   /**
@@ -166,11 +202,12 @@ final class LogCompaction {
     return newest;
   }
 
-  void begun(long tick, long queueBytes, long diskBytes) {
+  void begun(long tick, long queueBytes, long diskBytes, long keptBytes) {
     taking = true;
     takingBytes = bytes;
     takingQueueBytes = queueBytes;
     takingDiskBytes = diskBytes;
+    takingKeptBytes = keptBytes;
     freeDiskNotBeforeTick = tick + FREE_DISK_TICKS;
   }
 
@@ -197,6 +234,8 @@ final class LogCompaction {
     wanted = false;
     isSparse = leavesSparse;
     rewriteNotBeforeTick = tick + REWRITE_TICKS;
+    removedNotBeforeTick = tick + REMOVED_TICKS;
+    newestKeptBytes = takingKeptBytes;
     answerOperators(new AdminOutcome.Done<>(index));
     if (!index.isAfter(newest)) {
       return false;

@@ -6,6 +6,8 @@ import io.mq.node.raft.Input;
 import io.mq.node.raft.RaftCore;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.replica.snapshot.SnapshotEvent;
+import io.mq.node.storage.snapshot.KeptEntries;
+import io.mq.node.storage.snapshot.KeptFile;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import java.util.List;
@@ -28,6 +30,9 @@ final class Snapshots {
 
   /** Present only while the core decides whether to install it. */
   private Optional<SnapshotEvent.Received> offered = Optional.empty();
+
+  /** The format in which the kept files were last examined; 0 if they have come from elsewhere. */
+  private int examinedFormat;
 
   /** {@code step} steps the core and carries out its output. */
   Snapshots(
@@ -58,15 +63,29 @@ final class Snapshots {
 
   /** Begins a snapshot of the queues, which have applied the log up to {@code applied}. */
   void takeIfDue(QueueState queues, LogIndex applied, long tick) {
+    if (examinedFormat != queues.format() && !compaction.isTaking()) {
+      examinedFormat = queues.format();
+      compaction.found(keptFileBytes(), queues.keptBytes());
+    }
     if (compaction.isDue(applied, tick, isLogFull.getAsBoolean(), queues.diskBytes())
+        || compaction.wouldDropMessages(tick, queues.keptBytes())
         || (!environment.hasRoom()
             && compaction.wouldFreeDisk(
                 applied, tick, environment.reclaimableLogBytes(), queues.diskBytes()))) {
       SnapshotPoint point = core.snapshotPoint(applied);
       if (!point.configuration().voters().isEmpty()) { // empty while this node is joining
-        compaction.begun(tick, queues.memoryBytes(), queues.diskBytes());
+        compaction.begun(tick, queues.memoryBytes(), queues.diskBytes(), queues.keptBytes());
         environment.snapshots().take(point, queues.freeze(), entries(compaction.newest(), applied));
       }
+    }
+  }
+
+  private long keptFileBytes() {
+    if (compaction.newest().equals(LogIndex.ZERO)) {
+      return 0;
+    }
+    try (KeptEntries.View kept = environment.keptEntries()) {
+      return kept.files().stream().mapToLong(KeptFile::entryBytes).sum();
     }
   }
 
@@ -90,6 +109,7 @@ final class Snapshots {
   void installed(SnapshotPoint point) {
     SnapshotEvent.Received received = offered.orElseThrow();
     compaction.installed(point.index(), received.state().diskBytes());
+    examinedFormat = 0;
     environment.submit(new LogTask.StartAfter(point, false));
     environment.observe(new ReplicaEvent.SnapshotInstalled(received.from(), point));
   }

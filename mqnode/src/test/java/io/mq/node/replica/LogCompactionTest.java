@@ -33,7 +33,7 @@ class LogCompactionTest {
 
   @Test
   void one_snapshot_is_taken_at_a_time_and_a_failed_one_is_retried_later() {
-    compaction.begun(1, 0, 0);
+    compaction.begun(1, 0, 0, 0);
     assertFalse(isDue(index(500), 1, false));
 
     compaction.failed(1);
@@ -43,7 +43,7 @@ class LogCompactionTest {
 
   @Test
   void a_snapshot_older_than_an_installed_one_is_ignored() {
-    compaction.begun(1, 0, 0);
+    compaction.begun(1, 0, 0, 0);
     compaction.installed(index(200), 0);
 
     assertFalse(compaction.finished(index(150), false, 0));
@@ -84,7 +84,7 @@ class LogCompactionTest {
     assertFalse(compaction.wouldFreeDisk(index(9), 1, 1_000, 501), "the queues are still there");
     assertTrue(compaction.wouldFreeDisk(index(9), 1, 1_000, 500));
 
-    compaction.begun(1, 500, 500);
+    compaction.begun(1, 500, 500, 0);
     compaction.finished(index(9), false, 0);
     assertFalse(compaction.wouldFreeDisk(index(9), 999, 1_000, 0), "nothing has changed");
     assertFalse(compaction.wouldFreeDisk(index(10), 200, 1_000, 0), "too soon");
@@ -93,11 +93,30 @@ class LogCompactionTest {
 
   @Test
   void a_snapshot_is_due_when_enough_messages_have_left_the_queues() {
-    compaction.begun(1, 0, 50_000);
+    compaction.begun(1, 0, 50_000, 0);
     compaction.finished(index(9), false, 1);
 
     assertFalse(compaction.isDue(index(10), 1, false, 45_000), "less than an eighth");
     assertTrue(compaction.isDue(index(10), 1, false, 44_000));
+  }
+
+  @Test
+  void given_a_small_part_of_a_backlog_has_left_then_a_snapshot_is_due_after_ten_seconds() {
+    compaction.begun(1, 0, 50_000, 50_000);
+    compaction.finished(index(9), false, 1);
+
+    assertFalse(compaction.wouldDropMessages(1_000, 49_000), "too soon");
+    assertFalse(compaction.wouldDropMessages(1_001, 49_001), "too few");
+    assertTrue(compaction.wouldDropMessages(1_001, 49_000));
+  }
+
+  @Test
+  void given_sparse_files_from_elsewhere_then_a_snapshot_is_due_without_any_new_entry() {
+    compaction.found(40_000, 30_000);
+    assertFalse(isDue(LogIndex.ZERO, 1, false));
+
+    compaction.found(40_000, 29_000);
+    assertTrue(isDue(LogIndex.ZERO, 1, false));
   }
 
   @Test
@@ -131,7 +150,7 @@ class LogCompactionTest {
   @Test
   void a_snapshot_being_written_may_hold_as_much_as_the_queues_had() {
     assertEquals(0, compaction.writingBytes());
-    compaction.begun(1, 500, 800);
+    compaction.begun(1, 500, 800, 0);
     assertEquals(500, compaction.writingBytes());
     compaction.finished(index(1), false, 1);
     assertEquals(0, compaction.writingBytes());

@@ -59,11 +59,14 @@ public record Formats(int current, int newest) {
   /** A node that supports this format takes forwarded requests at its peer port. */
   public static final int TUNNELS = 12;
 
+  /** From this format on, a snapshot keeps only those messages of a put that are still needed. */
+  public static final int TRIMMED_PUTS = 13;
+
   /** Every release that can be a member of a cluster supports this format. */
   public static final int OF_ALL_RELEASES = RETRIED_LEASES;
 
   /** The newest format that this version supports. */
-  public static final int NEWEST = SLICES;
+  public static final int NEWEST = TRIMMED_PUTS;
 
   private static final Pattern TEXT =
       Pattern.compile("\\(formats? ([0-9]{1,9})(?: to ([0-9]{1,9}))?\\)$");

@@ -10,6 +10,12 @@ package io.mq.node.queue.command;
 public record BodyRef(long index, int position, int size) {
 
   /**
+   * What a message takes on disk beyond its size, at most, if it is alone in its entry. Each
+   * attribute adds another 8 bytes.
+   */
+  public static final int OVERHEAD_BYTES = 64;
+
+  /**
    * Reads messages.
    *
    * @param <E> thrown if a message cannot be read

@@ -39,7 +39,7 @@ public final class CommandCodec {
 
   private static final byte CREATE_TOPIC = 1;
   private static final byte DELETE_TOPIC = 2;
-  private static final byte PUT = 3;
+  static final byte PUT = 3;
   private static final byte GET = 4;
   private static final byte LEASE = 5;
   private static final byte ACKNOWLEDGE = 6;
@@ -47,7 +47,7 @@ public final class CommandCodec {
   private static final byte OPEN_SESSION = 8;
   private static final byte CLOSE_SESSION = 9;
   private static final byte IN_SESSION = 10;
-  private static final byte PUT_WITH_OPTIONS = 11;
+  static final byte PUT_WITH_OPTIONS = 11;
   private static final byte CHANGE_SETTINGS = 12;
   private static final byte EXTEND = 13;
   private static final byte PURGE = 14;
@@ -62,6 +62,9 @@ public final class CommandCodec {
   private static final byte REDRIVE_ALL = 23;
   private static final byte LEASE_AHEAD = 24;
   private static final byte EXTEND_WITH_REPORT = 25;
+
+  /** Not a command: see {@link StoredPut}. */
+  static final byte TRIMMED_PUT = 26;
 
   // Which options a message has.
   private static final int GROUP = 1;
@@ -169,33 +172,14 @@ public final class CommandCodec {
     return command.get(0) == CHANGE_FORMAT ? command.getInt(1) : 0;
   }
 
-  /**
-   * Returns one message of an encoded {@link Put} without decoding the others.
-   *
-   * @throws IllegalArgumentException if the entry has no message at {@code position}
-   */
-  public static Message messageAt(ByteBuffer put, int position) {
-    ByteBuffer in = put.slice();
-    try {
-      in.position(
-          switch (in.get(0)) {
-            case IN_SESSION -> IN_SESSION_BYTES;
-            case RETRIABLE_PUT -> RETRIABLE_PUT_BYTES;
-            default -> 0;
-          });
-      byte tag = in.get();
-      boolean isPut = tag == PUT || tag == PUT_WITH_OPTIONS;
-      in.position(in.position() + Short.BYTES + (in.getShort(in.position()) & 0xFFFF));
-      if (!isPut || position >= in.getInt()) {
-        throw new IllegalArgumentException("the log entry has no message " + position);
-      }
-      for (int before = position; before > 0; before--) {
-        in.position(in.position() + Integer.BYTES + in.getInt(in.position()));
-      }
-      return readMessage(in, tag);
-    } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
-      throw new IllegalArgumentException("truncated command", e);
-    }
+  /** Returns the size of the fields before the put in a command that begins with {@code tag}. */
+  static int envelopeBytes(byte tag) {
+    return switch (tag) {
+      case IN_SESSION, WAITING_IN_SESSION -> IN_SESSION_BYTES;
+      case RETRIABLE_PUT -> RETRIABLE_PUT_BYTES;
+      case ONCE -> ONCE_BYTES;
+      default -> 0;
+    };
   }
 
   private static int size(TopicCommand command) {
@@ -377,7 +361,7 @@ public final class CommandCodec {
     out.put(message.body().bytes());
   }
 
-  private static Message readMessage(ByteBuffer in, byte tag) {
+  static Message readMessage(ByteBuffer in, byte tag) {
     int length = in.getInt();
     if (tag == PUT) {
       return Message.of(Body.of(take(in, length)));

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 /**
  * Fetches the entries of damaged kept files from peers, one file at a time, and answers such
  * requests. Any peer will do, even one with damage of its own: the entries are committed, so an
- * index identifies them. If the damage remains, because the peer lacks a needed entry too, the next
- * peer is asked.
+ * index identifies them. If the damage remains, because the peer lacks a needed message too, the
+ * next peer is asked.
  *
  * <p>Part of the {@link SnapshotWorker}, and used by its thread.
  */

@@ -1,6 +1,8 @@
 package io.mq.node.replica.snapshot;
 
 import io.mq.node.queue.FrozenState;
+import io.mq.node.queue.command.BodyRef;
+import io.mq.node.queue.command.StoredPut;
 import io.mq.node.raft.Entry;
 import io.mq.node.storage.snapshot.KeptDamagedException;
 import io.mq.node.storage.snapshot.KeptEntries;
@@ -8,16 +10,24 @@ import io.mq.node.storage.snapshot.KeptFile;
 import io.mq.node.storage.snapshot.KeptWriter;
 import io.mq.node.storage.snapshot.SnapshotStore;
 import io.mq.shared.id.LogIndex;
+import io.mq.shared.wire.Formats;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
- * Selects the log entries that a snapshot refers to. Those that the log still has are written to a
- * new file. Files without such entries are dropped. Sparse files, and many small ones in a row, are
- * rewritten: for each snapshot, less than twice the size of the largest file. A damaged file is
- * rewritten as soon as all that is needed of it can be read, from it or from a peer's copy.
+ * Selects the messages that a snapshot refers to. Those that the log still has are written to a new
+ * file, each in its entry, which is {@linkplain StoredPut trimmed} to them. Files without such
+ * messages are dropped. Sparse files, and many small ones in a row, are rewritten: for each
+ * snapshot, less than twice the size of the largest file. A damaged file is rewritten as soon as
+ * all that is needed of it can be read, from it or from a peer's copy.
+ *
+ * <p>Trimming is safe because a message that no queue or session refers to is never referred to
+ * again. So what was kept for one state is enough for all later states, on any node.
  */
 final class KeptSelection {
 
@@ -26,10 +36,9 @@ final class KeptSelection {
   /** A file of less than this fraction of the largest size is small. */
   private static final int SMALL_PARTS = 8;
 
-  /** Enough for a message of 16 MiB, and for a hundred trillion entries. */
-  private static final int WEIGHT_BITS = 16;
+  /** Limits the reading of nearly empty files, during which the log cannot be compacted. */
+  private static final int MAX_READ_FILES = 8;
 
-  private static final int MAX_WEIGHT = (1 << WEIGHT_BITS) - 1;
   private static final int READ_BYTES = 256 << 10;
 
   private final FrozenState state;
@@ -37,21 +46,16 @@ final class KeptSelection {
   private final KeptEntries.View view;
   private final KeptWriter writer;
   private final int maxFileBytes;
-  private final long maxFileWeight;
 
-  /** Weight of the needed entries in each file. */
-  private final long[] weights;
+  /** False while the cluster may have members that cannot read trimmed entries. */
+  private final boolean trims;
 
-  /**
-   * Indexes of the entries to write, each with the weight of some of its messages in the lowest
-   * bits. Sorted before use.
-   */
-  private long[] needed = new long[1024];
+  /** The files before this snapshot. */
+  private final Usage before;
 
-  private int neededCount;
-  private int neededAt;
+  private final NeededMessages needed = new NeededMessages();
   private long copiedBytes;
-  private int lastFile;
+  private long readBytes;
   private boolean leavesSparse;
 
   private KeptSelection(
@@ -65,8 +69,8 @@ final class KeptSelection {
     this.view = view;
     this.writer = writer;
     this.maxFileBytes = maxFileBytes;
-    this.maxFileWeight = maxFileBytes / KeptFile.UNIT_BYTES;
-    this.weights = new long[view.files().size()];
+    this.trims = state.format() >= Formats.TRIMMED_PUTS;
+    this.before = new Usage(view.files());
   }
 
   /**
@@ -76,6 +80,33 @@ final class KeptSelection {
    * @param leavesSparse whether there are more files to rewrite than the limit allows
    */
   record Selected(List<KeptFile> files, boolean leavesSparse) {}
+
+  /** Adds up what is needed of each file. */
+  private static final class Usage {
+    private final List<KeptFile> files;
+    private final long[] neededBytes;
+    private int last;
+
+    Usage(List<KeptFile> files) {
+      this.files = files;
+      this.neededBytes = new long[files.size()];
+    }
+
+    void add(long index, int size) {
+      neededBytes[fileWith(index)] += size + BodyRef.OVERHEAD_BYTES;
+    }
+
+    /** Returns the position of the file with an entry. Most often it is that of the last call. */
+    int fileWith(long index) {
+      if (last == files.size() || !files.get(last).covers(index)) {
+        last = KeptFile.search(files, index);
+        if (last == files.size() || !files.get(last).covers(index)) {
+          throw missing(index);
+        }
+      }
+      return last;
+    }
+  }
 
   /**
    * Selects the files that a snapshot of {@code state} needs.
@@ -93,133 +124,128 @@ final class KeptSelection {
   }
 
   private Selected select(long covered, List<Entry> entries) throws IOException {
-    List<KeptFile> files = view.files();
-    weigh(covered);
-    boolean[] rewritten = chooseSparse();
-    boolean[] damaged = new boolean[files.size()];
-    for (int i = 0; i < files.size(); i++) {
-      damaged[i] = kept.isDamaged(files.get(i));
-    }
     state.forEachBody(
-        (index, _, size) -> {
-          if (index <= covered && (rewritten[fileWith(index)] || damaged[fileWith(index)])) {
-            need(index, size);
+        (index, position, size) -> {
+          if (index > covered) {
+            needed.add(index, position);
+          } else {
+            before.add(index, size);
           }
         });
-    Arrays.sort(needed, 0, neededCount);
-    List<KeptFile> selected = new ArrayList<>();
-    for (int i = 0; i < files.size(); i++) {
-      // Entries may be much larger than what is needed of them.
-      if (weights[i] > 0 && rewritten[i] && !damaged[i] && copiedBytes < maxFileBytes) {
-        copy(files.get(i));
-      } else if (damaged[i] && canReadNeeded(files.get(i))) {
-        copyNeeded(files.get(i));
-      } else if (weights[i] > 0) {
-        leavesSparse |= rewritten[i] && !damaged[i];
-        selected.addAll(writer.finish());
-        selected.add(files.get(i));
-        skipNeededUpTo(files.get(i).last());
-      }
-    }
-    selected.addAll(writer.finish());
+    List<KeptFile> selected = selectOldFiles(covered);
     for (Entry entry : entries) {
       if (entry.index().value() > covered) {
         keepIfNeeded(entry);
       }
     }
     selected.addAll(writer.finish());
-    if (neededAt < neededCount) {
-      throw missing(needed[neededAt] >>> WEIGHT_BITS);
+    if (needed.index() != Long.MAX_VALUE) {
+      throw missing(needed.index());
     }
-    return new Selected(selected, leavesSparse);
+    return new Selected(withNeededBytes(selected), leavesSparse);
   }
 
-  /** Adds up the needed entries of each file, and notes those that are in the log. */
-  private void weigh(long covered) {
+  private List<KeptFile> selectOldFiles(long covered) throws IOException {
+    List<KeptFile> files = view.files();
+    boolean[] rewritten = chooseSparse();
+    boolean[] damaged = new boolean[files.size()];
+    for (int i = 0; i < files.size(); i++) {
+      damaged[i] = kept.isDamaged(files.get(i));
+    }
     state.forEachBody(
-        (index, _, size) -> {
-          if (index > covered) {
-            need(index, size);
-          } else {
-            weights[fileWith(index)] += KeptFile.weightOf(size);
+        (index, position, _) -> {
+          if (index <= covered
+              && (rewritten[before.fileWith(index)] || damaged[before.fileWith(index)])) {
+            needed.add(index, position);
           }
         });
-  }
-
-  /** Returns the position of the file with an entry. Most often it is that of the last call. */
-  private int fileWith(long index) {
-    if (lastFile == weights.length || !view.files().get(lastFile).covers(index)) {
-      lastFile = view.fileWith(index);
-      if (lastFile == weights.length || !view.files().get(lastFile).covers(index)) {
-        throw missing(index);
+    needed.sort();
+    List<KeptFile> selected = new ArrayList<>();
+    for (int i = 0; i < files.size(); i++) {
+      if (isUsed(i) && rewritten[i] && !damaged[i] && mayCopyMore()) {
+        copy(files.get(i));
+      } else if (damaged[i] && canReadNeeded(files.get(i))) {
+        copyNeeded(files.get(i));
+      } else if (isUsed(i)) {
+        leavesSparse |= rewritten[i] && !damaged[i];
+        selected.addAll(writer.finish());
+        selected.add(files.get(i));
+        needed.moveAfter(files.get(i).last());
       }
     }
-    return lastFile;
+    selected.addAll(writer.finish());
+    return selected;
   }
 
-  private void need(long index, int size) {
-    long weight = KeptFile.weightOf(size);
-    long last = neededCount == 0 ? -1 : needed[neededCount - 1];
-    if (last >>> WEIGHT_BITS == index && (last & MAX_WEIGHT) + weight <= MAX_WEIGHT) {
-      needed[neededCount - 1] = last + weight;
-      return;
+  private boolean mayCopyMore() {
+    return copiedBytes < maxFileBytes && readBytes < (long) MAX_READ_FILES * maxFileBytes;
+  }
+
+  /** Records in each new file what is needed of it now. */
+  private List<KeptFile> withNeededBytes(List<KeptFile> files) {
+    Usage after = new Usage(files);
+    state.forEachBody((index, _, size) -> after.add(index, size));
+    Set<KeptFile> old = new HashSet<>(before.files);
+    List<KeptFile> recorded = new ArrayList<>();
+    for (int i = 0; i < files.size(); i++) {
+      KeptFile file = files.get(i);
+      recorded.add(old.contains(file) ? file : file.writtenFor(after.neededBytes[i], trims));
     }
-    if (neededCount == needed.length) {
-      needed = Arrays.copyOf(needed, 2 * neededCount);
-    }
-    needed[neededCount] = index << WEIGHT_BITS | weight;
-    neededCount++;
+    return recorded;
   }
 
   /** Chooses runs of files that are worth rewriting. Files without needed entries do not count. */
   private boolean[] chooseSparse() {
-    boolean[] chosen = new boolean[weights.length];
-    long rewritten = 0;
+    boolean[] chosen = new boolean[before.files.size()];
+    long rewrittenBytes = 0;
+    long runBytes = 0;
     List<Integer> run = new ArrayList<>();
-    for (int i = 0; i <= weights.length; i++) {
-      boolean joins = i < weights.length && (weights[i] == 0 || isCandidate(i));
-      if (joins && weight(run) + weights[i] <= maxFileWeight) {
-        run.add(i);
-        continue;
-      }
-      if (isWorthwhile(run)) {
-        // A full file of tiny messages weighs more than this limit.
-        if (rewritten == 0 || rewritten + weight(run) <= maxFileWeight) {
-          rewritten += weight(run);
-          run.forEach(file -> chosen[file] = true);
-        } else {
-          leavesSparse = true;
+    for (int i = 0; i <= chosen.length; i++) {
+      boolean joins = i < chosen.length && (!isUsed(i) || isSparse(i) || isSmall(i));
+      if (!joins || runBytes + bytesToCopy(i) > maxFileBytes) {
+        if (isWorthwhile(run)) {
+          // A single entry may be larger than this limit.
+          if (rewrittenBytes == 0 || rewrittenBytes + runBytes <= maxFileBytes) {
+            rewrittenBytes += runBytes;
+            run.forEach(file -> chosen[file] = true);
+          } else {
+            leavesSparse = true;
+          }
         }
+        run.clear();
+        runBytes = 0;
       }
-      run.clear();
-      if (joins) {
+      if (joins && isUsed(i)) {
         run.add(i);
+        runBytes += bytesToCopy(i);
       }
     }
     return chosen;
   }
 
-  private long weight(List<Integer> run) {
-    return run.stream().mapToLong(i -> weights[i]).sum();
+  private boolean isUsed(int file) {
+    return before.neededBytes[file] > 0;
   }
 
-  private boolean isCandidate(int file) {
-    // By its size on disk: a file with one needed message of each batch does not get smaller.
-    long bytes = view.files().get(file).entryBytes();
-    return isSparse(file) || bytes / KeptFile.UNIT_BYTES < maxFileWeight / SMALL_PARTS;
+  /** A message is stored once, however many topics have a copy of it. */
+  private long bytesToCopy(int file) {
+    return Math.min(before.neededBytes[file], before.files.get(file).entryBytes());
   }
 
-  /** Returns true if a quarter of a file is not needed any more. */
+  private boolean isSmall(int file) {
+    return before.files.get(file).entryBytes() < maxFileBytes / SMALL_PARTS;
+  }
+
   private boolean isSparse(int file) {
-    return 4 * weights[file] < 3 * view.files().get(file).weight();
+    return before.files.get(file).isWorthRewriting(before.neededBytes[file], trims);
   }
 
   private boolean isWorthwhile(List<Integer> run) {
-    long used = run.stream().filter(i -> weights[i] > 0).count();
-    return used >= MANY_FILES || run.stream().anyMatch(i -> weights[i] > 0 && isSparse(i));
+    return run.size() >= MANY_FILES || run.stream().anyMatch(this::isSparse);
   }
 
   private void copy(KeptFile file) throws IOException {
+    readBytes += file.entryBytes();
     long after = file.first() - 1;
     while (after < file.last()) {
       for (Entry entry : view.entriesBetween(after, file.last(), READ_BYTES)) {
@@ -231,41 +257,50 @@ final class KeptSelection {
 
   private boolean canReadNeeded(KeptFile file) {
     try {
-      for (int at = neededAt; at < neededCount && file.covers(needed[at] >>> WEIGHT_BITS); at++) {
-        var _ = view.read(needed[at] >>> WEIGHT_BITS);
+      while (file.covers(needed.index())) {
+        var _ = read(needed.index(), needed.next());
       }
       return true;
     } catch (KeptDamagedException e) {
       return false;
+    } finally {
+      needed.moveAfter(file.first() - 1);
     }
   }
 
   private void copyNeeded(KeptFile file) throws IOException {
-    while (neededAt < neededCount && file.covers(needed[neededAt] >>> WEIGHT_BITS)) {
-      keepIfNeeded(view.read(needed[neededAt] >>> WEIGHT_BITS));
+    while (file.covers(needed.index())) {
+      long index = needed.index();
+      BitSet positions = needed.next();
+      keep(read(index, positions), positions);
     }
   }
 
-  private void skipNeededUpTo(long index) {
-    while (neededAt < neededCount && needed[neededAt] >>> WEIGHT_BITS <= index) {
-      neededAt++;
-    }
+  private Entry read(long index, BitSet positions) throws KeptDamagedException {
+    return view.read(index, entry -> StoredPut.retains(entry.payload(), positions));
   }
 
   private void keepIfNeeded(Entry entry) throws IOException {
-    long index = entry.index().value();
-    long weight = 0;
-    if (neededAt < neededCount && needed[neededAt] >>> WEIGHT_BITS < index) {
-      throw missing(needed[neededAt] >>> WEIGHT_BITS);
+    if (needed.index() < entry.index().value()) {
+      throw missing(needed.index());
     }
-    while (neededAt < neededCount && needed[neededAt] >>> WEIGHT_BITS == index) {
-      weight += needed[neededAt] & MAX_WEIGHT;
-      neededAt++;
+    if (needed.index() == entry.index().value()) {
+      keep(entry, needed.next());
     }
-    if (weight > 0) {
-      copiedBytes += entry.sizeBytes();
-      writer.append(entry, weight);
-    }
+  }
+
+  private void keep(Entry entry, BitSet positions) throws IOException {
+    boolean isExact = !positions.get(NeededMessages.LAST_POSITION);
+    Entry stored = trims && isExact ? trimmed(entry, positions) : entry;
+    copiedBytes += stored.sizeBytes();
+    writer.append(stored);
+  }
+
+  private static Entry trimmed(Entry entry, BitSet positions) {
+    ByteBuffer put = StoredPut.trim(entry.payload(), positions);
+    return Entry.sizeBytes(put.remaining()) == entry.sizeBytes()
+        ? entry
+        : Entry.of(entry.index(), entry.term(), entry.kind(), entry.timeMillis(), put);
   }
 
   private static IllegalStateException missing(long index) {

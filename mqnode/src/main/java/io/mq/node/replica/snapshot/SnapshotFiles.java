@@ -6,6 +6,7 @@ import io.mq.node.queue.QueueState;
 import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.CommandCodec;
 import io.mq.node.queue.command.StoredMessage;
+import io.mq.node.queue.command.StoredPut;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.storage.Damage;
@@ -113,12 +114,23 @@ public final class SnapshotFiles {
                     CommandCodec.encode(put))));
   }
 
+  /** Reads a message. */
+  public static StoredMessage readMessage(KeptEntries.View kept, BodyRef ref)
+      throws KeptDamagedException {
+    return messageIn(kept.read(ref.index(), entry -> retains(entry, ref)), ref);
+  }
+
+  /** Returns false if a message was trimmed from the entry of its put. */
+  public static boolean retains(Entry entry, BodyRef ref) {
+    return StoredPut.retains(entry.payload(), ref.position());
+  }
+
   /** Reads messages. */
   public static List<StoredMessage> readMessages(KeptEntries.View kept, List<BodyRef> refs)
       throws KeptDamagedException {
     List<StoredMessage> read = new ArrayList<>(refs.size());
     for (BodyRef ref : refs) {
-      read.add(messageIn(kept.read(ref.index()), ref));
+      read.add(readMessage(kept, ref));
     }
     return read;
   }
@@ -159,7 +171,7 @@ public final class SnapshotFiles {
   /** Returns a message in the entry of its put. */
   public static StoredMessage messageIn(Entry entry, BodyRef ref) {
     return new StoredMessage(
-        CommandCodec.messageAt(entry.payload(), ref.position()), entry.timeMillis());
+        StoredPut.messageAt(entry.payload(), ref.position()), entry.timeMillis());
   }
 
   private static Optional<ByteBuffer> next(SnapshotReader reader) throws IOException {

@@ -2,9 +2,9 @@ package io.mq.node.sim.journal;
 
 import io.mq.node.queue.QueueState;
 import io.mq.node.queue.command.BodyRef;
-import io.mq.node.queue.command.CommandCodec;
 import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.StoredPut;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.Message;
 import io.mq.node.raft.RaftCore;
@@ -388,9 +388,7 @@ public final class Recorder {
   }
 
   private String text(BodyRef body) {
-    return CommandCodec.messageAt(written.get(body.index()).payload(), body.position())
-        .body()
-        .text();
+    return StoredPut.messageAt(written.get(body.index()).payload(), body.position()).body().text();
   }
 
   private void restartTimer(Subject node, RecordedNode seen) {

@@ -143,6 +143,10 @@ public final class SimDisk implements Disk {
         .toList();
   }
 
+  public long size(String name) {
+    return names.get(name).size;
+  }
+
   public boolean isOpen(String name) {
     return names.get(name).openCount > 0;
   }
@@ -172,7 +176,7 @@ public final class SimDisk implements Disk {
   }
 
   /** Loses a random part of the unforced data. */
-  void losePower() {
+  public void losePower() {
     processDied();
     int kept = random.nextInt(unforced.size() + 1);
     for (int i = 0; i < unforced.size(); i++) {

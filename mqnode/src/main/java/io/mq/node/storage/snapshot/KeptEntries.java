@@ -19,10 +19,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The entries that remain of the log before the newest snapshot: those whose messages are still in
- * a queue.
+ * a queue. An entry may lack the messages that had left the queues when its file was written.
  *
  * <p>They are in files {@code kept-0000000001.log}, {@code ...2.log}, and so on, which never
  * change. A snapshot names those that belong to it, so it decides at once for all of them: after a
@@ -245,18 +246,20 @@ public final class KeptEntries {
     /**
      * Reads an entry.
      *
+     * @param suffices tells whether an entry has the messages that the caller wants. A peer's copy
+     *     may lack them, because the peer's queues are ahead of this node's
      * @throws KeptDamagedException if it cannot be read now
      */
-    public Entry read(long index) throws KeptDamagedException {
+    public Entry read(long index, Predicate<Entry> suffices) throws KeptDamagedException {
       Entry last = lastRead;
-      if (last == null || last.index().value() != index) {
-        last = find(index);
+      if (last == null || last.index().value() != index || !suffices.test(last)) {
+        last = find(index, suffices);
         lastRead = last;
       }
       return last;
     }
 
-    private Entry find(long index) throws KeptDamagedException {
+    private Entry find(long index, Predicate<Entry> suffices) throws KeptDamagedException {
       int at = fileWith(index);
       if (at == files.size() || !files.get(at).covers(index)) {
         throw new IllegalStateException("entry " + index + " was not kept");
@@ -265,7 +268,10 @@ public final class KeptEntries {
       for (KeptFile copy : copyOf(file)) {
         try {
           if (copy.covers(index)) {
-            return entryIn(copy, index);
+            Entry entry = entryIn(copy, index);
+            if (suffices.test(entry)) {
+              return entry;
+            }
           }
         } catch (KeptDamagedException e) {
           // The peer lacks this entry. The file itself may still have it.
@@ -316,19 +322,8 @@ public final class KeptEntries {
       return at < files.size() && files.get(at).equals(file);
     }
 
-    /** Returns the position of the first file that ends at {@code index} or later. */
-    public int fileWith(long index) {
-      int low = 0;
-      int high = files.size();
-      while (low < high) {
-        int middle = (low + high) >>> 1;
-        if (files.get(middle).last() < index) {
-          low = middle + 1;
-        } else {
-          high = middle;
-        }
-      }
-      return low;
+    private int fileWith(long index) {
+      return KeptFile.search(files, index);
     }
 
     /** Allows the files to be deleted once they are obsolete. */

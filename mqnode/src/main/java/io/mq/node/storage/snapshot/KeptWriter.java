@@ -35,7 +35,6 @@ public final class KeptWriter implements Closeable {
   private long number;
   private long first;
   private long last;
-  private long weight;
   private int written;
   private int forced;
 
@@ -52,18 +51,12 @@ public final class KeptWriter implements Closeable {
     this.maxFileBytes = maxFileBytes;
   }
 
-  /** Appends an entry that is needed as a whole. */
-  public void append(Entry entry) throws IOException {
-    append(entry, KeptFile.weightOf(entry.sizeBytes()));
-  }
-
   /**
    * Appends an entry, whose index must be higher than that of the last one.
    *
-   * @param entryWeight total weight of the messages that are needed
    * @throws DiskFullException if there is no room; close this writer and retry later
    */
-  public void append(Entry entry, long entryWeight) throws IOException {
+  public void append(Entry entry) throws IOException {
     if (entry.index().value() <= last) {
       throw new IllegalArgumentException("entry " + entry + " follows entry " + last);
     }
@@ -80,7 +73,6 @@ public final class KeptWriter implements Closeable {
     block.add(entry.frame());
     blockBytes += entry.sizeBytes();
     last = entry.index().value();
-    weight += entryWeight;
     if (blockBytes >= KeptEntries.BLOCK_BYTES) {
       writeBlock();
     }
@@ -89,7 +81,6 @@ public final class KeptWriter implements Closeable {
   private void begin(Entry entry) throws IOException {
     number = store.kept().nextNumber();
     first = entry.index().value();
-    weight = 0;
     written = 0;
     forced = 0;
     file = Optional.of(store.disk().create(FileNames.kept(number)));
@@ -120,7 +111,7 @@ public final class KeptWriter implements Closeable {
     finished.write(written, List.of(index));
     finished.force();
     finished.close();
-    files.add(new KeptFile(number, first, last, written, size, weight));
+    files.add(new KeptFile(number, first, last, written, size, written, false));
     blockFirsts.clear();
     blockOffsets.clear();
     file = Optional.empty();

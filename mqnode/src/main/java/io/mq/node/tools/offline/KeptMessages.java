@@ -1,7 +1,9 @@
 package io.mq.node.tools.offline;
 
+import io.mq.node.queue.command.BodyRef;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.Frame;
+import io.mq.node.replica.snapshot.SnapshotFiles;
 import io.mq.node.storage.inspect.Remains;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,7 +17,8 @@ import java.util.TreeMap;
 
 /**
  * Finds log entries in the kept files of several nodes. These files hold only committed entries, so
- * an intact copy from any node will do. Only an index of their undamaged parts is in memory.
+ * an intact copy from any node will do, unless that node has trimmed the wanted message from it.
+ * Only an index of their undamaged parts is in memory.
  */
 final class KeptMessages {
 
@@ -84,15 +87,20 @@ final class KeptMessages {
         && Frame.isValidAt(bytes, offset);
   }
 
-  /** Returns an entry if any file has an intact copy. */
-  Optional<Entry> entry(long index) throws IOException {
-    for (int i = 0; i < files.size() && !recent.containsKey(index); i++) {
-      Map.Entry<Long, Block> block = files.get(i).floorEntry(index);
-      if (block != null && block.getValue().last() >= index) {
+  /** Returns the entry of a message if any file has an intact copy with that message. */
+  Optional<Entry> entryWith(BodyRef body) throws IOException {
+    for (int i = 0; i < files.size() && recentWith(body).isEmpty(); i++) {
+      Map.Entry<Long, Block> block = files.get(i).floorEntry(body.index());
+      if (block != null && block.getValue().last() >= body.index()) {
         load(block.getValue());
       }
     }
-    return Optional.ofNullable(recent.get(index));
+    return recentWith(body);
+  }
+
+  private Optional<Entry> recentWith(BodyRef body) {
+    return Optional.ofNullable(recent.get(body.index()))
+        .filter(entry -> SnapshotFiles.retains(entry, body));
   }
 
   private void load(Block block) throws IOException {

@@ -176,7 +176,7 @@ public final class OfflineBackup {
     StoredMessage read(BodyRef body) throws IOException {
       Optional<Entry> entry = log.entry(body.index());
       if (entry.isEmpty()) {
-        entry = kept.entry(body.index());
+        entry = kept.entryWith(body);
       }
       isLost = entry.isEmpty();
       return isLost

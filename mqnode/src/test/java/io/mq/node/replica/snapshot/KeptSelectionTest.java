@@ -27,6 +27,7 @@ import io.mq.node.storage.snapshot.SnapshotStore;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
+import io.mq.shared.wire.Formats;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -53,6 +54,7 @@ class KeptSelectionTest {
   void open(@TempDir Path directory) throws IOException {
     disk = FileDisk.open(directory);
     store = openStore(disk);
+    apply(new Command.ChangeFormat(Formats.TRIMMED_PUTS - 1));
     apply(new Command.CreateTopic("t"));
     apply(new Command.CreateTopic("rare"));
   }
@@ -170,7 +172,7 @@ class KeptSelectionTest {
   @Test
   void given_a_log_that_lacks_a_needed_entry_then_there_is_no_snapshot() {
     put("t", 3);
-    sinceSnapshot.remove(3);
+    sinceSnapshot.remove(4);
 
     assertThrows(IllegalStateException.class, this::snapshot);
   }

@@ -134,7 +134,7 @@ class SnapshotWorkerTest {
 
     try (KeptEntries.View kept = follower.store.kept().view()) {
       for (Entry entry : entries) {
-        assertEquals(entry, kept.read(entry.index().value()));
+        assertEquals(entry, kept.read(entry.index().value(), _ -> true));
       }
     }
   }

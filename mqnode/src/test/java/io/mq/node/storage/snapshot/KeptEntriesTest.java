@@ -67,9 +67,9 @@ final class KeptEntriesTest {
     try (KeptEntries.View kept = open().kept().view()) {
       assertTrue(kept.files().size() > 3, kept.files().toString());
       for (Entry entry : entries) {
-        assertEquals(entry, kept.read(entry.index().value()));
+        assertEquals(entry, kept.read(entry.index().value(), _ -> true));
       }
-      assertThrows(IllegalStateException.class, () -> kept.read(6_000));
+      assertThrows(IllegalStateException.class, () -> kept.read(6_000, _ -> true));
     }
   }
 
@@ -96,7 +96,7 @@ final class KeptEntriesTest {
     take(store, 10, List.of(), List.of(entry(1, 3)));
     KeptEntries.View kept = store.kept().view();
     take(store, 11, List.of(), List.of());
-    assertEquals(entry(1, 3), kept.read(3));
+    assertEquals(entry(1, 3), kept.read(3, _ -> true));
 
     kept.close();
     store.kept().deleteUnused();
@@ -150,7 +150,10 @@ final class KeptEntriesTest {
     disk.flip(name, 50);
 
     try (KeptEntries.View kept = store.kept().view()) {
-      assertTrue(assertThrows(IOException.class, () -> kept.read(3)).getMessage().startsWith(name));
+      assertTrue(
+          assertThrows(IOException.class, () -> kept.read(3, _ -> true))
+              .getMessage()
+              .startsWith(name));
       assertEquals(kept.files(), store.kept().damagedFiles());
       assertEquals(List.of(entry(1, 4)), kept.readableBetween(0, 10, 10_000));
       try (KeptWriter copy = store.beginKept()) {
@@ -158,8 +161,8 @@ final class KeptEntriesTest {
         store.kept().addCopy(kept.files().getFirst(), copy.finish());
         copy.commit();
       }
-      assertEquals(entry(1, 3), kept.read(3));
-      assertEquals(entry(1, 4), kept.read(4));
+      assertEquals(entry(1, 3), kept.read(3, _ -> true));
+      assertEquals(entry(1, 4), kept.read(4, _ -> true));
     }
     take(store, 11, List.of(), List.of());
     store.kept().deleteUnused();
@@ -178,7 +181,7 @@ final class KeptEntriesTest {
       damaged.put(name, bytes);
 
       try (KeptEntries.View kept = store.kept().view()) {
-        assertThrows(IOException.class, () -> kept.read(3), "byte " + at);
+        assertThrows(IOException.class, () -> kept.read(3, _ -> true), "byte " + at);
         assertThrows(IOException.class, () -> kept.entriesAfter(2, 10_000), "byte " + at);
       }
     }

@@ -2,6 +2,8 @@ package io.mq.node.tools.offline;
 
 import static io.mq.node.tools.offline.ReleaseFiles.damage;
 import static io.mq.node.tools.offline.ReleaseFiles.file;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,7 +11,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.node.queue.QueueState;
 import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.StoredPut;
 import io.mq.node.queue.command.TopicSettings;
+import io.mq.node.raft.Entry;
+import io.mq.node.raft.Frame;
 import io.mq.node.replica.identity.Bootstrap;
 import io.mq.node.replica.identity.Founding;
 import io.mq.node.replica.identity.KnownPeers;
@@ -24,10 +29,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -170,6 +178,29 @@ final class OfflineBackupTest {
 
     assertEquals(expected, content("saved"));
     assertSays(n2 + ": snapshot-");
+  }
+
+  @Test
+  void messages_that_one_node_has_trimmed_away_come_from_another() throws IOException {
+    forgetLogBeforeSnapshots();
+    keepOnlyFirstMessages(file(n1, "kept-"));
+
+    backUp(n1, n2);
+
+    assertEquals(expected, content("saved"));
+  }
+
+  private static void keepOnlyFirstMessages(Path kept) throws IOException {
+    ByteBuffer whole = ByteBuffer.wrap(Files.readAllBytes(kept));
+    BitSet first = BitSet.valueOf(new byte[] {1});
+    try (FileChannel file = FileChannel.open(kept, WRITE, TRUNCATE_EXISTING)) {
+      for (int at = 0; Frame.typeAt(whole, at) == Entry.FRAME_TYPE; at += Frame.sizeAt(whole, at)) {
+        Entry put = Entry.read(whole, at);
+        ByteBuffer trimmed = StoredPut.trim(put.payload(), first);
+        file.write(
+            Entry.of(put.index(), put.term(), put.kind(), put.timeMillis(), trimmed).frame());
+      }
+    }
   }
 
   @Test
