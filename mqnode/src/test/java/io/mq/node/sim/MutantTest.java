@@ -117,6 +117,7 @@ class MutantTest {
     all.addAll(FanOutMutants.all());
     all.addAll(RemovalMutants.all());
     all.addAll(SnapshotMutants.all());
+    all.addAll(DiskUseMutants.all());
     all.addAll(UpgradeMutants.all());
     all.addAll(RuleMutants.all());
     return all;

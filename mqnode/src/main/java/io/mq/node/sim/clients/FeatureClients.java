@@ -1,6 +1,7 @@
 package io.mq.node.sim.clients;
 
 import io.mq.node.queue.command.TopicSettings;
+import io.mq.node.sim.cluster.DiskUse;
 import io.mq.node.sim.cluster.SimCluster;
 import io.mq.node.sim.engine.Scheduler;
 import java.util.ArrayList;
@@ -12,7 +13,8 @@ import java.util.random.RandomGenerator;
 /**
  * The clients of a run that do more than put and get, on topics of their own. Half of the runs test
  * leases, a quarter the settings of topics, an eighth limits and purges, and an eighth fan-out.
- * Runs with little memory also test its limit, and a quarter of all runs also test prefetching.
+ * Runs with little memory also test its limit, and a quarter of all runs also test prefetching. A
+ * third of the runs with regular snapshots also test the use of the disk.
  */
 final class FeatureClients {
 
@@ -59,7 +61,23 @@ final class FeatureClients {
     if (sim.assembly.prefetches(prefetching.nextInt(4) == 0)) {
       addPrefetchClients(prefetching);
     }
+    if (sim.hasStragglers) {
+      addStragglerClient();
+    }
     return clients;
+  }
+
+  private void addStragglerClient() {
+    long thinkNanos = sim.options.load().thinkNanos() / 4;
+    addOnlyClient("s1", new StragglerWork(sim.seeds.of("work s1")), thinkNanos);
+    drains.add(
+        () -> {
+          LeaseClient.Plan purge = StragglerWork.purge();
+          all.drain(
+              new LeaseClient(
+                  all, "send", true, purge, DRAIN_THINK_NANOS, selfCheckedCalls, new TreeSet<>()),
+              _ -> DiskUse.awaitBound(sim));
+        });
   }
 
   /** Its topics are not drained, so later checks must not use them as known, empty ones. */

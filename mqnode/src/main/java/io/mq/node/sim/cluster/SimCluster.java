@@ -38,11 +38,20 @@ public final class SimCluster extends World {
   /** Disk size in runs with full disks, too small for the whole log of a long run. */
   public static final long SMALL_DISK_BYTES = 1 << 20;
 
+  /**
+   * The bytes between snapshots in runs with stragglers, and what their files may have to spare.
+   */
+  private static final long SNAPSHOT_BYTES = 4 << 10;
+
   private static final long CONVERGE_NANOS = 30 * Scheduler.SECONDS;
   private static final long POLL_NANOS = 20 * Scheduler.MILLIS;
 
   public final SimOptions options;
   public final ReplicaSettings settings;
+
+  /** See {@link Assembly#leavesStragglers}. */
+  public final boolean hasStragglers;
+
   public final List<NodeId> ids = new ArrayList<>();
   public final List<SimNode> nodes = new ArrayList<>();
   public final Configuration firstMembers;
@@ -66,11 +75,18 @@ public final class SimCluster extends World {
         options.network(),
         options.faults());
     this.options = options;
-    this.settings =
+    ReplicaSettings drawn =
         withSmallLogs(
             seeds,
             settings(options, assembly)
                 .with(snapshots(seeds, assembly, options.profile() == Profile.DEMO)));
+    this.hasStragglers =
+        !drawn.snapshots().equals(SnapshotSettings.NEVER)
+            && assembly.leavesStragglers(seeds.of("stragglers").nextInt(3) == 0);
+    this.settings =
+        hasStragglers
+            ? drawn.with(new SnapshotSettings(SNAPSHOT_BYTES, drawn.snapshots().everyEntries()))
+            : drawn;
     this.restarts = seeds.of("restarts");
     // Two of three runs with wrong disks have the settings of servers.
     Bootstrap careful = seeds.of("founders").nextInt(3) != 0 ? Bootstrap.ALL : Bootstrap.MAJORITY;

@@ -168,6 +168,8 @@ public final class SimNode extends Machine {
     }
     if (sim.options.has(FaultKind.UPGRADE)) {
       build = sim.assembly.build(upgraded ? SimBuild.NEWER : SimBuild.OLDER);
+    } else {
+      build = sim.assembly.build(Build.CURRENT);
     }
     // Nodes that join later know nothing of the cluster.
     boot(
@@ -212,7 +214,8 @@ public final class SimNode extends Machine {
         "a node runs only on its own directory (lesson 26)",
         id()::toString);
     // Simulated clusters begin with this format, so that the first entries are those of clients.
-    data.opened().queues().apply(new Command.ChangeFormat(Formats.NEWEST), 0, 0);
+    int format = Math.min(Formats.NEWEST, build().newestFormat());
+    data.opened().queues().apply(new Command.ChangeFormat(format), 0, 0);
     Restored restored = data.opened().restored();
     LogMirror onDisk = mirrorAfter(restored.snapshot());
     onDisk.hardState(restored.hardState());

@@ -166,6 +166,16 @@ public class Assembly {
     return isDrawn && this == SOUND;
   }
 
+  /**
+   * Returns true if a run with snapshots has a client that leaves a few messages of each batch
+   * behind, and checks the size of the nodes' files.
+   *
+   * @param isDrawn true for the seeds that do so without a planted bug
+   */
+  public boolean leavesStragglers(boolean isDrawn) {
+    return isDrawn && this == SOUND;
+  }
+
   /** Returns the answers to the operations of a shared request, as its reply lists them. */
   public List<Answer> answers(List<Answer> answers) {
     return answers;
