@@ -24,6 +24,10 @@ public final class FailureMessage {
   private static final Pattern JEST_HEADING = Pattern.compile("  \\x{25CF} (?!Console$).+");
   private static final String PYTEST_MARK = "E   ";
 
+  /** Without the source between them, the exceptions of a chain follow each other directly. */
+  private static final Pattern PYTEST_RAISED =
+      Pattern.compile("E +(\\w*(Error|Exception)|[\\w.]+\\.[A-Z]\\w+): .*");
+
   /** Of the JVM, Node.js, Vitest, Python and Go. In a key, {@code #} stands for a number. */
   private static final Pattern FRAME =
       Pattern.compile(
@@ -80,7 +84,9 @@ public final class FailureMessage {
   private static boolean isStart(List<String> lines, int index) {
     String line = lines.get(index);
     if (line.startsWith(PYTEST_MARK)) {
-      return index == 0 || !lines.get(index - 1).matches("E( .*)?");
+      return index == 0
+          || !lines.get(index - 1).matches("E( .*)?")
+          || PYTEST_RAISED.matcher(line).matches();
     }
     boolean isBelowHeading =
         !line.isBlank()

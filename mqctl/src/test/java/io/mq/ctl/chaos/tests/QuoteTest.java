@@ -41,6 +41,7 @@ class QuoteTest {
           gradle-full-value | org.opentest4j.AssertionFailedError: expected: <50> but was: <150>
           pytest-value | FAILED test_plain.py::test_value - assert 150 == 50
           pytest-thrown | FAILED test_plain.py::test_thrown - RuntimeError: the ledger is closed
+          pytest-chained | RuntimeError: the ledger is closed
           unittest-value | AssertionError: 50 != 150
           unittest-list | AssertionError: Lists differ: ['error', 50] != ['error', 150]
           unittest-thrown | RuntimeError: the ledger is closed
