@@ -1,6 +1,7 @@
 package io.mq.node.server.http;
 
 import io.mq.node.server.http.EvictableEndPoint.Risk;
+import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.List;
@@ -25,8 +26,9 @@ final class ConnectionPool {
 
   private static final int MIN_SHARED = 16;
 
+  /** A connection may close long before its turn, and must not stay in memory until then. */
   private record Candidate(
-      ConnectionLimit port, EvictableEndPoint end, Risk risk, long idleMillis) {}
+      ConnectionLimit port, WeakReference<EvictableEndPoint> end, Risk risk, long idleMillis) {}
 
   private final int files;
   private final int maxShared;
@@ -84,8 +86,9 @@ final class ConnectionPool {
     while (port.open() > leftFor(port) + ofReserve && findCandidate(accepted)) {
       Candidate next = candidates.remove();
       boolean makesRoom = next.port() == port || next.port().open() > next.port().reserve();
-      if (makesRoom && next.end().evict(accepted)) {
-        next.port().onClosed(next.end().getChannel());
+      EvictableEndPoint end = next.end().get();
+      if (makesRoom && end != null && end.evict(accepted)) {
+        next.port().onClosed(end.getChannel());
       }
     }
   }
@@ -97,7 +100,10 @@ final class ConnectionPool {
           .flatMap(
               port ->
                   port.endPoints()
-                      .map(end -> new Candidate(port, end, end.risk(), end.getIdleFor())))
+                      .map(
+                          end ->
+                              new Candidate(
+                                  port, new WeakReference<>(end), end.risk(), end.getIdleFor())))
           .filter(candidate -> candidate.risk() != Risk.BUSY)
           .sorted(
               Comparator.comparing(Candidate::risk).thenComparingLong(each -> -each.idleMillis()))

@@ -103,6 +103,17 @@ class EvictableEndPoint extends SocketChannelEndPoint {
     }
   }
 
+  /** A handshake takes its buffer now, and may then wait long for a thread. */
+  @Override
+  public void upgrade(Connection next) {
+    if (next instanceof MeteredTls && memory.isExhausted()) {
+      close();
+      return;
+    }
+    super.upgrade(next);
+    count(false);
+  }
+
   @Override
   protected void onIncompleteFlush() {
     count(true);

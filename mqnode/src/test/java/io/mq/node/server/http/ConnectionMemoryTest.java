@@ -3,6 +3,7 @@ package io.mq.node.server.http;
 import static io.mq.node.Waits.waitFor;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.server.tls.NodeTls;
@@ -156,6 +157,19 @@ final class ConnectionMemoryTest {
     HttpTester.Response response = responseOf(admitted);
     assertEquals(200, response.getStatus());
     assertEquals("close", response.get("Connection"));
+  }
+
+  @Test
+  void without_memory_a_new_request_or_handshake_is_refused() throws IOException {
+    limits.memory().add(2 * MAX_BYTES, _ -> {}); // No search closes the connection first.
+
+    if (usesTls) {
+      assertThrows(IOException.class, () -> send(NOW + "\r\n"));
+    } else {
+      HttpTester.Response response = responseOf(send(NOW + "\r\n"));
+      assertEquals("BUSY", response.get("Mq-Error"));
+      assertEquals("close", response.get("Connection"));
+    }
   }
 
   @Test
