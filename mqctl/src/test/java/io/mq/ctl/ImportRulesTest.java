@@ -16,7 +16,10 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.NodeRunner;
+import io.mq.ctl.search.judge.Journal;
 import io.mq.ctl.search.judge.Judge;
+import io.mq.ctl.search.judge.Ledger;
+import io.mq.ctl.search.loop.Progress;
 import java.util.Map;
 import java.util.Random;
 import java.util.Scanner;
@@ -158,6 +161,17 @@ class ImportRulesTest {
     neverUses("..search.[model|judge]", resideInAPackage("..search.[plan|order|loop]"));
     neverUses("..search.plan", resideInAPackage("..search.[order|loop]"));
     neverUses("..search.order", belongToAnyOf(Judge.class));
+  }
+
+  @Test
+  void each_form_of_the_result_of_a_search_is_made_from_its_summary() {
+    noClasses()
+        .that()
+        .haveNameMatching(".*[.]search[.]result[.](Result(Lines|Json|Cases)|SearchPage)")
+        .should()
+        .dependOnClassesThat()
+        .belongToAnyOf(Progress.class, Journal.class, Ledger.class)
+        .check(MAIN);
   }
 
   @Test

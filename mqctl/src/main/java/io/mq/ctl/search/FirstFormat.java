@@ -119,6 +119,8 @@ final class FirstFormat {
         List.of(),
         slowestMillis,
         Map.of(),
+        Optional.empty(),
+        List.of(),
         Optional.empty());
   }
 

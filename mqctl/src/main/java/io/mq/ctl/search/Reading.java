@@ -27,6 +27,7 @@ import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
+import io.mq.ctl.os.point.Point;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Outcome;
@@ -40,6 +41,7 @@ import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +54,8 @@ import java.util.stream.Stream;
  * Reports a judged run to the loop. Its verdict, its symptom and its words are those of the trial.
  */
 final class Reading {
+
+  private static final int MAX_UNDER_WAY = 8;
 
   private final RunResult result;
   private final RunVerdict verdict;
@@ -107,7 +111,7 @@ final class Reading {
   }
 
   /** Returns everything, with what only the cluster can tell; see {@link Result}. */
-  Result result(boolean keepFailing, List<String> ended, List<String> empty) {
+  Result result(boolean keepFailing, List<String> ended, List<String> empty) throws IOException {
     Evidence evidence = facts.evidence();
     long endNanos = evidence.last(Course.End.class).map(Course.End::time).orElse(0L);
     long loadEndNanos =
@@ -147,7 +151,8 @@ final class Reading {
                 == 1,
             ended,
             empty,
-            Reach.of(evidence, layout)));
+            Reach.of(evidence, layout)),
+        new SideEvidence(facts).read(outcome.symptom().isPresent()));
   }
 
   /** A server may talk long before it serves, if only to say that it is starting. */
@@ -211,7 +216,8 @@ final class Reading {
     return new Result.Faults(
         List.copyOf(begun.values()),
         missed,
-        facts.faults().stream().anyMatch(FaultOutcome::hasActed));
+        facts.faults().stream().anyMatch(FaultOutcome::hasActed),
+        begun.isEmpty() ? 0 : (int) timesBegun(List.copyOf(begun.keySet()).getLast()));
   }
 
   /** Each time of a move has the same number of faults, of which the first counts. */
@@ -484,14 +490,30 @@ final class Reading {
     if (!faults.begun().isEmpty() && (verdict.symptom().isPresent() || failures() > 0)) {
       FaultBegun last = faults.begun().getLast();
       for (String node : victims(last)) {
-        last.near()
-            .orElse(List.of())
+        Stream.concat(last.near().orElse(List.of()).stream(), underWay(last, node))
+            .distinct()
             .forEach(
                 point ->
                     leads.add(new Outcome.Lead(moves.get(last.index()).outage(), node, point)));
       }
     }
     return leads;
+  }
+
+  /**
+   * Returns the messages that a node first sent after an outage at no point had begun. They belong
+   * to the requests that met the outage, if it struck before the tests had used the node.
+   */
+  private Stream<String> underWay(FaultBegun fault, String node) {
+    if (tests.isEmpty() || fault.near().isEmpty()) {
+      return Stream.empty();
+    }
+    return facts.evidence().all(PointReached.class).stream()
+        .filter(it -> it.node().equals(node) && it.point().kind() == Point.Kind.MESSAGE)
+        .filter(it -> it.time() > fault.time())
+        .sorted(Comparator.comparingLong(PointReached::time))
+        .map(it -> it.point().name())
+        .limit(MAX_UNDER_WAY);
   }
 
   private static String sentence(String text) {

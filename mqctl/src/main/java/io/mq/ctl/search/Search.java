@@ -6,12 +6,18 @@ import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Loop;
+import io.mq.ctl.search.loop.Observations;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Job;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Selection;
 import io.mq.ctl.search.order.Lanes;
+import io.mq.ctl.search.result.Narrator;
+import io.mq.ctl.search.result.SearchLog;
+import io.mq.ctl.search.result.SearchResult;
+import io.mq.ctl.search.result.TrialKeys;
+import io.mq.ctl.search.result.TrialNames;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.finding.AcceptedFindings;
 import java.io.IOException;
@@ -23,7 +29,6 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Carries out the jobs of a search until none is left, or the time has ended. */
@@ -57,18 +62,6 @@ public final class Search implements AutoCloseable {
       boolean failsFast,
       Path runs) {}
 
-  /**
-   * Where a search says what it is doing.
-   *
-   * @param news what must stay on a terminal
-   * @param status what is left, after each job
-   */
-  public record Log(
-      Consumer<String> news,
-      Consumer<String> steps,
-      Consumer<String> status,
-      Consumer<String> details) {}
-
   private final Loop loop;
   private final SearchFolder folder;
   private final Narrator narrator;
@@ -82,14 +75,15 @@ public final class Search implements AutoCloseable {
   private final Set<Integer> up = new HashSet<>();
 
   private int running;
+  private boolean areStopped;
 
-  private Search(Loop loop, Trials trials, int lanes, SearchFolder folder, Log log) {
+  private Search(Loop loop, Trials trials, int lanes, SearchFolder folder, SearchLog log) {
     this.loop = loop;
     this.folder = folder;
-    narrator = new Narrator(log, folder.path());
+    narrator = new Narrator(log, folder.path(), () -> System.nanoTime() / 1_000_000);
     reports = new ArrayBlockingQueue<>(lanes);
     workers =
-        Stream.generate(() -> new Worker(trials, reports::add, log.steps())).limit(lanes).toList();
+        Stream.generate(() -> new Worker(trials, reports::add, log.news())).limit(lanes).toList();
   }
 
   /**
@@ -103,7 +97,7 @@ public final class Search implements AutoCloseable {
       Choices choices,
       Settings settings,
       AcceptedFindings accepted,
-      Log log)
+      SearchLog log)
       throws IOException {
     long endNanos = System.nanoTime() + settings.timeMillis() * 1_000_000;
     Trial trial = choices.trial(settings.runs(), "search");
@@ -134,13 +128,11 @@ public final class Search implements AutoCloseable {
             log.news())) {
       Loop loop = new Loop(grid.layout(), options, capacity, folder.saved());
       loop.accept(acceptance::accepts);
-      Trials trials = new Trials(launcher, choices, grid, options, folder.path(), log);
-      int nodes = grid.layout().services().size();
-      log.steps()
-          .accept("Starting a temporary cluster of " + nodes + (nodes == 1 ? " node." : " nodes."));
+      Trials trials = new Trials(launcher, choices, grid, options, folder.path(), log.details());
       Optional<String> stop;
       try (Search search = new Search(loop, trials, capacity.most(), folder, log)) {
         stop = search.work(endNanos, settings.failsFast());
+        search.takeStopped();
       }
       SearchResult result =
           new SearchResult(
@@ -150,8 +142,12 @@ public final class Search implements AutoCloseable {
               acceptance,
               backWithinMillis.map(Durations::format),
               stop);
-      folder.save(loop.saved(), result.end());
-      folder.write(result);
+      Optional<SearchFolder.End> end =
+          loop.progress().isFinished()
+              ? Optional.of(new SearchFolder.End(acceptance.digest(), result.hasOpenFindings()))
+              : Optional.empty();
+      folder.save(loop.saved(), end);
+      result.write();
       return result;
     }
   }
@@ -159,6 +155,7 @@ public final class Search implements AutoCloseable {
   /** Returns why it has stopped early, unless that is the time. */
   private Optional<String> work(long endNanos, boolean failsFast) throws IOException {
     try {
+      narrator.starts(loop.progress().layout());
       Optional<String> failure = Optional.empty();
       while (failure.isEmpty()) {
         narrator.announce(loop.progress(), failsFast);
@@ -188,6 +185,7 @@ public final class Search implements AutoCloseable {
    */
   private Optional<Worker.Report> awaitReportOrRoom(long endNanos) throws InterruptedException {
     while (machine.millisSinceLook() < LOOK_MILLIS || !loop.sense(machine.look(up.size()))) {
+      narrator.waits();
       Worker.Report report =
           reports.poll(LOOK_MILLIS - machine.millisSinceLook(), TimeUnit.MILLISECONDS);
       if (report != null || loop.isOverdue(millisUntil(endNanos))) {
@@ -201,12 +199,12 @@ public final class Search implements AutoCloseable {
     Progress progress = loop.progress();
     running++;
     up.add(job.lane());
-    narrator.begins(job, progress.layout());
+    narrator.begins(job, progress);
     workers
         .get(job.lane())
         .begin(
             job,
-            Narrator.name(job.task()),
+            TrialNames.ofFolder(job.task()),
             new Trials.Habits(progress.pace(), progress.passesOnce()));
   }
 
@@ -214,27 +212,26 @@ public final class Search implements AutoCloseable {
   private Optional<String> take(Worker.Report report) throws IOException, InterruptedException {
     running--;
     Job job = report.job();
+    narrator.ends(job);
     switch (report.end()) {
       case Worker.End.Started _ -> loop.started(job, report.millis());
       case Worker.End.Spoilt _ -> {
         loop.spoilt(job, report.millis());
-        narrator
-            .out()
-            .accept("The client ignores its keys, so each run gets a new cluster from now on.");
+        narrator.says("The client ignores its keys, so each run gets a new cluster from now on.");
       }
       case Worker.End.Ran(Result result) ->
-          narrator.ended(job, result, loop.observe(job, result, report.millis()), loop.progress());
+          narrator.ran(job, result, loop.observe(job, result, report.millis()), loop.progress());
       case Worker.End.Failed(ClusterException problem) -> {
-        String line =
-            problem.getMessage().lines().findFirst().orElse("").replaceFirst(" [A-Z][^.]*:$", "");
-        if (!loop.notStarted(job, line, report.millis())) {
+        Observations.FailedStart start = folder.keep(problem.getMessage(), job.isSupervised());
+        if (!loop.notStarted(job, start, report.millis())) {
           if (loop.progress().pace().isEmpty()) {
             throw problem;
           }
-          return Optional.of("A cluster failed (" + line + ")");
+          return Optional.of("A cluster failed (" + start.problem() + ")");
         }
-        narrator.out().accept("A cluster failed, so the next one gets a simpler setup: " + line);
+        narrator.says("A cluster failed, so the next one gets a simpler setup: " + start.problem());
       }
+      case Worker.End.Stopped _ -> throw new IllegalStateException("no worker was stopped");
       case Worker.End.Failed(IOException problem) -> throw problem;
       case Worker.End.Failed(InterruptedException problem) -> throw problem;
       case Worker.End.Failed(RuntimeException problem) -> throw problem;
@@ -243,6 +240,25 @@ public final class Search implements AutoCloseable {
     releaseUnused();
     folder.save(loop.saved());
     return Optional.empty();
+  }
+
+  /** Stops the jobs that still run, and keeps what they have seen. */
+  private void takeStopped() throws IOException {
+    stopWorkers();
+    for (Worker.Report report = reports.poll(); report != null; report = reports.poll()) {
+      switch (report.end()) {
+        // It has ended by itself just before the stop, so it counts like any other.
+        case Worker.End.Ran(Result result) -> {
+          var _ = loop.observe(report.job(), result, report.millis());
+        }
+        case Worker.End.Stopped(Reading run) ->
+            loop.stopped(
+                report.job(),
+                TrialNames.of(report.job().task(), loop.progress().layout()),
+                run.result(false, List.of(), List.of()));
+        case Worker.End.Started _, Worker.End.Spoilt _, Worker.End.Failed _ -> {}
+      }
+    }
   }
 
   private void releaseUnused() {
@@ -262,7 +278,14 @@ public final class Search implements AutoCloseable {
   @Override
   public void close() {
     machine.close();
-    workers.forEach(Worker::stop);
-    workers.forEach(Worker::close);
+    stopWorkers();
+  }
+
+  private void stopWorkers() {
+    if (!areStopped) {
+      areStopped = true;
+      workers.forEach(Worker::stop);
+      workers.forEach(Worker::close);
+    }
   }
 }

@@ -3,13 +3,15 @@ package io.mq.ctl.search;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.search.judge.Site;
 import io.mq.ctl.search.loop.Loop;
+import io.mq.ctl.search.loop.Observations;
 import io.mq.ctl.search.loop.Saved;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.order.Lanes;
-import io.mq.ctl.support.LocalFiles;
-import io.mq.ctl.support.finding.AcceptReview;
+import io.mq.ctl.search.result.SearchResult;
+import io.mq.ctl.support.ErrorLine;
+import io.mq.ctl.support.Excerpt;
 import io.mq.shared.files.AtomicFile;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
@@ -30,7 +32,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -43,6 +44,7 @@ import java.util.stream.Stream;
  * points.tsv      each point, and what was tried there
  * progress.json   what a later call needs to continue
  * inputs.json     what a later call needs to say what has changed
+ * failed-starts.log     what the nodes of a cluster said when it did not start
  * before-change-N/      those two and search.json, as they were before a change
  * TIME-db-kill-seed1/   the run of each trial
  * </pre>
@@ -54,7 +56,8 @@ final class SearchFolder implements Closeable {
   private static final String REOPENED =
       ", since only the accepted findings have changed; --fresh starts a new one.";
 
-  private static final String RESULT = "search.json";
+  private static final String RESULT = SearchResult.JSON_FILE;
+  private static final String FAILED_STARTS = "failed-starts.log";
   private static final String BEFORE_CHANGE = "before-change-";
 
   /** A search gets its results back if its inputs return to one of so many earlier states. */
@@ -348,17 +351,31 @@ final class SearchFolder implements Closeable {
     }
   }
 
-  void write(SearchResult result) throws IOException {
-    LocalFiles.writeResult(path().resolve(RESULT), Json.writePretty(result.asMap()) + "\n");
-    if (!result.points().isEmpty()) {
-      LocalFiles.writeResult(
-          path().resolve("points.tsv"),
-          result.points().stream()
-              .map(row -> String.join("\t", row) + "\n")
-              .collect(Collectors.joining()));
-    }
-    LocalFiles.writeResult(path().resolve(AcceptReview.DRAFTS), result.review().drafts());
-    result.page().write(new RunFolder(path()).report());
+  /**
+   * Saves the error of a cluster that has failed, because its logs are removed with it.
+   *
+   * @param message a sentence, and then the indented output of a node
+   */
+  Observations.FailedStart keep(String message, boolean wasSupervised) throws IOException {
+    Files.writeString(
+        path().resolve(FAILED_STARTS),
+        message + "\n\n",
+        StandardOpenOption.CREATE,
+        StandardOpenOption.APPEND,
+        LinkOption.NOFOLLOW_LINKS);
+    List<String> lines = message.lines().toList();
+    List<String> output =
+        lines.stream()
+            .skip(1)
+            .filter(it -> it.startsWith("  "))
+            .map(it -> it.substring(2))
+            .toList();
+    return new Observations.FailedStart(
+        lines.stream().findFirst().orElse("").replaceFirst(" [A-Z][^.]*:$", ""),
+        ErrorLine.of(output).map(Excerpt::of).stream().toList(),
+        FAILED_STARTS,
+        wasSupervised,
+        1);
   }
 
   @Override

@@ -30,15 +30,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** Runs the scripts of a search on real clusters. Thread-safe. */
 final class Trials {
-
-  private static final long REMIND_SECONDS = 20;
 
   /** How long the tests may take before their usual time is known. */
   private static final long FIRST_RUN_MILLIS = 900_000;
@@ -73,7 +71,7 @@ final class Trials {
   private final boolean beginsEmpty;
   private final Options options;
   private final Path folder;
-  private final Search.Log log;
+  private final Consumer<String> details;
 
   Trials(
       ChaosLauncher launcher,
@@ -81,30 +79,32 @@ final class Trials {
       Grid grid,
       Options options,
       Path folder,
-      Search.Log log) {
+      Consumer<String> details) {
     this.options = options;
     this.launcher = launcher;
     this.choices = choices;
     this.grid = grid;
     this.beginsEmpty = choices.trial(folder, "search").driver().workload().workload().beginsEmpty();
     this.folder = folder;
-    this.log = log;
+    this.details = details;
   }
 
   Testbed open(boolean isSupervised) throws IOException {
     Task.Script none = Task.Script.withoutFaults(0, 0, false);
     Trial trial =
         trial(grid.equipment(isSupervised), "search", none, new Habits(Optional.empty(), false));
-    return launcher.open(trial, log.details());
+    return launcher.open(trial, details);
   }
 
   /**
    * Runs the script of a task.
    *
    * @param name for its folder
+   * @param seen gets the run as soon as it is judged, also if an interrupt has ended it
    * @return empty if the run shows nothing, because its client has met the data of an earlier one
    */
-  Optional<Result> run(Testbed testbed, Task task, String name, Habits habits)
+  Optional<Result> run(
+      Testbed testbed, Task task, String name, Habits habits, Consumer<Reading> seen)
       throws IOException, InterruptedException {
     Task.Script script = task.run().orElseThrow();
     boolean wasUsed = testbed.wasUsed();
@@ -116,7 +116,7 @@ final class Trials {
             : wasUsed && habits.pace().filter(Pace::isSlowSuite).isPresent();
     Reading reading;
     try {
-      reading = read(testbed, script, skipsFirstPass, name, habits);
+      reading = read(testbed, script, skipsFirstPass, name, habits, seen);
     } catch (ClusterException e) {
       if (!wasUsed
           || e.kind() != ClusterException.Kind.UNREACHABLE
@@ -137,7 +137,8 @@ final class Trials {
                         Task.Script.withoutFaults(0, AGAIN_MILLIS, false),
                         false,
                         "again",
-                        habits)
+                        habits,
+                        _ -> {})
                     .isWell());
     return Optional.of(
         reading.result(
@@ -156,7 +157,7 @@ final class Trials {
     if (grid.layout().load() == Layout.Load.TESTS
         && !habits.passesOnce()
         && habits.pace().filter(Pace::outlastsOutage).isEmpty()) {
-      var _ = read(testbed, Task.Script.withoutFaults(0, 0, false), true, "first", habits);
+      var _ = read(testbed, Task.Script.withoutFaults(0, 0, false), true, "first", habits, _ -> {});
     }
   }
 
@@ -184,10 +185,9 @@ final class Trials {
     List<Object> key = List.of(failed, times);
     // The cluster of a first trial with a shortened limit is still needed, and a repeat follows.
     if (!blocks.containsKey(key) && (script.limitMillis() == 0 || task instanceof Task.Repeat)) {
-      log.steps()
-          .accept(
-              "Interrupting the tests on a healthy cluster, to see whether that alone makes them"
-                  + " keep failing.");
+      details.accept(
+          "Interrupting the tests on a healthy cluster, to see whether that alone makes them"
+              + " keep failing.");
       blocks.put(
           key,
           cluster
@@ -206,11 +206,16 @@ final class Trials {
   }
 
   private Reading read(
-      Testbed testbed, Task.Script script, boolean skipsFirstPass, String name, Habits habits)
+      Testbed testbed,
+      Task.Script script,
+      boolean skipsFirstPass,
+      String name,
+      Habits habits,
+      Consumer<Reading> seen)
       throws IOException, InterruptedException {
     Grid.Plan plan = grid.plan(script.moves(), script.comebackMillis(), script.lingerMillis());
     Trial trial = trial(plan.schedule(), name.replaceAll("[^\\w.-]", "_"), script, habits);
-    Thread reminder = Thread.ofVirtual().name("search").start(() -> remind(name));
+
     RunResult result;
     long lostMillis;
     boolean keepsData = script.keepsData() && keptData.get() < MAX_KEPT_DATA;
@@ -224,30 +229,20 @@ final class Trials {
             Optional.of(lateWork),
             script.limitMillis() == 0);
     try (StarvationMeter meter = StarvationMeter.start()) {
-      result = testbed.run(trial, use, log.details());
+      result = testbed.run(trial, use, details);
       lostMillis = meter.lostMillis();
-    } finally {
-      reminder.interrupt();
     }
-    if (result.wasInterrupted() || Thread.interrupted()) {
-      throw new InterruptedException();
-    }
+    boolean isStopped = Thread.interrupted() || result.wasInterrupted();
     if (result.verdict().story().isPresent() && script.keepsData()) {
       keptData.incrementAndGet();
     }
-    return new Reading(result, grid.layout(), script, plan.moves(), habits.pace(), lostMillis);
-  }
-
-  /** Shows that the search is alive while it waits for a system that does not come back. */
-  private void remind(String trial) {
-    try {
-      for (long seconds = REMIND_SECONDS; ; seconds += REMIND_SECONDS) {
-        TimeUnit.SECONDS.sleep(REMIND_SECONDS);
-        log.steps().accept("  still in the trial " + trial + ", after " + seconds + " s");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    Reading reading =
+        new Reading(result, grid.layout(), script, plan.moves(), habits.pace(), lostMillis);
+    seen.accept(reading);
+    if (isStopped) {
+      throw new InterruptedException();
     }
+    return reading;
   }
 
   private Trial trial(Schedule schedule, String name, Task.Script script, Habits habits) {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /** One lane of a search: a thread, and the cluster on which it does its jobs in order. */
@@ -27,6 +28,9 @@ final class Worker implements AutoCloseable {
     record Spoilt() implements End {}
 
     record Failed(Throwable problem) implements End {}
+
+    /** The end of the call has stopped it, after its run had begun. */
+    record Stopped(Reading run) implements End {}
   }
 
   /** The end of a job, and how long it took. */
@@ -57,16 +61,17 @@ final class Worker implements AutoCloseable {
         () -> {
           long startNanos = System.nanoTime();
           End end;
+          AtomicReference<Reading> run = new AtomicReference<>();
           try {
-            end = perform(job, name, habits);
+            end = perform(job, name, habits, run::set);
           } catch (IOException | InterruptedException | RuntimeException | Error e) {
-            end = new End.Failed(e);
+            end = isStopping && run.get() != null ? new End.Stopped(run.get()) : new End.Failed(e);
           }
           reports.accept(new Report(job, end, (System.nanoTime() - startNanos) / 1_000_000));
         });
   }
 
-  private End perform(Job job, String name, Habits habits)
+  private End perform(Job job, String name, Habits habits, Consumer<Reading> seen)
       throws IOException, InterruptedException {
     if (job.isFresh()) {
       discard();
@@ -83,7 +88,7 @@ final class Worker implements AutoCloseable {
         trials.warmUp(testbed.orElseThrow(), habits);
         return new End.Started();
       }
-      Optional<Result> result = trials.run(testbed.orElseThrow(), job.task(), name, habits);
+      Optional<Result> result = trials.run(testbed.orElseThrow(), job.task(), name, habits, seen);
       return result.isEmpty()
           ? new End.Spoilt()
           : new End.Ran(trials.checkTests(result.get(), job.task(), habits, this::renew));

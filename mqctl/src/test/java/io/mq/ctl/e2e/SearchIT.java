@@ -228,6 +228,36 @@ class SearchIT {
   }
 
   @Test
+  void an_interrupted_search_tells_of_its_stopped_trial_and_of_an_exception_in_the_log()
+      throws Exception {
+    Files.writeString(
+        folder.resolve("start.sh"),
+        """
+        printf 'ERROR cannot warm up\\njava.lang.IllegalStateException: cold\\n\\tat Cache.warm(Cache.java:7)\\n'
+        exec redis-server "$@"
+        """);
+    Files.writeString(
+        folder.resolve("cluster.yaml"), REDIS.replace("redis-server", "sh {folder}/start.sh"));
+    writeTest("redis ping || { echo >> failed.log; exit 1; }");
+
+    Ended stopped =
+        shell(
+            """
+            true
+            mqctl chaos search -f cluster.yaml --only kill --skip points --for 5m -- sh ./test.sh &
+            until [ "$(cat failed.log 2> /dev/null | wc -l)" -ge 3 ]; do kill -0 $! || exit; sleep 0.1; done
+            kill $!; wait
+            """);
+
+    assertSays(0, "Stopped without a result: n1:kill|The trial n1:kill was stopped", stopped);
+    assertSays(
+        0,
+        "n1 logged an exception .*IllegalStateException: cold\\v +[|] at"
+            + " Cache.warm.*\\vVerdict: UNDECIDED",
+        stopped);
+  }
+
+  @Test
   void a_built_in_workload_is_searched_too() {
     assertSays(
         0,

@@ -19,6 +19,8 @@ import io.mq.ctl.search.Model.Effect;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Task;
+import io.mq.ctl.search.result.SearchResult;
+import io.mq.ctl.search.result.TrialKeys;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.finding.AcceptedEntry;
 import io.mq.ctl.support.finding.AcceptedFindings;
@@ -108,7 +110,8 @@ class AcceptanceTest {
             .accepting(file(FAILOVER))
             .call(HOURS);
 
-    assertEquals("Verdict: VIOLATION (1 confirmed, 1 accepted)", search.result().lastWord());
+    assertEquals(
+        "Verdict: VIOLATION (1 confirmed, 1 accepted)", search.result().lines(false).getLast());
     assertEquals(List.of(key("db:vanish", "KEEPS_FAILING: bug")), search.result().review().open());
   }
 

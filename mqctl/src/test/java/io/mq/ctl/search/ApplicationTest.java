@@ -12,6 +12,7 @@ import io.mq.ctl.chaos.evidence.SeenFailure;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.search.Model.Effect;
 import io.mq.ctl.search.SimulatedSearch.Running;
+import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;
@@ -56,10 +57,6 @@ class ApplicationTest {
             .map(it -> attempt(it).outage())
             .toList();
     assertEquals(List.of(), first.stream().filter(it -> !it.isEveryday()).toList());
-    assertEquals(
-        "The everyday outages (kill, restart, pause, cut-off of db, web, cache): the system came"
-            + " back from each, within 2 s.",
-        new Outlook(search.progress()).everyday().orElseThrow());
     assertTrue(
         search
             .verdict()
@@ -70,7 +67,7 @@ class ApplicationTest {
   }
 
   @Test
-  void the_estimate_after_the_everyday_answer_is_right_within_a_factor_of_two() {
+  void the_estimate_after_the_everyday_outages_is_right_within_a_factor_of_two() {
     for (long seed = 0; seed < 12; seed++) {
       Model model = DrawnSystems.draw(seed, seed % 3 == 0).fixed();
       model.flakiness = 0;
@@ -81,7 +78,7 @@ class ApplicationTest {
 
       search.watching(
           progress -> {
-            if (ends.isEmpty() && new Outlook(progress).everyday().isPresent()) {
+            if (ends.isEmpty() && hasTriedEverydayOutages(progress)) {
               ends.addAll(List.of(search.millis(), progress.leftMillis().orElseThrow()));
             }
           });
@@ -90,6 +87,11 @@ class ApplicationTest {
       double ratio = (endMillis - ends.getFirst()) / (double) ends.getLast();
       assertTrue(ratio > 0.5 && ratio < 2, model.name + ": " + ratio);
     }
+  }
+
+  private static boolean hasTriedEverydayOutages(Progress progress) {
+    return progress.cells().stream()
+        .noneMatch(it -> it.outage().isEveryday() && it.is(Outcome.Kind.UNTRIED));
   }
 
   private static long trialsWithFiles(int count, boolean isDeep) {

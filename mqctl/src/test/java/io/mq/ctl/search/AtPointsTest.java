@@ -17,6 +17,8 @@ import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Task;
+import io.mq.ctl.search.result.Narrator;
+import io.mq.ctl.search.result.SearchLog;
 import io.mq.ctl.support.finding.Status;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -179,15 +181,15 @@ class AtPointsTest {
     Attempt untried = search.progress().open().getLast();
     List<String> lines = new ArrayList<>();
 
-    new Narrator(new Search.Log(lines::add, lines::add, _ -> {}, _ -> {}), Path.of("runs"))
-        .ended(
+    new Narrator(new SearchLog(lines::add, lines::add, _ -> {}, _ -> {}), Path.of("runs"), () -> 0)
+        .ran(
             passed.job(),
             passed.result().orElseThrow(),
             List.of(tried, untried),
             search.progress());
 
     assertEquals(
-        List.of(tried.place() + ": ok"),
+        List.of("A round of 2 trials: 1 ok; 1 put off"),
         lines.stream().map(line -> line.replaceFirst("^\\[.*?] ", "")).toList());
   }
 

@@ -47,13 +47,13 @@ public final class DrawnSystems {
   /** Searches the system of a seed with its bug and without it. */
   public static void check(long seed) {
     Model buggy = draw(seed, false);
-    assertEquals(
-        Status.VIOLATION,
-        search(buggy, seed).callUntilViolation(Stories.HOURS).status(),
-        buggy.name);
+    SimulatedSearch found = search(buggy, seed).callUntilViolation(Stories.HOURS);
+    assertEquals(Status.VIOLATION, found.status(), buggy.name);
+    Recount.check(found);
 
     Model model = draw(seed, false).fixed();
     SimulatedSearch sound = search(model, seed).call(Stories.HOURS);
+    Recount.check(sound);
     assertNotEquals(Status.VIOLATION, sound.status(), model.name);
     assertTrue(sound.progress().isFinished(), model.name);
     assertTrue(sound.status() == Status.OK || model.flakiness + model.collisions > 0, model.name);

@@ -113,7 +113,7 @@ final class JudgedShop {
             .callUntilViolation(Stories.HOURS);
     List<Finding> entries = search.result().entries();
     status = entries.getFirst().status();
-    words = entries + " " + new FailureList(search.progress()).asMaps();
+    words = entries + " " + search.result().asMap().get("test_failures");
   }
 
   /** Takes the faults of a simulated run, and lets the tests of the shop meet them. */

@@ -25,6 +25,9 @@ import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Task;
+import io.mq.ctl.search.result.Narrator;
+import io.mq.ctl.search.result.SearchLog;
+import io.mq.ctl.search.result.SearchResult;
 import io.mq.ctl.support.finding.Status;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -135,7 +138,7 @@ class LoopTest {
     SimulatedSearch search = search(losesOneRaceOfThree(), "db:kill", "").call(HOURS);
 
     assertEquals(
-        "VIOLATION KEEPS_FAILING of bug. It has shown in 4 of 4 tries.", search.verdictAndTries());
+        "VIOLATION KEEPS_FAILING of bug. It has shown in 4 of 5 tries.", search.verdictAndTries());
     assertEquals(List.of("db", "KEEPS_FAILING (tests keep failing)"), column(search, 0));
     assertTrue(search.progress().findings().getFirst().subject().isCounted());
   }
@@ -185,8 +188,7 @@ class LoopTest {
             .distorting(failingOnce(Symptom.Kind.ASSERTION));
 
     assertEquals(
-        "UNDECIDED It fails. It did not show again on 3 new clusters. Other trials ran beside it,"
-            + " and may have slowed it down; --jobs 1 rules that out.",
+        "UNDECIDED It fails. It did not show again on 3 new clusters.",
         search.call(HOURS).verdict());
   }
 
@@ -404,8 +406,8 @@ class LoopTest {
             aimed.key(), aimed.point(), aimed.share(), aimed.moves(), List.of("n1", "n2"), "");
     List<String> lines = new ArrayList<>();
 
-    new Narrator(new Search.Log(lines::add, lines::add, _ -> {}, _ -> {}), Path.of("runs"))
-        .ended(trial.job(), trial.result().orElseThrow(), List.of(onAny), search.progress());
+    new Narrator(new SearchLog(lines::add, lines::add, _ -> {}, _ -> {}), Path.of("runs"), () -> 0)
+        .ran(trial.job(), trial.result().orElseThrow(), List.of(onAny), search.progress());
 
     assertTrue(
         lines.getFirst().endsWith("] db: kill before reply INSERT on 5432: ok"), lines.toString());
@@ -435,23 +437,14 @@ class LoopTest {
 
   @Test
   void a_violation_is_told_once_and_a_failure_before_it_has_a_question_mark() {
+    List<String> lines = new ArrayList<>();
+
     SimulatedSearch search =
         search(shop(Effect.DAMAGE, (hit, _, _) -> hit.stops()), "db,kill,restart", "points")
+            .narrating(lines::add)
             .call(HOURS);
-    SimulatedSearch.Running first = search.jobs.get(1);
-    List<String> lines = new ArrayList<>();
-    Narrator narrator =
-        new Narrator(new Search.Log(lines::add, lines::add, _ -> {}, _ -> {}), Path.of("runs"));
 
-    narrator.ended(
-        first.job(),
-        first.result().orElseThrow(),
-        ((Task.Try) first.job().task()).attempts(),
-        search.progress());
-    narrator.announce(search.progress(), false);
-    narrator.announce(search.progress(), false);
-
-    assertEquals("[2/2] db:kill: KEEPS_FAILING? (to be confirmed)", lines.getFirst());
+    assertTrue(lines.contains("[1/2] db:kill: KEEPS_FAILING? (to be confirmed)"), lines.toString());
     assertEquals(1, lines.stream().filter(it -> it.contains("VIOLATION")).count());
     assertEquals(1, search.result().entries().size());
   }

@@ -132,6 +132,9 @@ final class Model {
   /** How old the lost data is. A checker misses it unless that was written in its own run. */
   long lostAgeMillis;
 
+  /** How many runs its clusters have had. Each gets a folder of its own. */
+  int runs;
+
   Model(String name, long suiteMillis) {
     this.name = name;
     this.suiteMillis = suiteMillis;

@@ -61,7 +61,7 @@ class PlantedMistakesTest {
     "Suspicion, isProven, true",
     "Ledger, isClosed, true",
     "Judge, accusesWhatWasAsked, false",
-    "Knowledge, isHopeless, true",
+    "Knowledge, alwaysFails, true",
     "Baseline, seeksPoints, false",
     "Findings, blames, true"
   })

@@ -260,7 +260,7 @@ class SearchFolderTest {
     Model model = new Model("markup", 100).service("<web>", 1, false);
     Options options = options("kill", "points");
     try (SearchFolder folder = open(model, options, INPUTS)) {
-      folder.write(new SimulatedSearch(model, 1, options).call(HOURS).result());
+      new SimulatedSearch(model, 1, options).call(HOURS).result(folder.path()).write();
 
       assertTrue(Files.readString(folder.path().resolve("report.html")).contains("<th>&lt;web>"));
     }

@@ -91,6 +91,7 @@ final class SimulatedCluster {
     private long servesAt;
     private long clearedAt = now;
     private int testRuns;
+    private int timesOfLast = 1;
     private boolean lasts;
     private final List<Result.Start> restarts = new ArrayList<>();
 
@@ -275,7 +276,9 @@ final class SimulatedCluster {
 
     private void strike(int index, Move move, List<String> nodes, Optional<Spot> spot) {
       String point = spot.map(it -> it.point().name()).orElse("");
+      timesOfLast++;
       if (begun.isEmpty() || begun.getLast().index() != index) {
+        timesOfLast = 1;
         begun.add(
             new FaultBegun(
                 nanos(), nanos(), index, move.outage().word(), nodes, point, Optional.empty()));
@@ -467,7 +470,7 @@ final class SimulatedCluster {
       long failures = failedCases.values().stream().mapToLong(runs -> runs).sum();
       Outcome.Run evidence =
           new Outcome.Run(
-              "run",
+              "run-" + ++model.runs,
               "repeat",
               List.of(),
               victims,
@@ -487,7 +490,7 @@ final class SimulatedCluster {
           isWell,
           symptom.filter(it -> it.cause().equals("stall")).isPresent(),
           now - start,
-          new Result.Faults(begun, missed, !begun.isEmpty()),
+          new Result.Faults(begun, missed, !begun.isEmpty(), timesOfLast),
           new Result.Tests(
               usualMillis,
               longestMillis,

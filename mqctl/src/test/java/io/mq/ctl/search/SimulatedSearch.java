@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Loop;
+import io.mq.ctl.search.loop.Observations;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.loop.Saved;
+import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Job;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Options;
@@ -16,6 +18,11 @@ import io.mq.ctl.search.model.Selection;
 import io.mq.ctl.search.model.Task;
 import io.mq.ctl.search.order.Heuristic;
 import io.mq.ctl.search.order.Lanes;
+import io.mq.ctl.search.result.Narrator;
+import io.mq.ctl.search.result.SearchLog;
+import io.mq.ctl.search.result.SearchResult;
+import io.mq.ctl.search.result.TrialKeys;
+import io.mq.ctl.search.result.TrialNames;
 import io.mq.ctl.support.finding.AcceptedFindings;
 import io.mq.ctl.support.finding.Status;
 import io.mq.shared.json.Json;
@@ -63,6 +70,8 @@ final class SimulatedSearch {
   private BiFunction<Task.Script, Result, Result> distortion = (_, result) -> result;
   private final Set<Heuristic> heuristics = EnumSet.allOf(Heuristic.class);
   private Consumer<Progress> watcher = _ -> {};
+  private Optional<Narrator> narrator = Optional.empty();
+  private Optional<Observations.FailedStart> failedStart = Optional.empty();
   private TrialKeys acceptance;
   private Loop loop;
   private long now;
@@ -119,6 +128,15 @@ final class SimulatedSearch {
     return this;
   }
 
+  /** Lets a narrator say what it would say outside a terminal. */
+  SimulatedSearch narrating(Consumer<String> lines) {
+    narrator =
+        Optional.of(
+            new Narrator(
+                new SearchLog(lines, lines, _ -> {}, _ -> {}), Path.of("runs"), () -> now));
+    return this;
+  }
+
   /** Continues with a saved search. */
   SimulatedSearch from(Saved saved) {
     loop = new Loop(layout, options, capacity, saved, heuristics);
@@ -152,6 +170,7 @@ final class SimulatedSearch {
       List<Job> next = loop.next(endMillis - now);
       int count = running.size() + next.size();
       next.forEach(job -> running.add(begin(job, clusters, count)));
+      narrator.ifPresent(it -> next.forEach(job -> it.begins(job, progress())));
       mostAtOnce = Math.max(mostAtOnce, count);
       if (running.isEmpty()) {
         assertTrue(
@@ -165,6 +184,7 @@ final class SimulatedSearch {
       while (lookMillis < first.endMillis() && !hasRoom) {
         now = lookMillis;
         lookMillis += LOOK_MILLIS;
+        narrator.ifPresent(Narrator::waits);
         hasRoom =
             loop.sense(
                 new Lanes.Machine(
@@ -221,11 +241,31 @@ final class SimulatedSearch {
 
   private void end(Running ended) {
     jobs.add(ended);
-    if (ended.result().isPresent()) {
-      var _ = loop.observe(ended.job(), ended.result().get(), ended.millis());
+    narrator.ifPresent(it -> it.ends(ended.job()));
+    if (ended.job().isSupervised() && failedStart.isPresent()) {
+      assertTrue(loop.notStarted(ended.job(), failedStart.get(), ended.millis()));
+    } else if (ended.result().isPresent()) {
+      List<Attempt> tried = loop.observe(ended.job(), ended.result().get(), ended.millis());
+      narrator.ifPresent(it -> it.ran(ended.job(), ended.result().get(), tried, progress()));
+      narrator.ifPresent(it -> it.announce(progress(), false));
     } else {
       loop.started(ended.job(), ended.millis());
     }
+  }
+
+  /** Begins the next job, and stops it when it has shown what this function makes of its result. */
+  SimulatedSearch stoppingNext(UnaryOperator<Result> change) {
+    from(stored(loop.saved()));
+    Job job = loop.next(Stories.HOURS).getFirst();
+    Result result = new SimulatedCluster(model, random).run(job.task(), false, false);
+    loop.stopped(job, TrialNames.of(job.task(), layout), change.apply(result));
+    return this;
+  }
+
+  /** Lets each cluster fail to start if it runs under supervisors. */
+  SimulatedSearch failingUnderSupervisors(Observations.FailedStart start) {
+    failedStart = Optional.of(start);
+    return this;
   }
 
   boolean isOverdueAfter(long millis) {
@@ -249,8 +289,12 @@ final class SimulatedSearch {
   }
 
   SearchResult result() {
+    return result(Path.of("runs"));
+  }
+
+  SearchResult result(Path folder) {
     return new SearchResult(
-        Path.of("runs"), progress(), options, acceptance, Optional.of("60s"), Optional.empty());
+        folder, progress(), options, acceptance, Optional.of("60s"), Optional.empty());
   }
 
   Status status() {

@@ -54,6 +54,9 @@ class SimulationTest {
           search.callUntilViolation(timeMillis).progress().findings().stream()
               .filter(Suspicion::isProven)
               .toList();
+      if (without.length == 0) {
+        Recount.check(search);
+      }
       violations.forEach(
           it -> assertEquals("bug", it.outcome().symptom().orElseThrow().cause(), model.name));
       return violations.isEmpty() ? MISSED_MILLIS : search.millis();

@@ -126,11 +126,33 @@ public record LoggedError(long nanos, String node, List<String> lines) {
     return Stream.concat(messages().stream(), frame).map(String::strip).toList();
   }
 
+  /** Returns true if it has a stack trace, or names an exception or a panic. */
+  public boolean isException() {
+    return firstFrame(_ -> false).isPresent()
+        || messages().stream().anyMatch(it -> LogLine.severity(it) == LogLine.Severity.EXCEPTION);
+  }
+
+  /** Returns its innermost frame in the user's code, or else its innermost one. */
+  public Optional<String> firstFrame(Predicate<String> isSource) {
+    List<String> frames =
+        (isOfPython() ? lines.reversed() : lines)
+            .stream()
+                .filter(
+                    it -> JVM_FRAME.matcher(it).matches() || FRAME_WITH_PATH.matcher(it).matches())
+                .toList();
+    return frames.stream()
+        .filter(it -> isOwnFrame(it, isSource))
+        .findFirst()
+        .or(() -> frames.stream().findFirst())
+        .map(String::strip);
+  }
+
   private boolean isOfPython() {
     return lines.stream().anyMatch(it -> it.endsWith(TRACEBACK));
   }
 
-  private List<String> messages() {
+  /** Returns the line that begins it, and the messages of its exception and its root cause. */
+  public List<String> messages() {
     List<String> thrown =
         lines.stream()
             .skip(1)

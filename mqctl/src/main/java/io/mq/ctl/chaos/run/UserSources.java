@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * Tells whether a file such as {@code org/shop/Cart.java} is in the user's folder. A frame of the
  * JVM has no path, so nothing else sets the user's code apart from a library.
  */
-final class UserSources implements Predicate<String> {
+public final class UserSources implements Predicate<String> {
   /** The folders nearest to the root are searched, up to so many. */
   private static final int MAX_FOLDERS = 2_000;
 
@@ -27,7 +27,7 @@ final class UserSources implements Predicate<String> {
   private final Path root;
   private final List<File> folders = new ArrayList<>();
 
-  UserSources(Path root) {
+  public UserSources(Path root) {
     this.root = root;
   }
 

@@ -12,17 +12,16 @@ import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.host.SharedImages;
 import io.mq.ctl.search.Search;
-import io.mq.ctl.search.SearchResult;
 import io.mq.ctl.search.model.Selection;
+import io.mq.ctl.search.result.SearchLog;
+import io.mq.ctl.search.result.SearchResult;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.finding.AcceptedFindings;
-import io.mq.ctl.support.finding.Finding;
 import io.mq.shared.config.ConfigException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -185,8 +184,8 @@ final class ChaosSearchCommand extends BaseCommand {
               && !isVerbose()
               && !isQuiet()
               && !"dumb".equals(context().environment().get("TERM"));
-      try (LiveLines live =
-          isLive ? new LiveLines(err(), style().columns(), settings.timeMillis()) : null) {
+      try (LiveLine live =
+          isLive ? new LiveLine(err(), style().columns(), settings.timeMillis()) : null) {
         result = Search.run(launcher, choices, settings, accepted, log(live));
       }
       for (JunitFile.Case each : result.cases(allowsUnfinished && result.isOnlyUnfinished())) {
@@ -205,10 +204,10 @@ final class ChaosSearchCommand extends BaseCommand {
     };
   }
 
-  private Search.Log log(LiveLines live) {
+  private SearchLog log(LiveLine live) {
     return live == null
-        ? new Search.Log(this::note, this::note, _ -> {}, isVerbose() ? this::note : _ -> {})
-        : new Search.Log(live::print, live::step, live::status, _ -> {});
+        ? new SearchLog(this::note, this::note, _ -> {}, isVerbose() ? this::note : _ -> {})
+        : new SearchLog(live::print, _ -> {}, live::status, _ -> {});
   }
 
   private Choices choices() throws ConfigException {
@@ -233,18 +232,7 @@ final class ChaosSearchCommand extends BaseCommand {
       out().flush();
       return;
     }
-    List<String> lines = result.lines(isVerbose());
-    if (isQuiet()) {
-      Finding verdict = result.entries().getFirst();
-      lines =
-          Stream.of(
-                  result.table().lines(false),
-                  result.blindSpots(),
-                  result.review().notes(),
-                  List.of(verdict.status() + " " + verdict.reason()))
-              .flatMap(List::stream)
-              .toList();
-    }
+    List<String> lines = isQuiet() ? result.quietLines() : result.lines(isVerbose());
     lines.forEach(line -> out().println(style().text(line)));
     out().flush();
   }

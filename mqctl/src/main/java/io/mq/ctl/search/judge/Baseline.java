@@ -280,17 +280,28 @@ public final class Baseline {
     return supervisorDoubt().filter(_ -> needsDisk && !supervisorProblem.isEmpty());
   }
 
+  /** Returns true if files cannot be traced, and the user has left out all that would need it. */
+  public boolean doesWithoutSupervisors() {
+    return !supervisorProblem.isEmpty()
+        && layout.targets().stream().noneMatch(options.selection()::needsDiskOf);
+  }
+
   /** Returns why disk faults are not tried, or else the one bad run, which an OK must not hide. */
   public Optional<Outcome> supervisorDoubt() {
+    if (doesWithoutSupervisors()) {
+      return Optional.empty();
+    }
     String once =
         "The system failed in one run without faults, and passed when that was repeated. ";
     String always =
         "Disk faults were not tried, because the system failed when mqctl traced its files. ";
+    String advice = " To search without them, add --skip power-loss,disk-fail,disk-full.";
     Optional<Outcome> doubt =
         supervisorProblem.isEmpty()
             ? badRun.map(it -> it.doubted(once + it.reason()))
             : Optional.of(
-                Outcome.without(Outcome.Kind.DOUBT, "unclear", always + supervisorProblem));
+                Outcome.without(
+                    Outcome.Kind.DOUBT, "unclear", always + supervisorProblem + advice));
     // Entries that were accepted with earlier releases have this line for both.
     return doubt.map(it -> it.signed(List.of("unclear: NO_SUPERVISOR")));
   }

@@ -46,11 +46,12 @@ public final class Findings {
 
   private BiPredicate<Site, Outcome> accepts = (_, _) -> false;
 
-  public Findings(List<Suspicion> saved, Options options, Ledger ledger) {
+  /** Takes the saved findings, and the highest id that has been given out. */
+  public Findings(List<Suspicion> saved, int usedId, Options options, Ledger ledger) {
     this.options = options;
     this.ledger = ledger;
     saved.forEach(finding -> all.put(finding.id(), finding));
-    lastId = saved.stream().mapToInt(Suspicion::id).max().orElse(0);
+    lastId = saved.stream().mapToInt(Suspicion::id).reduce(usedId, Math::max);
     index();
   }
 
@@ -172,8 +173,8 @@ public final class Findings {
     return open().stream().anyMatch(Suspicion::isProven);
   }
 
-  /** Adds a finding, which is a violation at once if its result is wrong whatever has caused it. */
-  void add(Outcome outcome, boolean mayBeChance, Recipe recipe, Suspicion.Sighting first) {
+  /** Adds and returns a finding. It is a violation at once if no cause could excuse its result. */
+  Suspicion add(Outcome outcome, boolean mayBeChance, Recipe recipe, Suspicion.Sighting first) {
     // An assertion may be about a file that two runs of the tests have shared.
     boolean isWrong =
         outcome.shows(
@@ -190,13 +191,19 @@ public final class Findings {
     } else {
       recipe.steps().forEach(step -> ledger.record(step, State.FAILED, outcome, true, 0));
     }
+    return finding;
   }
 
-  /** Counts a run for a finding on a new cluster. */
-  void repeated(Suspicion finding, Task.Repeat task, Result result) {
-    boolean isAccepted =
-        result.accuses() && acceptedStep(task.recipe(), result.outcome()).isPresent();
-    put(finding.after(task, result, isAccepted, options));
+  /** Counts a run for a finding on a new cluster, and returns true if it has shown the finding. */
+  boolean repeated(Suspicion finding, Task.Repeat task, Result result) {
+    boolean shows =
+        finding.isShownBy(result) && acceptedStep(task.recipe(), result.outcome()).isEmpty();
+    put(finding.after(task, result, shows, options));
+    // Once it has been repeated, a run with other faults must also fail in the same words.
+    return shows
+        && (finding.proof().repeats() == 0
+            || task.recipe().equals(finding.recipe())
+            || finding.isLike(result.outcome()));
   }
 
   /** Replaces a finding, and joins those that have turned out to have one cause. */

@@ -55,10 +55,23 @@ public final class Judge {
     noteFailures(job.task(), result, wasAlone && hasPassed);
     switch (job.task()) {
       case Task.Start _ -> throw new IllegalArgumentException("a start has no result");
-      case Task.Try task -> tried(task, round, past, wasAlone);
+      case Task.Try task -> {
+        Optional<Suspicion> finding = tried(task, round, past, wasAlone);
+        known.journal.tried(result, finding);
+      }
       case Task.Repeat task -> {
         countSurvivors(round);
-        known.findings.get(task.finding()).ifPresent(it -> repeated(it, task, result));
+        Optional<Suspicion> finding = known.findings.get(task.finding());
+        boolean isShorter =
+            finding
+                .filter(it -> task.recipe().moves().size() < it.recipe().moves().size())
+                .isPresent();
+        boolean shows = finding.isPresent() && repeated(finding.get(), task, result);
+        known.journal.repeated(
+            result,
+            isShorter ? Journal.Purpose.SHORTENING : Journal.Purpose.REPEAT,
+            task.finding(),
+            shows);
       }
       case Task.Watch task ->
           known.findings.get(task.finding()).ifPresent(it -> watched(it, task, result));
@@ -126,7 +139,7 @@ public final class Judge {
         : List.of();
   }
 
-  /** Takes the news that two runs of the tests would write the same reports. */
+  /** Notes that two runs of the tests would write the same reports. */
   public void testsShareFiles() {
     known.safety.refuse();
   }
@@ -164,7 +177,8 @@ public final class Judge {
     }
   }
 
-  private void repeated(Suspicion finding, Task.Repeat task, Result result) {
+  /** Returns true if the run has shown the finding. */
+  private boolean repeated(Suspicion finding, Task.Repeat task, Result result) {
     long limitMillis = finding.first().limitMillis();
     boolean needsLong =
         finding.proof().repeats() > 0
@@ -185,8 +199,10 @@ public final class Judge {
     } else {
       WrongAnswers wrong = new WrongAnswers(known, task.attempts(), result);
       boolean isUnproven = wrong.areAllUnproven() && !wrong.repeatWordsOf(finding.outcome());
-      known.findings.repeated(finding, task, isUnproven ? result.with(Outcome.UNTRIED) : result);
+      return known.findings.repeated(
+          finding, task, isUnproven ? result.with(Outcome.UNTRIED) : result);
     }
+    return false;
   }
 
   /** A run that has ended early, or was starved, leaves the full limit to a new cluster. */
@@ -202,7 +218,9 @@ public final class Judge {
     }
   }
 
-  private void tried(Task.Try task, Round round, List<Job.Step> past, boolean wasAlone) {
+  /** Returns the finding that the trial begins, if it has one. */
+  private Optional<Suspicion> tried(
+      Task.Try task, Round round, List<Job.Step> past, boolean wasAlone) {
     Result result = round.result();
     if (task.attempts().getFirst().isCell()
         && wasMissed(task.script().moves().getFirst(), result, wasAlone)) {
@@ -225,16 +243,17 @@ public final class Judge {
       count(round, false);
     } else if (!suspects(task, result).isEmpty()) {
       count(round, true);
-      suspectAnswers(round, suspects(task, result), wasAlone);
+      return Optional.of(suspectAnswers(round, suspects(task, result), wasAlone));
     } else if (hasCause && (accusesWhatWasAsked(task, result) || brokeBeforeItsFault(result))) {
       count(round, false);
-      suspect(task, round, past, wasAlone);
+      return Optional.of(suspect(task, round, past, wasAlone));
     } else {
       count(round, round.attempts().size() == 1 && (wasAlone || !result.isStarved()));
       if (round.state(0) == State.MISSED) {
         intent.missedToo(round).forEach(known.ledger::missedBeside);
       }
     }
+    return Optional.empty();
   }
 
   /**
@@ -319,7 +338,7 @@ public final class Judge {
     }
   }
 
-  private void suspect(Task.Try task, Round round, List<Job.Step> past, boolean wasAlone) {
+  private Suspicion suspect(Task.Try task, Round round, List<Job.Step> past, boolean wasAlone) {
     Result result = round.result();
     List<Attempt> begun = round.begun();
     List<Attempt> all =
@@ -347,12 +366,15 @@ public final class Judge {
                 .sorted()
                 .toList(),
             counted(own, result));
-    known.findings.add(outcome, result.mayBeChance(), begun.isEmpty() ? history : own, sighting);
+    Suspicion finding =
+        known.findings.add(
+            outcome, result.mayBeChance(), begun.isEmpty() ? history : own, sighting);
     dismissFlakes();
+    return finding;
   }
 
   /** The repeats believe the cases that have failed, and so end at the first wrong answer. */
-  private void suspectAnswers(Round round, List<SeenFailure> failures, boolean wasAlone) {
+  private Suspicion suspectAnswers(Round round, List<SeenFailure> failures, boolean wasAlone) {
     Outcome passed = round.result().outcome();
     SeenFailure first = failures.getFirst();
     String clause = first.subject() + " failed without meeting an error: " + first.quoted();
@@ -387,7 +409,7 @@ public final class Judge {
             .sorted()
             .toList();
     Recipe recipe = new Recipe(round.attempts(), 0, Optional.of(others));
-    known.findings.add(
+    return known.findings.add(
         outcome,
         true,
         recipe,

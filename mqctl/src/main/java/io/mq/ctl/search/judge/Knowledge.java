@@ -30,6 +30,7 @@ public final class Knowledge {
   public final Trust trust;
   public final Oddities oddities;
   public final Findings findings;
+  public final Journal journal;
   public final Outdated outdated;
   public final boolean hasChanged;
   private long slowestMillis;
@@ -48,6 +49,8 @@ public final class Knowledge {
 
     List<Suspicion> findings();
 
+    List<Journal.Entry> journal();
+
     long slowestMillis();
 
     Optional<Outdated> outdated();
@@ -61,7 +64,8 @@ public final class Knowledge {
     ledger = new Ledger(saved.tallies());
     trust = new Trust(saved.trust());
     oddities = new Oddities(saved.oddities());
-    findings = new Findings(saved.findings(), options, ledger);
+    journal = new Journal(saved.journal());
+    findings = new Findings(saved.findings(), journal.lastFinding(), options, ledger);
     slowestMillis = saved.slowestMillis();
     outdated = saved.outdated().orElse(Outdated.NONE);
     hasChanged = saved.outdated().isPresent();
@@ -190,8 +194,10 @@ public final class Knowledge {
     return String.join(" ", nodes.stream().map(node -> layout.service(node).selector()).toList());
   }
 
-  /** Returns true if the system does not stand a cell, so that aiming its outage shows nothing. */
-  public boolean isHopeless(Attempt cell) {
+  /**
+   * Returns true if the plain outage of a cell breaks the system, so a fault at a point would too.
+   */
+  public boolean alwaysFails(Attempt cell) {
     return findings.of(cell).filter(it -> it.isProven() && !it.mayBeChance()).isPresent()
         || (!trust.hasComeBack(cell) && !isOpen(cell) && !findings.suspects(cell.key()));
   }

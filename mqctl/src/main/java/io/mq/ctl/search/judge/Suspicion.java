@@ -185,18 +185,13 @@ public record Suspicion(
   }
 
   /** Returns true if most new clusters have not shown it. One miss says little about a race. */
-  public boolean isElusive() {
+  public boolean rarelyRepeats() {
     return proof.tries()
         > 2 * proof.repeats() + (isAtPoint() || first.series().isPresent() ? 1 : 0);
   }
 
-  /**
-   * Counts a run on a new cluster.
-   *
-   * @param isAccepted whether it has shown only what the team has accepted, which confirms nothing
-   */
-  Suspicion after(Task.Repeat task, Result result, boolean isAccepted, Options options) {
-    Recipe tried = task.recipe();
+  /** Returns true if the failure of a run on a new cluster counts as a repeat. */
+  boolean isShownBy(Result result) {
     // A test that fails once does not confirm a system that stays broken.
     boolean isAsBad = mayBeChance || !result.mayBeChance();
     // An exit is repeated beside other trials, so only an exit or a checker can confirm it there.
@@ -205,8 +200,16 @@ public record Suspicion(
             || isProven()
             || isOwnFault(result.outcome())
             || (isLateByMinutes() && result.outcome().shows(Symptom.Kind::isLateness));
+    return result.accuses() && isAsBad && counts;
+  }
 
-    boolean shows = result.accuses() && isAsBad && counts && !isAccepted;
+  /**
+   * Counts a run on a new cluster.
+   *
+   * @param shows whether it is a repeat. What the team has accepted confirms nothing
+   */
+  Suspicion after(Task.Repeat task, Result result, boolean shows, Options options) {
+    Recipe tried = task.recipe();
     boolean isShort =
         task.script().limitMillis() > 0 && result.outcome().shows(Symptom.Kind::isLateness);
     Suspicion next =
@@ -217,6 +220,11 @@ public record Suspicion(
     return shows && isSameTrial
         ? next.showing(next.outcome.alsoSigned(outcome).alsoSigned(result.outcome()))
         : next;
+  }
+
+  /** Returns true if the system did not work again after its faults. */
+  public boolean isFailureToRecover() {
+    return outcome.shows(kind -> kind.isLateness() || kind == Symptom.Kind.STALLED);
   }
 
   /** The first repeat with the full limit says more than those before it. */

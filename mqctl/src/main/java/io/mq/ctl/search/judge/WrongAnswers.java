@@ -55,7 +55,7 @@ record WrongAnswers(Knowledge known, List<Attempt> attempts, Result result) {
         && known.layout.load() == Layout.Load.TESTS
         && failures().findAny().isPresent()
         && suspects().isEmpty()
-        && (!attempts.getLast().believesTests() || failures().noneMatch(this::isBelieved));
+        && (!attempts.getLast().expectsTestsToPass() || failures().noneMatch(this::isBelieved));
   }
 
   /**

@@ -27,6 +27,11 @@ public record Cell(
     return new Cell(service, outage, outcome, finding, twin, spentMillis, true);
   }
 
+  /** Returns the same cell, whose only trial was stopped before its end. */
+  public Cell stopped() {
+    return new Cell(service, outage, Outcome.STOPPED, finding, twin, spentMillis, isAccepted);
+  }
+
   /** Returns its name as {@code --only} takes it. */
   public String name() {
     return service.cell(outage);

@@ -42,6 +42,7 @@ public final class Loop {
   private final Judge judge;
   private final Order order;
   private final Lanes lanes;
+  private Observations observations;
   private boolean hasSupervised;
   private boolean hasAdvanced;
 
@@ -61,6 +62,7 @@ public final class Loop {
     judge = new Judge(known, plan);
     lanes = new Lanes(mustRunAlone() ? new Lanes.Capacity(1, true) : capacity);
     order = new Order(known, plan, lanes, saved.spentMillis(), heuristics);
+    observations = saved.observations().orElse(Observations.NONE).forNextCall();
     hasSupervised = known.baseline.pace().isPresent() && known.baseline.prefersSupervisors();
   }
 
@@ -83,10 +85,12 @@ public final class Loop {
         known.trust.saved(),
         known.oddities.saved(),
         known.findings.all(),
-        plan.fruitful(),
+        plan.withNewPoints(),
         known.slowestMillis(),
         order.spentMillis(),
-        Optional.of(known.outdated).filter(_ -> known.hasChanged));
+        Optional.of(known.outdated).filter(_ -> known.hasChanged),
+        known.journal.all(),
+        Optional.of(observations));
   }
 
   /** See {@link Order#next}. */
@@ -113,7 +117,7 @@ public final class Loop {
 
   /** Returns a view of what is known now. */
   public Progress progress() {
-    return new Progress(known, plan, order.forecast);
+    return new Progress(known, plan, order.forecast, observations);
   }
 
   /** Returns true while a lane has a cluster. The caller removes those of the others. */
@@ -149,7 +153,8 @@ public final class Loop {
    *
    * @return false if the search cannot continue
    */
-  public boolean notStarted(Job job, String problem, long millis) {
+  public boolean notStarted(Job job, Observations.FailedStart start, long millis) {
+    observations = observations.plus(start);
     boolean wasAlone = lanes.wasAlone(job);
     order.end(job, List.of(), millis, false);
     boolean isRetry = known.baseline.retriesSupervisors();
@@ -160,7 +165,7 @@ public final class Loop {
       return true;
     }
     if (job.isSupervised() && (isRetry || !hasSupervised)) {
-      judge.supervisorsFailed(problem);
+      judge.supervisorsFailed(start.problem());
       replan();
       return job.task() instanceof Task.Baseline || job.task() instanceof Task.Try;
     }
@@ -175,6 +180,7 @@ public final class Loop {
    */
   public List<Attempt> observe(Job job, Result result, long millis) {
     hasSupervised |= job.isSupervised();
+    observations = observations.plus(result.observed());
     boolean wasAlone = lanes.wasAlone(job);
     hasAdvanced |= !job.task().attempts().isEmpty() || job.task() instanceof Task.Control;
     List<Job.Step> past = lanes.past(job);
@@ -213,6 +219,29 @@ public final class Loop {
       replan();
     }
     return round.attempts().subList(0, round.reached());
+  }
+
+  /**
+   * Takes a job that the end of the call has stopped. It proves nothing, and its work stays open.
+   *
+   * @param name of the job, for people
+   * @param result what its run had shown by then
+   */
+  public void stopped(Job job, String name, Result result) {
+    Outcome outcome = result.outcome();
+    Observations.Stopped run =
+        new Observations.Stopped(
+            name,
+            job.task() instanceof Task.Try task
+                ? new Round(task.attempts(), result).begun()
+                : List.of(),
+            outcome.run().folder(),
+            outcome.symptom().map(_ -> outcome.reason()),
+            result.observed().silence());
+    observations = observations.plus(result.observed());
+    if (!result.faults().begun().isEmpty() || run.hasSeenSomething()) {
+      observations = observations.plus(run);
+    }
   }
 
   private void replan() {

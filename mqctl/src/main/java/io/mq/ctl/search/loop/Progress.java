@@ -1,9 +1,9 @@
 package io.mq.ctl.search.loop;
 
 import io.mq.ctl.chaos.evidence.Course;
-import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.os.point.Point;
+import io.mq.ctl.search.judge.Journal;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.judge.Ledger;
 import io.mq.ctl.search.judge.Ledger.Tally;
@@ -53,11 +53,26 @@ public final class Progress {
   private final Knowledge known;
   private final Plan plan;
   private final Forecast forecast;
+  private final Observations observations;
 
-  Progress(Knowledge known, Plan plan, Forecast forecast) {
+  Progress(Knowledge known, Plan plan, Forecast forecast, Observations observations) {
+    this.observations = observations;
     this.forecast = forecast;
     this.plan = plan;
     this.known = known;
+  }
+
+  public Observations observations() {
+    return observations;
+  }
+
+  public Journal journal() {
+    return known.journal;
+  }
+
+  /** Returns true if the files could not be traced, and no trial that was chosen needs that. */
+  public boolean doesWithoutSupervisors() {
+    return known.baseline.doesWithoutSupervisors();
   }
 
   public Layout layout() {
@@ -111,10 +126,6 @@ public final class Progress {
   /** Returns the storms of the plan, also those that have run. */
   public List<Attempt> storms() {
     return plan.attempts().filter(Attempt::isStorm).toList();
-  }
-
-  public List<Cued.Stormed> passedStorms() {
-    return known.storms().toList();
   }
 
   /** See {@link Forecast#leftMillis}. */
@@ -322,8 +333,9 @@ public final class Progress {
         .toList();
   }
 
-  public List<Outage> pointless() {
-    return plan.pointless();
+  /** See {@link Plan#notAimed}. */
+  public List<Outage> notAimed() {
+    return plan.notAimed();
   }
 
   /** Returns the cells that the user has left out, but that a trial at a point needed first. */

@@ -2,6 +2,7 @@ package io.mq.ctl.search.loop;
 
 import io.mq.ctl.search.judge.Baseline;
 import io.mq.ctl.search.judge.Findings;
+import io.mq.ctl.search.judge.Journal;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.judge.Ledger;
 import io.mq.ctl.search.judge.Ledger.Tally;
@@ -32,10 +33,12 @@ import java.util.stream.Stream;
 /**
  * All that a later call needs to continue a search. The jobs that were running are simply open.
  *
- * @param fruitful the long outages that have brought new points
+ * @param fruitful the long outages that have brought new points. Saved searches have this name
  * @param slowestMillis the longest time that the system has needed to come back
  * @param spentMillis by the names of the shares
  * @param outdated absent unless the inputs of the search have changed
+ * @param journal empty up to release 0.10.0
+ * @param observations absent up to release 0.10.0
  */
 public record Saved(
     Baseline.Saved calm,
@@ -48,7 +51,9 @@ public record Saved(
     List<Attempt> fruitful,
     long slowestMillis,
     Map<String, Long> spentMillis,
-    Optional<Outdated> outdated)
+    Optional<Outdated> outdated,
+    List<Journal.Entry> journal,
+    Optional<Observations> observations)
     implements Knowledge.Saved {
 
   /** A search that has not begun. */
@@ -76,7 +81,9 @@ public record Saved(
         List.of(),
         0,
         Map.of(),
-        outdated);
+        outdated,
+        List.of(),
+        Optional.empty());
   }
 
   /**

@@ -110,7 +110,7 @@ public record Attempt(
    * Returns true if it is no harsher than the plain outage, and only strikes at another moment.
    * Tests that passed in the plain outage must then pass here too.
    */
-  public boolean believesTests() {
+  public boolean expectsTestsToPass() {
     return isCell() ? !isPlain() && isCounted() : !isCounted();
   }
 
@@ -121,11 +121,17 @@ public record Attempt(
 
   /** Returns a suffix for its name, such as " 6 times" or " for 65s"; empty for a first form. */
   public String manner() {
+    return manner(Integer.MAX_VALUE);
+  }
+
+  /** Returns the same for a run in which it has struck at most so often. */
+  public String manner(int strikes) {
     Move move = aimed() < 0 ? moves.getLast() : moves.get(aimed());
     if (move.form() == Move.Form.LONG) {
       return " for " + Math.ceilDiv(move.forMillis(), 1_000) + "s";
     }
-    return move.times() > 1 ? " " + move.times() + " times" : "";
+    int times = Math.min(move.times(), strikes);
+    return times > 1 ? " " + times + " times" : "";
   }
 
   /** Returns true if it has an outage after which a node must catch up. */

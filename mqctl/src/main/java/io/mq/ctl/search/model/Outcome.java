@@ -33,6 +33,9 @@ public record Outcome(
   public static final Outcome UNTRIED =
       without(Kind.UNTRIED, "not tried", "It has not been tried.");
 
+  public static final Outcome STOPPED =
+      without(Kind.UNTRIED, "stopped", "Its trial was stopped before its end.");
+
   /** The text for an answer in HTTP from a service that speaks TLS or another protocol. */
   public static final String MISFIT = "does not apply";
 
@@ -142,7 +145,7 @@ public record Outcome(
     return line.replaceFirst("^(NOT BACK|TEST FAILS|wrong answer|doubt):", "");
   }
 
-  /** A point that a node had just reached when an outage at no point struck it. */
+  /** A point that a node reached just before or after an outage at no point struck it. */
   public record Lead(Outage outage, String node, String point) {}
 
   /** Returns the outcome of a cell that has no run. */

@@ -23,14 +23,28 @@ public record Result(
     long tookMillis,
     Faults faults,
     Tests tests,
-    Sights sights) {
+    Sights sights,
+    Observed observed) {
+  /** Creates the result of a run that has shown nothing beside its verdict. */
+  public Result(
+      Outcome outcome,
+      boolean isWell,
+      boolean isStarved,
+      long tookMillis,
+      Faults faults,
+      Tests tests,
+      Sights sights) {
+    this(outcome, isWell, isStarved, tookMillis, faults, tests, sights, Observed.NOTHING);
+  }
 
   /**
    * What became of the moves. The index of each record is that of its move.
    *
    * @param haveActed whether any of them has touched a node or its traffic
+   * @param timesOfLast how often the last move that began has struck; a failure ends a series early
    */
-  public record Faults(List<FaultBegun> begun, List<FaultMissed> missed, boolean haveActed) {}
+  public record Faults(
+      List<FaultBegun> begun, List<FaultMissed> missed, boolean haveActed, int timesOfLast) {}
 
   /**
    * What the user's tests did.
@@ -93,7 +107,7 @@ public record Result(
         false,
         false,
         0,
-        new Faults(List.of(), List.of(), false),
+        new Faults(List.of(), List.of(), false, 0),
         new Tests(
             0, 0, 0, Map.of(), List.of(), false, false, Course.FailedRuns.NONE, Course.Asked.NONE),
         new Sights(
@@ -113,6 +127,6 @@ public record Result(
   }
 
   public Result with(Outcome other) {
-    return new Result(other, isWell, isStarved, tookMillis, faults, tests, sights);
+    return new Result(other, isWell, isStarved, tookMillis, faults, tests, sights, observed);
   }
 }

@@ -136,6 +136,14 @@ public record Selection(List<String> only, List<String> skip) {
             && places(only).stream().noneMatch(it -> it.fault().isEmpty()));
   }
 
+  /** Returns true if a trial that is chosen cannot do without tracing the files of a service. */
+  public boolean needsDiskOf(Service service) {
+    return namesFiles()
+        || service.fits().stream()
+            .filter(it -> it.needsDisk() && !skips(service, it) && wants(service, it.word()))
+            .anyMatch(it -> hasPoints() || Outage.ofTable().contains(it));
+  }
+
   private boolean choosesPoints() {
     return only.contains(POINTS) || !places(only).isEmpty();
   }

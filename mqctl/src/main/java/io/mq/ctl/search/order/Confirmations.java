@@ -54,20 +54,32 @@ final class Confirmations {
       return Optional.empty();
     }
     return free().stream()
-        .filter(it -> isNews(it) && !it.isElusive())
+        .filter(
+            it -> mayBeNewBug(it) && (!it.rarelyRepeats() || (hasTime && it.isFailureToRecover())))
         // One bug may show in many cells, and they need not all wait for minutes at once.
         .filter(it -> running.size() < 2 || running.contains(it.id()) || it.proof().repeats() > 0)
         .filter(
             it ->
                 !findings.hasViolation()
                     || it.proof().repeats() > 0
-                    || (hasTime && !it.needsQuiet()))
+                    || (hasTime && (!it.needsQuiet() || it.isFailureToRecover())))
         .findFirst()
         .map(this::offer);
   }
 
-  private boolean isNews(Suspicion finding) {
-    return !finding.isProven() && !isOldNews(finding);
+  /** Returns true while a system that did not recover waits for a lane to be tried again. */
+  boolean isRecoveryInDoubt() {
+    return free().stream()
+        .anyMatch(
+            it ->
+                it.isFailureToRecover()
+                    && mayBeNewBug(it)
+                    && it.proof().tries() == 0
+                    && !runs(Task.Repeat.class, it));
+  }
+
+  private boolean mayBeNewBug(Suspicion finding) {
+    return !finding.isProven() && !isDuplicate(finding);
   }
 
   /**
@@ -87,7 +99,7 @@ final class Confirmations {
         .filter(_ -> finding.lacksFullLimit(known.options) && finding.isLateByMinutes())
         // A watch only runs the tests, which pass in spite of lost work.
         .filter(_ -> !finding.outcome().shows(Symptom.Kind.LOST_WORK::equals))
-        .filter(_ -> findings.due().contains(finding) && isNews(finding) && !mayWaitForKernel);
+        .filter(_ -> findings.due().contains(finding) && mayBeNewBug(finding) && !mayWaitForKernel);
   }
 
   /**
@@ -97,7 +109,7 @@ final class Confirmations {
    */
   Optional<Shares.Offer> offer(boolean areTrialsLeft) {
     return free().stream()
-        .filter(it -> !areTrialsLeft || !isOldNews(it))
+        .filter(it -> !areTrialsLeft || !isDuplicate(it))
         .min(
             Comparator.comparing((Suspicion it) -> it.isProven() && it.proof().repeats() > 0)
                 .thenComparingInt(it -> it.proof().tries() - it.proof().repeats()))
@@ -109,7 +121,7 @@ final class Confirmations {
    * client that waits on a dead connection does not explain a failure after its connections were
    * closed.
    */
-  private boolean isOldNews(Suspicion finding) {
+  private boolean isDuplicate(Suspicion finding) {
     return finding.subject().isCell()
         && finding.recipe().hasOneAttempt()
         && findings.open().stream()
@@ -138,7 +150,7 @@ final class Confirmations {
         .or(
             () ->
                 Optional.<Suspicion.Need>of(new Suspicion.Need.Control())
-                    .filter(_ -> isRepeated && !isControlled && isNews(finding))
+                    .filter(_ -> isRepeated && !isControlled && mayBeNewBug(finding))
                     .filter(_ -> finding.proof().controlMillis() < finding.controlMillis()));
   }
 

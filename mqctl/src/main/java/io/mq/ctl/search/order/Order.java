@@ -121,6 +121,9 @@ public final class Order {
     if (urgent.isPresent() || leftMillis <= 0) {
       return urgent.stream().toList();
     }
+    if (confirmsFirst && lanes.busy() > 0 && confirmations.isRecoveryInDoubt()) {
+      return List.of();
+    }
     if (lanes.most() > 1 && (known.safety.isInDoubt(known.findings) || isPairWorthIt(leftMillis))) {
       return pair();
     }
@@ -134,7 +137,7 @@ public final class Order {
             it ->
                 offers.isEmpty()
                     ? lanes.busy() == 0
-                    : it.millis() <= leftMillis && !rounds.isEverydayNext())
+                    : it.millis() <= leftMillis && !rounds.hasUrgentTrials())
         .ifPresent(offers::add);
     return shares.choose(offers).stream().toList();
   }

@@ -1,10 +1,12 @@
 package io.mq.ctl.search.order;
 
 import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.os.disk.DiskError;
 import io.mq.ctl.os.disk.Loss;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.Attempt.Share;
 import io.mq.ctl.search.model.KnownPoint;
 import io.mq.ctl.search.plan.Plan;
 import java.util.ArrayList;
@@ -91,6 +93,10 @@ record Ranking(Knowledge known, Plan plan, Set<Heuristic> heuristics) {
                   (lengths.merge(it.line(), 1, Integer::sum) - 0.5) / it.turns()));
       slots.sort(Comparator.comparing(it -> turns.get(it.attempt().key())));
     }
+    // Of the leads, a reset is the quickest, and its failure is the easiest to judge.
+    slots.sort(
+        Comparator.comparing(
+            it -> it.attempt().share() != Share.LEADS || !it.attempt().outage().has(Open.RESET)));
     return slots.stream().map(Slot::attempt);
   }
 }

@@ -2,6 +2,7 @@ package io.mq.ctl.search.order;
 
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.judge.Ledger.State;
+import io.mq.ctl.search.judge.Ledger.Tally;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Attempt.Share;
 import io.mq.ctl.search.model.KnownPoint;
@@ -96,7 +97,7 @@ final class Rounds {
             .orElse(0);
     ready.values().forEach(attempts -> attempts.removeIf(it -> known.outdated.rank(it) > due));
     for (Predicate<Attempt> first :
-        List.<Predicate<Attempt>>of(this::holdsUpOthers, this::goesFirst)) {
+        List.<Predicate<Attempt>>of(this::followsUp, this::holdsUpOthers, this::goesFirst)) {
       if (ready.values().stream().flatMap(List::stream).anyMatch(first)) {
         ready.values().forEach(attempts -> attempts.removeIf(first.negate()));
         break;
@@ -127,9 +128,15 @@ final class Rounds {
         : unsettled.stream().filter(isFree).findFirst();
   }
 
-  /** Returns true while the everyday answer has the machine to itself. */
-  boolean isEverydayNext() {
-    return ranked.stream().anyMatch(it -> holdsUpOthers(it) && known.isOpen(it));
+  /** Returns true while some trials have the machine to themselves. */
+  boolean hasUrgentTrials() {
+    return ranked.stream().anyMatch(it -> (holdsUpOthers(it) || followsUp(it)) && known.isOpen(it));
+  }
+
+  /** Returns true for a trial that may settle a failure which is still in doubt. */
+  private boolean followsUp(Attempt attempt) {
+    return (attempt.share() == Share.LEADS && known.layout.hasTests())
+        || known.ledger.tally(attempt.key()).filter(Tally::isDoubt).isPresent();
   }
 
   /** The everyday answer for a small system comes soon enough beside other trials. */

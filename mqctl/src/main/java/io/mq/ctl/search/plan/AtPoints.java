@@ -120,8 +120,14 @@ record AtPoints(Knowledge known, Plan plan) {
         first.key());
   }
 
-  private static boolean leadsTo(Outcome.Lead lead, KnownPoint point, Outage outage) {
-    return lead.outage().aimed().contains(outage)
+  /**
+   * Whatever the outage was, it may have made a caller repeat a request that had taken effect. A
+   * reset of the reply does only that, so a test that fails then has no outage as an excuse.
+   */
+  private boolean leadsTo(Outcome.Lead lead, KnownPoint point, Outage outage) {
+    boolean losesReply =
+        known.layout.hasTests() && outage.has(Open.RESET) && point.point().verb().equals("reply");
+    return (losesReply || lead.outage().aimed().contains(outage))
         && point.nodes().contains(lead.node())
         && PointCatalog.general(lead.point()).equals(point.point().name());
   }

@@ -25,13 +25,13 @@ import java.util.stream.Stream;
 
 /** What must be tried before a search can say OK. */
 public final class Plan implements Judge.Intent {
-  private static final int MAX_FRUITFUL = 200;
+  private static final int MAX_EXTENDED = 200;
 
   public final PointCatalog catalog;
   private final Knowledge known;
 
   /** The long outages that have brought new points. */
-  private final Map<String, Attempt> fruitful = new LinkedHashMap<>();
+  private final Map<String, Attempt> withNewPoints = new LinkedHashMap<>();
 
   /** These follow from what is known, and are computed again after {@link #changed}. */
   private final Map<String, Attempt> attempts = new LinkedHashMap<>();
@@ -40,10 +40,10 @@ public final class Plan implements Judge.Intent {
   private final Map<String, Boolean> usable = new HashMap<>();
   private Samples samples;
 
-  public Plan(Knowledge known, PointCatalog.Saved points, List<Attempt> fruitful) {
+  public Plan(Knowledge known, PointCatalog.Saved points, List<Attempt> withNewPoints) {
     this.known = known;
     catalog = new PointCatalog(points, known.layout, maySkipFiles());
-    fruitful.forEach(it -> this.fruitful.put(it.key(), it));
+    withNewPoints.forEach(it -> this.withNewPoints.put(it.key(), it));
     changed();
   }
 
@@ -79,17 +79,17 @@ public final class Plan implements Judge.Intent {
 
   /** Takes the points of a run, and returns true if there is anything new to try. */
   public boolean learn(Round round) {
-    PointCatalog.News news = catalog.add(round);
-    for (Attempt each : news.fruitful()) {
-      if (each.point().isEmpty() && each.isLong() && fruitful.size() < MAX_FRUITFUL) {
-        fruitful.putIfAbsent(each.key(), each);
+    PointCatalog.Additions added = catalog.add(round);
+    for (Attempt each : added.withNewPoints()) {
+      if (each.point().isEmpty() && each.isLong() && withNewPoints.size() < MAX_EXTENDED) {
+        withNewPoints.putIfAbsent(each.key(), each);
       }
     }
-    return news.isChanged();
+    return added.isChanged();
   }
 
-  public List<Attempt> fruitful() {
-    return List.copyOf(fruitful.values());
+  public List<Attempt> withNewPoints() {
+    return List.copyOf(withNewPoints.values());
   }
 
   /** Returns true unless the user has asked for all files, or for particular ones. */
@@ -142,11 +142,11 @@ public final class Plan implements Judge.Intent {
 
   /** Returns the cells that must first show which tests can be believed during an attempt. */
   public List<Attempt> prerequisites(Attempt attempt) {
-    if (!attempt.believesTests() || known.layout.load() != Layout.Load.TESTS) {
+    if (!attempt.expectsTestsToPass() || known.layout.load() != Layout.Load.TESTS) {
       return List.of();
     }
     return plain(List.of(attempt)).stream()
-        .filter(cell -> known.trust.isUnsettled(cell) && !known.isHopeless(cell))
+        .filter(cell -> known.trust.isUnsettled(cell) && !known.alwaysFails(cell))
         .filter(
             cell ->
                 !known.trust.hasComeBack(cell)
@@ -155,8 +155,11 @@ public final class Plan implements Judge.Intent {
         .toList();
   }
 
-  /** Returns the outages that were wanted at some point, but that the system stands at no time. */
-  public List<Outage> pointless() {
+  /**
+   * Returns the outages that are left out at some point, because they already break the system when
+   * they strike at an arbitrary moment.
+   */
+  public List<Outage> notAimed() {
     AtPoints aimed = new AtPoints(known, this);
     Set<Outage> outages = EnumSet.noneOf(Outage.class);
     for (KnownPoint point : catalog.all()) {
@@ -164,7 +167,7 @@ public final class Plan implements Judge.Intent {
         List<String> nodes = aimed.chosen(point, outage, false);
         if (!nodes.isEmpty()
             && nodes.stream()
-                .allMatch(node -> plain(node, outage).stream().anyMatch(known::isHopeless))) {
+                .allMatch(node -> plain(node, outage).stream().anyMatch(known::alwaysFails))) {
           outages.add(outage);
         }
       }
@@ -174,11 +177,11 @@ public final class Plan implements Judge.Intent {
 
   /** Returns true if the table has such a cell. */
   public boolean hasCell(Service service, Outage outage) {
-    boolean isPointless =
+    boolean hasNoCaller =
         outage.needsCallers()
             && !known.baseline.topology().isCalled(service.node())
             && !known.options.selection().names(outage);
-    return !isPointless
+    return !hasNoCaller
         && service.fits().contains(outage)
         && known.options.selection().includes(service, outage);
   }
@@ -240,7 +243,7 @@ public final class Plan implements Judge.Intent {
   @Override
   public Optional<List<String>> fragile(List<Attempt> attempts) {
     return known.layout.load() != Layout.Load.TESTS
-            || !attempts.stream().allMatch(Attempt::believesTests)
+            || !attempts.stream().allMatch(Attempt::expectsTestsToPass)
         ? Optional.empty()
         : known.trust.fragile(attempts, plain(attempts), known.pace());
   }
@@ -257,7 +260,7 @@ public final class Plan implements Judge.Intent {
               && !known.baseline.hasEnded(node)
               && (known.baseline.canSupervise() || !outage.needsDisk())
               && !known.options.selection().skips(service, outage)
-              && plain(node, outage).stream().noneMatch(known::isHopeless);
+              && plain(node, outage).stream().noneMatch(known::alwaysFails);
         });
   }
 

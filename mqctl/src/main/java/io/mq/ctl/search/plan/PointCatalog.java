@@ -68,9 +68,9 @@ public final class PointCatalog {
    * What a run of attempts has added.
    *
    * @param isChanged whether there is anything new to try
-   * @param fruitful the attempts that have brought new points, or new kinds of log lines
+   * @param withNewPoints the attempts that have brought new points, or new kinds of log lines
    */
-  record News(boolean isChanged, Set<Attempt> fruitful) {}
+  record Additions(boolean isChanged, Set<Attempt> withNewPoints) {}
 
   private final Layout layout;
 
@@ -195,9 +195,9 @@ public final class PointCatalog {
   /**
    * Takes a run of attempts. Each new point gets the moves of its attempt that had begun by then.
    */
-  News add(Round round) {
+  Additions add(Round round) {
     isChanged = false;
-    Set<Attempt> fruitful = new LinkedHashSet<>();
+    Set<Attempt> withNewPoints = new LinkedHashSet<>();
     List<FaultBegun> begun = round.result().faults().begun();
     record Cause(FaultBegun fault, String node) {}
     Map<Cause, List<KnownPoint>> byCause = new LinkedHashMap<>();
@@ -222,11 +222,11 @@ public final class PointCatalog {
           foldLoops(seen);
           for (KnownPoint point : seen) {
             if (!folded.containsKey(point.key()) && add(point)) {
-              fruitful.add(owner(cause.fault(), round));
+              withNewPoints.add(owner(cause.fault(), round));
             }
           }
         });
-    return new News(isChanged, fruitful);
+    return new Additions(isChanged, withNewPoints);
   }
 
   private static Attempt owner(FaultBegun fault, Round round) {

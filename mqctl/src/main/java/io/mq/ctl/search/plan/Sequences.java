@@ -50,7 +50,7 @@ record Sequences(Knowledge known, Plan plan) {
     if ((selection.isOfAllPoints() || (selection.isOfWholeServices() && known.baseline.hasRoles()))
         && (!known.layout.hasTests() || known.options.isDeep() || !replicas.isEmpty())) {
       List<Move> next = longOutages(replicas);
-      Stream.concat(Stream.of(List.<Move>of()), plan.fruitful().stream().map(Attempt::moves))
+      Stream.concat(Stream.of(List.<Move>of()), plan.withNewPoints().stream().map(Attempt::moves))
           .filter(start -> start.size() < MAX_MOVES)
           .flatMap(
               start ->

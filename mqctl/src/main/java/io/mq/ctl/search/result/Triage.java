@@ -1,7 +1,8 @@
-package io.mq.ctl.search;
+package io.mq.ctl.search.result;
 
 import io.mq.ctl.chaos.story.Repeat;
 import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.search.judge.Journal;
 import io.mq.ctl.search.judge.Ledger.State;
 import io.mq.ctl.search.judge.Ledger.Tally;
 import io.mq.ctl.search.judge.Oddities;
@@ -40,6 +41,7 @@ final class Triage {
   private static final int MAX_FAILURES = 3;
 
   private final TrialKeys keys;
+  private final Journal journal;
   private final NodeNames names;
   private final List<Item> items = new ArrayList<>();
   private final List<Finding> findings;
@@ -52,6 +54,7 @@ final class Triage {
    */
   Triage(TrialKeys keys, Progress progress, Selection selection, Optional<Outcome> cutOff) {
     this.keys = keys;
+    journal = progress.journal();
     names =
         new NodeNames(
             progress.layout().services().stream()
@@ -102,6 +105,10 @@ final class Triage {
     return review;
   }
 
+  Tries tries(Suspicion finding) {
+    return Tries.of(finding, journal);
+  }
+
   List<Finding> findings() {
     return findings;
   }
@@ -144,7 +151,7 @@ final class Triage {
     List<FindingKey> all = alike.stream().map(Item::key).distinct().toList();
     Optional<String> accepted = keys.reason(first.key());
     if (accepted.isPresent()) {
-      String places = SearchResult.some(all.stream().map(FindingKey::place).distinct().toList());
+      String places = Words.some(all.stream().map(FindingKey::place).distinct().toList());
       return new Finding(
           code(outcome),
           Status.OK,
@@ -194,33 +201,29 @@ final class Triage {
     }
     List<String> repeat =
         finding
-            .map(
-                it ->
-                    Repeat.ofSearch(
-                        run.command(),
-                        names.in(it.subject().place()),
-                        it.proof().tries(),
-                        it.proof().repeats()))
+            .map(it -> tries(it).lines(run.command(), names.in(it.subject().place())))
             .orElse(Repeat.uncounted(run.command()));
     return new Finding.Evidence(brief, run.details(), run.command(), run.folder(), repeat);
   }
 
   /** Returns a sentence with what a finding still lacks to be a violation. */
-  private static String whyOpen(Suspicion finding) {
+  private String whyOpen(Suspicion finding) {
     Proof proof = finding.proof();
     if (proof.tries() == 0) {
       return "This is not confirmed, because it has not been tried on a new cluster.";
     }
     if (proof.repeats() == 0) {
       return "It did not show again on "
-          + Outlook.count(proof.tries(), "new cluster")
+          + Words.count(proof.tries(), "new cluster")
           + "."
-          + (finding.first().wasAlone()
-              ? ""
-              : " Other trials ran beside it, and may have slowed it down; --jobs 1 rules that"
-                  + " out.");
+          + (tries(finding).wasStarved()
+              ? " mqctl was short of processor time in its trial, so load may have caused it."
+              : "");
     }
-    String again = "It happened again on a new cluster, but ";
+    String again =
+        tries(finding).shown() > 1
+            ? "It happened again on a new cluster, but "
+            : "The system has failed on two clusters, in different ways, but ";
     if (proof.isShort() && proof.watchedMillis() == 0) {
       return again + "no cluster has had the full time to recover.";
     }

@@ -1,9 +1,10 @@
-package io.mq.ctl.search;
+package io.mq.ctl.search.result;
 
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.os.point.Point;
 import io.mq.ctl.search.judge.Ledger;
 import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.loop.Progress;
@@ -30,7 +31,7 @@ final class Notes {
     if (!unreached.isEmpty()) {
       notes.add(
           "No test reaches "
-              + SearchResult.some(unreached)
+              + Words.some(unreached)
               + ", so only an exit or a failed start would show there.");
     }
     if (!unreached.isEmpty() && progress.topology().startsContainers()) {
@@ -39,7 +40,7 @@ final class Notes {
               + " the services instead.");
     }
     if (!skipped.isEmpty()) {
-      notes.add("These tests skip themselves: " + SearchResult.some(skipped) + ".");
+      notes.add("These tests skip themselves: " + Words.some(skipped) + ".");
     }
     return notes;
   }
@@ -68,7 +69,7 @@ final class Notes {
             .toList();
     return Optional.of(
             "An earlier finding did not show again in "
-                + SearchResult.some(places)
+                + Words.some(places)
                 + ". If it depends on timing, that does not prove a fix; its repeat command makes"
                 + " more tries.")
         .filter(_ -> !places.isEmpty());
@@ -81,7 +82,7 @@ final class Notes {
     return Optional.of(
             "An earlier finding did not show again, because its request or file operation has not"
                 + " occurred since the change: "
-                + SearchResult.some(places)
+                + Words.some(places)
                 + ".")
         .filter(_ -> !places.isEmpty());
   }
@@ -94,7 +95,11 @@ final class Notes {
             .filter(it -> it.kind() == Outcome.Kind.BACK && it.notes().forgotTerm())
             .map(Outcome::reason)
             .findFirst();
-    return Stream.of(notSeenAgain(progress), notReachedAgain(progress), ofTrial)
+    return Stream.of(
+            notSeenAgain(progress),
+            notReachedAgain(progress),
+            withoutSupervisors(progress),
+            ofTrial)
         .flatMap(Optional::stream)
         .toList();
   }
@@ -106,21 +111,13 @@ final class Notes {
         progress.flaky().stream().map(it -> it.isEmpty() ? "the command" : it).toList();
     if (!flaky.isEmpty()) {
       notes.add(
-          "Flaky without any fault, so only lasting failures count: "
-              + SearchResult.some(flaky)
-              + ".");
+          "Flaky without any fault, so only lasting failures count: " + Words.some(flaky) + ".");
     }
-    if (!progress.spared().isEmpty()) {
-      notes.add(
-          "The files of dependencies (%s) were left alone; --deep tries them too."
-              .formatted(
-                  SearchResult.some(progress.spared().stream().map(Service::name).toList())));
-    }
+    notes.addAll(ofDependencies(progress));
     if (!progress.sampled().isEmpty()) {
       notes.add(
           "Of the many files of %s, one stood for each kind of call; --deep tries them all."
-              .formatted(
-                  SearchResult.some(progress.sampled().stream().map(Service::name).toList())));
+              .formatted(Words.some(progress.sampled().stream().map(Service::name).toList())));
     }
     unasked(progress).ifPresent(notes::add);
     if (progress.runsTestsAlone()) {
@@ -148,6 +145,40 @@ final class Notes {
         .distinct()
         .forEach(notes::add);
     return notes;
+  }
+
+  /** To follow up a failure, a search may time a kill or a pause by a file of a dependency. */
+  private static List<String> ofDependencies(Progress progress) {
+    List<String> notes = new ArrayList<>();
+    List<String> untouched = new ArrayList<>();
+    for (Service service : progress.spared()) {
+      long points =
+          progress.places().stream()
+              .filter(it -> it.point().point().kind() == Point.Kind.FILE && it.wasTried())
+              .filter(it -> it.point().nodes().contains(service.node()))
+              .count();
+      if (points == 0) {
+        untouched.add(service.name());
+      } else {
+        notes.add(
+            "Faults struck at only %s of the dependency %s, to follow up a failure; --deep tries them all."
+                .formatted(Words.count(points, "file operation"), service.name()));
+      }
+    }
+    if (!untouched.isEmpty()) {
+      notes.add(
+          "The files of dependencies (%s) were left alone; --deep tries them too."
+              .formatted(Words.some(untouched)));
+    }
+    return notes;
+  }
+
+  private static Optional<String> withoutSupervisors(Progress progress) {
+    return progress.doesWithoutSupervisors()
+        ? Optional.of(
+            "No fault was tried at a file operation, because the system failed when mqctl traced"
+                + " its files.")
+        : Optional.empty();
   }
 
   private static Optional<String> unasked(Progress progress) {

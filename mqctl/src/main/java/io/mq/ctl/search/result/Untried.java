@@ -1,7 +1,8 @@
-package io.mq.ctl.search;
+package io.mq.ctl.search.result;
 
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.search.loop.Progress;
+import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Service;
 import io.mq.ctl.support.Excerpt;
 import java.util.ArrayList;
@@ -9,20 +10,48 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
-/** The services, faults and points that no trial has covered. */
-record Untried(Progress progress, Optional<Coverage> coverage) {
+/**
+ * The services, faults and points that no trial has covered.
+ *
+ * @param untried the names of the {@code services}, {@code faults} and {@code points}
+ * @param knowsPoints whether the search has looked for points
+ */
+record Untried(Map<String, List<String>> untried, boolean knowsPoints) {
 
-  Map<String, List<String>> byKind() {
+  /** A trial that was stopped has no result, but its faults have struck, and a result lists it. */
+  static Untried of(Progress progress, Optional<Coverage> coverage, List<Attempt> stopped) {
     Map<String, List<String>> untried = new LinkedHashMap<>();
-    untried.put("services", progress.untriedServices().stream().map(Service::name).toList());
-    untried.put("faults", progress.untriedOutages().stream().map(Outage::word).toList());
-    untried.put("points", coverage.map(Coverage::untried).orElse(List.of("all")));
-    return untried;
+    untried.put(
+        "services",
+        progress.untriedServices().stream()
+            .filter(
+                service ->
+                    stopped.stream()
+                        .noneMatch(
+                            it -> it.nodes().equals(List.of(service.node())) || it.isStorm()))
+            .map(Service::name)
+            .toList());
+    untried.put(
+        "faults",
+        progress.untriedOutages().stream()
+            .filter(
+                outage -> stopped.stream().noneMatch(it -> !it.isStorm() && it.outage() == outage))
+            .map(Outage::word)
+            .toList());
+    Set<String> points =
+        stopped.stream()
+            .filter(it -> it.aimed() >= 0)
+            .map(Attempt::point)
+            .collect(Collectors.toSet());
+    untried.put("points", coverage.map(it -> it.untried(points)).orElse(List.of("all")));
+    return new Untried(untried, coverage.isPresent());
   }
 
   String sentence() {
-    Map<String, List<String>> untried = byKind();
+
     List<String> parts = new ArrayList<>();
     for (String kind : List.of("service", "fault")) {
       List<String> names = untried.get(kind + "s");
@@ -31,7 +60,7 @@ record Untried(Progress progress, Optional<Coverage> coverage) {
       }
     }
     int points = untried.get("points").size();
-    if (coverage.isEmpty()) {
+    if (!knowsPoints) {
       parts.add("all points");
     } else if (points > 0) {
       parts.add(
@@ -46,17 +75,17 @@ record Untried(Progress progress, Optional<Coverage> coverage) {
 
   /** Returns a short sentence that counts what is too much to name; empty if all was tried. */
   Optional<String> row() {
-    Map<String, List<String>> untried = byKind();
+
     List<String> parts = new ArrayList<>();
     few(untried.get("services"), "service", "services").ifPresent(parts::add);
     few(untried.get("faults"), "outage", "kinds of outage").ifPresent(parts::add);
     int points = untried.get("points").size();
     if (points > 0) {
       parts.add(
-          coverage.isEmpty()
+          !knowsPoints
               ? "faults at single requests or file operations"
               : "faults at "
-                  + Outlook.count(points, "point")
+                  + Words.count(points, "point")
                   + " (single requests or file operations)");
     }
     return Optional.of("Not tried: " + String.join("; ", parts) + ".")

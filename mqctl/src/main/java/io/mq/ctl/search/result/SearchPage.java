@@ -1,4 +1,4 @@
-package io.mq.ctl.search;
+package io.mq.ctl.search.result;
 
 import io.mq.ctl.support.Escape;
 import io.mq.ctl.support.LocalFiles;
@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The report of a search: its verdict with its story, its tables, and its other findings.
@@ -22,6 +23,7 @@ public record SearchPage(
     List<List<Cell>> rows,
     List<String> legend,
     List<Finding> sections,
+    List<AlsoSeen.Item> seen,
     List<List<List<String>>> tables) {
   /** The class of a cell in the page's style. */
   public enum Look {
@@ -40,8 +42,24 @@ public record SearchPage(
     }
   }
 
+  static SearchPage of(Summary summary) {
+    return new SearchPage(
+        summary.storms.table(),
+        summary.table.rows(),
+        Stream.of(
+                summary.table.legend(),
+                List.of(summary.untried.sentence()),
+                summary.notes(),
+                summary.triage.review().notes())
+            .flatMap(List::stream)
+            .toList(),
+        summary.all(),
+        summary.seen.items(),
+        Stream.of(summary.pointCounts(), summary.points()).filter(it -> it.size() > 1).toList());
+  }
+
   /** Writes the page, which works offline. */
-  public void write(Path file) throws IOException {
+  void write(Path file) throws IOException {
     StringBuilder html = new StringBuilder(section(sections.getFirst()) + table(storms));
     html.append("<div class=\"sides\"><div><table>\n<tr>");
     rows.getFirst().forEach(cell -> html.append(element("th", cell.text())));
@@ -60,7 +78,7 @@ public record SearchPage(
     legend.forEach(line -> html.append(element("p", line)));
     html.append("</div><div>\n");
     sections.stream().skip(1).map(this::section).forEach(html::append);
-    html.append("</div></div>");
+    html.append("</div></div>").append(alsoSeen());
     tables.forEach(table -> html.append(table(table)));
     LocalFiles.writeResult(
         file,
@@ -68,6 +86,22 @@ public record SearchPage(
             .replace(
                 "{question}", storms.isEmpty() ? "Does it come back?" : "Do the replicas agree?")
             .replace("<table></table>", html));
+  }
+
+  private String alsoSeen() {
+    StringBuilder html = new StringBuilder(seen.isEmpty() ? "" : element("h2", AlsoSeen.HEADING));
+    for (AlsoSeen.Item item : seen) {
+      html.append(
+          "\n<p>%s <a href=\"%s\">%s</a></p>"
+              .formatted(
+                  Escape.html(item.sentence()),
+                  Escape.url(item.path()),
+                  item.path().endsWith(".log") ? "log" : "trial"));
+      if (!item.quotes().isEmpty()) {
+        html.append(element("pre", String.join("\n", item.quotes())));
+      }
+    }
+    return html.toString();
   }
 
   private static String table(List<List<String>> table) {

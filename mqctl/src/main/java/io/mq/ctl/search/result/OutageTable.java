@@ -1,23 +1,25 @@
-package io.mq.ctl.search;
+package io.mq.ctl.search.result;
 
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Lasts;
 import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.search.loop.Cell;
-import io.mq.ctl.search.loop.Progress;
+import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Pace;
 import io.mq.ctl.search.model.Service;
 import io.mq.ctl.support.finding.ResultText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The table of a search, with a row for each outage and a column for each service. */
-public record OutageTable(List<Cell> cells, Progress progress, Options options) {
+public record OutageTable(List<Cell> cells, Layout layout, Optional<Pace> pace, Options options) {
   private static final int BRIEF_ROWS = 5;
 
   private static String mark(Cell cell) {
@@ -32,7 +34,7 @@ public record OutageTable(List<Cell> cells, Progress progress, Options options) 
       case DOUBT ->
           cell.isOdd() ? "?: seen, but not confirmed" : "unclear: the trial proved nothing";
       case IDLE, BLOCKED -> cell.text() + ": " + cell.outcome().reason();
-      case UNTRIED -> "not tried: the same command continues";
+      case UNTRIED -> cell.text() + ": the same command continues";
     };
   }
 
@@ -71,8 +73,7 @@ public record OutageTable(List<Cell> cells, Progress progress, Options options) 
 
   private List<String> part(List<Service> services, List<Outage> outages) {
     return ResultText.table(
-        rows(progress.layout().services().stream().filter(services::contains).toList(), outages)
-            .stream()
+        rows(layout.services().stream().filter(services::contains).toList(), outages).stream()
             .map(row -> row.stream().map(SearchPage.Cell::text).toList())
             .toList());
   }
@@ -143,12 +144,8 @@ public record OutageTable(List<Cell> cells, Progress progress, Options options) 
         has(it -> it.has(Lasts.OVER_A_MINUTE))
             ? ", a long one " + Durations.format(options.longMillis())
             : "";
-    progress
-        .pace()
-        .ifPresent(
-            pace ->
-                lines.add(
-                    "Each fault lasted " + Durations.format(pace.forMillis()) + ofLong + "."));
+    pace.ifPresent(
+        it -> lines.add("Each fault lasted " + Durations.format(it.forMillis()) + ofLong + "."));
     if (options.backWithinMillis() > 0) {
       lines.add(
           "The limit for coming back was "

@@ -1,6 +1,7 @@
-package io.mq.ctl.search;
+package io.mq.ctl.search.result;
 
 import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.search.judge.Oddities.Shown;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.support.Excerpt;
@@ -42,7 +43,7 @@ record FailureList(Progress progress) {
   }
 
   private boolean isInFinding(Shown shown) {
-    String end = ": " + shown.failure().exact();
+    String end = ": " + StableText.ofFailure(shown.failure().key());
     return progress.allFindings().stream()
         .flatMap(it -> it.outcome().signature().stream())
         .anyMatch(line -> line.endsWith(end));
@@ -63,7 +64,7 @@ record FailureList(Progress progress) {
   }
 
   private static String heading(List<Shown> notJudged) {
-    return "Not judged: " + Outlook.count(notJudged.size(), "kind") + " of test failure";
+    return "Not judged: " + Words.count(notJudged.size(), "kind") + " of test failure";
   }
 
   /** Returns a sentence for each. */

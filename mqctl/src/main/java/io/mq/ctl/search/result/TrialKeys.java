@@ -1,4 +1,4 @@
-package io.mq.ctl.search;
+package io.mq.ctl.search.result;
 
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.search.judge.Ledger.State;
@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Names the findings and doubts of a search as the entries of a team's file do. */
-record TrialKeys(AcceptedFindings file, Layout layout) {
+public record TrialKeys(AcceptedFindings file, Layout layout) {
 
   private static final String BEFORE = " before ";
   private static final Pattern CELL = Pattern.compile("([^ :]+):([^ ]+)");
@@ -36,7 +36,7 @@ record TrialKeys(AcceptedFindings file, Layout layout) {
    *
    * @throws ClusterException if one names no outage
    */
-  TrialKeys {
+  public TrialKeys {
     List<String> outages = Outage.ofTable().stream().map(Outage::word).toList();
     for (AcceptedEntry entry : file.entries()) {
       Matcher cell = CELL.matcher(entry.place());
@@ -60,12 +60,12 @@ record TrialKeys(AcceptedFindings file, Layout layout) {
   }
 
   /** Returns a text that changes with the findings that the entries name. */
-  String digest() {
+  public String digest() {
     return Integer.toHexString(
         file.entries().stream().map(it -> List.of(it.place(), it.failures())).toList().hashCode());
   }
 
-  boolean accepts(Site site, Outcome outcome) {
+  public boolean accepts(Site site, Outcome outcome) {
     return !file.entries().isEmpty() && reason(key(site, outcome)).isPresent();
   }
 
@@ -118,7 +118,7 @@ record TrialKeys(AcceptedFindings file, Layout layout) {
         progress.isFinished()
             && progress.obstacle().isEmpty()
             && selection.equals(new Selection(List.of(), List.of()));
-    boolean hasSeenAllPoints = isWhole && progress.seeksPoints() && progress.pointless().isEmpty();
+    boolean hasSeenAllPoints = isWhole && progress.seeksPoints() && progress.notAimed().isEmpty();
     return entry ->
         lacksService(entry)
             || (struck.contains(entry.place()) && !open.contains(entry.place()))

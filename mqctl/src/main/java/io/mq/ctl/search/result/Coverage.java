@@ -1,4 +1,4 @@
-package io.mq.ctl.search;
+package io.mq.ctl.search.result;
 
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.os.point.Points;
@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -90,7 +91,8 @@ final class Coverage {
   private final long left;
   private final long trials;
 
-  Coverage(Progress progress) {
+  /** Takes the number of the trials at points that are left. */
+  Coverage(Progress progress, long left) {
     this.progress = progress;
     Collection<String> loops = progress.catalog().folded().values();
     rows =
@@ -103,7 +105,7 @@ final class Coverage {
                         Collections.frequency(loops, place.point().key())))
             .sorted(Comparator.comparing(Row::nodes).thenComparing(Row::name))
             .toList();
-    left = progress.open().stream().filter(it -> !it.isCell() && !it.isStorm()).count();
+    this.left = left;
     List<String> storms = progress.storms().stream().map(Attempt::key).toList();
     trials =
         progress.tallies().stream()
@@ -142,9 +144,13 @@ final class Coverage {
     return !progress.needsBaseline() && left == 0;
   }
 
-  /** Returns the names of the points at which no fault has struck. */
-  List<String> untried() {
-    return rows.stream().filter(row -> !row.is(Standing.TRIED)).map(Row::name).distinct().toList();
+  /** Returns the names of the points at which no fault has struck, not even in a stopped trial. */
+  List<String> untried(Set<String> stoppedAt) {
+    return rows.stream()
+        .filter(row -> !row.is(Standing.TRIED) && !stoppedAt.contains(row.place().point().key()))
+        .map(Row::name)
+        .distinct()
+        .toList();
   }
 
   /** Returns a sentence such as {@code Faults were tried at 21 of 23 points ...} */
@@ -158,18 +164,9 @@ final class Coverage {
         .formatted(
             count(rows, Standing.TRIED),
             rows.size(),
-            Outlook.count(trials, "trial"),
+            Words.count(trials, "trial"),
             unreached == 0 ? "" : "; " + unreached + " did not occur again",
             skipped == 0 ? "" : "; " + skipped + " skipped");
-  }
-
-  /** Returns what is left, for a list. */
-  List<String> left() {
-    return Stream.of(
-            left == 0 ? "" : Outlook.count(left, "trial") + " at points",
-            progress.needsBaseline() ? "a longer run without faults" : "")
-        .filter(text -> !text.isEmpty())
-        .toList();
   }
 
   /** Returns a doubt if there were too many points to count them all. */
@@ -185,8 +182,8 @@ final class Coverage {
   /**
    * Returns a sentence with the outages that were not aimed at points, because they always fail.
    */
-  Optional<String> pointless() {
-    List<String> words = progress.pointless().stream().map(Outage::word).sorted().toList();
+  Optional<String> notAimed() {
+    List<String> words = progress.notAimed().stream().map(Outage::word).sorted().toList();
     return Optional.of(
             "These faults were not tried at some points, because they already fail as plain"
                 + " outages: "

@@ -1,0 +1,167 @@
+package io.mq.ctl.search;
+
+import static io.mq.ctl.search.Stories.HOURS;
+import static io.mq.ctl.search.Stories.changed;
+import static io.mq.ctl.search.Stories.search;
+import static io.mq.ctl.search.Stories.shop;
+import static io.mq.ctl.search.Stories.soundShop;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.search.Model.Effect;
+import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Result;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** Each count and sentence of a search agrees with the runs that it has made. */
+class CountsTest {
+  private final List<String> lines = new ArrayList<>();
+
+  private static String screen(SimulatedSearch search) {
+    return String.join("\n", search.result().lines(false));
+  }
+
+  private static Result failing(Result result, Symptom.Kind kind, String label) {
+    Symptom symptom = new Symptom(kind, label, label, "it fails", Optional.empty(), 1_000);
+    return changed(
+        result,
+        new Outcome(
+            Outcome.Kind.FAILED,
+            Optional.of(symptom),
+            label,
+            "It fails.",
+            result.outcome().run(),
+            0,
+            0),
+        false);
+  }
+
+  /** Lets the runs with faults end in these ways, in this order, and then in the last way. */
+  @SafeVarargs
+  private static UnaryOperator<Result> inTurn(UnaryOperator<Result>... ends) {
+    Deque<UnaryOperator<Result>> left = new ArrayDeque<>();
+    for (UnaryOperator<Result> end : ends) {
+      left.add(end);
+    }
+    return result ->
+        result.faults().haveActed()
+            ? (left.size() > 1 ? left.remove() : left.element()).apply(result)
+            : result;
+  }
+
+  @Test
+  void a_try_that_missed_the_bug_counts_although_the_next_one_had_another_schedule() {
+    UnaryOperator<Result> exits = it -> failing(it, Symptom.Kind.EXIT, "web EXITS");
+
+    SimulatedSearch search =
+        search(soundShop(), "db:kill", "")
+            .distorting(inTurn(exits, it -> it, exits))
+            .callUntilViolation(HOURS);
+
+    assertTrue(screen(search).contains("It has shown in 2 of 3 tries"), screen(search));
+    Recount.check(search);
+  }
+
+  @Test
+  void a_repeat_that_fails_in_another_way_is_not_said_to_fail_again() {
+    SimulatedSearch search =
+        search(soundShop(), "db:kill", "")
+            .narrating(lines::add)
+            .distorting(
+                inTurn(
+                    it -> failing(it, Symptom.Kind.STALLED, "STALLED"),
+                    it -> failing(it, Symptom.Kind.WRONG_RESULT, "STALE READ")))
+            .callUntilViolation(HOURS);
+
+    assertTrue(lines.contains("db:kill on a new cluster: STALE READ"), lines.toString());
+    assertTrue(screen(search).contains("It has shown in 1 of 2 tries"), screen(search));
+    assertTrue(screen(search).contains("Another try showed STALLED."), screen(search));
+  }
+
+  @Test
+  void a_series_that_a_failure_ends_early_is_named_with_the_outages_that_struck() {
+    AtomicInteger kills = new AtomicInteger();
+    Model model = shop(Effect.EXITS, (hit, _, _) -> hit.stops() && kills.incrementAndGet() != 2);
+
+    SimulatedSearch search =
+        search(model, "db:kill", "").narrating(lines::add).callUntilViolation(HOURS);
+
+    int struck = kills.get() - 2; // The trial and its first repeat had one kill each.
+    assertTrue(
+        struck < search.progress().findings().getFirst().recipe().moves().getFirst().times());
+    assertTrue(
+        lines.contains("db:kill " + struck + " times on a new cluster: EXIT again"),
+        lines.toString());
+  }
+
+  @Test
+  void a_storm_of_which_no_try_reached_its_situation_is_not_called_ok() {
+    Model model = Models.all().stream().filter(it -> it.elects).findFirst().orElseThrow().fixed();
+    model.failsOver = false;
+
+    SimulatedSearch search =
+        search(model, "storm cut-leader", "").narrating(lines::add).call(HOURS);
+
+    assertTrue(
+        lines.stream().anyMatch(it -> it.endsWith(": no try reached its situation")),
+        lines.toString());
+    assertTrue(lines.stream().noneMatch(it -> it.endsWith(": ok")), lines.toString());
+    Recount.check(search);
+  }
+
+  @Test
+  void the_files_of_a_dependency_are_not_said_to_be_left_alone_after_a_kill_at_one() {
+    AtomicInteger kills = new AtomicInteger();
+    Model model =
+        shop(
+                Effect.WRONG_ONCE,
+                (hit, _, _) ->
+                    hit.stops() && hit.node().equals("n1") && kills.incrementAndGet() == 1)
+            .at("n1", 500, "write pg_wal/#");
+
+    SimulatedSearch search = search(model, "db,kill", "").call(HOURS);
+
+    String notes = search.result().notes().toString();
+    assertTrue(notes.contains("of the dependency db, to follow up a failure"), notes);
+    assertFalse(notes.contains("left alone"), notes);
+  }
+
+  @Test
+  void load_is_not_blamed_for_a_failure_unless_starvation_was_measured() {
+    AtomicInteger runs = new AtomicInteger();
+
+    SimulatedSearch search =
+        search(soundShop(), "", "points")
+            .withJobs(4)
+            .distorting(
+                it ->
+                    it.faults().haveActed() && runs.incrementAndGet() == 3
+                        ? failing(it, Symptom.Kind.EXIT, "web EXITS")
+                        : it)
+            .call(HOURS);
+
+    assertFalse(search.progress().findings().getFirst().first().wasAlone());
+    assertTrue(
+        search.verdict().matches(".* It did not show again on [0-9] new clusters[.]"),
+        search.verdict());
+  }
+
+  @Test
+  void outside_a_terminal_each_run_gets_one_line_and_a_long_wait_one_a_minute() {
+    SimulatedSearch search =
+        search(soundShop(), "db:long-cut", "").narrating(lines::add).call(HOURS);
+
+    assertEquals(3, lines.size(), lines.toString());
+    assertTrue(lines.get(1).matches("Running db:long-cut \\(6\\d s\\).*"), lines.get(1));
+    assertEquals("Verdict: OK", search.result().lines(false).getLast());
+  }
+}
