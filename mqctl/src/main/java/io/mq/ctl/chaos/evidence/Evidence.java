@@ -24,8 +24,13 @@ public final class Evidence {
   static final String HEADER = "evidence";
   static final String TYPE = "type";
 
-  /** Readers skip types that they do not know, so a type that a verdict needs raises it. */
-  static final long VERSION = 2;
+  static final long FIRST_VERSION = 1;
+
+  /**
+   * The latest version, which only runs with {@code fail_on_log} have. Earlier releases would skip
+   * the lines that have matched, and could call such a run OK.
+   */
+  static final long BUG_LINES_VERSION = 2;
 
   private final Path file;
   private final Map<String, List<JsonObject>> byType = new HashMap<>();
@@ -48,7 +53,7 @@ public final class Evidence {
         JsonObject line = Json.parse(lines.get(i));
         if (i > 0) {
           evidence.byType.computeIfAbsent(line.text(TYPE), _ -> new ArrayList<>()).add(line);
-        } else if (line.number(HEADER) > VERSION) {
+        } else if (line.number(HEADER) > BUG_LINES_VERSION) {
           throw ClusterException.usage(
               evidence.file + " was written by a later release; check it with that one.");
         }
