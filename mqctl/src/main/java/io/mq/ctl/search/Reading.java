@@ -371,7 +371,7 @@ final class Reading {
   private String warnings() {
     return Stream.of(ForgottenTerms.describe(facts), InvalidAnswers.describe(facts))
         .flatMap(Optional::stream)
-        .map(it -> " But " + facts.wording().recorded(it) + ".")
+        .map(it -> " But " + facts.wording().of(it) + ".")
         .collect(Collectors.joining());
   }
 

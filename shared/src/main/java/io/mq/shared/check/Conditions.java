@@ -41,9 +41,10 @@ public final class Conditions {
     Operation first = created.getFirst();
     if (created.size() > 1) {
       Operation second = created.get(1);
-      String explanation =
-          "topic %s was created twice: %s and %s."
-              .formatted(history.topic, at(first.returnNanos()), at(second.returnNanos()));
+      Sentence explanation =
+          Sentence.of(
+              "topic %s was created twice: %s and %s.",
+              history.topic, at(first.returnNanos()), at(second.returnNanos()));
       return Optional.of(
           new Violation(
               Kind.TOPIC_CREATED_TWICE, history.topic, explanation, List.of(first, second)));
@@ -58,12 +59,12 @@ public final class Conditions {
                 new Violation(
                     Kind.TOPIC_BEFORE_CREATION,
                     history.topic,
-                    "a %s %s succeeded %s, before the call that created the topic %s."
-                        .formatted(
-                            user.kind() == Operation.Kind.ENQUEUE ? "put to" : "get from",
-                            history.topic,
-                            at(user.returnNanos()),
-                            at(first.callNanos())),
+                    Sentence.of(
+                        "a %s %s succeeded %s, before the call that created the topic %s.",
+                        user.kind() == Operation.Kind.ENQUEUE ? "put to" : "get from",
+                        history.topic,
+                        at(user.returnNanos()),
+                        at(first.callNanos())),
                     List.of(user, first)));
   }
 
@@ -73,7 +74,7 @@ public final class Conditions {
       return Optional.empty();
     }
     Operation get = history.phantoms.getFirst();
-    String delivered = get.value() + " was delivered " + at(get.returnNanos());
+    Sentence delivered = Sentence.of("%s was delivered %s", get.value(), at(get.returnNanos()));
     return Optional.of(
         history.refusedPuts.stream()
             .filter(put -> put.value().equals(get.value()))
@@ -83,14 +84,14 @@ public final class Conditions {
                     new Violation(
                         Kind.PHANTOM,
                         history.topic,
-                        delivered + " although its put was refused " + at(put.returnNanos()) + ".",
+                        delivered.plus(" although its put was refused %s.", at(put.returnNanos())),
                         List.of(put, get)))
             .orElseGet(
                 () ->
                     new Violation(
                         Kind.PHANTOM,
                         history.topic,
-                        delivered + " but was never put to this topic.",
+                        delivered.plus(" but was never put to this topic."),
                         List.of(get))));
   }
 
@@ -107,16 +108,16 @@ public final class Conditions {
             .filter(o -> o.kind() == Operation.Kind.DEQUEUE)
             .min((a, b) -> Long.compare(a.callIndex(), b.callIndex()))
             .orElse(second);
-    String explanation =
-        "%s was put %s but delivered %s: to %s %s and to %s %s."
-            .formatted(
-                second.value(),
-                puts.size() == 1 ? "once" : puts.size() + " times",
-                puts.size() == 1 ? "twice" : "more often",
-                first.process(),
-                at(first.returnNanos()),
-                second.process(),
-                at(second.returnNanos()));
+    Sentence explanation =
+        Sentence.of(
+            "%s was put %s but delivered %s: to %s %s and to %s %s.",
+            second.value(),
+            puts.size() == 1 ? "once" : puts.size() + " times",
+            puts.size() == 1 ? "twice" : "more often",
+            first.process(),
+            at(first.returnNanos()),
+            second.process(),
+            at(second.returnNanos()));
     List<Operation> evidence = puts.size() == 1 ? List.of(puts.getFirst(), first, second) : all;
     return Optional.of(new Violation(Kind.DUPLICATE, history.topic, explanation, evidence));
   }
@@ -127,9 +128,10 @@ public final class Conditions {
       if (history.getReturn[v] < history.putCall[v]) {
         Operation put = history.puts.get(v);
         Operation get = history.gets[v];
-        String explanation =
-            "%s was delivered %s, before its put began %s."
-                .formatted(put.value(), at(get.returnNanos()), at(put.callNanos()));
+        Sentence explanation =
+            Sentence.of(
+                "%s was delivered %s, before its put began %s.",
+                put.value(), at(get.returnNanos()), at(put.callNanos()));
         return Optional.of(
             new Violation(Kind.BEFORE_PUT, history.topic, explanation, List.of(put, get)));
       }
@@ -147,15 +149,18 @@ public final class Conditions {
         Operation get = history.gets[u];
         Operation laterPut = history.puts.get(v);
         Operation laterGet = history.gets[v];
-        String explanation =
-            "%1$s was acknowledged %2$s, before the put of %3$s began %4$s, but %3$s was delivered first: its get ended %5$s, before the get that returned %1$s began %6$s."
-                .formatted(
-                    put.value(),
-                    at(put.returnNanos()),
-                    laterPut.value(),
-                    at(laterPut.callNanos()),
-                    at(laterGet.returnNanos()),
-                    at(get.callNanos()));
+        Sentence explanation =
+            Sentence.of(
+                "%s was acknowledged %s, before the put of %s began %s, but %s was delivered first:"
+                    + " its get ended %s, before the get that returned %s began %s.",
+                put.value(),
+                at(put.returnNanos()),
+                laterPut.value(),
+                at(laterPut.callNanos()),
+                laterPut.value(),
+                at(laterGet.returnNanos()),
+                put.value(),
+                at(get.callNanos()));
         return Optional.of(
             new Violation(
                 Kind.REORDERED, history.topic, explanation, List.of(put, get, laterPut, laterGet)));
@@ -191,9 +196,10 @@ public final class Conditions {
       TopicHistory history, List<Operation> lost, int takers, int overtaker) {
     Operation laterPut = history.puts.get(overtaker);
     Operation laterGet = history.gets[overtaker];
-    String although =
-        ", although %s, which was put later (%s), was delivered %s"
-            .formatted(laterPut.value(), at(laterPut.callNanos()), at(laterGet.returnNanos()));
+    Sentence although =
+        Sentence.of(
+            ", although %s, which was put later (%s), was delivered %s",
+            laterPut.value(), at(laterPut.callNanos()), at(laterGet.returnNanos()));
     List<Operation> operations = new ArrayList<>(lost);
     operations.add(laterPut);
     operations.add(laterGet);
@@ -203,14 +209,17 @@ public final class Conditions {
         Kind.LOST, history.topic, explainLost(lost, although, takers), operations, subHistory);
   }
 
-  static String explainLost(List<Operation> lost, String although, int takers) {
+  static Sentence explainLost(List<Operation> lost, Sentence although, int takers) {
     if (takers == 0) {
       Operation first = lost.getFirst();
-      return "%s was acknowledged %s but never delivered%s."
-          .formatted(first.value(), at(first.returnNanos()), although);
+      return Sentence.of(
+          "%s was acknowledged %s but never delivered%s.",
+          first.value(), at(first.returnNanos()), although);
     }
-    return "%d acknowledged messages (%s) were never delivered%s; only %s of unknown outcome had been called by then, too few to have taken them all."
-        .formatted(lost.size(), values(lost), although, takers == 1 ? "1 get" : takers + " gets");
+    return Sentence.of(
+        "%d acknowledged messages (%s) were never delivered%s; only %s of unknown outcome had been"
+            + " called by then, too few to have taken them all.",
+        lost.size(), values(lost), although, takers == 1 ? "1 get" : takers + " gets");
   }
 
   /** Returns a violation that is proven by all operations that can have affected an answer. */
@@ -224,10 +233,11 @@ public final class Conditions {
             .mapToLong(Operation::returnIndex)
             .reduce(0, Math::max);
     history.unknownGets.stream().filter(get -> get.callIndex() < end).forEach(all::add);
-    String explanation =
-        "a FIFO queue cannot execute these "
-            + all.size()
-            + " operations in any order that respects their call and return times.";
+    Sentence explanation =
+        Sentence.of(
+            "a FIFO queue cannot execute these %d operations in any order that respects their call"
+                + " and return times.",
+            all.size());
     return new Violation(Kind.NOT_LINEARIZABLE, history.topic, explanation, all);
   }
 

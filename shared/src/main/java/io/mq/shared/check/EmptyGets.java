@@ -151,10 +151,11 @@ final class EmptyGets {
     boolean isLoss =
         delivered.isEmpty() && lost.stream().allMatch(put -> put.returnIndex() < get.callIndex());
     if (isLoss) {
-      String although =
-          ", although a later get by %s (%s) found the topic empty"
-              .formatted(get.process(), Findings.at(get.callNanos()));
-      String explanation = Conditions.explainLost(lost, although, unknownGets.size());
+      Sentence although =
+          Sentence.of(
+              ", although a later get by %s (%s) found the topic empty",
+              get.process(), Findings.at(get.callNanos()));
+      Sentence explanation = Conditions.explainLost(lost, although, unknownGets.size());
       return new Violation(Kind.LOST, history.topic, explanation, operations, subHistory);
     }
     return new Violation(
@@ -165,30 +166,32 @@ final class EmptyGets {
         subHistory);
   }
 
-  private String explainFalseEmpty(
+  private Sentence explainFalseEmpty(
       Operation get, List<Integer> delivered, List<Operation> lost, int takers) {
-    List<String> messages = new ArrayList<>();
+    List<Sentence> messages = new ArrayList<>();
     for (int put : delivered) {
       Operation message = history.puts.get(put);
       messages.add(
-          message.value() + " " + fromTo(message.returnNanos(), history.gets[put].callNanos()));
+          Sentence.of(
+              "%s %s",
+              message.value(), fromTo(message.returnNanos(), history.gets[put].callNanos())));
     }
     if (!lost.isEmpty()) {
       messages.add(
-          "%s since %s%s"
-              .formatted(
-                  Conditions.values(lost),
-                  Operation.millis(lost.getFirst().returnNanos()),
-                  takers == 0
-                      ? ""
-                      : " (of which gets of unknown outcome can have taken " + takers + ")"));
+          Sentence.of(
+              "%s since %s%s",
+              Conditions.values(lost),
+              Sentence.time(lost.getFirst().returnNanos()),
+              takers == 0
+                  ? ""
+                  : " (of which gets of unknown outcome can have taken " + takers + ")"));
     }
-    return "a get by %s found the topic empty %s, although it contained messages all that time: %s."
-        .formatted(
-            get.process(), fromTo(get.callNanos(), get.returnNanos()), String.join(", ", messages));
+    return Sentence.of(
+        "a get by %s found the topic empty %s, although it contained messages all that time: %s.",
+        get.process(), fromTo(get.callNanos(), get.returnNanos()), Sentence.join(", ", messages));
   }
 
-  private static String fromTo(long fromNanos, long toNanos) {
-    return "from " + Operation.millis(fromNanos) + " to " + Operation.millis(toNanos);
+  private static Sentence fromTo(long fromNanos, long toNanos) {
+    return Sentence.of("from %s to %s", Sentence.time(fromNanos), Sentence.time(toNanos));
   }
 }

@@ -94,9 +94,9 @@ public final class Findings {
         new LinkedHashMap<>(details));
   }
 
-  /** Formats a time for an explanation, as {@code at 12.30 ms}. */
-  public static String at(long nanos) {
-    return "at " + Operation.millis(nanos);
+  /** Returns a time for an explanation, as {@code at 12.30 ms}. */
+  public static Sentence at(long nanos) {
+    return Sentence.of("at %s", Sentence.time(nanos));
   }
 
   private Verdict verdict(List<Operation> operations, String promise) {

@@ -8,7 +8,7 @@ import java.util.List;
  * A violation with its evidence.
  *
  * @param topic the topic, key or other object
- * @param explanation one sentence for people
+ * @param sentence its explanation for people
  * @param operations those that the explanation mentions
  * @param subHistory a small part of the history that is a violation by itself; contains {@code
  *     operations}
@@ -17,7 +17,7 @@ import java.util.List;
 public record Violation(
     Kind kind,
     String topic,
-    String explanation,
+    Sentence sentence,
     List<Operation> operations,
     List<Operation> subHistory,
     List<Edge> cycle) {
@@ -31,7 +31,7 @@ public record Violation(
    * @param from the name of an operation
    * @param kind such as {@code rw}
    */
-  public record Edge(String from, String to, String kind, String sentence) {}
+  public record Edge(String from, String to, String kind, Sentence sentence) {}
 
   /** What the system did wrong. A workload may define more, each as one constant. */
   public static final class Kind {
@@ -109,19 +109,24 @@ public record Violation(
   public Violation(
       Kind kind,
       String topic,
-      String explanation,
+      Sentence sentence,
       List<Operation> operations,
       List<Operation> subHistory) {
-    this(kind, topic, explanation, operations, subHistory, List.of());
+    this(kind, topic, sentence, operations, subHistory, List.of());
   }
 
   /** Creates a violation that is proven by the operations that its explanation mentions. */
-  public Violation(Kind kind, String topic, String explanation, List<Operation> operations) {
-    this(kind, topic, explanation, operations, operations);
+  public Violation(Kind kind, String topic, Sentence sentence, List<Operation> operations) {
+    this(kind, topic, sentence, operations, operations);
+  }
+
+  /** Returns the plain text of its sentence. */
+  public String explanation() {
+    return sentence.toString();
   }
 
   /** Returns the same violation with another explanation. */
-  public Violation explained(String text) {
+  public Violation explained(Sentence text) {
     return new Violation(kind, topic, text, operations, subHistory, cycle);
   }
 

@@ -5,6 +5,7 @@ import io.mq.ctl.chaos.load.RunClock;
 import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.os.point.Point;
 import io.mq.ctl.os.point.Points;
+import io.mq.shared.check.Sentence;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -78,7 +79,14 @@ public final class Cued {
    * @param round the number of its try, from 1
    * @param text such as {@code partition of n2 (the leader), after reads alone}
    */
-  public record StormStep(long time, int round, String text) implements Observation {
+  public record StormStep(long time, int round, String text, Optional<Sentence> sentence)
+      implements Observation {
+
+    /** Keeps the sentence in parts too, which the folders of earlier releases lack. */
+    public StormStep(long time, int round, Sentence sentence) {
+      this(time, round, sentence.toString(), Optional.of(sentence));
+    }
+
     public String describe() {
       return "storm random, try " + round + ": " + text;
     }

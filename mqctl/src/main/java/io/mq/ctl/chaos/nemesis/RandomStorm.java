@@ -8,6 +8,7 @@ import io.mq.ctl.chaos.nemesis.RandomTry.Moment;
 import io.mq.ctl.chaos.nemesis.RandomTry.Step;
 import io.mq.ctl.chaos.nemesis.StormSteps.Missed;
 import io.mq.ctl.cluster.admin.NodeStatus;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
@@ -37,7 +38,16 @@ final class RandomStorm {
   private record Active(StepFault fault, List<NodeId> nodes, Item item) {}
 
   /** The node that a moment is about, and what was really seen of that moment. */
-  private record Occasion(NodeId node, String words) {}
+  private record Occasion(NodeId node, Sentence words) {
+    Occasion(NodeId node, String words) {
+      this(node, Sentence.of(words));
+    }
+
+    /** Takes a pattern that has a place for the node. */
+    static Occasion naming(NodeId node, String pattern) {
+      return new Occasion(node, Sentence.of(pattern, Sentence.node(node)));
+    }
+  }
 
   private final StormSteps steps;
   private final Target target;
@@ -62,7 +72,7 @@ final class RandomStorm {
   void play() throws Missed, InterruptedException {
     if (plan.hasSlowLinks()) {
       steps.delay(nodes, "out", steps.linkMillis(8));
-      steps.note(round, "delay of all links, for the whole try");
+      steps.note(round, Sentence.of("delay of all links, for the whole try"));
     }
     for (Step step : plan.steps()) {
       RandomGenerator random = new SplittableRandom(step.seed());
@@ -107,7 +117,7 @@ final class RandomStorm {
       case NEW_LEADER -> {
         depose();
         yield awaitLeader()
-            ? new Occasion(leader, "just after " + leader + " was elected")
+            ? Occasion.naming(leader, "just after %s was elected")
             : new Occasion(leader, "while no new leader was seen");
       }
       case CATCH_UP -> {
@@ -142,7 +152,7 @@ final class RandomStorm {
                                 || it.isCandidate()
                                 || (it.term() == 0 && it.claimsToLead()))
                     .map(NodeStatus::id))
-        .map(it -> new Occasion(it, "just after " + it + " entered an election"))
+        .map(it -> Occasion.naming(it, "just after %s entered an election"))
         .orElse(new Occasion(leader, "while no election was seen"));
   }
 
@@ -156,7 +166,7 @@ final class RandomStorm {
     for (NodeId node : nodes) {
       delays.add(steps.delay(List.of(node), "out", partOfElection(random.nextDouble(0.2, 0.8))));
     }
-    steps.note(round, "delay of all links, so that elections overlap");
+    steps.note(round, Sentence.of("delay of all links, so that elections overlap"));
     var _ = election();
     end(_ -> true);
     Optional<NodeId> winner =
@@ -201,10 +211,8 @@ final class RandomStorm {
     steps.awaitFollower(node);
     steps.sleep(random.nextLong(8 * millis));
     steps.end(slow);
-    return new Occasion(
-        node,
-        (steps.applied(node) < goal ? "while %s was catching up" : "after %s returned")
-            .formatted(node));
+    return Occasion.naming(
+        node, steps.applied(node) < goal ? "while %s was catching up" : "after %s returned");
   }
 
   private Occasion catchUp(NodeId node) throws Missed, InterruptedException {
@@ -213,8 +221,7 @@ final class RandomStorm {
     boolean hasCaughtUp =
         steps.within(
             ELECTIONS * steps.electionMillis(), () -> goal >= 0 && steps.applied(node) >= goal);
-    return new Occasion(
-        node, (hasCaughtUp ? "just after %s caught up" : "after %s returned").formatted(node));
+    return Occasion.naming(node, hasCaughtUp ? "just after %s caught up" : "after %s returned");
   }
 
   private Occasion newFile(List<NodeId> order) throws Missed, InterruptedException {
@@ -230,7 +237,7 @@ final class RandomStorm {
     return underFullLoad(
             files.isEmpty() ? 0 : FILE_MILLIS,
             () -> files.keySet().stream().filter(it -> files.get(it).hasReplacedOne()))
-        .map(it -> new Occasion(it, "just after " + it + " replaced or removed a file"))
+        .map(it -> Occasion.naming(it, "just after %s replaced or removed a file"))
         .orElse(new Occasion(leader, "after writes"));
   }
 
@@ -260,7 +267,7 @@ final class RandomStorm {
   private void cut(NodeId node, String purpose) throws Missed {
     active.add(
         new Active(StepFault.PARTITION, List.of(node), steps.begin("partition", List.of(node))));
-    note(active.getLast(), purpose);
+    note(active.getLast(), Sentence.data(purpose));
   }
 
   private Active inject(StepFault fault, List<NodeId> victims, RandomGenerator random)
@@ -280,9 +287,9 @@ final class RandomStorm {
     return active.getLast();
   }
 
-  private void note(Active fault, String words) {
-    String names = String.join(" ", fault.nodes().stream().sorted().map(NodeId::toString).toList());
-    steps.note(round, fault.fault() + " of " + names + ", " + words);
+  private void note(Active fault, Sentence words) {
+    Sentence victims = Sentence.nodes(" ", fault.nodes().stream().sorted().toList());
+    steps.note(round, Sentence.of("%s of %s, %s", fault.fault(), victims, words));
   }
 
   private void hold(Step step, Active fault, RandomGenerator random)

@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.nemesis;
 
 import io.mq.ctl.chaos.evidence.ExitWatch;
 import io.mq.ctl.chaos.evidence.Observation;
+import io.mq.ctl.chaos.system.Obstacle;
 import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.admin.NodeStatus;
@@ -26,8 +27,14 @@ import java.util.function.Supplier;
  * @param problem why the system has not recovered; empty if it has
  * @param isExcused whether the system may not be to blame: mqctl itself ran too little, or could
  *     not bring a member back
+ * @param obstacle the problem in fields; empty without a problem, and up to 0.10.0
  */
-public record Recovery(long millis, boolean isServing, String problem, boolean isExcused) {
+public record Recovery(
+    long millis,
+    boolean isServing,
+    String problem,
+    boolean isExcused,
+    Optional<Obstacle> obstacle) {
 
   /** The evidence that all faults were cleared at that time, and of what followed. */
   public record Healed(long time, Recovery recovery) implements Observation {}
@@ -41,8 +48,11 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
   /** Time in which mqctl did not run extends the timeout, up to so many times its length. */
   private static final int MAX_TIMEOUTS = 3;
 
-  public Recovery(long millis, boolean isServing, String problem) {
-    this(millis, isServing, problem, false);
+  /** Returns the end of a wait, which has succeeded if there is no obstacle. */
+  public static Recovery of(
+      long millis, boolean isServing, Optional<Obstacle> obstacle, boolean isExcused) {
+    String problem = obstacle.map(it -> it.sentence().toString()).orElse("");
+    return new Recovery(millis, isServing, problem, isExcused, obstacle);
   }
 
   /** Returns true if the system acknowledged nothing, although mqctl kept asking. */
@@ -98,7 +108,7 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
   public static Recovery await(
       SystemUnderTest system,
       IntPredicate isServed,
-      Supplier<Optional<String>> straggler,
+      Supplier<Optional<Obstacle>> straggler,
       long timeoutMillis,
       long stallMillis,
       BooleanSupplier isHopeless)
@@ -113,7 +123,7 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
   static Recovery await(
       SystemUnderTest system,
       IntPredicate isServed,
-      Supplier<Optional<String>> straggler,
+      Supplier<Optional<Obstacle>> straggler,
       long timeoutMillis,
       long stallMillis,
       BooleanSupplier isHopeless,
@@ -126,8 +136,8 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
     boolean isServing = false;
     for (int i = 0; ; i++) {
       isServing = isServing || isServed.test(i % nodes);
-      Optional<String> absent = absentMember(system);
-      Optional<String> down = absent.or(() -> down(system));
+      Optional<Obstacle> absent = absentMember(system);
+      Optional<Obstacle> down = absent.or(() -> down(system));
       long upMillis = millisSince(upSinceNanos);
       long lostMillis = lost.getAsLong();
       if (down.isPresent()
@@ -136,9 +146,12 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
         upMillis = 0;
         lostBefore = lostMillis;
       }
-      Optional<String> problem =
+      Optional<Obstacle> problem =
           down.or(system::settle)
-              .or(isServing ? straggler : () -> Optional.of("it does not serve the workload"));
+              .or(
+                  isServing
+                      ? straggler
+                      : () -> Optional.of(Obstacle.of("it does not serve the workload")));
       long millis = millisSince(startNanos);
       // However late it is, each node is asked once.
       boolean askedAll = isServing || i + 1 >= nodes;
@@ -146,7 +159,7 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
           || ((isServing || millis >= stallMillis || (down.isPresent() && areAllDown(system)))
               && isHopeless.getAsBoolean())
           || (askedAll && !isServing && upMillis >= stallMillis)) {
-        return new Recovery(millis, isServing, problem.orElse(""));
+        return Recovery.of(millis, isServing, problem, false);
       }
       if (askedAll
           && (millis - lostMillis >= timeoutMillis || millis >= MAX_TIMEOUTS * timeoutMillis)) {
@@ -155,10 +168,10 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
             ", but mqctl itself did not get to run for "
                 + lostMillis
                 + " ms of that time; try again when the machine is less busy";
-        return new Recovery(
+        return Recovery.of(
             millis,
             isServing,
-            problem.get() + (isStarved ? excuse : ""),
+            isStarved ? problem.map(it -> it.plus(excuse)) : problem,
             isStarved || absent.isPresent());
       }
       Thread.sleep(Threads.backoffMillis(POLL_MILLIS, millis));
@@ -166,7 +179,7 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
   }
 
   /** Continues to bring back the nodes that will not come up by themselves. */
-  private static Optional<String> absentMember(SystemUnderTest system) {
+  private static Optional<Obstacle> absentMember(SystemUnderTest system) {
     return system.absent().isEmpty() ? Optional.empty() : system.settle();
   }
 
@@ -202,11 +215,11 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
   }
 
-  private static Optional<String> down(SystemUnderTest system) {
+  private static Optional<Obstacle> down(SystemUnderTest system) {
     return system.status().nodes().stream()
         .filter(node -> node.condition() != Condition.UP)
         .findFirst()
         .map(NodeStatus::id)
-        .map(id -> id + " does not answer");
+        .map(id -> Obstacle.ofNode(id, "does not answer"));
   }
 }

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.nemesis;
 
+import io.mq.ctl.chaos.system.Obstacle;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.shared.id.NodeId;
@@ -73,8 +74,8 @@ public final class Replicas {
     rises.clear();
   }
 
-  /** Returns a clause about a node that has not caught up. The caller keeps writing meanwhile. */
-  public synchronized Optional<String> behind(SystemStatus status) {
+  /** Returns a node that has not caught up. The caller keeps writing meanwhile. */
+  public synchronized Optional<Obstacle> behind(SystemStatus status) {
     see(status);
     // With shards, the numbers of two nodes cannot be compared.
     if (goal < 0 && status.nodes().stream().filter(NodeStatus::claimsToLead).count() == 1) {
@@ -90,9 +91,11 @@ public final class Replicas {
         .findFirst()
         .map(
             it ->
-                "%s does not catch up: it has applied %d, and the leader %d"
-                    .formatted(
-                        it.id(), applied(it), status.leader().map(Replicas::applied).orElse(goal)));
+                Obstacle.ofNode(
+                    it.id(),
+                    "does not catch up: it has applied %d, and the leader %d"
+                        .formatted(
+                            applied(it), status.leader().map(Replicas::applied).orElse(goal))));
   }
 
   private static long applied(NodeStatus node) {

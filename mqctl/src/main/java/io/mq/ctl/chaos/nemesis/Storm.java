@@ -11,6 +11,7 @@ import io.mq.ctl.chaos.faults.Target;
 import io.mq.ctl.chaos.load.RunClock;
 import io.mq.ctl.chaos.nemesis.Agenda.Item;
 import io.mq.ctl.chaos.nemesis.StormSteps.Missed;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
@@ -110,7 +111,10 @@ final class Storm {
   private void randomSteps(NodeId leader, int round) throws Missed, InterruptedException {
     if (steps.electionMillis() == 0) {
       steps.note(
-          round, "partition of the leader " + leader + ", to see how long an election takes");
+          round,
+          Sentence.of(
+              "partition of the leader %s, to see how long an election takes",
+              Sentence.node(leader)));
     }
     new RandomStorm(steps, target, RandomTry.draw(allowed, seed, round), round, measured(leader))
         .play();

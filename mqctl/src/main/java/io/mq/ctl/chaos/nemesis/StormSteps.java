@@ -10,6 +10,7 @@ import io.mq.ctl.chaos.load.RunClock;
 import io.mq.ctl.chaos.nemesis.Agenda.Item;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,7 +112,7 @@ final class StormSteps {
   }
 
   /** Records a step of the random storm, whose fault has just begun. */
-  void note(int round, String text) {
+  void note(int round, Sentence text) {
     nemesis.note(new Cued.StormStep(clock.nanos(), round, text));
   }
 

@@ -258,9 +258,7 @@ record ReportData(String journal, String run) {
   /** Returns a text such as {@code c3 put m7 to orders on n1: ok}. */
   static String sentence(Wording wording, Operation operation) {
     String text = new StoryText(wording).operation(operation);
-    return TestsWorkload.TEST.is(operation) || text.startsWith(operation.process())
-        ? text
-        : client(operation) + " " + text;
+    return TestsWorkload.wrote(wording.history()) ? text : client(operation) + " " + text;
   }
 
   private static double millis(long nanos) {

@@ -22,6 +22,7 @@ import io.mq.ctl.chaos.nemesis.Replicas;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.schedule.ScheduleFile;
 import io.mq.ctl.chaos.system.Need;
+import io.mq.ctl.chaos.system.Obstacle;
 import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.chaos.trial.Driver;
 import io.mq.ctl.chaos.trial.Site;
@@ -366,10 +367,8 @@ public final class ChaosRun {
     }
   }
 
-  /**
-   * Returns a clause about a replica that kept up or answered before the faults, and does not now.
-   */
-  private Optional<String> straggler() {
+  /** Returns a replica that kept up or answered before the faults, and does not now. */
+  private Optional<Obstacle> straggler() {
     List<Nemesis.Span> faults = nemesis.spans();
     // A node with damaged files may rightly wait for an operator. mqnode has a check of its own,
     // and Maelstrom's nodes keep Maelstrom's rules.
@@ -382,7 +381,7 @@ public final class ChaosRun {
     Load load = driver.load().get();
     List<NodeId> nodes = system.targets();
     SystemStatus status = system.status();
-    Optional<String> behind = replicas.behind(status);
+    Optional<Obstacle> behind = replicas.behind(status);
     if (behind.isPresent()) {
       status.leader().ifPresent(it -> load.operateAt(Math.max(0, nodes.indexOf(it.id()))));
       return behind;
@@ -402,7 +401,7 @@ public final class ChaosRun {
     return nodes.stream()
         .filter(isSilent)
         .findFirst()
-        .map(it -> it + " acknowledged requests before the faults, but none since");
+        .map(it -> Obstacle.ofNode(it, "acknowledged requests before the faults, but none since"));
   }
 
   private void noteInterrupt(String reason) {

@@ -48,8 +48,7 @@ public record FaultText(Wording wording) {
   public String begin(FaultSpan fault) {
     return switch (fault.catalogName()) {
       case "new-address", "reschedule", "failover" -> nodes(fault) + " went down" + point(fault);
-      case "isolate" ->
-          clause(fault) + (clause(fault).endsWith("cut off") ? " from the other nodes" : "");
+      case "isolate" -> clause(fault) + (isLoneCut(fault) ? " from the other nodes" : "");
       case "terminate" -> nodes(fault) + was(fault) + "stopped with SIGTERM" + point(fault);
       case "delay", "client-delay", "drop", "client-drop" ->
           clause(fault) + " (" + detail(fault) + ")";
@@ -133,10 +132,19 @@ public record FaultText(Wording wording) {
         });
   }
 
+  /** Returns true if a cut concerns all ports, and leaves at most two groups. */
+  private static boolean isPlain(FaultSpan cut) {
+    return cut.details().port() == 0 && cut.details().groups().size() <= 2;
+  }
+
+  private boolean isLoneCut(FaultSpan cut) {
+    return hasNodes(cut) && isPlain(cut) && cut.victims().size() == 1 && cut.point().isEmpty();
+  }
+
   private Optional<String> ofNetwork(FaultSpan fault) {
     String was = was(fault);
     List<List<String>> groups = fault.details().groups();
-    boolean isPlain = fault.details().port() == 0 && groups.size() <= 2;
+    boolean isPlain = isPlain(fault);
     List<String> others = groups.stream().skip(1).flatMap(List::stream).toList();
     String cut = was + "cut off";
     return Optional.ofNullable(
@@ -183,6 +191,6 @@ public record FaultText(Wording wording) {
   }
 
   private String point(FaultSpan fault) {
-    return fault.point().isEmpty() ? "" : " before \"" + wording.recorded(fault.point()) + '"';
+    return fault.point().isEmpty() ? "" : " before \"" + wording.point(fault.point()) + '"';
   }
 }

@@ -6,6 +6,7 @@ import io.mq.ctl.chaos.evidence.LogWatch.NewError;
 import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.os.disk.PowerLoss;
 import io.mq.shared.check.Accounting;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.Operation;
 import java.util.List;
@@ -52,7 +53,7 @@ public record Headline(Occasion occasion, Failure failure, List<Remark> remarks)
     record WrongAnswer(Violation violation, Accounting counts) implements Failure {}
 
     /** An invariant is broken, which its checker has explained in a clause. */
-    record Broken(String explanation) implements Failure {}
+    record Broken(Sentence explanation) implements Failure {}
 
     record Exited(Exit exit) implements Failure {}
 
@@ -60,7 +61,7 @@ public record Headline(Occasion occasion, Failure failure, List<Remark> remarks)
 
     record NotReady(String node, boolean isRunning, Optional<String> limit) implements Failure {}
 
-    record NotBack(String problem, Optional<String> limit) implements Failure {}
+    record NotBack(Sentence problem, Optional<String> limit) implements Failure {}
 
     /**
      * A run of the user's tests has failed.
@@ -87,7 +88,7 @@ public record Headline(Occasion occasion, Failure failure, List<Remark> remarks)
     record ControlFailed(String folder, boolean isAlike) implements Remark {}
 
     /** A clause that counts the answers that broke the API, and quotes one. */
-    record BrokeApi(String clause) implements Remark {}
+    record BrokeApi(Sentence clause) implements Remark {}
 
     /** No node starts after a power loss. It has the words of one, unless the headline has them. */
     record NoNodeStarts(Optional<LastWords> words) implements Remark {}

@@ -87,7 +87,7 @@ public record HeadlineText(Wording wording) {
     return switch (failure) {
       case Failure.WrongAnswer it ->
           wording.shortKeys(new WrongAnswerText(wording, it.violation()).pattern());
-      case Failure.Broken it -> wording.recorded(it.explanation());
+      case Failure.Broken it -> wording.of(it.explanation());
       case Failure.Exited it -> exit(it.exit());
       case Failure.LoggedBug it ->
           wording.name(it.bug().node()) + " logged a line that matches fail_on_log";
@@ -112,7 +112,7 @@ public record HeadlineText(Wording wording) {
       case Failure.WrongAnswer _, Failure.Broken _, Failure.NotReady _ -> Optional.empty();
       case Failure.Exited it -> lastWords(it.exit());
       case Failure.LoggedBug it -> Optional.of(Wording.quoted(it.bug().line()));
-      case Failure.NotBack it -> Optional.of(wording.recorded(it.problem()));
+      case Failure.NotBack it -> Optional.of(wording.of(it.problem()));
       case Failure.TestFailed it -> it.quote().map(Wording::quoted);
       case Failure.TestKeepsFailing it -> it.quote().map(Wording::quoted);
       case Failure.WorkLost it ->
@@ -171,7 +171,7 @@ public record HeadlineText(Wording wording) {
                   : "A run without faults did not pass either; see ")
               + it.folder()
               + ".";
-      case Remark.BrokeApi it -> "Meanwhile, " + wording.recorded(it.clause()) + ".";
+      case Remark.BrokeApi it -> "Meanwhile, " + wording.of(it.clause()) + ".";
       case Remark.TestSaid it -> "The test said: " + Wording.quoted(it.quote()) + ".";
       case Remark.ServiceLogged it -> logged(it);
       case Remark.DeadConnections it ->

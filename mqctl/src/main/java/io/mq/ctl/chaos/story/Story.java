@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.story;
 
 import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
 import io.mq.ctl.os.disk.PowerLoss;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.history.Operation;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,7 @@ import java.util.OptionalLong;
  * @param all every event of mqctl in the same period, for the merged log
  * @param notes what the checkers and the rules add, in their own words
  */
-public record Story(List<Event> events, List<Event> all, List<String> notes) {
+public record Story(List<Event> events, List<Event> all, List<Sentence> notes) {
 
   /** One line of a story. */
   public sealed interface Event {
@@ -53,10 +54,10 @@ public record Story(List<Event> events, List<Event> all, List<String> notes) {
       implements Event {}
 
   /** mqctl has stopped waiting for the system to recover. */
-  public record GaveUp(long nanos, long waitedMillis, String problem) implements Event {}
+  public record GaveUp(long nanos, long waitedMillis, Sentence problem) implements Event {}
 
   /** A checker has seen something, and has described it in its own words. */
-  public record Observed(long nanos, String text) implements Event {}
+  public record Observed(long nanos, Sentence text) implements Event {}
 
   /** A node has logged some lines. Other nodes may have logged the same. */
   public record Logged(long nanos, String node, List<String> lines, List<String> others)

@@ -30,7 +30,7 @@ public record StoryText(Wording wording) {
       }
     }
     lines.add("");
-    story.notes().stream().map(wording::recorded).forEach(lines::add);
+    story.notes().stream().map(wording::of).forEach(lines::add);
     return lines;
   }
 
@@ -47,7 +47,7 @@ public record StoryText(Wording wording) {
                         "time", it.nanos(), "clock", wording.clock(it.nanos()), "lines", of(it)))
             .toList(),
         "notes",
-        story.notes().stream().map(wording::recorded).toList());
+        story.notes().stream().map(wording::of).toList());
   }
 
   /** Returns the line of an event, and any lines that belong below it. */
@@ -87,8 +87,8 @@ public record StoryText(Wording wording) {
               "mqctl stopped waiting for a recovery after %s: %s"
                   .formatted(
                       Wording.seconds(TimeUnit.MILLISECONDS.toNanos(it.waitedMillis())),
-                      wording.recorded(it.problem())));
-      case Story.Observed it -> List.of(wording.recorded(it.text()));
+                      wording.of(it.problem())));
+      case Story.Observed it -> List.of(wording.of(it.text()));
       case Story.Logged it -> logged(it);
       case Story.Gap it -> List.of("(" + it.events() + " more events are in the logs)");
     };
@@ -100,7 +100,7 @@ public record StoryText(Wording wording) {
       return "the test \"" + operation.topic() + "\" " + TestEnd.describe(operation);
     }
     if (TestsWorkload.wrote(wording.history())) {
-      return wording.recorded(Workloads.describe(wording.history(), operation));
+      return wording.of(TestsWorkload.sentence(operation));
     }
     Operation.Phrase phrase = Workloads.phrase(wording.history(), operation);
     String end =

@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.story;
 
 import io.mq.ctl.support.Excerpt;
 import io.mq.ctl.support.NodeNames;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.history.History;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -9,7 +10,6 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** How people refer to the nodes, the keys and the times of one run. */
@@ -17,12 +17,11 @@ public final class Wording {
   private static final DateTimeFormatter CLOCK =
       DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT);
 
-  /** A time since the start of the run, or else a text in quotes, which is the user's. */
-  private static final Pattern TIME =
-      Pattern.compile("\"[^\"]*\"|\\b(at|from|(?<!up )to|since) ([0-9]{1,10}\\.[0-9]{2}) ms");
-
   /** On a cluster that several runs share, keys begin with the time of their run in base 36. */
   private static final Pattern KEY_PREFIX = Pattern.compile("\\b([0-9a-z]{8})-");
+
+  /** A plain sentence rounds its times to this, and the clock shows the same moments. */
+  private static final long STEP_NANOS = 10_000;
 
   private final History history;
   private final NodeNames names;
@@ -35,7 +34,7 @@ public final class Wording {
     this.start = start;
   }
 
-  History history() {
+  public History history() {
     return history;
   }
 
@@ -65,19 +64,21 @@ public final class Wording {
             });
   }
 
-  /**
-   * Adapts a text that a checker or a saved file has supplied. Those know only the ids of the
-   * nodes, the full keys, and the time since the start of the run.
-   */
-  public String recorded(String text) {
-    return TIME.matcher(shortKeys(names.in(text)))
-        .replaceAll(
-            found ->
-                found.group(1) == null
-                    ? Matcher.quoteReplacement(found.group())
-                    : found.group(1)
-                        + " "
-                        + clock((long) (Double.parseDouble(found.group(2)) * 1e6)));
+  /** Returns a sentence with the names of its nodes, short keys, and times on the clock. */
+  public String of(Sentence sentence) {
+    return sentence.render(
+        part ->
+            switch (part.kind()) {
+              case WORDS -> part.text();
+              case DATA -> shortKeys(part.text());
+              case NODE -> name(part.text());
+              case TIME -> clock((part.nanos() + STEP_NANOS / 2) / STEP_NANOS * STEP_NANOS);
+            });
+  }
+
+  /** Returns the name of a point, which a supervisor has made from a node's request or file. */
+  String point(String point) {
+    return shortKeys(names.in(point));
   }
 
   static String quoted(String line) {

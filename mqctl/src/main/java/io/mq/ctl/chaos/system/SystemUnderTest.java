@@ -237,7 +237,7 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
    *
    * @return what is still missing; empty if nothing is
    */
-  default Optional<String> settle() {
+  default Optional<Obstacle> settle() {
     return Optional.empty();
   }
 

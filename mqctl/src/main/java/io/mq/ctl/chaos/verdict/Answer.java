@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.verdict;
 import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
 import io.mq.ctl.chaos.story.Headline;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
+import io.mq.shared.check.Sentence;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,7 +25,7 @@ public record Answer(
     Optional<Accusation> accusation,
     List<String> evidence,
     List<String> details,
-    List<String> advice,
+    List<Sentence> advice,
     List<Breach> breaches,
     String code,
     Optional<Exit> exit) {
@@ -47,7 +48,7 @@ public record Answer(
     return new Answer(weight, doubt, accusation, evidence, details, advice, breaches, code, told);
   }
 
-  Answer hinting(List<String> newDetails, List<String> newAdvice) {
+  Answer hinting(List<String> newDetails, List<Sentence> newAdvice) {
     return new Answer(
         weight, doubt, accusation, evidence, newDetails, newAdvice, breaches, code, exit);
   }

@@ -7,6 +7,7 @@ import io.mq.ctl.chaos.story.Headline;
 import io.mq.ctl.chaos.story.Headline.Failure;
 import io.mq.ctl.chaos.story.Headline.Occasion;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.history.Operation;
 import java.util.List;
@@ -46,22 +47,25 @@ final class BreachRules {
     if (healed.isEmpty() || !healed.get().recovery().hasStalled() || isSilenceExcused(facts)) {
       return Optional.empty();
     }
-    String cause =
+    Sentence cause =
         facts.plan().faults().isEmpty()
-            ? ""
-            : ", although all faults were cleared at " + Operation.millis(healed.get().time());
-    String problem = healed.get().recovery().problem();
+            ? Sentence.EMPTY
+            : Sentence.of(
+                ", although all faults were cleared at %s", Sentence.time(healed.get().time()));
+    Sentence problem =
+        facts.areAllUp()
+            ? Sentence.EMPTY
+            : Sentence.of("; %s", Facts.obstacle(healed.get().recovery()).sentence());
     Optional<String> partial = facts.partialService();
+    Sentence stall =
+        partial
+            .map(Sentence::data)
+            .orElse(
+                Sentence.of("nothing was acknowledged since %s", Sentence.time(lastServed(facts))));
     Breach breach =
         new Breach(
             InvariantChecker.Kind.STALLED,
-            partial
-                    .map(words -> "the system stalled: " + words)
-                    .orElse(
-                        "the system stalled: nothing was acknowledged since "
-                            + Operation.millis(lastServed(facts)))
-                + cause
-                + (facts.areAllUp() ? "" : "; " + problem),
+            Sentence.of("the system stalled: %s%s%s", stall, cause, problem),
             partial.isPresent() ? healed.get().time() : lastServed(facts));
     return Optional.of(breached(facts, List.of(breach), leaders(facts, breach)));
   }
@@ -95,7 +99,7 @@ final class BreachRules {
         .map(
             breach ->
                 Answer.violation(
-                        ComebackRule.accusation(facts, breach.explanation()),
+                        ComebackRule.accusation(facts, breach.told()),
                         leaders(facts, breach),
                         List.of(breach))
                     .hinting(disks.lastLosses(), List.of()));
@@ -113,7 +117,7 @@ final class BreachRules {
             first.kind().name(),
             first.describe(),
             first.time());
-    Headline headline = new Headline(occasion, new Failure.Broken(first.explanation()), List.of());
+    Headline headline = new Headline(occasion, new Failure.Broken(first.told()), List.of());
     return Answer.violation(new Answer.Accusation(headline, symptom), evidence, breaches);
   }
 

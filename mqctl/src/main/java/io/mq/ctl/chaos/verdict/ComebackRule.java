@@ -5,6 +5,7 @@ import io.mq.ctl.chaos.evidence.NodeWitness.MissingNode;
 import io.mq.ctl.chaos.story.Headline;
 import io.mq.ctl.chaos.story.Headline.Failure;
 import io.mq.ctl.checker.workload.TestsWorkload;
+import io.mq.shared.check.Sentence;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,12 +31,15 @@ final class ComebackRule {
         .filter(recovery -> isFair && !recovery.succeeded() && !recovery.isExcused())
         .map(
             recovery ->
-                Answer.violation(accusation(facts, recovery.problem()), List.of(), List.of())
+                Answer.violation(
+                        accusation(facts, Facts.obstacle(recovery).sentence()),
+                        List.of(),
+                        List.of())
                     .about(ExitRules.first(facts)));
   }
 
   /** Returns the accusation that a system has not come back: an exit, if that is the reason. */
-  static Answer.Accusation accusation(Facts facts, String problem) {
+  static Answer.Accusation accusation(Facts facts, Sentence problem) {
     Optional<String> limit =
         Optional.ofNullable(
             facts.history().history().header().options().get(TestsWorkload.BACK_WITHIN));

@@ -11,6 +11,7 @@ import io.mq.ctl.chaos.story.Headline.Remark;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
 import io.mq.ctl.os.disk.DiskRecord;
 import io.mq.ctl.os.disk.PowerLoss;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.json.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -178,7 +179,7 @@ public record DiskFindings(
    * Returns a hint if most replicas never sync, and had lost data by some time. Their losses add
    * up, so no single one need be close enough to a violation to be blamed for it.
    */
-  Optional<String> missingSyncs(long millis) {
+  Optional<Sentence> missingSyncs(long millis) {
     List<String> nodes = new ArrayList<>();
     List<PowerLoss> losses = new ArrayList<>();
     records.forEach(
@@ -201,9 +202,10 @@ public record DiskFindings(
             .max(Comparator.comparingLong(PowerLoss.File::bytes))
             .orElseThrow();
     return Optional.of(
-        ("%s never synced in this run, and had lost %s by then; the largest loss was in `%s`. A"
-                + " write that must outlive a power loss needs a sync before it is acknowledged")
-            .formatted(String.join(" ", nodes), PowerLoss.total(losses), largest.name()));
+        Sentence.of(
+            "%s never synced in this run, and had lost %s by then; the largest loss was in `%s`. A"
+                + " write that must outlive a power loss needs a sync before it is acknowledged",
+            Sentence.nodes(" ", nodes), PowerLoss.total(losses), largest.name()));
   }
 
   /** Returns what each victim of a fault has lost by it. */
@@ -247,8 +249,9 @@ public record DiskFindings(
             .orElse(0);
     return new Breach(
         InvariantChecker.Kind.UNRECOVERABLE,
-        "no node starts again after a power loss, so acknowledged data can no longer be read"
-            + logged(),
+        Sentence.of(
+            "no node starts again after a power loss, so acknowledged data can no longer be read%s",
+            logged()),
         nanos);
   }
 
@@ -260,8 +263,10 @@ public record DiskFindings(
     return details(last);
   }
 
-  private String logged() {
-    return lastWords().map(it -> "; " + it.node() + " logged: " + it.line()).orElse("");
+  private Sentence logged() {
+    return lastWords()
+        .map(it -> Sentence.of("; %s logged: %s", Sentence.node(it.node()), it.line()))
+        .orElse(Sentence.EMPTY);
   }
 
   /** Returns what the first node said that refuses to start. */

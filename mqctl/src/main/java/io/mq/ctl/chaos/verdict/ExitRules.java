@@ -8,6 +8,7 @@ import io.mq.ctl.chaos.story.Headline.Failure;
 import io.mq.ctl.chaos.story.HeadlineText;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Kind;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.json.Json;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -92,8 +93,9 @@ final class ExitRules {
                 exit.lastLines().stream().map(line -> "| " + line))
             .limit(exit.lastLines().isEmpty() ? 0 : Long.MAX_VALUE)
             .toList();
-    Breach breach = new Breach(Kind.EXITED, facts.words().exit(exit), exit.time());
-    String advice = "If something starts it again in production, say so with restart: on-failure";
+    Breach breach = new Breach(Kind.EXITED, Sentence.data(facts.words().exit(exit)), exit.time());
+    Sentence advice =
+        Sentence.of("If something starts it again in production, say so with restart: on-failure");
     return Answer.violation(accusation(facts).orElseThrow(), output, List.of(breach))
         .hinting(List.of(), hasPolicy ? List.of() : List.of(advice));
   }

@@ -10,6 +10,7 @@ import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.story.FaultSpan;
 import io.mq.ctl.chaos.story.HeadlineText;
 import io.mq.ctl.chaos.story.Wording;
+import io.mq.ctl.chaos.system.Obstacle;
 import io.mq.ctl.chaos.verdict.Timeline.Leader;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
@@ -104,8 +105,16 @@ public record Facts(
             known ->
                 partialService()
                     .filter(_ -> known.hasStalled() && areAllUp())
-                    .map(words -> new Recovery(known.millis(), false, words))
+                    .map(
+                        words ->
+                            Recovery.of(
+                                known.millis(), false, Optional.of(Obstacle.of(words)), false))
                     .orElse(known));
+  }
+
+  /** Returns why a recovery has failed. */
+  static Obstacle obstacle(Recovery failed) {
+    return failed.obstacle().orElseGet(() -> OldSentences.obstacle(failed.problem()));
   }
 
   /**

@@ -3,7 +3,7 @@ package io.mq.ctl.chaos.verdict;
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.story.FaultSpan;
-import io.mq.shared.history.Operation;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.NodeEvent;
 import java.util.ArrayList;
@@ -25,16 +25,11 @@ public final class ForgottenTerms {
 
   private static final long STEADY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private static final String FORGOT = " forgot its term in a restart: ";
-
-  private static final String UNREAD =
-      " sends a term that is no whole number, so its terms were not checked";
-
   private record Report(long nanos, String role, long term) {
 
-    String describe() {
-      return "%s in term %d at %s"
-          .formatted(role.toLowerCase(Locale.ROOT), term, Operation.millis(nanos));
+    Sentence describe() {
+      return Sentence.of(
+          "%s in term %d at %s", role.toLowerCase(Locale.ROOT), term, Sentence.time(nanos));
     }
   }
 
@@ -46,11 +41,15 @@ public final class ForgottenTerms {
    * Returns a sentence about the first such restart, or about a term that cannot be read; without a
    * full stop.
    */
-  public static Optional<String> describe(Facts facts) {
-    Optional<String> unread =
+  public static Optional<Sentence> describe(Facts facts) {
+    Optional<Sentence> unread =
         facts.events().stream()
             .filter(event -> event.text("text", "").endsWith(NodeEvent.UNREAD_TERM))
-            .map(event -> event.text("node", "") + UNREAD)
+            .map(event -> Sentence.node(event.text("node", "")))
+            .map(
+                node ->
+                    node.plus(
+                        " sends a term that is no whole number, so its terms were not checked"))
             .findFirst();
     if (unread.isPresent() || facts.evidence().last(Course.StoredTerms.class).isEmpty()) {
       return unread;
@@ -70,13 +69,13 @@ public final class ForgottenTerms {
     Fall first = falls.getFirst();
     List<String> others = falls.stream().skip(1).map(Fall::node).toList();
     return Optional.of(
-        ("%sit was %s, and then %s%s. A node must store its term and its vote, or it can vote twice"
-                + " and lose commits")
-            .formatted(
-                first.node() + FORGOT,
-                first.before().describe(),
-                first.after().describe(),
-                others.isEmpty() ? "" : " (so did " + String.join(" and ", others) + ")"));
+        Sentence.of(
+            "%s forgot its term in a restart: it was %s, and then %s%s. A node must store its term"
+                + " and its vote, or it can vote twice and lose commits",
+            Sentence.node(first.node()),
+            first.before().describe(),
+            first.after().describe(),
+            others.isEmpty() ? "" : Sentence.of(" (so did %s)", Sentence.nodes(" and ", others))));
   }
 
   private static Optional<Fall> firstFall(

@@ -6,6 +6,7 @@ import io.mq.ctl.chaos.story.Headline.Failure;
 import io.mq.ctl.chaos.story.Headline.Occasion;
 import io.mq.ctl.chaos.story.Headline.Remark;
 import io.mq.ctl.checker.workload.Availability;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.Operation;
@@ -46,7 +47,7 @@ final class HistoryRule {
     evidence.addAll(history.evidence());
     long endNanos = worst.operations().stream().mapToLong(Operation::endNanos).max().orElseThrow();
     evidence.addAll(facts.leaders(scene.fromNanos(), endNanos));
-    List<String> advice =
+    List<Sentence> advice =
         MessageEvidence.read(facts.folder(), facts.events(), facts.timeline(), worst)
             .explain(worst);
     Symptom symptom =

@@ -5,6 +5,7 @@ import io.mq.ctl.checker.workload.Workloads;
 import io.mq.shared.check.Accounting;
 import io.mq.shared.check.CheckReport;
 import io.mq.shared.check.CheckSettings;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.History;
@@ -112,7 +113,7 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
     List<String> lines = new ArrayList<>();
     violation.cycle().stream()
         .limit(MAX_EVIDENCE)
-        .map(Violation.Edge::sentence)
+        .map(edge -> edge.sentence().toString())
         .forEach(lines::add);
     if (violation.cycle().size() > MAX_EVIDENCE) {
       lines.add("and more edges, which -o json lists");
@@ -138,25 +139,27 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
   }
 
   /** Returns why the operations of the proof are a violation, and which other kinds were found. */
-  List<String> reasoning() {
-    List<String> lines = new ArrayList<>();
+  List<Sentence> reasoning() {
+    List<Sentence> lines = new ArrayList<>();
     Set<Violation.Kind> named = new HashSet<>();
     worst()
         .ifPresent(
             worst -> {
               named.add(worst.kind());
               if (!TestsWorkload.wrote(history)) {
-                lines.add(worst.kind() + ": " + worst.explanation());
+                lines.add(Sentence.of("%s: %s", worst.kind(), worst.sentence()));
               }
               worst.cycle().stream().map(Violation.Edge::sentence).forEach(lines::add);
               List<Operation> shown = Violation.shown(worst.operations(), worst.subHistory());
               if (shown.size() < worst.subHistory().size()) {
-                lines.add(tally(worst.subHistory().stream().filter(each -> !shown.contains(each))));
+                lines.add(
+                    Sentence.data(
+                        tally(worst.subHistory().stream().filter(each -> !shown.contains(each)))));
               }
             });
     report.violations().stream()
         .filter(more -> named.add(more.kind()))
-        .forEach(more -> lines.add("also " + more.kind() + ": " + more.explanation()));
+        .forEach(more -> lines.add(Sentence.of("also %s: %s", more.kind(), more.sentence())));
     return lines;
   }
 
@@ -252,9 +255,21 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
     map.put("ops", violation.operations().stream().map(Operation::op).toList());
     map.put("sub_history", violation.subHistory().stream().map(Operation::op).toList());
     if (!violation.cycle().isEmpty()) {
-      map.put("cycle", violation.cycle().stream().map(Json::fields).toList());
+      map.put("cycle", violation.cycle().stream().map(HistoryVerdict::asMap).toList());
     }
     return map;
+  }
+
+  private static Map<String, Object> asMap(Violation.Edge edge) {
+    return Json.object(
+        "from",
+        edge.from(),
+        "to",
+        edge.to(),
+        "kind",
+        edge.kind(),
+        "sentence",
+        edge.sentence().toString());
   }
 
   private static Map<String, Object> asMap(Accounting counts) {

@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.os.sidecar.ClientProgram;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.history.Operation;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +14,7 @@ public final class InvalidAnswers {
   private InvalidAnswers() {}
 
   /** Returns a clause that counts them and quotes the first, if there are any. */
-  public static Optional<String> describe(Facts facts) {
+  public static Optional<Sentence> describe(Facts facts) {
     List<Operation> all =
         facts.history().history().operations().stream()
             .filter(it -> it.error() != null && it.error().startsWith(ClientProgram.INVALID_ANSWER))
@@ -22,19 +23,19 @@ public final class InvalidAnswers {
         .findFirst()
         .map(
             first ->
-                "%s %s answered %s with %s"
-                    .formatted(
-                        all.size() == 1
-                            ? "one answer broke the API:"
-                            : all.size() + " answers broke the API; for example,",
-                        first.status() == 0 ? "the client program" : first.node(),
-                        switch (first.kind()) {
-                          case ENQUEUE -> "a put";
-                          case DEQUEUE -> "a get";
-                          case READ -> "a read";
-                          case WRITE -> "a write";
-                          case CREATE_TOPIC, CAS, OTHER -> "a request";
-                        },
-                        first.error().substring(ClientProgram.INVALID_ANSWER.length())));
+                Sentence.of(
+                    "%s %s answered %s with %s",
+                    all.size() == 1
+                        ? "one answer broke the API:"
+                        : all.size() + " answers broke the API; for example,",
+                    first.status() == 0 ? "the client program" : Sentence.node(first.node()),
+                    switch (first.kind()) {
+                      case ENQUEUE -> "a put";
+                      case DEQUEUE -> "a get";
+                      case READ -> "a read";
+                      case WRITE -> "a write";
+                      case CREATE_TOPIC, CAS, OTHER -> "a request";
+                    },
+                    first.error().substring(ClientProgram.INVALID_ANSWER.length())));
   }
 }

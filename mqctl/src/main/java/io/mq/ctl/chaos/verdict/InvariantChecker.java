@@ -1,12 +1,14 @@
 package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.chaos.evidence.Observation;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.history.Operation;
 import io.mq.shared.wire.Checkpoint;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Checks invariants of Raft by comparing what nodes report about themselves: a term has at most one
@@ -15,8 +17,21 @@ import java.util.Map;
  */
 public final class InvariantChecker {
 
-  /** An invariant that did not hold at that time of the run. */
-  public record Breach(Kind kind, String explanation, long time) implements Observation {
+  /**
+   * An invariant that did not hold at that time of the run.
+   *
+   * @param sentence the explanation in parts; empty up to 0.10.0
+   */
+  public record Breach(Kind kind, String explanation, long time, Optional<Sentence> sentence)
+      implements Observation {
+
+    public Breach(Kind kind, Sentence sentence, long time) {
+      this(kind, sentence.toString(), time, Optional.of(sentence));
+    }
+
+    Sentence told() {
+      return sentence.orElseGet(() -> OldSentences.parse(explanation));
+    }
 
     String describe() {
       return kind + " at " + Operation.millis(time) + ": " + explanation;
@@ -58,13 +73,18 @@ public final class InvariantChecker {
     }
     String known = leadersByTerm.putIfAbsent(term, node);
     if (known != null && !known.equals(node)) {
-      add(Kind.TWO_LEADERS, "term " + term + " had two leaders, " + known + " and " + node, nanos);
+      add(
+          Kind.TWO_LEADERS,
+          Sentence.of(
+              "term %d had two leaders, %s and %s",
+              term, Sentence.node(known), Sentence.node(node)),
+          nanos);
     }
   }
 
   /** Takes the report that a node has failed without being stopped. */
   public void failure(String reason, long nanos) {
-    add(Kind.PROGRAM_FAILED, reason, nanos);
+    add(Kind.PROGRAM_FAILED, Sentence.data(reason), nanos);
   }
 
   /** Takes the hash of a node's state after applying the entry at {@code index}. */
@@ -76,16 +96,21 @@ public final class InvariantChecker {
     if (known != null && !known.hash().equals(hash)) {
       add(
           Kind.STATE_DIVERGED,
-          "after applying entry %d, %s has state %s, but %s had state %s (at %s)"
-              .formatted(
-                  index, node, hash, known.node(), known.hash(), Operation.millis(known.nanos())),
+          Sentence.of(
+              "after applying entry %d, %s has state %s, but %s had state %s (at %s)",
+              index,
+              Sentence.node(node),
+              hash,
+              Sentence.node(known.node()),
+              known.hash(),
+              Sentence.time(known.nanos())),
           nanos);
     }
   }
 
   /** Takes a node's own finding, after which it applies too few entries to be compared here. */
   public void diverged(String finding, long nanos) {
-    add(Kind.STATE_DIVERGED, finding, nanos);
+    add(Kind.STATE_DIVERGED, Sentence.data(finding), nanos);
   }
 
   /** Takes the hashes of a range of committed entries and of the state after them. */
@@ -108,15 +133,16 @@ public final class InvariantChecker {
     if (!known.hash().equals(checkpoint.entriesHash())) {
       add(
           Kind.COMMITTED_ENTRY_CHANGED,
-          "entries %d to %d differ between %s (last term %d) and %s (last term %d, at %s), although they were committed"
-              .formatted(
-                  index - checkpoint.entries() + 1,
-                  index,
-                  node,
-                  term,
-                  known.node(),
-                  known.term(),
-                  Operation.millis(known.nanos())),
+          Sentence.of(
+              "entries %d to %d differ between %s (last term %d) and %s (last term %d, at %s),"
+                  + " although they were committed",
+              index - checkpoint.entries() + 1,
+              index,
+              Sentence.node(node),
+              term,
+              Sentence.node(known.node()),
+              known.term(),
+              Sentence.time(known.nanos())),
           nanos);
     }
   }
@@ -131,7 +157,7 @@ public final class InvariantChecker {
   }
 
   /** Keeps the first breach of each kind: replicas that differ once differ from then on. */
-  private void add(Kind kind, String explanation, long nanos) {
+  private void add(Kind kind, Sentence explanation, long nanos) {
     if (breaches.stream().noneMatch(breach -> breach.kind() == kind)) {
       breaches.add(new Breach(kind, explanation, nanos));
     }

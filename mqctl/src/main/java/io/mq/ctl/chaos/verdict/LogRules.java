@@ -5,6 +5,7 @@ import io.mq.ctl.chaos.evidence.BugWatch.UnmatchedLines;
 import io.mq.ctl.chaos.story.Headline;
 import io.mq.ctl.chaos.story.Headline.Failure;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
+import io.mq.shared.check.Sentence;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +39,8 @@ final class LogRules {
   }
 
   private static Breach breach(BugLine bug) {
-    String explanation = bug.node() + " logged \"" + bug.line().replace('"', '\'') + '"';
+    Sentence explanation =
+        Sentence.of("%s logged \"%s\"", Sentence.node(bug.node()), bug.line().replace('"', '\''));
     return new Breach(InvariantChecker.Kind.BUG_LOGGED, explanation, bug.time());
   }
 

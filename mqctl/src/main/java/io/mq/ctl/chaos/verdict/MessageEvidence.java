@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.files.SentMessage;
 import io.mq.ctl.chaos.files.SentMessages;
 import io.mq.ctl.chaos.verdict.Timeline.Leader;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;
@@ -32,14 +33,14 @@ record MessageEvidence(SentMessages messages, Timeline timeline) {
   }
 
   /** Returns everything that the messages tell about a violation. */
-  List<String> explain(Violation violation) {
+  List<Sentence> explain(Violation violation) {
     return Stream.of(lostCopies(violation), localReads(violation), votes())
         .flatMap(List::stream)
         .toList();
   }
 
   /** Returns which messages with a missing element a fault has dropped. */
-  private List<String> lostCopies(Violation violation) {
+  private List<Sentence> lostCopies(Violation violation) {
     if (!Scene.isLoss(violation)) {
       return List.of();
     }
@@ -53,18 +54,18 @@ record MessageEvidence(SentMessages messages, Timeline timeline) {
         .limit(MAX_COPIES)
         .map(
             message ->
-                "a fault dropped the %s from %s to %s at %s (%s)"
-                    .formatted(
-                        message.type(),
-                        message.from(),
-                        message.to(),
-                        Operation.millis(message.nanos()),
-                        message.content()))
+                Sentence.of(
+                    "a fault dropped the %s from %s to %s at %s (%s)",
+                    message.type(),
+                    Sentence.node(message.from()),
+                    Sentence.node(message.to()),
+                    Sentence.time(message.nanos()),
+                    message.content()))
         .toList();
   }
 
   /** Returns who voted for the leaders of one term, which should have only one. */
-  private List<String> votes() {
+  private List<Sentence> votes() {
     return timeline.rivals().stream()
         .filter(_ -> messages.sorted().stream().anyMatch(SentMessage::isVote))
         .map(
@@ -76,19 +77,22 @@ record MessageEvidence(SentMessages messages, Timeline timeline) {
                       .filter(vote -> vote.term() == leader.term())
                       .map(SentMessage::from)
                       .distinct();
-              return "%s led term %d with the votes of %s, of %d nodes"
-                  .formatted(
-                      leader.node(),
-                      leader.term(),
-                      String.join(" ", Stream.concat(Stream.of("itself"), voters).toList()),
-                      timeline.nodes().size());
+              return Sentence.of(
+                  "%s led term %d with the votes of %s, of %d nodes",
+                  Sentence.node(leader.node()),
+                  leader.term(),
+                  Sentence.join(
+                      " ",
+                      Stream.concat(Stream.of(Sentence.of("itself")), voters.map(Sentence::node))
+                          .toList()),
+                  timeline.nodes().size());
             })
         .distinct()
         .toList();
   }
 
   /** Returns which reads a node answered although it could not know the latest value. */
-  private List<String> localReads(Violation violation) {
+  private List<Sentence> localReads(Violation violation) {
     boolean isAboutLatest =
         violation.kind() == Violation.Kind.STALE_READ
             || violation.kind() == Violation.Kind.NOT_LINEARIZABLE;
@@ -101,7 +105,7 @@ record MessageEvidence(SentMessages messages, Timeline timeline) {
         .toList();
   }
 
-  private Optional<String> localRead(Operation read) {
+  private Optional<Sentence> localRead(Operation read) {
     String client = read.process().replaceFirst("\\.[0-9]+$", "");
     List<SentMessage> during =
         messages.sorted().stream()
@@ -119,14 +123,18 @@ record MessageEvidence(SentMessages messages, Timeline timeline) {
     List<Leader> leaders = timeline.leadersDuring(read.callNanos(), read.returnNanos());
     if (!leaders.isEmpty() && leaders.stream().noneMatch(it -> it.node().equals(node.get()))) {
       return Optional.of(
-          "%s answered %s itself, although it was not the leader: it may not have had the latest value"
-              .formatted(node.get(), client));
+          Sentence.of(
+              "%s answered %s itself, although it was not the leader: it may not have had the"
+                  + " latest value",
+              Sentence.node(node.get()), client));
     }
     return during.stream().anyMatch(message -> informs(node.get(), message))
         ? Optional.empty()
         : Optional.of(
-            "%s answered %s without hearing from another node: it could not know the latest value"
-                .formatted(node.get(), client));
+            Sentence.of(
+                "%s answered %s without hearing from another node: it could not know the latest"
+                    + " value",
+                Sentence.node(node.get()), client));
   }
 
   /** A read that another node passed on tells nothing new. */

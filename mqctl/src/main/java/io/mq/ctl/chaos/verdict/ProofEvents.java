@@ -13,6 +13,7 @@ import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.support.ErrorLine;
 import io.mq.ctl.support.Excerpt;
 import io.mq.ctl.support.finding.Status;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.Operation;
 import java.util.ArrayList;
@@ -114,7 +115,8 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
             .rivals()
             .forEach(it -> events.add(new Story.Leads(it.fromNanos(), it.node(), it.term())));
       }
-      events.add(new Story.Observed(breach.time(), breach.kind() + ": " + breach.explanation()));
+      events.add(
+          new Story.Observed(breach.time(), Sentence.of("%s: %s", breach.kind(), breach.told())));
     }
     return events;
   }
@@ -154,7 +156,7 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
                     new Story.GaveUp(
                         healedNanos() + TimeUnit.MILLISECONDS.toNanos(it.millis()),
                         it.millis(),
-                        it.problem())));
+                        Facts.obstacle(it).sentence())));
     return events;
   }
 
@@ -168,12 +170,15 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
       missing().forEach(it -> nodes.add(it.node()));
     }
     if (nodes.isEmpty()) {
-      // If the system serves, the problem of its recovery begins with the node that does not.
+      // If the system serves, only the node that its recovery waited for has failed.
       failedRecovery()
           .ifPresent(
               it ->
                   facts.timeline().nodes().stream()
-                      .filter(node -> !it.isServing() || it.problem().startsWith(node + " "))
+                      .filter(
+                          node ->
+                              !it.isServing()
+                                  || Facts.obstacle(it).node().equals(Optional.of(node)))
                       .forEach(nodes::add));
     }
     return List.copyOf(nodes);

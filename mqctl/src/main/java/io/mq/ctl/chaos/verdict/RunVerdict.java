@@ -15,6 +15,7 @@ import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
 import io.mq.ctl.support.finding.Finding;
 import io.mq.ctl.support.finding.Status;
 import io.mq.shared.check.Accounting;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Violation;
 import io.mq.shared.json.Json;
 import java.io.IOException;
@@ -47,7 +48,7 @@ public record RunVerdict(
     Summary summary,
     List<String> evidence,
     List<String> hints,
-    List<String> advice,
+    List<Sentence> advice,
     List<Breach> breaches,
     Optional<Answer.Accusation> accusation,
     Facts facts) {
@@ -120,20 +121,23 @@ public record RunVerdict(
       Facts facts, Answer worst, List<String> evidence, List<Breach> breaches) {
     Optional<Answer.Accusation> accusation = worst.accusation();
     Optional<Symptom> symptom = accusation.map(Answer.Accusation::symptom);
-    List<String> advice = new ArrayList<>(worst.advice());
+    List<Sentence> advice = new ArrayList<>(worst.advice());
     ForgottenTerms.describe(facts).ifPresent(advice::addFirst);
     List<Remark> remarks = new ArrayList<>();
     // Such answers count as failed, so they can be all that there is to a stall.
     boolean hasStalled = symptom.filter(it -> it.kind() == Symptom.Kind.STALLED).isPresent();
     InvalidAnswers.describe(facts)
-        .filter(it -> !worst.doubt().contains(it))
+        .filter(it -> !worst.doubt().contains(it.toString()))
         .ifPresent(hasStalled ? it -> remarks.add(new Remark.BrokeApi(it)) : advice::add);
     symptom
         .filter(it -> it.kind() == Symptom.Kind.WRONG_RESULT)
         .flatMap(it -> facts.disks().missingSyncs(it.millis()))
         .ifPresent(advice::add);
     List<String> hints =
-        Stream.of(advice, worst.details(), ExitRules.all(facts, worst.exit()))
+        Stream.of(
+                advice.stream().map(Sentence::toString).toList(),
+                worst.details(),
+                ExitRules.all(facts, worst.exit()))
             .flatMap(List::stream)
             .toList();
     // What a service has logged stays as it is, so it is added after the nodes have their names.
@@ -327,7 +331,7 @@ public record RunVerdict(
     }
     return facts
         .recoveryMillis()
-        .map(millis -> new Recovery(millis, true, "").describe())
+        .map(millis -> Recovery.of(millis, true, Optional.empty(), false).describe())
         .orElse("the nodes were ready " + nodes.millis() + " ms after all faults were cleared");
   }
 

@@ -12,6 +12,7 @@ import io.mq.ctl.chaos.story.Headline.Occasion;
 import io.mq.ctl.chaos.story.Story;
 import io.mq.ctl.chaos.story.Story.Event;
 import io.mq.ctl.os.disk.PowerLoss;
+import io.mq.shared.check.Sentence;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -240,35 +241,38 @@ public final class Stories {
     return verdict.accusation().map(it -> it.headline().occasion()).orElse(Occasion.Plain.UNKNOWN);
   }
 
-  private List<String> notes(List<Event> told) {
-    List<String> notes = new ArrayList<>(facts.history().reasoning());
+  private List<Sentence> notes(List<Event> told) {
+    List<Sentence> notes = new ArrayList<>(facts.history().reasoning());
     if (occasion() == Occasion.Plain.NO_FAULT
         && !faults.isEmpty()
         && facts.evidence().last(Course.Control.class).isEmpty()) {
       notes.add(
-          "This happened without any fault: the first one began at "
-              + facts.wording().clock(faults.getFirst().fromNanos())
-              + ".");
+          Sentence.of(
+              "This happened without any fault: the first one began at %s.",
+              facts.wording().clock(faults.getFirst().fromNanos())));
     }
     notes.addAll(randomSteps(told));
-    verdict.story().ifPresent(it -> notes.addAll(it.calls()));
-    verdict.advice().forEach(it -> notes.add(it + "."));
+    verdict
+        .story()
+        .ifPresent(it -> it.calls().forEach(call -> notes.add(Sentence.data(facts.named(call)))));
+    verdict.advice().forEach(it -> notes.add(it.plus(".")));
     return notes;
   }
 
   /** The events show the faults of the random storm, but not the moments that it chose for them. */
-  private List<String> randomSteps(List<Event> told) {
+  private List<Sentence> randomSteps(List<Event> told) {
     List<Cued.StormStep> steps =
         facts.evidence().all(Cued.StormStep.class).stream()
             .filter(
                 it -> it.time() >= told.getFirst().nanos() && it.time() <= told.getLast().nanos())
             .toList();
-    List<String> lines = new ArrayList<>();
+    List<Sentence> lines = new ArrayList<>();
     steps.stream()
         .filter(it -> it.round() == steps.getLast().round())
-        .forEach(it -> lines.add("  " + it.text()));
+        .map(it -> it.sentence().orElseGet(() -> OldSentences.parse(it.text())))
+        .forEach(it -> lines.add(Sentence.of("  %s", it)));
     if (!lines.isEmpty()) {
-      lines.addFirst("The last steps of the random storm were:");
+      lines.addFirst(Sentence.of("The last steps of the random storm were:"));
     }
     return lines;
   }

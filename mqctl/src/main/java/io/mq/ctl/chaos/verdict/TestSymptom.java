@@ -20,7 +20,7 @@ record TestSymptom(Failure failure, Symptom symptom) {
 
   static TestSymptom of(Violation violation, Facts facts) {
     Operation test = violation.operations().getLast();
-    Failure explained = new Failure.Broken(violation.explanation());
+    Failure explained = new Failure.Broken(violation.sentence());
     if (violation.operations().stream().anyMatch(TestsWorkload.ASSERT::is)) {
       return of(Kind.ASSERTION, "ASSERTION FAILS", explained, test.endNanos(), facts);
     }

@@ -12,6 +12,7 @@ import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.support.finding.Status;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Violation;
 import java.util.ArrayList;
 import java.util.List;
@@ -160,9 +161,10 @@ public final class TestVerdict {
             && !history.history().header().options().containsKey(TestsWorkload.FRAGILE)
             && worst.operations().stream()
                 .allMatch(test -> Phase.DURING.has(test) && TestEnd.of(test) == TestEnd.FAILED);
-    String advice =
-        "If the system may answer like that during faults, let the test exit with 75 then, or name"
-            + " the error with --tolerate";
+    Sentence advice =
+        Sentence.of(
+            "If the system may answer like that during faults, let the test exit with 75 then, or"
+                + " name the error with --tolerate");
     Headline headline = new Headline(occasion, failed.failure(), remarks);
     return Answer.violation(
             new Answer.Accusation(headline, failed.symptom()), history.evidence(), List.of())

@@ -6,6 +6,7 @@ import static io.mq.shared.check.Findings.at;
 import io.mq.ctl.checker.txn.Transactions.Model;
 import io.mq.ctl.checker.txn.WriteOrderSearch.Clash;
 import io.mq.ctl.checker.txn.WriteOrderSearch.Refuted;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Values;
@@ -161,12 +162,12 @@ final class Evidence {
     return new Violation(
         LOST_WRITE,
         key(write),
-        "%s missing from the final reads: %s and committed %s, but in the end %s"
-            .formatted(
-                count == 1 ? "a committed write is" : count + " committed writes are",
-                did(write),
-                at(writer.returnNanos()),
-                did(read)),
+        Sentence.of(
+            "%s missing from the final reads: %s and committed %s, but in the end %s",
+            count == 1 ? "a committed write is" : count + " committed writes are",
+            did(write),
+            at(writer.returnNanos()),
+            did(read)),
         List.of(writer, history.get(history.owner(read))));
   }
 
@@ -191,7 +192,11 @@ final class Evidence {
     refuted.put(anomaly, level);
     found.put(
         anomaly,
-        new Violation(anomaly.kind(), keys(clashes.stream().map(Clash::write)), sentence, members));
+        new Violation(
+            anomaly.kind(),
+            keys(clashes.stream().map(Clash::write)),
+            Sentence.data(sentence),
+            members));
   }
 
   /** Returns true if one transaction missed writes of those that it read from. */
@@ -232,7 +237,9 @@ final class Evidence {
     if (!found.containsKey(anomaly)) {
       List<Operation> operations =
           Arrays.stream(steps).mapToObj(step -> history.get(history.owner(step))).toList();
-      found.put(anomaly, new Violation(anomaly.kind(), key(steps[0]), sentence.get(), operations));
+      found.put(
+          anomaly,
+          new Violation(anomaly.kind(), key(steps[0]), Sentence.data(sentence.get()), operations));
     }
   }
 
@@ -246,8 +253,9 @@ final class Evidence {
             anomaly.kind(),
             keys(edges.stream().map(Cycle.Edge::toStep).filter(step -> step != NONE)),
             all.size() == 2
-                ? "each of " + names + " must come before the other"
-                : "each of " + names + " must come before the next, and the last before the first",
+                ? Sentence.of("each of %s must come before the other", names)
+                : Sentence.of(
+                    "each of %s must come before the next, and the last before the first", names),
             members,
             members,
             edges.stream().map(this::describe).toList()));
@@ -271,38 +279,45 @@ final class Evidence {
         Transactions.name(from),
         Transactions.name(to),
         edge.kind().label(),
-        "%s comes before %s: %s."
-            .formatted(Transactions.name(from), Transactions.name(to), reason(edge, from, to)));
+        Sentence.of(
+            "%s comes before %s: %s.",
+            Transactions.name(from), Transactions.name(to), reason(edge, from, to)));
   }
 
-  private String reason(Cycle.Edge edge, Operation from, Operation to) {
+  private Sentence reason(Cycle.Edge edge, Operation from, Operation to) {
     int first = edge.fromStep();
     int second = edge.toStep();
     boolean isList = history.model() == Model.LIST;
     return switch (edge.kind()) {
       case WRITE_WRITE ->
           isList
-              ? "%s after %s appended %s".formatted(did(second), who(first), value(first))
-              : "%s, and %s read that and overwrote it with %s"
-                  .formatted(did(first), who(second), value(second));
-      case WRITE_READ -> "%s, and %s read %s".formatted(did(first), who(second), value(second));
+              ? Sentence.of("%s after %s appended %s", did(second), who(first), value(first))
+              : Sentence.of(
+                  "%s, and %s read that and overwrote it with %s",
+                  did(first), who(second), value(second));
+      case WRITE_READ -> Sentence.of("%s, and %s read %s", did(first), who(second), value(second));
       case WRITE_UNREAD_WRITE ->
-          "%s, which was read without the %s that %s appended"
-              .formatted(did(first), value(second), who(second));
+          Sentence.of(
+              "%s, which was read without the %s that %s appended",
+              did(first), value(second), who(second));
       case READ_WRITE ->
           isList
-              ? "%s, without the %s that %s appended"
-                  .formatted(did(first), value(second), who(second))
-              : "%s, which %s replaced with %s".formatted(did(first), who(second), value(second));
+              ? Sentence.of(
+                  "%s, without the %s that %s appended", did(first), value(second), who(second))
+              : Sentence.of(
+                  "%s, which %s replaced with %s", did(first), who(second), value(second));
       case READ_LATER_WRITE ->
-          "%s, but after that value was committed, %s began and wrote %s"
-              .formatted(did(first), who(second), value(second));
-      case PROCESS -> "%s ran them in this order".formatted(from.process());
+          Sentence.of(
+              "%s, but after that value was committed, %s began and wrote %s",
+              did(first), who(second), value(second));
+      case PROCESS -> Sentence.of("%s ran them in this order", from.process());
       case REAL_TIME ->
-          "%s ended %s, and %s began %s"
-              .formatted(
-                  Transactions.name(from), at(from.returnNanos()),
-                  Transactions.name(to), at(to.callNanos()));
+          Sentence.of(
+              "%s ended %s, and %s began %s",
+              Transactions.name(from),
+              at(from.returnNanos()),
+              Transactions.name(to),
+              at(to.callNanos()));
       case ONWARD -> throw new IllegalArgumentException("a cycle has no junctions");
     };
   }

@@ -7,6 +7,7 @@ import io.mq.ctl.checker.txn.WriteOrderSearch.GaveUp;
 import io.mq.ctl.checker.txn.WriteOrderSearch.Refuted;
 import io.mq.ctl.checker.txn.WriteOrderSearch.Result;
 import io.mq.shared.check.Findings;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Violation;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -174,22 +175,22 @@ public final class TransactionChecker {
     findings.keepOrder();
 
     List<Violation> forbidden = evidence.forbiddenBy(level);
-    String conclusion = " The history rules out " + levels + ".";
+    Sentence conclusion = Sentence.of(" The history rules out %s.", levels);
     String remark = "";
     if (missing.isPresent()) {
       Violation loss = missing.get().violation();
       if (missing.get().isLost() || (missing.get().isSettled() && !forbidden.isEmpty())) {
-        findings.violation(loss.explained(loss.explanation() + "."));
+        findings.violation(loss.explained(loss.sentence().plus(".")));
       } else {
-        conclusion += " Also, " + loss.explanation() + ".";
+        conclusion = conclusion.plus(" Also, %s.", loss.sentence());
         remark = "; but " + loss.explanation();
       }
     }
     for (Violation example : forbidden) {
       findings.violation(
           example.explained(
-              example.kind().headline() + ": " + example.explanation() + "." + conclusion));
-      conclusion = "";
+              Sentence.of("%s: %s.%s", example.kind().headline(), example.sentence(), conclusion)));
+      conclusion = Sentence.EMPTY;
     }
     if (doubt.isPresent()) {
       findings.undecided(doubt.get() + remark);

@@ -1,6 +1,7 @@
 package io.mq.ctl.checker.workload;
 
 import io.mq.shared.check.Findings;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.History;
 import io.mq.shared.history.Operation;
@@ -85,11 +86,11 @@ public final class Availability {
           new Violation(
               UNAVAILABLE,
               history.header().workload(),
-              "%d of %d requests failed, but %s%% must succeed."
-                  .formatted(
-                      failed.size(),
-                      load.size(),
-                      share.movePointRight(2).stripTrailingZeros().toPlainString()),
+              Sentence.of(
+                  "%d of %d requests failed, but %s%% must succeed.",
+                  failed.size(),
+                  load.size(),
+                  share.movePointRight(2).stripTrailingZeros().toPlainString()),
               failed.stream().limit(MAX_EVIDENCE).toList()));
     }
   }

@@ -4,6 +4,7 @@ import static io.mq.shared.check.Findings.at;
 import static io.mq.shared.history.Values.show;
 
 import io.mq.shared.check.Findings;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Violation;
 import io.mq.shared.check.Violation.Kind;
 import io.mq.shared.history.Operation;
@@ -134,7 +135,8 @@ final class BankChecker {
       boolean isUnknown = opened.isPresent() && !opened.get().containsKey(each.getKey());
       if (isUnknown || each.getValue() == null) {
         String problem = isUnknown ? "was never opened" : "has no balance";
-        String sentence = "%s, but account %s %s.".formatted(did(read), account(each), problem);
+        Sentence sentence =
+            Sentence.of("%s, but account %s %s.", did(read), account(each), problem);
         return Optional.of(new Violation(WRONG_ACCOUNTS, bank, sentence, List.of(read)));
       }
     }
@@ -170,17 +172,18 @@ final class BankChecker {
       return;
     }
     Operation read = wrong.getFirst();
-    String sentence =
-        "%s, a total of %s, but %s %s. %d of %d reads differ from that; the totals range from %s to %s."
-            .formatted(
-                did(read),
-                total(read.result()).toPlainString(),
-                known.isPresent() ? "the total must be" : did(usual.getFirst()) + ", a total of",
-                expected.toPlainString(),
-                wrong.size(),
-                checked.size(),
-                Collections.min(byTotal.keySet()).toPlainString(),
-                Collections.max(byTotal.keySet()).toPlainString());
+    Sentence sentence =
+        Sentence.of(
+            "%s, a total of %s, but %s %s. %d of %d reads differ from that; the totals range from"
+                + " %s to %s.",
+            did(read),
+            total(read.result()).toPlainString(),
+            known.isPresent() ? "the total must be" : did(usual.getFirst()).plus(", a total of"),
+            expected.toPlainString(),
+            wrong.size(),
+            checked.size(),
+            Collections.min(byTotal.keySet()).toPlainString(),
+            Collections.max(byTotal.keySet()).toPlainString());
     findings.violation(
         new Violation(
             WRONG_TOTAL,
@@ -198,10 +201,11 @@ final class BankChecker {
     for (Operation read : checked) {
       for (Map.Entry<String, Object> each : balances(read.result()).entrySet()) {
         if (amount(each.getValue()).orElseThrow().signum() < 0) {
-          String clause =
-              "%s, in which account %s is overdrawn".formatted(did(read), account(each));
+          Sentence clause =
+              Sentence.of("%s, in which account %s is overdrawn", did(read), account(each));
           if (rule.equals("forbidden")) {
-            findings.violation(new Violation(NEGATIVE_BALANCE, bank, clause + ".", List.of(read)));
+            findings.violation(
+                new Violation(NEGATIVE_BALANCE, bank, clause.plus("."), List.of(read)));
           } else {
             findings.undecided(
                 clause
@@ -217,11 +221,11 @@ final class BankChecker {
     return show(Values.ofText(balance.getKey()));
   }
 
-  private static String did(Operation read) {
-    return "%s read %s %s"
-        .formatted(
-            read.process(),
-            read.result() == null ? "no accounts" : show(read.result()),
-            at(read.returnNanos()));
+  private static Sentence did(Operation read) {
+    return Sentence.of(
+        "%s read %s %s",
+        read.process(),
+        read.result() == null ? "no accounts" : show(read.result()),
+        at(read.returnNanos()));
   }
 }

@@ -7,6 +7,7 @@ import static io.mq.shared.check.Findings.at;
 import static io.mq.shared.history.Values.show;
 
 import io.mq.shared.check.Findings;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;
@@ -87,7 +88,8 @@ final class CounterChecker {
     if (read.result() instanceof Long sum && uncertain.contains(sum - certain)) {
       return true;
     }
-    convict(read, "the final read by %s, but %s".formatted(found(read), arithmetic(read)), false);
+    convict(
+        read, Sentence.of("the final read by %s, but %s", found(read), arithmetic(read)), false);
     return false;
   }
 
@@ -102,7 +104,9 @@ final class CounterChecker {
       Map.Entry<Long, Long> range = read.result() instanceof Long sum ? sums.floorEntry(sum) : null;
       if (range == null || range.getValue() < (Long) read.result()) {
         convict(
-            read, found(read) + ", but no choice of the additions until then has that sum", true);
+            read,
+            found(read).plus(", but no choice of the additions until then has that sum"),
+            true);
         return false;
       }
     }
@@ -149,7 +153,7 @@ final class CounterChecker {
       long least = must.up() + may.down();
       long most = may.up() + must.down();
       if ((Long) read.result() < least || (Long) read.result() > most) {
-        String lag = found(read) + ", but " + arithmetic(read);
+        Sentence lag = found(read).plus(", but %s", arithmetic(read));
         if (demanded == null) {
           findings.undecided(lag + "; say whether reads may lag with --linearizable=true or false");
         } else {
@@ -174,9 +178,9 @@ final class CounterChecker {
     return additions.stream().filter(add -> add.callIndex() < read.returnIndex()).toList();
   }
 
-  private String found(Operation read) {
-    return "%s found %s in %s %s"
-        .formatted(read.process(), show(read.result()), key, at(read.returnNanos()));
+  private Sentence found(Operation read) {
+    return Sentence.of(
+        "%s found %s in %s %s", read.process(), show(read.result()), key, at(read.returnNanos()));
   }
 
   /** Says what the additions that began before the end of a read add up to. */
@@ -209,7 +213,7 @@ final class CounterChecker {
             isInGap ? ", but never " + read.result() : "");
   }
 
-  private void convict(Operation read, String sentence, boolean mayLag) {
+  private void convict(Operation read, Sentence sentence, boolean mayLag) {
     List<Operation> proof = new ArrayList<>(List.of(read));
     List<Operation> all = before(read).stream().filter(add -> delta(add) != 0).toList();
     Predicate<Operation> isCertain = add -> !mayLag && add.returnIndex() < read.callIndex();
@@ -218,7 +222,7 @@ final class CounterChecker {
             .flatMap(sign -> overshooting(read, all, isCertain, sign).stream())
             .findFirst()
             .orElse(all));
-    findings.violation(new Violation(WRONG_SUM, key, sentence + ".", List.of(read), proof));
+    findings.violation(new Violation(WRONG_SUM, key, sentence.plus("."), List.of(read), proof));
   }
 
   /**

@@ -2,6 +2,7 @@ package io.mq.ctl.checker.workload;
 
 import io.mq.ctl.checker.workload.Call.Shape;
 import io.mq.shared.check.Findings;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.History;
 import io.mq.shared.history.Operation;
@@ -66,13 +67,13 @@ final class EchoWorkload implements Workload {
   }
 
   private Violation wrong(Operation echo) {
-    String explanation =
-        "%s sent %s to %s and got back %s."
-            .formatted(
-                echo.process(),
-                Values.json(echo.argument()),
-                echo.node(),
-                echo.result() == null ? "nothing" : Values.json(echo.result()));
+    Sentence explanation =
+        Sentence.of(
+            "%s sent %s to %s and got back %s.",
+            echo.process(),
+            Values.json(echo.argument()),
+            Sentence.node(echo.node()),
+            echo.result() == null ? "nothing" : Values.json(echo.result()));
     return new Violation(WRONG_ECHO, name(), explanation, List.of(echo));
   }
 }

@@ -4,6 +4,7 @@ import static io.mq.shared.check.Findings.at;
 import static io.mq.shared.history.Values.show;
 
 import io.mq.shared.check.Findings;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Violation;
 import io.mq.shared.check.Violation.Kind;
 import io.mq.shared.history.Operation;
@@ -172,18 +173,18 @@ final class ElementChecker {
         .map(
             element -> {
               Operation add = added.get(element);
-              String although =
+              Sentence although =
                   add == null
-                      ? "but it was never added"
+                      ? Sentence.of("but it was never added")
                       : add.outcome() == Outcome.FAIL
-                          ? "although it was refused " + at(add.returnNanos())
-                          : "before it was added " + at(add.callNanos());
+                          ? Sentence.of("although it was refused %s", at(add.returnNanos()))
+                          : Sentence.of("before it was added %s", at(add.callNanos()));
               return new Violation(
                   Kind.PHANTOM,
                   name,
-                  "%s found %s in %s %s, %s."
-                      .formatted(
-                          read.process(), show(element), name, at(read.returnNanos()), although),
+                  Sentence.of(
+                      "%s found %s in %s %s, %s.",
+                      read.process(), show(element), name, at(read.returnNanos()), although),
                   add == null ? List.of(read) : List.of(add, read));
             });
   }
@@ -197,8 +198,9 @@ final class ElementChecker {
                 new Violation(
                     Kind.DUPLICATE,
                     name,
-                    "%s found %s twice in %s %s."
-                        .formatted(read.process(), show(element), name, at(read.returnNanos())),
+                    Sentence.of(
+                        "%s found %s twice in %s %s.",
+                        read.process(), show(element), name, at(read.returnNanos())),
                     List.of(read)));
   }
 
@@ -253,30 +255,31 @@ final class ElementChecker {
     Operation read = misses.get(element);
     boolean isAcknowledged = isAcknowledgedBefore(element, read);
     Operation proof = (isAcknowledged ? acknowledged : proven).get(element);
-    String explanation =
-        "%s was %s %s, but is missing%s in the %s read by %s %s%s."
-            .formatted(
-                show(element),
-                isAcknowledged ? "acknowledged" : "read by " + proof.process(),
-                at(proof.returnNanos()),
-                kind == MISSING ? on(read) : "",
-                read.f().equals("read") ? "last" : "final",
-                read.process(),
-                at(read.returnNanos()),
-                others(misses.size()));
+    Sentence explanation =
+        Sentence.of(
+            "%s was %s %s, but is missing%s in the %s read by %s %s%s.",
+            show(element),
+            isAcknowledged ? "acknowledged" : "read by " + proof.process(),
+            at(proof.returnNanos()),
+            kind == MISSING ? on(read) : "",
+            read.f().equals("read") ? "last" : "final",
+            read.process(),
+            at(read.returnNanos()),
+            others(misses.size()));
     if (kind == VANISHED) {
-      explanation += " Its addition had not been acknowledged.";
+      explanation = explanation.plus(" Its addition had not been acknowledged.");
     } else if (kind == MISSING) {
       Operation other = survivors.get(element);
-      explanation +=
-          " It is not lost everywhere: %s read it%s %s."
-              .formatted(other.process(), on(other), at(other.returnNanos()));
+      explanation =
+          explanation.plus(
+              " It is not lost everywhere: %s read it%s %s.",
+              other.process(), on(other), at(other.returnNanos()));
     }
     return new Violation(kind, name, explanation, List.of(proof, read));
   }
 
-  private static String on(Operation read) {
-    return read.node() == null ? "" : " on " + read.node();
+  private static Sentence on(Operation read) {
+    return read.node() == null ? Sentence.EMPTY : Sentence.of(" on %s", Sentence.node(read.node()));
   }
 
   private static String others(int count) {
@@ -298,15 +301,16 @@ final class ElementChecker {
     }
     findings.lost(missing.size() - excused);
     Operation proof = proven.get(missing.getFirst());
-    String explanation =
-        "%s was acknowledged %s, but not delivered before the queue was found empty %s%s."
-            .formatted(
-                show(missing.getFirst()),
-                at(proof.returnNanos()),
-                at(finalRead.returnNanos()),
-                others(missing.size()));
+    Sentence explanation =
+        Sentence.of(
+            "%s was acknowledged %s, but not delivered before the queue was found empty %s%s.",
+            show(missing.getFirst()),
+            at(proof.returnNanos()),
+            at(finalRead.returnNanos()),
+            others(missing.size()));
     if (excused > 0) {
-      explanation += " Gets of unknown outcome can have taken only %d of them.".formatted(excused);
+      explanation =
+          explanation.plus(" Gets of unknown outcome can have taken only %d of them.", excused);
     }
     List<Operation> named = new ArrayList<>(List.of(finalRead));
     missing.stream().limit(excused + 1L).map(proven::get).forEach(named::add);

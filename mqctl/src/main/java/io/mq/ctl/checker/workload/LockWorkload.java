@@ -4,6 +4,7 @@ import static io.mq.shared.check.Findings.at;
 
 import io.mq.ctl.checker.workload.Call.Trait;
 import io.mq.shared.check.Findings;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Violation;
 import io.mq.shared.check.Violation.Kind;
 import io.mq.shared.history.History;
@@ -146,23 +147,23 @@ final class LockWorkload implements Workload {
   }
 
   private static Violation overlap(String name, Hold first, Hold second) {
-    String until =
+    Sentence until =
         first.end() == Operation.NEVER
-            ? "and had not released it"
-            : "and released it only " + at(first.endNanos());
+            ? Sentence.of("and had not released it")
+            : Sentence.of("and released it only %s", at(first.endNanos()));
     List<Operation> evidence = new ArrayList<>(first.operations());
     evidence.add(second.acquire());
     return new Violation(
         HELD_TWICE,
         name,
-        "%s acquired %s %s, although %s had acquired it %s %s."
-            .formatted(
-                second.acquire().process(),
-                name,
-                at(second.acquire().returnNanos()),
-                first.acquire().process(),
-                at(first.acquire().returnNanos()),
-                until),
+        Sentence.of(
+            "%s acquired %s %s, although %s had acquired it %s %s.",
+            second.acquire().process(),
+            name,
+            at(second.acquire().returnNanos()),
+            first.acquire().process(),
+            at(first.acquire().returnNanos()),
+            until),
         evidence);
   }
 }

@@ -4,6 +4,7 @@ import static io.mq.shared.check.Findings.at;
 import static io.mq.shared.history.Values.show;
 
 import io.mq.shared.check.Findings;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Violation;
 import io.mq.shared.check.Violation.Kind;
 import io.mq.shared.history.Operation;
@@ -56,15 +57,14 @@ final class LogChecker {
   /** A message at an offset, according to an operation. */
   private record Entry(long offset, Object message, Operation witness) {
 
-    @Override
-    public String toString() {
-      return "%s %s %s at offset %d %s"
-          .formatted(
-              witness.process(),
-              LogWorkload.SEND.is(witness) ? "sent" : "polled",
-              show(message),
-              offset,
-              at(witness.returnNanos()));
+    Sentence told() {
+      return Sentence.of(
+          "%s %s %s at offset %d %s",
+          witness.process(),
+          LogWorkload.SEND.is(witness) ? "sent" : "polled",
+          show(message),
+          offset,
+          at(witness.returnNanos()));
     }
   }
 
@@ -212,11 +212,19 @@ final class LogChecker {
     for (Entry entry : entries) {
       Entry rival = byOffset.computeIfAbsent(entry.offset(), _ -> entry);
       if (!Objects.equals(rival.message(), entry.message())) {
-        report(OFFSET_CONFLICT, () -> rival + ", but " + entry, rival.witness(), entry.witness());
+        report(
+            OFFSET_CONFLICT,
+            () -> rival.told().plus(", but %s", entry.told()),
+            rival.witness(),
+            entry.witness());
       }
       Entry twin = byMessage.computeIfAbsent(entry.message(), _ -> entry);
       if (twin.offset() != entry.offset()) {
-        report(Kind.DUPLICATE, () -> twin + ", but " + entry, twin.witness(), entry.witness());
+        report(
+            Kind.DUPLICATE,
+            () -> twin.told().plus(", but %s", entry.told()),
+            twin.witness(),
+            entry.witness());
       }
     }
   }
@@ -225,13 +233,24 @@ final class LogChecker {
     polled.add(entry.message());
     Operation send = attempts.get(entry.message());
     if (send == null) {
-      report(Kind.PHANTOM, () -> entry + ", but it was never sent to this log", entry.witness());
+      report(
+          Kind.PHANTOM,
+          () -> entry.told().plus(", but it was never sent to this log"),
+          entry.witness());
     } else if (send.outcome() == Outcome.FAIL) {
-      report(Kind.PHANTOM, () -> entry + ", although it was refused", send, entry.witness());
+      report(
+          Kind.PHANTOM,
+          () -> entry.told().plus(", although it was refused"),
+          send,
+          entry.witness());
     } else if (send.callIndex() > entry.witness().returnIndex()) {
-      report(Kind.PHANTOM, () -> entry + ", before it was sent", send, entry.witness());
+      report(Kind.PHANTOM, () -> entry.told().plus(", before it was sent"), send, entry.witness());
     } else if (isSameTransaction(send, entry.witness())) {
-      report(Kind.PHANTOM, () -> entry + ", before it had committed it", send, entry.witness());
+      report(
+          Kind.PHANTOM,
+          () -> entry.told().plus(", before it had committed it"),
+          send,
+          entry.witness());
     }
   }
 
@@ -248,7 +267,7 @@ final class LogChecker {
       if (!Objects.equals(byOffset.ceilingKey(poll.presumed().get()), first.offset())) {
         findings.undecided(
             "%s in %s instead of continuing at offset %d, but a failed poll may have moved it"
-                .formatted(first, name, poll.presumed().get()));
+                .formatted(first.told(), name, poll.presumed().get()));
       }
     }
   }
@@ -263,7 +282,7 @@ final class LogChecker {
       if (entry.offset() < expected) {
         report(
             POLL_BACKWARD,
-            () -> entry + ", when it had to go on at offset " + expected,
+            () -> entry.told().plus(", when it had to go on at offset %d", expected),
             poll.operation());
         return;
       }
@@ -272,8 +291,9 @@ final class LogChecker {
         report(
             POLL_SKIPPED,
             () ->
-                "%s, when it had to go on at offset %d; %s"
-                    .formatted(entry, expected, first.getValue()),
+                Sentence.of(
+                    "%s, when it had to go on at offset %d; %s",
+                    entry.told(), expected, first.getValue().told()),
             first.getValue().witness(),
             poll.operation());
       }
@@ -314,14 +334,19 @@ final class LogChecker {
         report(
             Kind.LOST,
             () ->
-                send + ", but the final poll found nothing there " + at(empty.get().returnNanos()),
+                Sentence.of(
+                    "%s, but the final poll found nothing there %s",
+                    send.told(), at(empty.get().returnNanos())),
             send.witness(),
             empty.get());
       } else if (isUnseen && past != null && past.getValue().offset() >= send.offset()) {
         findings.lost(1);
         report(
             Kind.LOST,
-            () -> send + ", but no poll returned it, although " + past.getValue(),
+            () ->
+                Sentence.of(
+                    "%s, but no poll returned it, although %s",
+                    send.told(), past.getValue().told()),
             send.witness(),
             past.getValue().witness());
       } else if (isUnseen) {
@@ -342,7 +367,10 @@ final class LogChecker {
       Entry before = latest.put(send.witness().process(), send);
       if (before != null && send.offset() < before.offset()) {
         report(
-            SEND_BACKWARD, () -> before + ", and then " + send, before.witness(), send.witness());
+            SEND_BACKWARD,
+            () -> before.told().plus(", and then %s", send.told()),
+            before.witness(),
+            send.witness());
       }
     }
   }
@@ -366,13 +394,13 @@ final class LogChecker {
         report(
             COMMIT_AHEAD,
             () ->
-                "%s, but %s; %s"
-                    .formatted(
-                        told(listed),
-                        committed < 0
-                            ? "no client had committed any"
-                            : "no client had committed more than " + committed,
-                        skipped.getValue()),
+                Sentence.of(
+                    "%s, but %s; %s",
+                    told(listed),
+                    committed < 0
+                        ? "no client had committed any"
+                        : "no client had committed more than " + committed,
+                    skipped.getValue().told()),
             skipped.getValue().witness(),
             listed.operation());
       }
@@ -410,9 +438,9 @@ final class LogChecker {
                   report(
                       COMMIT_LOST,
                       () ->
-                          "%s, but the same node had acknowledged the commit of offset %d %s"
-                              .formatted(
-                                  told(listed), last.offset(), at(last.operation().returnNanos())),
+                          Sentence.of(
+                              "%s, but the same node had acknowledged the commit of offset %d %s",
+                              told(listed), last.offset(), at(last.operation().returnNanos())),
                       last.operation(),
                       list));
     }
@@ -423,16 +451,16 @@ final class LogChecker {
         && (lower.returnIndex() > commit.callIndex() || !commit.node().equals(lower.node()));
   }
 
-  private static String told(Mark listed) {
-    return "%s was told %s that %s is committed"
-        .formatted(
-            listed.operation().process(),
-            at(listed.operation().returnNanos()),
-            listed.offset() < 0 ? "nothing" : "offset " + listed.offset());
+  private static Sentence told(Mark listed) {
+    return Sentence.of(
+        "%s was told %s that %s is committed",
+        listed.operation().process(),
+        at(listed.operation().returnNanos()),
+        listed.offset() < 0 ? "nothing" : "offset " + listed.offset());
   }
 
-  private void report(Kind kind, Supplier<String> sentence, Operation... evidence) {
+  private void report(Kind kind, Supplier<Sentence> sentence, Operation... evidence) {
     found.computeIfAbsent(
-        kind, _ -> new Violation(kind, name, sentence.get() + ".", List.of(evidence)));
+        kind, _ -> new Violation(kind, name, sentence.get().plus("."), List.of(evidence)));
   }
 }

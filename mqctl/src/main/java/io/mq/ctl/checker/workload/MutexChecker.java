@@ -6,6 +6,7 @@ import io.mq.shared.check.Findings;
 import io.mq.shared.check.LinearizationSearch;
 import io.mq.shared.check.LinearizationSearch.Result;
 import io.mq.shared.check.Model.Register;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Violation;
 import io.mq.shared.check.Violation.Kind;
 import io.mq.shared.history.Operation;
@@ -60,13 +61,13 @@ final class MutexChecker {
     return new Violation(
         locks ? LockWorkload.HELD_TWICE : NOT_HELD,
         key,
-        "%s %s %s %s, but in every order of the operations it was %s then."
-            .formatted(
-                culprit.process(),
-                locks ? "acquired" : "released",
-                key,
-                at(culprit.returnNanos()),
-                locks ? "held" : "free"),
+        Sentence.of(
+            "%s %s %s %s, but in every order of the operations it was %s then.",
+            culprit.process(),
+            locks ? "acquired" : "released",
+            key,
+            at(culprit.returnNanos()),
+            locks ? "held" : "free"),
         List.of(culprit),
         evidence);
   }

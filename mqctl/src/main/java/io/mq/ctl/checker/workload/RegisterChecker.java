@@ -9,6 +9,7 @@ import io.mq.shared.check.Findings;
 import io.mq.shared.check.LinearizationSearch;
 import io.mq.shared.check.LinearizationSearch.Result;
 import io.mq.shared.check.Model.Register;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Violation;
 import io.mq.shared.check.Violation.Kind;
 import io.mq.shared.history.Operation;
@@ -89,19 +90,20 @@ public final class RegisterChecker {
         operations.stream()
             .filter(o -> o.op() != reader.op() && value.equals(newValue(o)))
             .findFirst();
-    String although =
+    Sentence although =
         writer
             .map(
                 write ->
                     write.outcome() == Outcome.FAIL
-                        ? "although its write was refused " + at(write.returnNanos())
-                        : "before its write began " + at(write.callNanos()))
-            .orElse("but it was never written");
+                        ? Sentence.of("although its write was refused %s", at(write.returnNanos()))
+                        : Sentence.of("before its write began %s", at(write.callNanos())))
+            .orElse(Sentence.of("but it was never written"));
     return new Violation(
         Kind.PHANTOM,
         key,
-        "%s found %s in %s %s, %s."
-            .formatted(reader.process(), show(value), key, at(reader.returnNanos()), although),
+        Sentence.of(
+            "%s found %s in %s %s, %s.",
+            reader.process(), show(value), key, at(reader.returnNanos()), although),
         Stream.concat(writer.stream(), Stream.of(reader)).toList());
   }
 
@@ -114,18 +116,20 @@ public final class RegisterChecker {
     Operation first = suspects.getFirst();
     String held = seenValue(first) == null ? "been empty" : "contained " + show(seenValue(first));
     String impossible = key + " cannot have " + held + " then";
-    String contradiction;
+    Sentence contradiction;
     if (suspects.size() > 1) {
       contradiction =
-          "no order of the operations allows " + (suspects.size() == 2 ? "both" : "all that");
+          Sentence.of(
+              "no order of the operations allows %s", suspects.size() == 2 ? "both" : "all that");
     } else if (first.equals(failed)) {
-      contradiction = impossible + reason(first, shown);
+      contradiction = Sentence.of("%s%s", impossible, reason(first, shown));
     } else {
       contradiction =
-          "the later answers, from the one %s on, show that %s"
-              .formatted(at(failed.returnNanos()), impossible);
+          Sentence.of(
+              "the later answers, from the one %s on, show that %s",
+              at(failed.returnNanos()), impossible);
     }
-    String deeds = String.join(", and ", suspects.stream().map(o -> did(o, key)).toList());
+    Sentence deeds = Sentence.join(", and ", suspects.stream().map(o -> did(o, key)).toList());
     // A stale read can fix an order of concurrent writes that only a later compare-and-set
     // contradicts. So an update is lost only if the updates contradict each other.
     boolean hasRead = conflict.stream().anyMatch(o -> o.kind() == Operation.Kind.READ);
@@ -133,32 +137,33 @@ public final class RegisterChecker {
     return new Violation(
         failed.kind() == Operation.Kind.READ ? Kind.STALE_READ : ofUpdate,
         key,
-        "%s, but %s.".formatted(deeds, contradiction),
+        Sentence.of("%s, but %s.", deeds, contradiction),
         suspects,
         shown);
   }
 
-  private static String did(Operation finder, String key) {
+  private static Sentence did(Operation finder, String key) {
     String found = show(seenValue(finder));
-    return "%s %s %s"
-        .formatted(
-            finder.process(),
-            finder.kind() == Operation.Kind.READ
-                ? "read " + found + " from " + key
-                : "changed %s from %s to %s".formatted(key, found, show(newValue(finder))),
-            at(finder.returnNanos()));
+    return Sentence.of(
+        "%s %s %s",
+        finder.process(),
+        finder.kind() == Operation.Kind.READ
+            ? "read " + found + " from " + key
+            : Sentence.of("changed %s from %s to %s", key, found, show(newValue(finder))),
+        at(finder.returnNanos()));
   }
 
   /** Names the operation that contradicts the suspect most directly. */
-  private static String reason(Operation suspect, List<Operation> proof) {
+  private static Sentence reason(Operation suspect, List<Operation> proof) {
     return proof.stream()
         .filter(o -> o.returnIndex() < suspect.callIndex())
         .max(Comparator.comparingLong(Operation::callIndex))
         .filter(o -> !Objects.equals(leftBehind(o), seenValue(suspect)))
         .map(
             o ->
-                ": %s %s had ended %s".formatted(noun(o), show(leftBehind(o)), at(o.returnNanos())))
-        .orElse(", in any order of the operations");
+                Sentence.of(
+                    ": %s %s had ended %s", noun(o), show(leftBehind(o)), at(o.returnNanos())))
+        .orElse(Sentence.of(", in any order of the operations"));
   }
 
   private static String noun(Operation operation) {

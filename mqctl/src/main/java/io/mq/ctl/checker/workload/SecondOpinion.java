@@ -70,7 +70,7 @@ record SecondOpinion(History history, UnaryOperator<String> doubt, Optional<Stri
     }
     List<Violation> violations = new ArrayList<>(other.violations());
     Violation first = violations.getFirst();
-    violations.set(0, first.explained(first.explanation() + " " + premise.get()));
+    violations.set(0, first.explained(first.sentence().plus(" %s", premise.get())));
     return new CheckReport(
         new Verdict.Violated(violations.getFirst()),
         List.copyOf(violations),

@@ -4,6 +4,7 @@ import static io.mq.shared.check.Findings.at;
 import static io.mq.shared.history.Values.show;
 
 import io.mq.shared.check.Findings;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;
@@ -128,16 +129,15 @@ final class SetTimelines {
     return new Violation(
         STALE_ELEMENT,
         worst.set(),
-        "%s was %s %s, but is missing in the read that %s began %s. Later reads have it. Stale elements: %d."
-            .formatted(
-                show(worst.element()),
-                worst.proof().f().equals("add")
-                    ? "acknowledged"
-                    : "read by " + worst.proof().process(),
-                at(worst.proof().returnNanos()),
-                worst.lastMiss().process(),
-                at(worst.lastMiss().callNanos()),
-                stale.size()),
+        Sentence.of(
+            "%s was %s %s, but is missing in the read that %s began %s. Later reads have it. Stale"
+                + " elements: %d.",
+            show(worst.element()),
+            worst.proof().f().equals("add") ? "acknowledged" : "read by " + worst.proof().process(),
+            at(worst.proof().returnNanos()),
+            worst.lastMiss().process(),
+            at(worst.lastMiss().callNanos()),
+            stale.size()),
         List.of(worst.proof(), worst.lastMiss()));
   }
 

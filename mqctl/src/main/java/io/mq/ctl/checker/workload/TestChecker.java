@@ -3,6 +3,7 @@ package io.mq.ctl.checker.workload;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.checker.workload.TestsWorkload.State;
 import io.mq.shared.check.Findings;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
@@ -88,12 +89,16 @@ final class TestChecker {
     List<Operation> evidence = new ArrayList<>(List.of(assertion));
     String writer = TestsWorkload.field(assertion, "test");
     tests.stream().filter(test -> Long.toString(test.op()).equals(writer)).forEach(evidence::add);
-    String source = evidence.size() > 1 ? evidence.getLast().topic() : assertion.process();
+    Sentence source =
+        evidence.size() > 1
+            ? Sentence.data(evidence.getLast().topic())
+            : Sentence.node(assertion.process());
     violations.add(
         new Violation(
             ASSERTION_FAILED,
             assertion.topic(),
-            "the assertion " + TestsWorkload.assertion(assertion) + " failed in " + source,
+            Sentence.of(
+                "the assertion %s failed in %s", TestsWorkload.assertion(assertion), source),
             evidence));
   }
 
@@ -247,7 +252,9 @@ final class TestChecker {
 
   private void violation(Operation test, String more) {
     if (violations.stream().noneMatch(known -> known.topic().equals(test.topic()))) {
-      violations.add(new Violation(TEST_FAILED, test.topic(), says(test) + more, List.of(test)));
+      violations.add(
+          new Violation(
+              TEST_FAILED, test.topic(), Sentence.data(says(test) + more), List.of(test)));
     }
   }
 

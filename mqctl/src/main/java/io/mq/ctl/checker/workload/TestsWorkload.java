@@ -1,6 +1,7 @@
 package io.mq.ctl.checker.workload;
 
 import io.mq.shared.check.Findings;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.history.History;
 import io.mq.shared.history.Operation;
 import java.util.List;
@@ -153,30 +154,36 @@ public final class TestsWorkload implements Workload {
 
   @Override
   public String describe(Operation operation) {
-    String at = Operation.millis(operation.callNanos());
+    return sentence(operation).toString();
+  }
+
+  /** Returns what {@link #describe} says, in parts. A node reports an assertion under its id. */
+  public static Sentence sentence(Operation operation) {
+    Sentence at = Sentence.time(operation.callNanos());
     if (TEST.is(operation)) {
       boolean hasEnd = operation.returnNanos() != Operation.NEVER;
-      return "%s ran %s from %s%s: %s"
-          .formatted(
-              operation.process(),
-              operation.topic(),
-              at,
-              hasEnd ? " to " + Operation.millis(operation.returnNanos()) : "",
-              TestEnd.describe(operation));
+      return Sentence.of(
+          "%s ran %s from %s%s: %s",
+          operation.process(),
+          operation.topic(),
+          at,
+          hasEnd ? Sentence.of(" to %s", Sentence.time(operation.returnNanos())) : "",
+          TestEnd.describe(operation));
     }
     if (ASSERT.is(operation)) {
       String location = field(operation, "location");
       String details = field(operation, "details");
-      return "%s reported %s as %s at %s%s%s"
-          .formatted(
-              operation.process(),
-              assertion(operation),
-              field(operation, "state"),
-              at,
-              location.isEmpty() ? "" : ", in " + location,
-              details.isEmpty() ? "" : ": " + details);
+      return Sentence.of(
+          "%s reported %s as %s at %s%s%s",
+          Sentence.node(operation.process()),
+          assertion(operation),
+          field(operation, "state"),
+          at,
+          location.isEmpty() ? "" : ", in " + location,
+          details.isEmpty() ? "" : ": " + details);
     }
-    return operation.process() + (SKIP.is(operation) ? " skipped " : ": ") + operation.topic();
+    return Sentence.of(
+        SKIP.is(operation) ? "%s skipped %s" : "%s: %s", operation.process(), operation.topic());
   }
 
   /** Returns a text such as {@code always "balances add up"}. */

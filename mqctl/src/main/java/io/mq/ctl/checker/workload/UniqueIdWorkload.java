@@ -5,6 +5,7 @@ import static io.mq.shared.history.Values.show;
 
 import io.mq.ctl.checker.workload.Call.Shape;
 import io.mq.shared.check.Findings;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.History;
 import io.mq.shared.history.Operation;
@@ -50,14 +51,14 @@ final class UniqueIdWorkload implements Workload {
       Operation first =
           GENERATE.succeeded(second) ? byId.putIfAbsent(second.result(), second) : null;
       if (first != null) {
-        String explanation =
-            "the id %s was generated twice: for %s %s and for %s %s."
-                .formatted(
-                    show(second.result()),
-                    first.process(),
-                    at(first.returnNanos()),
-                    second.process(),
-                    at(second.returnNanos()));
+        Sentence explanation =
+            Sentence.of(
+                "the id %s was generated twice: for %s %s and for %s %s.",
+                show(second.result()),
+                first.process(),
+                at(first.returnNanos()),
+                second.process(),
+                at(second.returnNanos()));
         findings.violation(
             new Violation(Violation.Kind.DUPLICATE, key, explanation, List.of(first, second)));
         return;

@@ -63,7 +63,9 @@ final class Witnesses {
     return new Violation(
         violation.kind(),
         violation.topic(),
-        violation.explanation() + (isCycle ? " The cycle also depends on " + names + "." : ""),
+        isCycle
+            ? violation.sentence().plus(" The cycle also depends on %s.", names)
+            : violation.sentence(),
         both(violation.operations(), isCycle ? witnesses : List.of()),
         both(violation.subHistory(), witnesses),
         violation.cycle());

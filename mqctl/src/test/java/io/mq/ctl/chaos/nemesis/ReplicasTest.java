@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.nemesis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.mq.ctl.chaos.system.Obstacle;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;
@@ -41,7 +42,8 @@ class ReplicasTest {
     replicas.see(applied(5, 5, 5), 0);
 
     assertEquals(
-        Optional.of("n3 does not catch up: it has applied 5, and the leader 90"),
+        Optional.of(
+            Obstacle.ofNode("n3", "does not catch up: it has applied 5, and the leader 90")),
         replicas.behind(applied(90, 90, 5)));
     assertEquals(Optional.empty(), replicas.behind(applied(95, 95, 90)));
   }

@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.run;
 
 import io.mq.ctl.chaos.load.RunClock;
 import io.mq.ctl.chaos.system.Need;
+import io.mq.ctl.chaos.system.Obstacle;
 import io.mq.ctl.chaos.system.Offers;
 import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.checker.workload.Reply;
@@ -119,8 +120,8 @@ public final class FakeSystem implements SystemUnderTest {
   }
 
   @Override
-  public Optional<String> settle() {
-    return absent().stream().findFirst().map(node -> "cannot add " + node);
+  public Optional<Obstacle> settle() {
+    return absent().stream().findFirst().map(node -> Obstacle.of("cannot add " + node));
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.run.RunResult;
+import io.mq.ctl.chaos.system.Obstacle;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryRecorder;
 import io.mq.shared.history.HistoryWriter;
@@ -143,7 +144,11 @@ public final class ScriptedRun {
   }
 
   ScriptedRun waitsInVainFor(String node) {
-    evidence.add(new Recovery.Healed(now, new Recovery(60_000, true, node + " does not answer")));
+    evidence.add(
+        new Recovery.Healed(
+            now,
+            Recovery.of(
+                60_000, true, Optional.of(Obstacle.ofNode(node, "does not answer")), false)));
     now += 600 * STEP;
     return sees(time -> new NodeWitness.MissingNode(time, node, false, false, false, ""));
   }

@@ -162,7 +162,7 @@ class HeadlineTest {
         "n1 n3 never synced in this run, and had lost 462 bytes by then; the largest loss was in"
             + " `journal`. A write that must outlive a power loss needs a sync before it is"
             + " acknowledged",
-        replicas.missingSyncs(5_000).orElseThrow());
+        replicas.missingSyncs(5_000).orElseThrow().toString());
     assertEquals(Optional.empty(), replicas.missingSyncs(2_000));
     // By then only one of three had lost anything.
     assertEquals(Optional.empty(), replicas.missingSyncs(3_500));

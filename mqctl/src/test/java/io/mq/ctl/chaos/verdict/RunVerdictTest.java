@@ -15,10 +15,12 @@ import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.evidence.Observation;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.nemesis.Recovery;
+import io.mq.ctl.chaos.system.Obstacle;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Kind;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.finding.Status;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.wire.NodeEvent;
 import java.io.IOException;
@@ -38,7 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RunVerdictTest {
 
   private static final FaultOutcome KILLED = outcome("kill", Optional.empty(), List.of());
-  private static final Recovery RECOVERED = new Recovery(40, true, "");
+  private static final Recovery RECOVERED = Recovery.of(40, true, Optional.empty(), false);
 
   @TempDir Path path;
   private RunFolder folder;
@@ -198,7 +200,7 @@ class RunVerdictTest {
     add(new Course.StoredTerms(0));
     add(
         new InvariantChecker.Breach(
-            InvariantChecker.Kind.TWO_LEADERS, "n1 and n2", 3_000_000_000L));
+            InvariantChecker.Kind.TWO_LEADERS, Sentence.of("n1 and n2"), 3_000_000_000L));
     Files.writeString(
         folder.events(),
         """
@@ -342,7 +344,7 @@ class RunVerdictTest {
 
   @Test
   void broken_invariant_is_a_violation() throws IOException {
-    add(new Breach(Kind.STATE_DIVERGED, "n2 differs", 950));
+    add(new Breach(Kind.STATE_DIVERGED, Sentence.of("n2 differs"), 950));
 
     RunVerdict verdict = judge();
 
@@ -353,7 +355,10 @@ class RunVerdictTest {
 
   @Test
   void missing_recovery_is_undecided() throws IOException {
-    add(new Recovery.Healed(1_000, new Recovery(60_000, true, "n3 is down")));
+    add(
+        new Recovery.Healed(
+            1_000,
+            Recovery.of(60_000, true, Optional.of(Obstacle.ofNode("n3", "is down")), false)));
 
     RunVerdict verdict = judge();
 
@@ -454,7 +459,7 @@ class RunVerdictTest {
     String evidence = Files.readString(folder.evidence());
     for (String wrong :
         List.of(
-            evidence.replace("\"evidence\":2", "\"evidence\":3"),
+            evidence.replace("\"evidence\":1", "\"evidence\":3"),
             evidence.replace("\"escape\"", "\"other\""),
             evidence.replace("\"drain\",", "\"drain\""),
             "")) {
@@ -476,7 +481,11 @@ class RunVerdictTest {
     finished(
         1,
         outcome("power-loss", Optional.empty(), List.of()),
-        new Recovery(7, true, "n1 does not answer; its last log line: main.go:28"));
+        Recovery.of(
+            7,
+            true,
+            Optional.of(Obstacle.ofNode("n1", "does not answer; its last log line: main.go:28")),
+            false));
     add(
         new ExitWatch.Exit(
             60, "n1", 2, false, false, List.of("main.go:28"), Optional.of("panic: no snapshot")));

@@ -74,7 +74,9 @@ class SlowComebackTest {
           new FaultOutcome(
               3_000_000, "kill", 1, List.of("n1"), "", Optional.empty(), List.of(), ""));
       more.accept(log);
-      log.add(new Recovery.Healed(CLEARED, new Recovery(readySeconds * 1_000L, true, "")));
+      log.add(
+          new Recovery.Healed(
+              CLEARED, Recovery.of(readySeconds * 1_000L, true, Optional.empty(), false)));
       log.add(new Course.End(at(backSeconds + 1), 0));
     }
     RunVerdict verdict = RunVerdict.judge(folder, Rules.ALL);

@@ -74,7 +74,7 @@ class SymptomTest {
           new FaultOutcome(
               3_000_000, "kill", 1, List.of("n1"), "", Optional.empty(), List.of(), ""));
       more.accept(log);
-      log.add(new Recovery.Healed(6_000_000, new Recovery(1, true, "")));
+      log.add(new Recovery.Healed(6_000_000, Recovery.of(1, true, Optional.empty(), false)));
       log.add(new Course.End(9_000_000, 0));
     }
     return RunVerdict.judge(folder, Rules.ALL);

@@ -11,7 +11,6 @@ import io.mq.ctl.checker.txn.Transactions.Model;
 import io.mq.shared.check.CheckReport;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.check.Findings;
-import io.mq.shared.check.Violation;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryBuilder;
 import io.mq.shared.history.Operation;
@@ -150,7 +149,9 @@ class TransactionCheckerTest {
         List.of(
             "T0 comes before T1: T0 read key x as [], without the 2 that T1 appended.",
             "T1 comes before T0: T1 read key y as [], without the 1 that T0 appended."),
-        report.violations().getFirst().cycle().stream().map(Violation.Edge::sentence).toList());
+        report.violations().getFirst().cycle().stream()
+            .map(edge -> edge.sentence().toString())
+            .toList());
     assertEquals(
         "OK 2 operations, no anomaly that snapshot-isolation forbids (G2-item rules out"
             + " repeatable-read, serializable and strict-serializable)",

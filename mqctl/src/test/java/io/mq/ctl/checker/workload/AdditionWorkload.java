@@ -1,6 +1,7 @@
 package io.mq.ctl.checker.workload;
 
 import io.mq.shared.check.Findings;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.History;
 import io.mq.shared.history.Operation;
@@ -51,8 +52,8 @@ public final class AdditionWorkload implements Workload {
     for (Operation plus : history.operations()) {
       long sum = plus.values().stream().mapToLong(Long.class::cast).sum();
       if (PLUS.succeeded(plus) && !plus.result().equals(sum)) {
-        String explanation =
-            "%s got %s instead of %d.".formatted(plus.process(), plus.result(), sum);
+        Sentence explanation =
+            Sentence.of("%s got %s instead of %d.", plus.process(), plus.result(), sum);
         findings.violation(new Violation(MISCALCULATED, name(), explanation, List.of(plus)));
         return;
       }

@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.adapters.base.ClusterSystem;
 import io.mq.ctl.chaos.load.Connector.Client;
 import io.mq.ctl.chaos.system.Members;
 import io.mq.ctl.chaos.system.Need;
+import io.mq.ctl.chaos.system.Obstacle;
 import io.mq.ctl.chaos.system.Offers;
 import io.mq.ctl.chaos.system.SystemUnderTest.Admin;
 import io.mq.ctl.chaos.system.SystemUnderTest.Selectable;
@@ -159,13 +160,13 @@ public class Mqnode extends ClusterSystem implements Admin {
 
   /** Restores the members, then waits until all have applied what is committed. */
   @Override
-  public Optional<String> settle() {
-    return members.restore().or(() -> lagging(health()));
+  public Optional<Obstacle> settle() {
+    return members.restore().map(Obstacle::of).or(() -> lagging(health()));
   }
 
-  private static Optional<String> lagging(ClusterHealth health) {
+  private static Optional<Obstacle> lagging(ClusterHealth health) {
     if (health.leader().isEmpty()) {
-      return Optional.of("there is no leader");
+      return Optional.of(Obstacle.of("there is no leader"));
     }
     long committed = health.leader().flatMap(leader -> leader.state()).orElseThrow().commitIndex();
     return health.nodes().stream()
@@ -173,8 +174,9 @@ public class Mqnode extends ClusterSystem implements Admin {
         .filter(state -> state.appliedIndex() < committed)
         .map(
             (AdminState state) ->
-                "%s has applied only %d of %d entries"
-                    .formatted(state.node(), state.appliedIndex(), committed))
+                Obstacle.ofNode(
+                    state.node(),
+                    "has applied only %d of %d entries".formatted(state.appliedIndex(), committed)))
         .findFirst();
   }
 }

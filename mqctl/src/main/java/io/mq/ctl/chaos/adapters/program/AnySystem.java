@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.adapters.base.ClusterSystem;
 import io.mq.ctl.chaos.adapters.base.ProgramClient;
 import io.mq.ctl.chaos.load.Connector.Client;
 import io.mq.ctl.chaos.system.Members;
+import io.mq.ctl.chaos.system.Obstacle;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.change.ProgramMembership;
@@ -85,7 +86,7 @@ public final class AnySystem extends ClusterSystem {
   }
 
   @Override
-  public Optional<String> settle() {
+  public Optional<Obstacle> settle() {
     return members.flatMap(ProgramMembers::settle);
   }
 

@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.adapters.program;
 
 import io.mq.ctl.chaos.load.Connector.Client;
 import io.mq.ctl.chaos.system.Members;
+import io.mq.ctl.chaos.system.Obstacle;
 import io.mq.ctl.checker.workload.Reply;
 import io.mq.ctl.checker.workload.Request;
 import io.mq.ctl.cluster.Cluster;
@@ -38,7 +39,7 @@ final class ProgramMembers implements Members {
   /** Has a number for each full member, which is new each time that it has rejoined. */
   private final Map<String, Long> tenures = new ConcurrentHashMap<>();
 
-  private Optional<String> problem = Optional.empty();
+  private Optional<Obstacle> problem = Optional.empty();
   private long retryNanos = System.nanoTime();
 
   ProgramMembers(Cluster cluster, ProgramMembership membership) {
@@ -121,14 +122,16 @@ final class ProgramMembers implements Members {
   }
 
   /** Continues all changes, at most once a second, and returns why one is not complete. */
-  Optional<String> settle() {
+  Optional<Obstacle> settle() {
     if (System.nanoTime() - retryNanos >= 0 || problem.isEmpty()) {
       problem = Optional.empty();
       for (NodeId node : membership.unsettled()) {
         try {
           rejoin(node);
         } catch (ClusterException e) {
-          problem = problem.or(() -> Optional.of(node + " has not rejoined: " + e.getMessage()));
+          problem =
+              problem.or(
+                  () -> Optional.of(Obstacle.ofNode(node, "has not rejoined: " + e.getMessage())));
         }
       }
       retryNanos = System.nanoTime() + RETRY_NANOS;
