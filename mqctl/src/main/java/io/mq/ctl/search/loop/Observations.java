@@ -109,7 +109,12 @@ public record Observations(
 
   /** A later call runs the stopped trials again, but may not see again what they have seen. */
   Observations forNextCall() {
-    return withStopped(stopped.stream().filter(Stopped::hasSeenSomething));
+    return withStopped(
+        stopped.stream()
+            .filter(
+                it ->
+                    it.failure().isPresent()
+                        || it.silence().filter(quiet -> quiet.faultlessMillis() > 0).isPresent()));
   }
 
   private Observations withStopped(Stream<Stopped> runs) {

@@ -126,13 +126,12 @@ record AlsoSeen(Observations seen, Layout layout, Path folder) {
 
   private String words(Observed.Silence silence) {
     long seconds = silence.faultlessMillis() / 1_000;
+    String faults = seconds == 0 ? "" : ", the last " + seconds + " s of them without a fault";
     return " %s for %d s%s."
         .formatted(
             layout.hasTests() ? "The tests had not passed" : "No request had succeeded",
             silence.millis() / 1_000,
-            seconds == 0
-                ? ", and a fault was still active"
-                : ", the last " + seconds + " s of them without a fault");
+            silence.faultlessMillis() == 0 ? ", and a fault was still active" : faults);
   }
 
   private Item item(Observed.Lag lag) {

@@ -110,8 +110,15 @@ public final class Narrator {
         announced.add(finding);
         log.news()
             .accept(
-                "Confirmed VIOLATION in the trial %s: %s"
-                    .formatted(finding.subject().place(), finding.outcome().reason()));
+                "Confirmed VIOLATION: %s, in the trial %s%s"
+                    .formatted(
+                        finding.outcome().text(),
+                        finding.subject().place(),
+                        finding
+                            .outcome()
+                            .symptom()
+                            .map(it -> ": " + it.clause() + ".")
+                            .orElse(".")));
         log.news()
             .accept(
                 "  report: "
@@ -245,24 +252,18 @@ public final class Narrator {
   }
 
   private static String text(Attempt attempt, Outcome outcome, Progress progress) {
-    // What a chain of faults did not get to has no tally, and is simply tried later.
-    return progress
-        .tally(attempt.key())
-        .map(
-            tally ->
-                switch (tally.state()) {
-                  case PASSED ->
-                      outcome.kind() == Outcome.Kind.BACK ? "ok" : suspected(outcome, progress);
-                  case MISSED -> "not tried, because the node did not make that call again";
-                  case FAILED, UNCLEAR, STARVED ->
-                      outcome.symptom().isPresent()
-                          ? suspected(outcome, progress)
-                          : outcome.kind() == Outcome.Kind.BACK
-                                  && tally.state() == Ledger.State.FAILED
-                              ? outcome.text()
-                              : "unclear";
-                })
-        .orElse("put off");
+    Optional<Ledger.Tally> tally = progress.tally(attempt.key());
+    if (tally.isEmpty()) {
+      return "put off"; // A chain of faults did not get to it, so it is simply tried later.
+    }
+    boolean isBack = outcome.kind() == Outcome.Kind.BACK;
+    return switch (tally.get().state()) {
+      case PASSED -> isBack ? "ok" : suspected(outcome, progress);
+      case MISSED -> "not tried, because the node did not make that call again";
+      case FAILED -> suspected(outcome, progress);
+      case UNCLEAR, STARVED ->
+          outcome.symptom().isPresent() ? suspected(outcome, progress) : "unclear";
+    };
   }
 
   /** A failure has a question mark until it repeats, but one wrong answer is proof. */
