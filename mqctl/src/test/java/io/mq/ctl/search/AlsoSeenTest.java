@@ -13,6 +13,7 @@ import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.search.loop.Observations;
 import io.mq.ctl.search.model.NodeError;
 import io.mq.ctl.search.model.Observed;
+import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.support.Escape;
 import io.mq.ctl.support.finding.Status;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongUnaryOperator;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -105,6 +107,32 @@ class AlsoSeenTest {
         Files.readString(folder.resolve("report.html")).contains(Escape.html("no metrics <b>")));
     assertEquals(
         4, Json.parse(Files.readString(folder.resolve("search.json"))).objects("also_seen").size());
+  }
+
+  @Test
+  void the_errors_of_other_trials_do_not_stand_below_the_story_of_a_finding() {
+    Observed noise =
+        new Observed(List.of(error("ERROR retrying", "", 1, false)), List.of(), Optional.empty());
+    Outcome.Run story =
+        new Outcome.Run("run", "repeat", List.of("db was killed"), List.of(), List.of());
+    UnaryOperator<Result> fails =
+        it -> {
+          Outcome failed = failure(it, Symptom.Kind.WRONG_RESULT);
+          return changed(
+              it,
+              new Outcome(
+                  failed.kind(), failed.symptom(), failed.text(), failed.reason(), story, 0, 0),
+              false);
+        };
+
+    SimulatedSearch search =
+        search(soundShop(), "db:kill", "")
+            .distorting(it -> it.faults().haveActed() ? fails.apply(it) : showing(it, noise))
+            .callUntilViolation(HOURS);
+
+    assertTrue(
+        screen(search).matches("(?s).*ERROR retrying.*\nVIOLATION .*db was killed.*"),
+        screen(search));
   }
 
   @Test

@@ -30,11 +30,16 @@ record ResultLines(Summary summary) {
     List<String> before = isVerbose ? allTrials() : someTrials(last.equals(Finding.Evidence.NONE));
     before.addAll(review.notes());
     before.addAll(before.isEmpty() ? List.of() : List.of(""));
+    List<String> after = new ArrayList<>(last.brief().isEmpty() ? List.of() : List.of(""));
     List<String> seen = summary.seen.lines(isVerbose);
-    List<String> after =
-        new ArrayList<>(last.brief().isEmpty() && seen.isEmpty() ? List.of() : List.of(""));
-    after.addAll(seen);
-    after.addAll(seen.isEmpty() ? List.of() : List.of(""));
+    if (!seen.isEmpty()) {
+      // Below the story of a finding, the errors of other trials would read as a part of it.
+      boolean hasStory = shown.stream().anyMatch(it -> !it.evidence().brief().isEmpty());
+      List<String> place = hasStory ? before : after;
+      place.addAll(hasStory ? List.of() : List.of(""));
+      place.addAll(seen);
+      place.add("");
+    }
     if (foldsLeft) {
       after.add(
           summary.ending
