@@ -1,6 +1,5 @@
 package io.mq.ctl.search;
 
-import static io.mq.ctl.search.Stories.search;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -148,7 +147,7 @@ final class Recount {
     for (Progress.Place place : search.progress().places()) {
       PointPattern pattern = new PointPattern(place.point().point().name());
       assertTrue(
-          !place.wasTried() || struck.stream().anyMatch(pattern::matches), pattern.toString());
+          !place.wasTried() || struck.stream().anyMatch(pattern::matches), place.point().key());
     }
     if (search.progress().seeksPoints() && search.progress().pace().isPresent()) {
       long planned =

@@ -206,12 +206,8 @@ public final class Narrator {
           + (outcome.kind() == Outcome.Kind.BACK ? passed : suspected(outcome, progress));
     }
     String question = question(outcome, progress);
-    String text = text(attempt, outcome, progress);
-    return pointCount(progress)
-        + name
-        + ": "
-        + (text.equals("ok") && !question.isEmpty() ? outcome.text() : text)
-        + question;
+    String text = question.isEmpty() ? text(attempt, outcome, progress) : outcome.text();
+    return pointCount(progress) + name + ": " + text + question;
   }
 
   /** The system may come back from a trial in which a test has got a wrong answer. */
