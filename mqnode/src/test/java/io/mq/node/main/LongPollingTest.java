@@ -295,6 +295,27 @@ final class LongPollingTest {
     }
   }
 
+  @Test
+  void given_a_subscriber_without_room_when_the_leader_changes_then_its_stream_ends()
+      throws Exception {
+    stop();
+    start(Files.createDirectory(folder.resolve("three")), 3);
+    put("a");
+    try (BufferedReader events =
+            client.stream(
+                "/v1/topics/t/subscribe?leaseMillis=3600000", "Cache-Control", "no-cache");
+        HttpCaller admin = cluster.admin(leader)) {
+      assertTrue(nextData(events).contains("\"attempt\":1"));
+
+      String answer =
+          admin.answer("POST", "/admin/transfer", "{}", "Authorization", "Bearer token");
+
+      assertTrue(answer.startsWith("202"), answer);
+      // Keep-alives would fill these lines in two minutes.
+      assertTrue(events.lines().limit(50).count() < 50);
+    }
+  }
+
   private int ready() throws Exception {
     String topic = client.call("GET", "/v1/topics/t", null).body();
     return Integer.parseInt(topic.replaceAll(".*\"ready\":(\\d+).*", "$1"));

@@ -34,7 +34,11 @@ final class SubscriberLeases {
     PAUSED
   }
 
-  private record Lease(Receipt receipt, long expiry) {}
+  /**
+   * A place among the unacknowledged messages. An extension does not keep that place for longer,
+   * because subscribers also extend a lease to put a failed message aside.
+   */
+  private record Lease(Receipt receipt, long expiry, boolean isExtended) {}
 
   private final int max;
   private final long leaseNanos;
@@ -76,7 +80,7 @@ final class SubscriberLeases {
   void delivered(List<Receipt> receipts, long now) {
     expireUntil(now);
     for (Receipt receipt : receipts) {
-      Lease lease = new Lease(receipt.withTag(Receipt.NO_TAG), now + leaseNanos);
+      Lease lease = new Lease(receipt.withTag(Receipt.NO_TAG), now + leaseNanos, false);
       Lease earlier = held.put(receipt.messageId(), lease);
       if (earlier != null) {
         noteExpiry(earlier); // The queue has started that lease a little before this class.
@@ -97,20 +101,27 @@ final class SubscriberLeases {
     }
   }
 
-  /** Notes receipts whose leases now last until {@code expiry}; otherwise like {@link #ended}. */
-  void extended(Collection<Receipt> receipts, long expiry) {
+  /** Notes receipts whose leases now last longer. Those of other consumers are ignored. */
+  void extended(Collection<Receipt> receipts) {
     for (Receipt receipt : receipts) {
-      if (forget(receipt)) {
+      if (isHeld(receipt)) {
+        Lease lease = held.get(receipt.messageId());
+        held.put(receipt.messageId(), new Lease(lease.receipt(), lease.expiry(), true));
         state = State.ALIVE;
-        held.putIfAbsent(receipt.messageId(), new Lease(receipt.withTag(Receipt.NO_TAG), expiry));
+      } else if (expired.contains(receipt.withTag(Receipt.NO_TAG))) {
+        state = State.ALIVE;
       }
     }
   }
 
+  private boolean isHeld(Receipt receipt) {
+    Lease lease = held.get(receipt.messageId());
+    return lease != null && lease.receipt().attempt() == receipt.attempt();
+  }
+
   /** Returns true if the receipt was one of this subscriber. */
   private boolean forget(Receipt receipt) {
-    Lease lease = held.get(receipt.messageId());
-    if (lease != null && lease.receipt().attempt() == receipt.attempt()) {
+    if (isHeld(receipt)) {
       held.remove(receipt.messageId());
       return true;
     }
@@ -132,7 +143,7 @@ final class SubscriberLeases {
     if (expired.size() > REMEMBERED_BATCHES * max) {
       expired.removeFirst();
     }
-    if (state == State.ALIVE) {
+    if (state == State.ALIVE && !lease.isExtended()) {
       state = State.SUSPECT;
     }
   }

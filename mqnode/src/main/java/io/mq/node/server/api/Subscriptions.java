@@ -4,6 +4,7 @@ import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.Result.Delivered;
+import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.replica.Answer;
 import io.mq.node.server.http.ApiException;
 import io.mq.node.server.http.HttpRequest;
@@ -114,6 +115,8 @@ final class Subscriptions {
           int room = awaitRoom();
           if (room > 0) {
             isOpen = sendNext(out, room);
+          } else if (replica.status().raft().role() != RoleName.LEADER) {
+            isOpen = false; // The receipts that would make room now go to another node.
           } else if (isGone()) {
             out.write(FAREWELL);
             isOpen = false;
@@ -133,9 +136,8 @@ final class Subscriptions {
     }
 
     synchronized void settled(Command.TopicCommand command, Result.ReceiptsChecked checked) {
-      if (command instanceof Command.Extend extend) {
-        long expiry = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(extend.leaseMillis());
-        leases.extended(checked.honoured(), expiry);
+      if (command instanceof Command.Extend) {
+        leases.extended(checked.honoured());
       } else {
         leases.ended(checked.honoured());
       }

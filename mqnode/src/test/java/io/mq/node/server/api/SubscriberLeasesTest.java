@@ -60,7 +60,7 @@ final class SubscriberLeasesTest {
     deliverTwiceWithoutAnswer();
 
     leases.ended(receipt(1, 3));
-    leases.extended(receipt(2, 1), HOUR);
+    leases.extended(receipt(2, 1));
 
     assertEquals(0, leases.room(5 * SECOND));
   }
@@ -75,15 +75,15 @@ final class SubscriberLeasesTest {
   }
 
   @Test
-  void an_extended_lease_keeps_its_place_and_raises_no_suspicion() {
+  void a_message_that_is_put_aside_with_an_extension_frees_its_place_and_raises_no_suspicion() {
     leases.delivered(receipt(1, 1), 0);
-    leases.extended(receipt(1, 1), HOUR);
 
-    assertEquals(1, leases.room(HOUR - 1));
-    assertEquals(HOUR, leases.nextExpiry(2 * HOUR));
-    leases.ended(receipt(1, 1));
-    leases.delivered(receipt(2, 1), HOUR);
-    assertEquals(1, leases.room(HOUR));
+    leases.extended(receipt(1, 1));
+
+    assertEquals(1, leases.room(SECOND - 1));
+    assertEquals(2, leases.room(SECOND));
+    leases.delivered(receipt(2, 1), SECOND);
+    assertEquals(1, leases.room(SECOND));
   }
 
   @Test
