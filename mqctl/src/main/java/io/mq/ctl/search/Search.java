@@ -225,6 +225,8 @@ public final class Search implements AutoCloseable {
         Observations.FailedStart start = folder.keep(problem.getMessage(), job.isSupervised());
         if (!loop.notStarted(job, start, report.millis())) {
           if (loop.progress().pace().isEmpty()) {
+            narrator.says(
+                "The error below is also in " + folder.path().resolve(start.file()) + ".");
             throw problem;
           }
           return Optional.of("A cluster failed (" + start.problem() + ")");

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -255,6 +256,27 @@ class SearchIT {
         "n1 logged an exception .*IllegalStateException: cold\\v +[|] at"
             + " Cache.warm.*\\vVerdict: UNDECIDED",
         stopped);
+  }
+
+  @Test
+  void on_a_terminal_the_progress_is_one_line_that_the_result_replaces() throws Exception {
+    writeTest("redis ping");
+    try (Screen screen =
+        new Screen(
+            Map.of("TERM", "screen-256color", "XDG_STATE_HOME", mqctl.state().toString()),
+            Path.of("/bin/sh"),
+            "-c",
+            "cd \"$1\" && exec \"$0\" chaos search -f cluster.yaml --only pause --skip points -- sh"
+                + " ./test.sh",
+            mqctl.launcher().toString(),
+            folder.toString())) {
+      screen.awaitLines(
+          "one line of progress",
+          lines -> lines.getFirst().contains("left] Running n1:pause") && lines.get(1).isEmpty());
+
+      assertEquals(0, screen.awaitExit());
+      assertTrue(screen.text().strip().matches("(?s)OUTAGE +N1\n.*\nVerdict: OK"), screen.text());
+    }
   }
 
   @Test

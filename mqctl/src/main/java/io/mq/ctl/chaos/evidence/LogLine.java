@@ -49,8 +49,8 @@ public final class LogLine {
   private static final Pattern FRAME = Pattern.compile("\\s+(at .*|File \".*)");
   private static final Pattern LIBRARY =
       Pattern.compile(
-          "node_modules|node:|/go[-.0-9]*/src/|/pkg/mod/|<anonymous>|/lib/python|-packages/|at"
-              + " (java|jdk|sun)\\.");
+          "node_modules|node:|/go[-.0-9]*/src/|/pkg/mod/|(at"
+              + " |[(])<anonymous>|/lib/python|-packages/|at (java|jdk|sun)\\.");
 
   private static final Pattern COLOUR = Pattern.compile("\u001b\\[[0-9;?]*[A-Za-z]");
   private static final Pattern TIME =

@@ -10,6 +10,7 @@ import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.FileOptions;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
+import io.mq.ctl.cli.output.StandardStream;
 import io.mq.ctl.cluster.host.SharedImages;
 import io.mq.ctl.search.Search;
 import io.mq.ctl.search.model.Selection;
@@ -185,7 +186,9 @@ final class ChaosSearchCommand extends BaseCommand {
               && !isQuiet()
               && !"dumb".equals(context().environment().get("TERM"));
       try (LiveLine live =
-          isLive ? new LiveLine(err(), style().columns(), settings.timeMillis()) : null) {
+          isLive && err() instanceof StandardStream terminal
+              ? new LiveLine(terminal, style().columns(), settings.timeMillis())
+              : null) {
         result = Search.run(launcher, choices, settings, accepted, log(live));
       }
       for (JunitFile.Case each : result.cases(allowsUnfinished && result.isOnlyUnfinished())) {

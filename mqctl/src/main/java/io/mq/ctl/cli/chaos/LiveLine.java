@@ -1,7 +1,7 @@
 package io.mq.ctl.cli.chaos;
 
+import io.mq.ctl.cli.output.StandardStream;
 import io.mq.ctl.cli.output.Style;
-import java.io.PrintWriter;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -11,7 +11,7 @@ import org.jline.utils.AttributedString;
 /** Progress on a terminal, in one line that is rewritten. Thread-safe. */
 final class LiveLine implements AutoCloseable {
 
-  private final PrintWriter out;
+  private final StandardStream out;
   private final IntSupplier columns;
   private final long endNanos;
   private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
@@ -19,7 +19,7 @@ final class LiveLine implements AutoCloseable {
   private String status = "";
   private boolean isDrawn;
 
-  LiveLine(PrintWriter out, IntSupplier columns, long millis) {
+  LiveLine(StandardStream out, IntSupplier columns, long millis) {
     this.out = out;
     this.columns = columns;
     endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
@@ -53,7 +53,9 @@ final class LiveLine implements AutoCloseable {
   }
 
   private void erase() {
-    out.print(isDrawn ? "\r\u001b[1A\u001b[J" : "");
+    if (isDrawn) {
+      out.eraseLastLine();
+    }
     isDrawn = false;
   }
 

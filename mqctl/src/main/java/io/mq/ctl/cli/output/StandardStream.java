@@ -76,6 +76,12 @@ public final class StandardStream extends PrintWriter {
     write(String.valueOf((char) character));
   }
 
+  /** Erases the line above the cursor of a terminal, which no text that is written here can do. */
+  public void eraseLastLine() {
+    String codes = "\r\u001b[1A\u001b[J";
+    super.write(codes, 0, codes.length());
+  }
+
   /** Writes messages as they are, each followed by a line feed. Not for terminals. */
   public void printLines(List<byte[]> lines) {
     flush();

@@ -90,4 +90,19 @@ class LoggedErrorTest {
             Node.js v20.0.0
             """));
   }
+
+  @Test
+  void an_anonymous_function_of_node_is_the_code_of_the_user() {
+    assertEquals(
+        List.of(
+            List.of(
+                "TypeError: fetch failed", "at async Server.<anonymous> (/shop/app.js:2:61) {")),
+        errors(
+            """
+            TypeError: fetch failed
+                at node:internal/deps/undici/undici:14976:13
+                at new Promise (<anonymous>)
+                at async Server.<anonymous> (/shop/app.js:2:61) {
+            """));
+  }
 }
