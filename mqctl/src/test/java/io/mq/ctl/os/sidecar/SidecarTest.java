@@ -1,5 +1,6 @@
 package io.mq.ctl.os.sidecar;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -132,6 +133,9 @@ class SidecarTest {
         {"node":"n1","role":"LEADER","term":3,"faults":0,"firstIndex":-1,"lastIndex":-1,
          "lastTerm":-1,"durableIndex":-1,"commitIndex":-1,"appliedIndex":-1}
         """;
+
+    // A read has one second, which the first request of a JVM can exceed on a busy machine.
+    waitFor("the sidecar").until(() -> admin.answers(n1));
 
     assertEquals(expected, admin.programStatus(n1));
     assertEquals(expected, Json.parse(ofEarlierRelease).as(ProgramStatus.class));
