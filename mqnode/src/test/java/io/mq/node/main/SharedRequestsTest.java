@@ -309,7 +309,13 @@ final class SharedRequestsTest {
     done(session.put("t", "fills the topic"));
     MqSession producer = client.session();
     List<CompletableFuture<Outcome<Boolean>>> puts = new ArrayList<>();
-    numbers(16_384).forEach(number -> puts.add(producer.putAsync("t", number)));
+    done(session.createTopic("u"));
+    producer.setDeadlineMillis(600_000);
+    puts.add(producer.putAsync("t", "waits for room"));
+    // A put that has been sent cannot be cancelled. With another topic and an earlier deadline,
+    // these can leave neither with the first put nor while it is under way.
+    producer.setDeadlineMillis(300_000);
+    numbers(16_383).forEach(number -> puts.add(producer.putAsync("u", number)));
 
     producer.setDeadlineMillis(200);
     long before = System.nanoTime();
@@ -320,7 +326,8 @@ final class SharedRequestsTest {
     puts.subList(2, puts.size()).forEach(put -> put.cancel(false));
     done(session.changeTopic("t", Map.of("maxMessages", 0)));
     producer.flush();
-    assertEquals(List.of("fills the topic", "0", "1"), drain("t"));
+    assertEquals(List.of("fills the topic", "waits for room"), drain("t"));
+    assertEquals(List.of("0"), drain("u"));
     client.close();
     assertEquals(ErrorCode.STOPPING, refusal(producer.putAsync("t", "late").join()));
   }
