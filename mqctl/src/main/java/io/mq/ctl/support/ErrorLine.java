@@ -92,8 +92,10 @@ public final class ErrorLine {
 
   /** Returns at most so many lines of a failed test, around that one. */
   public static List<String> aroundTest(List<String> output, int count) {
+    // Python prints the frame of the failed assertion just above it, where it says which one it is.
+    Predicate<String> isShown = line -> mayBeMessage(line) || line.strip().startsWith("File \"");
     List<String> lines =
-        output.stream().filter(line -> saysSomethingOfTest(line) && mayBeMessage(line)).toList();
+        output.stream().filter(isShown.and(ErrorLine::saysSomethingOfTest)).toList();
     int end = Math.min(lines.size(), positionInTest(lines).orElse(0) + count / 2 + 1);
     return lines.subList(Math.max(0, end - count), end);
   }
