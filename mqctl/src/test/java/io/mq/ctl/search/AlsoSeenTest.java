@@ -195,7 +195,7 @@ class AlsoSeenTest {
   }
 
   @Test
-  void a_replica_is_told_of_only_if_it_stayed_behind_without_a_fault_and_then_caught_up() {
+  void a_replica_is_reported_only_if_it_stayed_behind_without_a_fault_and_then_caught_up() {
     LongUnaryOperator stuckUntil50 = time -> time < 50 ? Math.min(50, 10 * time) : 10 * time;
 
     assertEquals(List.of(new Observed.Lag("n2", 29_000, 50, 60, "run")), lags(stuckUntil50, 20));
@@ -204,6 +204,6 @@ class AlsoSeenTest {
     assertEquals(
         List.of(),
         lags(time -> Math.min(50, 10 * time), 0),
-        "the verdict tells of one that stays behind");
+        "a replica that never catches up is reported by the verdict instead");
   }
 }

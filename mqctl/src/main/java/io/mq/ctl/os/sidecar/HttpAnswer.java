@@ -116,7 +116,10 @@ final class HttpAnswer {
     return isInBody && (!hasBody || (isChunked ? hasLastChunk() : missingBytes <= 0));
   }
 
-  /** Returns true if no more of it can come. A body without a length ends with its connection. */
+  /**
+   * Returns true if the whole response has arrived. That is never known for a body without a length
+   * or chunks, which ends only when the connection closes.
+   */
   boolean hasEnded() {
     return isWhole() && (!hasBody || isChunked || hasLength);
   }

@@ -48,7 +48,11 @@ final class MeteredParser extends HttpParser {
     super(handler, MAX_HEAD_BYTES, compliance);
   }
 
-  /** Returns a factory of connections that have such a parser. */
+  /**
+   * Returns a factory of connections that have such a parser. It extends Jetty's internal class
+   * because a handler sees a request only when its headers are complete, and unfinished headers can
+   * already take 140 KiB of heap.
+   */
   static HttpConnectionFactory connections(HttpConfiguration http) {
     return new HttpConnectionFactory(http) {
       @Override
