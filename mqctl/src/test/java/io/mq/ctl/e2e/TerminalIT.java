@@ -188,6 +188,7 @@ class TerminalIT {
       screen.type("n", "k", "y");
       screen.await("Killed " + old + ".");
       screen.await("2 of 3 nodes up");
+      screen.type("\u001b"); // Escape must not stop the view.
       mqctl.run("wait leader 20s").done();
       String next = mqctl.run("select leader").done();
       assertFalse(next.equals(old));

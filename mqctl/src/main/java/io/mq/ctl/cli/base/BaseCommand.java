@@ -2,6 +2,7 @@ package io.mq.ctl.cli.base;
 
 import io.mq.ctl.cli.output.Printer;
 import io.mq.ctl.cli.output.ReaderWatch;
+import io.mq.ctl.cli.output.StandardStream;
 import io.mq.ctl.cli.output.Style;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.ActsOn;
@@ -134,7 +135,7 @@ public abstract class BaseCommand implements Callable<Integer> {
                               .filter(found -> !found.serves())
                               .map(found -> " " + found.paragraph())
                               .orElse(""),
-                  text -> say(style().wrapped(text, 0))));
+                  this::say));
     }
   }
 
@@ -299,14 +300,10 @@ public abstract class BaseCommand implements Callable<Integer> {
     err().flush();
   }
 
-  /**
-   * Breaks the long lines of a script at spaces. Elsewhere notes stay whole, so that a command in
-   * them can be copied.
-   */
+  /** Breaks long lines at spaces if a terminal will show them, but not within a command. */
   protected String forAudience(String message) {
-    return context().terminals().err() && context().scriptCluster().isPresent()
-        ? message.lines().map(line -> style().wrapped(line, 0)).collect(Collectors.joining("\n"))
-        : message;
+    boolean isShown = context().scriptCluster().isPresent() || err().equals(context().err());
+    return context().terminals().err() && isShown ? StandardStream.wrapped(message) : message;
   }
 
   protected Progress progress() {

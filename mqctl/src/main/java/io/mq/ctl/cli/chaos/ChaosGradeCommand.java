@@ -12,6 +12,7 @@ import io.mq.ctl.chaos.verdict.RunVerdict;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ShutdownGuard;
+import io.mq.ctl.cli.output.Style;
 import io.mq.ctl.cli.output.Table;
 import io.mq.ctl.cluster.config.ClusterSource;
 import io.mq.ctl.support.ClusterException;
@@ -256,11 +257,13 @@ final class ChaosGradeCommand extends BaseCommand {
 
   /**
    * Spreadsheets run a cell that begins like a formula, even in quotes, unless an apostrophe leads.
+   * A student's program must not control the terminal on which the teacher prints the file, either.
    */
   static String quoted(Object cell) {
     String text = cell.toString();
     String inert = text.matches("(?s)(\\s*[=+@-]|[\t\r]).*") ? "'" + text : text;
-    return "\"" + inert.replace("\"", "\"\"") + "\"";
+    String shown = Style.withoutOverrides(Style.escaped(inert.replace("\r\n", "\n")));
+    return "\"" + shown.replace("\"", "\"\"") + "\"";
   }
 
   private Void judge(Path file, String inputs, long[] each)

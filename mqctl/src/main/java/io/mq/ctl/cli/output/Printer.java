@@ -69,7 +69,7 @@ public abstract class Printer {
     public void rows(Table table) {
       List<List<String>> lines = new ArrayList<>();
       lines.add(table.columns().stream().map(TablePrinter::heading).toList());
-      table.rows().forEach(row -> lines.add(row.stream().map(this::text).toList()));
+      table.rows().forEach(row -> lines.add(row.stream().map(TablePrinter::text).toList()));
       int[] widths = Columns.fit(lines, table.optional(), style.columns().getAsInt());
       print(lines.getFirst(), null, widths);
       for (int row = 1; row < lines.size(); row++) {
@@ -86,32 +86,72 @@ public abstract class Printer {
         height = Math.max(height, parts.get(i).size());
       }
       for (int part = 0; part < height; part++) {
-        StringBuilder line = new StringBuilder();
+        Line line = new Line();
+        int start = 0;
         for (int i = 0; i < widths.length; i++) {
-          if (widths[i] >= 0) {
-            String cell = part < parts.get(i).size() ? parts.get(i).get(part) : "";
+          if (part < parts.get(i).size()) {
+            String cell = parts.get(i).get(part);
+            int width = TextWidth.of(cell);
             boolean number = values != null && values.get(i) instanceof Number;
-            String padding = " ".repeat(widths[i] - cell.length());
-            String colored = values == null ? style.heading(cell) : style.state(cell);
-            line.append(number ? padding + colored : colored + padding).append(GAP);
+            int column = number ? start + Math.max(0, widths[i] - width) : start;
+            line.add(
+                values == null ? style.heading(cell) : style.state(cell),
+                width,
+                width > widths[i] ? leftEnough(column, width) : column);
           }
+          start += widths[i] < 0 ? 0 : widths[i] + GAP.length();
         }
-        out.println(line.toString().stripTrailing());
+        line.end();
+      }
+    }
+
+    /** Returns where an overlong word begins so that it ends within the terminal, if it can. */
+    private int leftEnough(int column, int width) {
+      return Math.clamp((long) style.columns().getAsInt() - width, 0, column);
+    }
+
+    /** A line of a table, which continues on the next one if a cell's place is taken. */
+    private final class Line {
+      private final StringBuilder text = new StringBuilder();
+      private int used;
+
+      void add(String cell, int width, int column) {
+        if (cell.isEmpty()) {
+          return;
+        }
+        if (used > 0 && used + GAP.length() > column) {
+          end();
+        }
+        text.append(" ".repeat(column - used)).append(cell);
+        used = column + width;
+      }
+
+      void end() {
+        out.println(text.toString().stripTrailing());
+        text.setLength(0);
+        used = 0;
       }
     }
 
     @Override
     public void record(Map<String, Object> record) {
-      int width = record.keySet().stream().mapToInt(String::length).max().orElse(0);
+      int start = record.keySet().stream().mapToInt(String::length).max().orElse(0) + GAP.length();
       record.forEach(
-          (name, value) ->
-              out.println(heading(name) + " ".repeat(width - name.length()) + GAP + text(value)));
+          (name, value) -> {
+            Line line = new Line();
+            line.add(heading(name), name.length(), 0);
+            for (String part : Columns.wrap(text(value), style.columns().getAsInt() - start)) {
+              int width = TextWidth.of(part);
+              line.add(part, width, leftEnough(start, width));
+            }
+            line.end();
+          });
     }
 
     @Override
     public void item(Map<String, Object> item) {
       out.println(
-          String.join(GAP, item.values().stream().map(this::text).toList()).stripTrailing());
+          String.join(GAP, item.values().stream().map(TablePrinter::text).toList()).stripTrailing());
     }
 
     @Override
@@ -120,14 +160,14 @@ public abstract class Printer {
     }
 
     private static String heading(String column) {
-      // The id of a node is written as commands take it.
-      return NodeId.parse(column).isPresent()
+      // The ids of nodes are written as commands take them.
+      return NodeId.parse(column.split("[,-]", 2)[0]).isPresent()
           ? column
           : column.toUpperCase(Locale.ROOT).replace('_', ' ');
     }
 
-    private String text(Object value) {
-      return style.data(cell(value));
+    private static String text(Object value) {
+      return Style.inOneLine(cell(value));
     }
 
     private static String cell(Object value) {

@@ -20,6 +20,8 @@ public final class StandardStream extends PrintWriter {
   /** How errors and warnings begin. */
   private static final String COMPLAINT = "mqctl: ";
 
+  private static final int FITS_ANYWHERE = 40;
+
   private final OutputStream bytes;
   private final boolean wrapsComplaints;
   private final boolean isTerminal;
@@ -47,12 +49,20 @@ public final class StandardStream extends PrintWriter {
     if (isTerminal) {
       String shown = Style.shown(text.substring(offset, offset + length));
       if (wrapsComplaints && shown.startsWith(COMPLAINT)) {
-        shown = wrapped(shown, Terminals.columns(2).getAsInt());
+        shown = wrapped(shown);
       }
       super.write(shown, 0, shown.length());
     } else {
       super.write(text, offset, length);
     }
+  }
+
+  /** Fits a message into the terminal on stderr. */
+  public static String wrapped(String message) {
+    // Asking for the width takes a process, which most notes are too short to be worth.
+    return message.length() <= FITS_ANYWHERE
+        ? message
+        : wrapped(message, Terminals.columns(2).getAsInt());
   }
 
   /** Breaks lines at spaces, as a terminal would not. Indented ones quote a log or a file. */

@@ -58,6 +58,28 @@ public record Style(boolean colored, boolean terminal, IntSupplier columns) {
     return escaped.toString();
   }
 
+  /**
+   * Escapes all that could break or reorder a line of a table: also tabs, line breaks, and the
+   * characters that override the direction of writing.
+   */
+  public static String inOneLine(String text) {
+    return withoutOverrides(escaped(text.replace("\t", "\\t").replace("\n", "\\n")));
+  }
+
+  /** Escapes Unicode's line separators and its overrides of the direction of writing. */
+  public static String withoutOverrides(String text) {
+    StringBuilder escaped = new StringBuilder(text.length());
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if ((c >= 0x2028 && c <= 0x202E) || (c >= 0x2066 && c <= 0x2069)) {
+        escaped.append("\\u").append(HexFormat.of().toHexDigits(c));
+      } else {
+        escaped.append(c);
+      }
+    }
+    return escaped.toString();
+  }
+
   private static boolean isColor(String text, int start) {
     int end = start + 1;
     while (end < text.length() && "0123456789;".indexOf(text.charAt(end)) >= 0) {

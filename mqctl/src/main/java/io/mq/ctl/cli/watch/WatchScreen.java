@@ -4,6 +4,7 @@ import io.mq.ctl.cli.shell.Tty;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.shared.id.NodeId;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -11,7 +12,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.jline.keymap.BindingReader;
 import org.jline.keymap.KeyMap;
 import org.jline.terminal.Attributes;
 import org.jline.terminal.Size;
@@ -27,8 +27,6 @@ public final class WatchScreen {
 
   private static final long REDRAW_MILLIS = 250;
   private static final int PAGE = 5;
-  private static final int ESCAPE_MILLIS = 50;
-  private static final int END_OF_INPUT = -1;
 
   private enum Key {
     UP,
@@ -118,7 +116,7 @@ public final class WatchScreen {
 
   private void loop(ExecutorService worker) {
     Display display = new Display(terminal, true);
-    BindingReader keys = new BindingReader(terminal.reader());
+    KeyReader keys = new KeyReader(terminal.reader());
     KeyMap<Key> bindings = bindings();
     while (!over) {
       settle();
@@ -137,14 +135,11 @@ public final class WatchScreen {
         return;
       }
       draw(display, snapshot.get());
-      int next = keys.peekCharacter(REDRAW_MILLIS);
-      if (next == END_OF_INPUT) {
-        return;
-      }
-      if (next >= 0) {
-        Key key = keys.readBinding(bindings);
-        press(key == null ? Key.QUIT : key, keys.getLastBinding(), worker);
-      }
+      keys.next(REDRAW_MILLIS)
+          .ifPresent(
+              typed ->
+                  press(
+                      Objects.requireNonNullElse(bindings.getBound(typed), Key.OTHER), typed, worker));
     }
   }
 
@@ -168,9 +163,6 @@ public final class WatchScreen {
 
   private KeyMap<Key> bindings() {
     KeyMap<Key> map = new KeyMap<>();
-    map.setAmbiguousTimeout(ESCAPE_MILLIS);
-    map.setNomatch(Key.OTHER);
-    map.setUnicode(Key.OTHER);
     bind(map, Key.UP, Capability.key_up, "\u001b[A");
     bind(map, Key.DOWN, Capability.key_down, "\u001b[B");
     bind(map, Key.BACK, Capability.key_ppage, "\u001b[5~");

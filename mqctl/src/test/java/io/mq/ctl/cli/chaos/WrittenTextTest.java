@@ -59,6 +59,13 @@ class WrittenTextTest {
   }
 
   @Test
+  void no_cell_of_the_grades_controls_a_terminal() {
+    assertEquals(
+        "\"\\u001b[2Jfailed\\u000dpassed\\u009b\\u202e\nline 2\"",
+        ChaosGradeCommand.quoted("\u001b[2Jfailed\rpassed\u009b\u202e\r\nline 2"));
+  }
+
+  @Test
   void the_page_of_grades_links_to_any_folder_and_follows_no_link_in_its_place()
       throws IOException {
     Path mine = Files.writeString(folder.resolve("mine"), "mine");

@@ -11,7 +11,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Random;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Prints the same results in every format. */
@@ -51,7 +54,7 @@ class PrintersTest {
   void prints_rows() {
     Consumer<Printer> rows =
         printer -> printer.rows(new Table("name", "size").add("a\tb", 10L).add("yes", null));
-    assertEquals("NAME  SIZE\na\tb     10\nyes   -\n", printed(Printer.Format.TABLE, rows));
+    assertEquals("NAME  SIZE\na\\tb    10\nyes   -\n", printed(Printer.Format.TABLE, rows));
     assertEquals(
         "[{\"name\":\"a\\tb\",\"size\":10},{\"name\":\"yes\",\"size\":null}]\n",
         printed(Printer.Format.JSON, rows));
@@ -132,6 +135,69 @@ class PrintersTest {
     assertEquals("NODE  SAID\nn1    back in 3 s\n", onTerminal(23, table));
     assertEquals("NODE  SAID\nn1    back in\n      3 s\n", onTerminal(13, table));
     assertEquals("NODE  SAID\nn1    back\n      in\n      3 s\n", onTerminal(1, table));
+  }
+
+  @Test
+  void a_name_in_a_table_stays_in_its_cell_even_through_a_pipe() {
+    String name = "a\nb\u001b[2J\u202e";
+    Consumer<Printer> rows = printer -> printer.rows(new Table("topic").add(name));
+
+    assertEquals("TOPIC\na\\nb\\u001b[2J\\u202e\n", printed(Printer.Format.TABLE, rows));
+    assertEquals("topic\na\\nb\u001b[2J\u202e\n", printed(Printer.Format.TSV, rows));
+  }
+
+  @Test
+  void a_word_that_is_too_long_for_its_column_stays_whole_on_a_line_of_its_own() {
+    Table table =
+        new Table("topic", "ready", "folder")
+            .add("a-topic-with-a-very-long-name", 1, "/a")
+            .add("注文", 20, "/a/folder/with/a/long/name");
+
+    assertEquals(
+        """
+        TOPIC  READY  FOLDER
+        a-topic-with-a-very-long-name
+                   1  /a
+        注文      20
+            /a/folder/with/a/long/name
+        """,
+        onTerminal(30, table));
+  }
+
+  @Test
+  void any_table_or_record_fits_80_columns_if_each_word_does() {
+    Random random = new Random(1);
+    for (int round = 0; round < 200; round++) {
+      Table table = new Table("name", "count", "state", "what_it_says");
+      for (int row = 0; row < 3; row++) {
+        table.add(words(random, 1), random.nextLong(), words(random, 2), words(random, 6));
+      }
+      StringWriter record = new StringWriter();
+      Printer.Format.TABLE
+          .printer(new PrintWriter(record), new Style(false, true, () -> 80))
+          .record(table.objects().getFirst());
+      String rows = onTerminal(80, table);
+
+      (rows + record).lines().forEach(line -> assertTrue(TextWidth.of(line) <= 80, rows + record));
+      for (Object value : table.objects().getFirst().values()) {
+        for (String word : value.toString().split(" ", -1)) {
+          assertTrue(rows.contains(word) && record.toString().contains(word), rows + record);
+        }
+      }
+    }
+  }
+
+  private static String words(Random random, int count) {
+    return Stream.generate(() -> (random.nextBoolean() ? "ab" : "注").repeat(random.nextInt(1, 41)))
+        .limit(count)
+        .collect(Collectors.joining(" "));
+  }
+
+  @Test
+  void a_long_sentence_about_mqctl_is_no_command() {
+    assertEquals(
+        "so mqctl neither\nstops nor deletes.",
+        StandardStream.wrapped("so mqctl neither stops nor deletes.", 20));
   }
 
   private static String streamed(boolean isTerminal, Consumer<PrintWriter> print) {
