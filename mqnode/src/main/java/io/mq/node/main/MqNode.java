@@ -2,6 +2,7 @@ package io.mq.node.main;
 
 import io.mq.node.replica.identity.Bootstrap;
 import io.mq.node.server.auth.NodeSecrets;
+import io.mq.node.server.peer.ConnectionLog;
 import io.mq.node.server.tls.TlsSettings;
 import io.mq.node.sim.command.SimulateCommand;
 import io.mq.node.storage.Identity;
@@ -215,7 +216,7 @@ public final class MqNode implements Callable<Integer> {
     } catch (ConfigException e) {
       throw new StartFailedException(e.getMessage(), e);
     }
-    Consumer<String> log = line -> log(config.self().toString(), line);
+    ConnectionLog log = ConnectionLog.marking(line -> log(config.self().toString(), line));
     NodeAddress address = config.selfAddress();
     Path directory = data != null ? data : Path.of("mqnode-" + address.ip() + "-" + address.port());
     if (initial != null && !existing) {

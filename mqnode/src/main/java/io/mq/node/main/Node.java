@@ -22,6 +22,7 @@ import io.mq.node.server.http.Limits;
 import io.mq.node.server.http.ListeningPort;
 import io.mq.node.server.http.Route;
 import io.mq.node.server.loop.NodeLoop;
+import io.mq.node.server.peer.ConnectionLog;
 import io.mq.node.server.peer.PeerIdentity;
 import io.mq.node.server.peer.PeerLinks;
 import io.mq.node.server.sqs.SqsApi;
@@ -121,7 +122,7 @@ final class Node {
       AddressBook book,
       NodeFaults faults,
       LockedDirectory directory,
-      Consumer<String> log,
+      ConnectionLog log,
       NodeParts parts) {
     this.config = options.config();
     this.log = log;
@@ -298,7 +299,7 @@ final class Node {
    * @param mark a file to create before the node meets a peer
    * @throws StartFailedException if it cannot start; ports and data directory are released
    */
-  static Node start(Options options, Consumer<String> log, NodeParts parts, Optional<Path> mark)
+  static Node start(Options options, ConnectionLog log, NodeParts parts, Optional<Path> mark)
       throws StartFailedException {
     NodeConfig config = options.config();
     NodeAddress address = config.selfAddress();

@@ -11,6 +11,7 @@ import io.mq.node.server.forward.Forwarder;
 import io.mq.node.server.http.HttpServer;
 import io.mq.node.server.http.Route;
 import io.mq.node.server.loop.NodeLoop;
+import io.mq.node.server.peer.ConnectionLog;
 import io.mq.node.server.peer.PeerEndpoint;
 import io.mq.node.server.peer.PeerIdentity;
 import io.mq.node.server.peer.PeerLinks;
@@ -41,7 +42,7 @@ final class PeerConnections implements AdminApi.Links, AutoCloseable {
   private final SnapshotLinks snapshots;
   private final LinkEvents incoming;
   private final Receiver incomingAnswers;
-  private final Consumer<String> log;
+  private final ConnectionLog log;
 
   PeerConnections(
       PeerIdentity identity,
@@ -50,7 +51,7 @@ final class PeerConnections implements AdminApi.Links, AutoCloseable {
       Optional<NodeTls> tls,
       NodeFaults faults,
       NodeLoop loop,
-      Consumer<String> log) {
+      ConnectionLog log) {
     this.identity = identity;
     this.links = links;
     this.tls = tls;

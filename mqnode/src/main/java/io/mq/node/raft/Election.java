@@ -2,6 +2,8 @@ package io.mq.node.raft;
 
 import static io.mq.node.raft.Quorum.Outcome.WON;
 
+import io.mq.node.raft.ElectionNote.Refusal;
+import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
 import java.util.List;
@@ -82,14 +84,39 @@ final class Election {
   }
 
   private void timeout() {
+    noteTimeout();
     quickAttempt = Math.min(quickAttempt + 1, QUICK_ATTEMPTS);
     restartTimer();
     if (mayCampaign()) {
       state.role = new Role.PreCandidate(new Role.Ballot(), votes());
+      noteAsked(state.term().next(), true);
       others().forEach(this::askForPreVote);
       countPreVotes();
     } else if (state.leader().isPresent()) {
       state.role = new Role.Follower(Optional.empty(), state.nowTick);
+    }
+  }
+
+  private void noteTimeout() {
+    switch (state.role) {
+      case Role.Follower follower when follower.leader.isPresent() && follower.leaderReachable -> {
+        long millis = (state.nowTick - follower.heardAtTick) * state.settings.tickMillis();
+        state.out.note(new ElectionNote.LeaderSilent(follower.leader.get(), millis));
+      }
+      case Role.PreCandidate(Role.Ballot ballot, _) ->
+          state.out.note(
+              new ElectionNote.NoMajority(
+                  state.term().next(), true, List.copyOf(ballot.granted())));
+      case Role.Candidate(Role.Ballot ballot) ->
+          state.out.note(
+              new ElectionNote.NoMajority(state.term(), false, List.copyOf(ballot.granted())));
+      case Role.Follower _, Role.Leader _ -> {}
+    }
+  }
+
+  private void noteAsked(Term term, boolean isPreVote) {
+    if (!others().isEmpty()) {
+      state.out.note(new ElectionNote.Asked(term, isPreVote));
     }
   }
 
@@ -115,6 +142,7 @@ final class Election {
     Message.VoteRequest request =
         new Message.VoteRequest(
             state.term(), state.log.lastIndex(), state.log.lastTerm(), transfer);
+    noteAsked(state.term(), false);
     others().forEach(node -> state.reply(node, request));
     countVotes();
   }
@@ -146,6 +174,7 @@ final class Election {
     if (state.role instanceof Role.Follower follower
         && follower.leaderReachable
         && follower.leader.equals(Optional.of(peer))) {
+      state.out.note(new ElectionNote.LeaderDisconnected(peer));
       follower.leaderReachable = false;
       quickAttempt = 0;
       quickRank = rankWithout(peer);
@@ -155,19 +184,54 @@ final class Election {
 
   /** Answers a pre-vote request without changing term or role (Raft thesis §9.6). */
   void receive(NodeId from, Message.PreVoteRequest request) {
-    boolean granted =
-        request.term().isAfter(state.term())
-            && state.mayVote(request.lastTerm())
-            && !state.rules.refusesForLiveLeader(hearsLeader(), false)
-            && state.rules.isUpToDateForPreVote(
-                request.lastTerm(),
-                request.lastIndex(),
-                state.log.lastTerm(),
-                state.log.lastIndex());
+    Optional<Refusal> refusal = refusal(request);
+    state.out.note(new ElectionNote.Answered(from, request.term(), true, refusal));
+    boolean granted = refusal.isEmpty();
     if (granted) {
       deferTo(request.term());
     }
     state.reply(from, new Message.PreVoteReply(granted ? request.term() : state.term(), granted));
+  }
+
+  private Optional<Refusal> refusal(Message.PreVoteRequest request) {
+    if (state.rules.refusesForLiveLeader(hearsLeader(), false)) {
+      return Optional.of(liveLeader());
+    }
+    if (!request.term().isAfter(state.term())) {
+      return Optional.of(new Refusal.OldTerm(state.term()));
+    }
+    if (!state.mayVote(request.lastTerm())) {
+      return Optional.of(new Refusal.MayNotVote());
+    }
+    return state.rules.isUpToDateForPreVote(
+            request.lastTerm(), request.lastIndex(), state.log.lastTerm(), state.log.lastIndex())
+        ? Optional.empty()
+        : Optional.of(behind(request.lastTerm(), request.lastIndex()));
+  }
+
+  /** Applies to a request of the current term. */
+  private Optional<Refusal> refusal(NodeId candidate, Message.VoteRequest request) {
+    if (!state.mayVote(request.lastTerm())) {
+      return Optional.of(new Refusal.MayNotVote());
+    }
+    if (!state.rules.mayVoteFor(state.vote(), candidate)) {
+      NodeId vote = state.vote().orElse(state.self);
+      return Optional.of(
+          vote.equals(state.self) ? new Refusal.VotedForItself() : new Refusal.VotedFor(vote));
+    }
+    return state.rules.isUpToDate(
+            request.lastTerm(), request.lastIndex(), state.log.lastTerm(), state.log.lastIndex())
+        ? Optional.empty()
+        : Optional.of(behind(request.lastTerm(), request.lastIndex()));
+  }
+
+  private Refusal liveLeader() {
+    NodeId leader = state.leader().orElse(state.self);
+    return leader.equals(state.self) ? new Refusal.Leads() : new Refusal.HearsLeader(leader);
+  }
+
+  private Refusal behind(Term lastTerm, LogIndex lastIndex) {
+    return new Refusal.LogBehind(lastTerm, lastIndex, state.log.lastTerm(), state.log.lastIndex());
   }
 
   /**
@@ -195,21 +259,19 @@ final class Election {
 
   /** Answers a vote request (Raft §5.2, §5.4.1). */
   void receive(NodeId from, Message.VoteRequest request) {
-    boolean granted = false;
-    if (!state.rules.refusesForLiveLeader(hearsLeader(), request.transfer())
-        && !request.term().isBefore(state.term())) {
+    Optional<Refusal> refusal;
+    if (state.rules.refusesForLiveLeader(hearsLeader(), request.transfer())) {
+      refusal = Optional.of(liveLeader());
+    } else if (request.term().isBefore(state.term())) {
+      refusal = Optional.of(new Refusal.OldTerm(state.term()));
+    } else {
       if (request.term().isAfter(state.term())) {
         enterTerm(request.term(), Optional.empty());
       }
-      granted =
-          state.mayVote(request.lastTerm())
-              && state.rules.mayVoteFor(state.vote(), from)
-              && state.rules.isUpToDate(
-                  request.lastTerm(),
-                  request.lastIndex(),
-                  state.log.lastTerm(),
-                  state.log.lastIndex());
+      refusal = refusal(from, request);
     }
+    state.out.note(new ElectionNote.Answered(from, request.term(), false, refusal));
+    boolean granted = refusal.isEmpty();
     if (granted) {
       state.voteFor(from);
       follow(Optional.empty());
@@ -235,6 +297,7 @@ final class Election {
   /** Starts an election at the leader's request (Raft thesis §3.10). */
   void receive(NodeId from, Message.TimeoutNow message) {
     if (state.leader().equals(Optional.of(from)) && mayCampaign()) {
+      state.out.note(new ElectionNote.Ordered(Optional.of(from)));
       campaign(true);
     }
   }
@@ -248,6 +311,7 @@ final class Election {
           new Output.AdminAnswer.Refused(
               "this node cannot vote: it is not a voter, or its disk is stalled or damaged"));
     } else {
+      state.out.note(new ElectionNote.Ordered(Optional.empty()));
       campaign(true);
       state.out.answer(new Output.AdminAnswer.Started());
     }
@@ -279,6 +343,8 @@ final class Election {
   private void countVotes() {
     boolean ownVoteIsDurable = !state.rules.replyWaitsForHardState(state.hardStatePending());
     if (votes().filter(votes -> outcome(votes, ownVoteIsDurable) == WON).isPresent()) {
+      List<NodeId> granted = List.copyOf(votes().orElseThrow().granted());
+      state.out.note(new ElectionNote.Won(state.term(), granted));
       lead();
     }
   }

@@ -26,6 +26,7 @@ import java.util.Optional;
  *     {@link Input.ChangeMembership}, otherwise empty
  * @param repaired true if the repair that started with {@link Restored#repair()} is complete. Once
  *     all writes so far are durable, the disk counts as undamaged at the next start
+ * @param notes what this step has decided in an election; they need no action
  */
 public record Output(
     Optional<SnapshotPoint> restore,
@@ -38,7 +39,8 @@ public record Output(
     Optional<Proposal> proposal,
     List<ReadAnswer> reads,
     Optional<AdminAnswer> admin,
-    boolean repaired) {
+    boolean repaired,
+    List<ElectionNote> notes) {
 
   /**
    * A write that becomes durable as a whole.
@@ -108,6 +110,7 @@ public record Output(
     private Optional<Proposal> proposal = Optional.empty();
     private Optional<AdminAnswer> admin = Optional.empty();
     private boolean repaired;
+    private final List<ElectionNote> notes = new ArrayList<>();
 
     void hardStateChanged() {
       hardStateChanged = true;
@@ -157,6 +160,10 @@ public record Output(
       repaired = true;
     }
 
+    void note(ElectionNote note) {
+      notes.add(note);
+    }
+
     /** Returns the output, with the next write and the next committed entries. */
     Output finish(ReplicaState state) {
       Optional<Write> write = Optional.empty();
@@ -180,7 +187,8 @@ public record Output(
           proposal,
           reads,
           admin,
-          repaired);
+          repaired,
+          notes);
     }
   }
 }

@@ -60,6 +60,7 @@ public final class Replica {
   private final RequestRouting routing;
   private final MemberChanges members;
   private final RoleChanges roles;
+  private final ElectionLog elections;
   private final AdmissionControl admission;
   private final FormatUpgrade upgrade;
   private final DiskHealth disk;
@@ -119,6 +120,7 @@ public final class Replica {
     this.routing = new RequestRouting(core, standing, settings, waiting, this::isBusy, comparison);
     this.admission = new AdmissionControl(environment, settings, core, this::appliedIndex);
     this.roles = new RoleChanges(core, environment, proposals, compaction, electionTicks);
+    this.elections = new ElectionLog(core, environment::observe, settings.raft().tickMillis());
     this.disk = new DiskHealth(core, standing, environment, compaction);
     this.snapshots =
         new Snapshots(core, environment, compaction, disk, this::step, this::isLogFull);
@@ -228,11 +230,13 @@ public final class Replica {
 
   /** Reports an established connection to {@code peer}. */
   public void linkUp(NodeId peer) {
+    elections.linkChanged(peer, true);
     step(new Input.LinkUp(peer));
   }
 
   /** Reports a closed or failed connection to {@code peer}. */
   public void linkDown(NodeId peer) {
+    elections.linkChanged(peer, false);
     step(new Input.LinkDown(peer));
   }
 
@@ -511,6 +515,7 @@ public final class Replica {
     standing.report(decisions);
     outputs.handle(output);
     reads.applied(appliedIndex);
+    elections.stepped(output.notes(), tick);
     roles.stepped(tick);
     routing.stepped();
     members.stepped();

@@ -1,6 +1,7 @@
 package io.mq.node.replica;
 
 import io.mq.node.raft.Configuration;
+import io.mq.node.raft.ElectionNote;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.replica.identity.Decision;
@@ -32,6 +33,22 @@ public sealed interface ReplicaEvent {
     public String describe() {
       String text = role.name().toLowerCase(java.util.Locale.ROOT).replace('_', '-') + " " + term;
       return role == RoleName.LEADER || leader.isEmpty() ? text : text + " of " + leader.get();
+    }
+  }
+
+  /** This node has taken a step in an election. */
+  record ElectionStep(ElectionNote note) implements ReplicaEvent {
+    @Override
+    public String describe() {
+      return note.describe();
+    }
+  }
+
+  /** This leader has lost its connection to a follower, or has it again. */
+  record FollowerLinkChanged(NodeId follower, boolean isUp) implements ReplicaEvent {
+    @Override
+    public String describe() {
+      return (isUp ? "is connected again to " : "lost the connection to ") + "follower " + follower;
     }
   }
 

@@ -105,7 +105,8 @@ class OutputHandlerTest {
         Optional.empty(),
         List.of(),
         Optional.empty(),
-        false);
+        false,
+        List.of());
   }
 
   private final class Recorder implements OutputHandler.Effects {

@@ -25,7 +25,8 @@ final class TestNode implements OutputHandler.Effects {
           Optional.empty(),
           List.of(),
           Optional.empty(),
-          false);
+          false,
+          List.of());
 
   final NodeId id;
   boolean slowDisk;

@@ -6,16 +6,19 @@ import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.Host.Ability;
+import io.mq.ctl.cluster.host.Host.Scaling;
+import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.id.NodeId;
-import java.util.HashMap;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
-import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -26,19 +29,24 @@ import picocli.CommandLine.Parameters;
     description = {
       "Print the logs of nodes",
       "",
-      "The lines of several nodes are merged by their times, and begin with their node."
+      "The lines of several nodes are merged by their times. -v adds mqnode's routine",
+      "lines about connections."
     },
-    footer = {"  mqctl logs leader -n 20", "  mqctl logs n1 n2", "  mqctl logs all -f"})
+    footer = {"  mqctl logs", "  mqctl logs leader -n 20", "  mqctl logs n1 n2 -f"})
 public final class LogsCommand extends BaseCommand {
 
   private static final long POLL_MILLIS = 100;
+  private static final long NEW_NODES_NANOS = 1_000_000_000;
 
-  @Parameters(arity = "1..*", paramLabel = "NODE", description = NodesCommand.SELECTORS)
-  List<String> nodes;
+  @Parameters(
+      arity = "0..*",
+      paramLabel = "NODE",
+      description = NodesCommand.SELECTORS + " (default: all)")
+  List<String> nodes = List.of("all");
 
   @Option(
       names = {"-f", "--follow"},
-      description = "Follow new lines until interrupted")
+      description = "Follow new lines, also of added nodes, until interrupted")
   boolean follow;
 
   @Option(
@@ -47,46 +55,73 @@ public final class LogsCommand extends BaseCommand {
       description = "Number of recent lines of each node (default: 100)")
   int lines = 100;
 
+  /** The log of a node, and how far it has been read. */
+  private record Source(NodeLog log, long offset) {}
+
+  /** By the name that marks their lines. */
+  private final SequencedMap<String, Source> sources = new LinkedHashMap<>();
+
+  private boolean isMqnode;
+
   @Override
   protected ExitCode run() throws InterruptedException {
     requireLines(lines);
     Cluster cluster = cluster();
     cluster.host().require(Ability.LOGS, "show the log of a node");
+    ClusterState state = cluster.currentState();
     List<NodeId> selected = select(cluster, nodes);
     if (selected.isEmpty()) {
       throw ClusterException.usage("\"" + String.join(" ", nodes) + "\" matches no node.");
     }
-    SequencedMap<String, NodeLog> logs = new LinkedHashMap<>();
-    Map<String, Long> offsets = new HashMap<>();
+    isMqnode = state.runsMqnode();
+    sources.clear();
     SequencedMap<String, List<String>> tails = new LinkedHashMap<>();
     for (NodeId node : selected) {
-      String service = Containers.nameOf(cluster.state(), node);
-      String name = logs.containsKey(service) ? node.toString() : service;
+      String name = nameOf(state, node);
       NodeLog log = cluster.log(node);
-      logs.put(name, log);
-      offsets.put(name, log.size());
-      tails.put(name, log.tail(0, offsets.get(name), lines));
+      long size = log.size();
+      sources.put(name, new Source(log, size));
+      List<String> all = shown(log.tail(0, size, Integer.MAX_VALUE));
+      tails.put(name, all.subList(Math.max(0, all.size() - lines), all.size()));
+    }
+    if (follow || isTable()) {
+      print(tails);
+    } else {
+      printer().texts("lines", MergedLogs.of(tails).stream().map(this::marked).toList());
     }
     if (follow) {
-      print(tails);
-      var _ = whileRead(() -> follow(logs, offsets));
-    } else {
-      printer()
-          .texts(
-              "lines",
-              MergedLogs.of(tails).stream().map(line -> marked(line, logs.keySet())).toList());
+      List<NodeId> known = new ArrayList<>(state.nodeIds());
+      known.addAll(selected);
+      var _ = whileRead(() -> follow(cluster, known));
     }
     return ExitCode.OK;
   }
 
-  private void follow(SequencedMap<String, NodeLog> logs, Map<String, Long> offsets) {
+  private String nameOf(ClusterState state, NodeId node) {
+    String service = Containers.nameOf(state, node);
+    return sources.containsKey(service) ? node.toString() : service;
+  }
+
+  private List<String> shown(List<String> all) {
+    return isVerbose() || !isMqnode
+        ? all
+        : all.stream().filter(line -> !LogLines.isDebug(line)).toList();
+  }
+
+  private void follow(Cluster cluster, List<NodeId> known) {
+    boolean takesNewNodes = nodes.contains("all") || nodes.contains("followers");
+    long lookedNanos = System.nanoTime();
     while (!Thread.currentThread().isInterrupted()) {
+      if (takesNewNodes && System.nanoTime() - lookedNanos > NEW_NODES_NANOS) {
+        addNewNodes(cluster, known);
+        lookedNanos = System.nanoTime();
+      }
       SequencedMap<String, List<String>> added = new LinkedHashMap<>();
-      logs.forEach(
-          (name, log) -> {
-            NodeLog.Lines next = log.next(offsets.get(name));
-            offsets.put(name, next.end());
-            added.put(name, next.text().lines().toList());
+      sources.replaceAll(
+          (name, source) -> {
+            NodeLog.Lines next = source.log().follow(source.offset());
+            added.put(name, shown(next.text().lines().toList()));
+            return new Source(source.log(), next.end());
           });
       print(added);
       if (added.values().stream().allMatch(List::isEmpty)) {
@@ -95,23 +130,39 @@ public final class LogsCommand extends BaseCommand {
     }
   }
 
+  /** Follows each new node from its first line on. */
+  private void addNewNodes(Cluster cluster, List<NodeId> known) {
+    try {
+      if (cluster.host().scaling() != Scaling.BY_MQCTL) {
+        var _ = cluster.health(); // Saves the members that others have added.
+      }
+      ClusterState state = cluster.layout();
+      for (NodeId node : state.nodeIds()) {
+        if (!known.contains(node)) {
+          sources.put(nameOf(state, node), new Source(cluster.log(node), 0));
+          known.add(node);
+        }
+      }
+    } catch (ClusterException e) {
+      // The cluster is gone or out of reach for now, and the next look may find it again.
+    }
+  }
+
   private void print(SequencedMap<String, List<String>> logs) {
-    for (MergedLogs.Entry entry : MergedLogs.of(logs)) {
-      String line = marked(entry, logs.keySet());
-      if (isTable()) {
-        out().println(style().data(line));
+    LocalDate today = LocalDate.now(ZoneOffset.UTC);
+    for (MergedLogs.Entry line : MergedLogs.of(logs)) {
+      if (!isTable()) {
+        printer().item(Map.of("line", marked(line)));
+      } else if (isMqnode) {
+        out().println(LogLines.forPeople(line, sources.keySet(), style(), today));
       } else {
-        printer().item(Map.of("line", line));
+        out().println(style().data(marked(line)));
       }
     }
     out().flush();
   }
 
-  /** The log of a single node stays as it is. */
-  private static String marked(MergedLogs.Entry line, Set<String> names) {
-    int width = names.stream().mapToInt(String::length).max().orElseThrow();
-    return names.size() == 1
-        ? line.text()
-        : line.node() + " ".repeat(width - line.node().length()) + " | " + line.text();
+  private String marked(MergedLogs.Entry line) {
+    return LogLines.marked(line, sources.keySet());
   }
 }

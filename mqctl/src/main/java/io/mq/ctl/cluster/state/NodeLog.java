@@ -102,6 +102,12 @@ public final class NodeLog {
     return read(offset, size());
   }
 
+  /** Like {@link #next}, but begins again if the file has shrunk, as after a wipe. */
+  public Lines follow(long offset) {
+    long size = size();
+    return read(size < offset ? 0 : offset, size);
+  }
+
   /** Whole lines, and the offset behind them. */
   public record Lines(String text, long end) {}
 

@@ -9,7 +9,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import okhttp3.WebSocket;
 import okio.ByteString;
 
@@ -39,7 +38,7 @@ final class OutboundLink implements PeerConnector.Events {
   private final ScheduledExecutorService timer;
   private final LinkEvents events;
   private final PeerLinks.RefusalListener refusals;
-  private final Consumer<String> log;
+  private final ConnectionLog log;
 
   private final Backoff backoff = new Backoff(ThreadLocalRandom.current());
   private volatile WebSocket open;
@@ -62,7 +61,7 @@ final class OutboundLink implements PeerConnector.Events {
       ScheduledExecutorService timer,
       LinkEvents events,
       PeerLinks.RefusalListener refusals,
-      Consumer<String> log) {
+      ConnectionLog log) {
     this.connector = connector;
     this.peer = connector.peer();
     this.timer = timer;
@@ -161,7 +160,7 @@ final class OutboundLink implements PeerConnector.Events {
       backoff.reset();
       dial(); // The certificates may have changed meanwhile.
     }
-    log.accept("link to " + peer + (wasUp ? " renewed" : " up"));
+    log.debug("link to " + peer + (wasUp ? " renewed" : " up"));
     events.linkUp(peer);
   }
 
@@ -195,7 +194,7 @@ final class OutboundLink implements PeerConnector.Events {
       events.linkDown(peer);
     }
     if (wasUp) {
-      log.accept("link to " + peer + " down");
+      log.debug("link to " + peer + " down");
     }
     Optional<ErrorCode> permanent = refused.flatMap(PeerConnector.Refused::permanent);
     if (permanent.isPresent()) {

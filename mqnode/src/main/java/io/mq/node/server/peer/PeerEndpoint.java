@@ -29,7 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.eclipse.jetty.websocket.api.Callback;
 import org.eclipse.jetty.websocket.api.Session;
@@ -109,7 +108,7 @@ public final class PeerEndpoint {
   private final PeerListener peers;
   private final LinkEvents events;
   private final Receiver pieces;
-  private final Consumer<String> log;
+  private final ConnectionLog log;
   private final Map<NodeId, InboundConnection> links = new ConcurrentHashMap<>();
   private final Map<NodeId, InboundConnection> snapshots = new ConcurrentHashMap<>();
   private final Map<NodeId, InboundConnection> pipes = new ConcurrentHashMap<>();
@@ -129,7 +128,7 @@ public final class PeerEndpoint {
       PeerListener peers,
       LinkEvents events,
       Receiver pieces,
-      Consumer<String> log) {
+      ConnectionLog log) {
     this.authorizer = authorizer;
     this.peers = peers;
     this.handshake = new Handshake(self);
@@ -351,7 +350,7 @@ public final class PeerEndpoint {
       // The peer has reconnected, so the end of the old connection is not reported.
       before.close();
     } else {
-      log.accept(channel.title() + " from " + peer + " up");
+      log.debug(channel.title() + " from " + peer + " up");
     }
     if (channel == Channel.LINK) {
       reportMoves();
@@ -376,7 +375,7 @@ public final class PeerEndpoint {
     if (!isCurrent(link) || !connections(channel).remove(peer, connection)) {
       return;
     }
-    log.accept(channel.title() + " from " + peer + " down");
+    log.debug(channel.title() + " from " + peer + " down");
     if (channel == Channel.LINK) {
       reportMoves();
       peers.peerDisconnected(peer);

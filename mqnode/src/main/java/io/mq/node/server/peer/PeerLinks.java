@@ -27,7 +27,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import okhttp3.ConnectionSpec;
 import okhttp3.Dispatcher;
@@ -213,7 +212,7 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
       LinkEvents events,
       Receiver snapshotAnswers,
       RefusalListener refusals,
-      Consumer<String> log) {
+      ConnectionLog log) {
     this.inbound = inbound;
     Handshake handshake = new Handshake(self);
     opener =

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import okhttp3.WebSocket;
 import okio.ByteString;
 
@@ -25,7 +24,7 @@ final class SnapshotConnection implements PeerConnector.Events {
   private final ScheduledExecutorService timer;
   private final long idleNanos;
   private final Receiver answers;
-  private final Consumer<String> log;
+  private final ConnectionLog log;
 
   private WebSocket current;
   private boolean open;
@@ -38,7 +37,7 @@ final class SnapshotConnection implements PeerConnector.Events {
       ScheduledExecutorService timer,
       Duration idle,
       Receiver answers,
-      Consumer<String> log) {
+      ConnectionLog log) {
     this.connector = connector;
     this.timer = timer;
     this.idleNanos = idle.toNanos();
@@ -106,7 +105,7 @@ final class SnapshotConnection implements PeerConnector.Events {
       waiting.ifPresent(this::enqueue);
       waiting = Optional.empty();
     }
-    log.accept(Channel.SNAPSHOT.title() + " to " + connector.peer() + " up");
+    log.debug(Channel.SNAPSHOT.title() + " to " + connector.peer() + " up");
     checkIdleAfter(socket, idleNanos);
   }
 
@@ -132,7 +131,7 @@ final class SnapshotConnection implements PeerConnector.Events {
       clear();
     }
     if (wasOpen) {
-      log.accept(Channel.SNAPSHOT.title() + " to " + connector.peer() + " down");
+      log.debug(Channel.SNAPSHOT.title() + " to " + connector.peer() + " down");
     }
   }
 
@@ -149,7 +148,7 @@ final class SnapshotConnection implements PeerConnector.Events {
       clear();
     }
     socket.cancel();
-    log.accept(Channel.SNAPSHOT.title() + " to " + connector.peer() + " closed: not used any more");
+    log.debug(Channel.SNAPSHOT.title() + " to " + connector.peer() + " closed: not used any more");
   }
 
   private void checkIdleAfter(WebSocket socket, long nanos) {
