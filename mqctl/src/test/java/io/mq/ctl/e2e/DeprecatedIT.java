@@ -28,7 +28,7 @@ class DeprecatedIT {
           lines.toString());
 
       mqctl.run("fault add clock-jump n1 --by 10ms --back").done();
-      assertTrue(mqctl.run("fault list").done().contains("-10 ms"));
+      assertTrue(mqctl.run("fault list").done().contains("-10ms"));
       assertEquals("t", mqctl.run("values topics").done());
 
       assertEquals("[]", mqctl.run("cluster adopt -o json").done());

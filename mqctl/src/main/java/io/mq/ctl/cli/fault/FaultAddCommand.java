@@ -14,6 +14,7 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.NodeSelector;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.cluster.fault.FaultPlan;
+import io.mq.ctl.cluster.fault.FaultSummary;
 import io.mq.ctl.cluster.fault.Link;
 import io.mq.ctl.cluster.fault.ProgramDisks;
 import io.mq.ctl.cluster.fault.Shape;
@@ -200,7 +201,7 @@ final class FaultAddCommand extends CommandGroup {
             inject(
                 cluster,
                 FaultPlan.ofNodes(effect, selected, options(Set.of())),
-                "Injected " + effect.describe() + " on " + names(selected));
+                "Injected " + FaultSummary.withUnits(effect.describe()) + " on " + names(selected));
       };
     }
   }
@@ -276,7 +277,7 @@ final class FaultAddCommand extends CommandGroup {
           cluster,
           FaultPlan.ofLinks(effect, links, options).onPort(port()),
           "Injected "
-              + effect.describe()
+              + FaultSummary.withUnits(effect.describe())
               + " on "
               + where
               + (port == null ? "" : ", port " + port + ","));

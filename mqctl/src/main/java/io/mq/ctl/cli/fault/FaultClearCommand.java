@@ -1,25 +1,93 @@
 package io.mq.ctl.cli.fault;
 
 import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.fault.FaultSummary;
+import io.mq.ctl.cluster.fault.Faults;
+import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.fault.FaultView;
+import io.mq.shared.id.NodeId;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code mqctl fault clear}. */
 @Command(
     name = "clear",
-    description = "Clear all faults on some or all nodes",
-    footer = {"  mqctl fault clear", "  mqctl fault clear n2"})
+    description = "Clear one or all faults on some or all nodes",
+    footer = {
+      "  mqctl fault clear",
+      "  mqctl fault clear n2",
+      "  mqctl fault clear n2 --id f3    one fault, as mqctl fault list names it"
+    })
 final class FaultClearCommand extends ClearingCommand {
 
   @Parameters(
       arity = "0..*",
       paramLabel = "NODE",
       description = "Nodes or selectors (default: all)")
-  List<String> nodes = List.of("all");
+  List<String> nodes = List.of();
+
+  @Option(
+      names = "--id",
+      split = ",",
+      paramLabel = "ID",
+      description = "Clear only these faults; each node numbers its own")
+  List<String> ids;
 
   @Override
   protected ExitCode run() {
-    return clear(nodes);
+    List<String> selectors = nodes.isEmpty() ? List.of("all") : nodes;
+    return ids == null ? clear(selectors) : clearById(selectors);
+  }
+
+  private ExitCode clearById(List<String> selectors) {
+    Cluster cluster = cluster();
+    List<NodeId> selected = select(cluster, selectors);
+    try (Faults faults = new Faults(cluster.state())) {
+      Faults.Outcome listed = faults.list(selected);
+      Map<NodeId, List<FaultView>> chosen = new TreeMap<>(listed.succeeded());
+      chosen.replaceAll((_, all) -> all.stream().filter(it -> ids.contains(it.id())).toList());
+      chosen.values().removeIf(List::isEmpty);
+      Map<NodeId, String> failed = new TreeMap<>(listed.failed());
+      if (!listed.succeeded().isEmpty()) {
+        // Their faults ended with them.
+        inState(cluster, selected, RunState.DOWN).forEach(failed::remove);
+      }
+      if (failed.isEmpty()) {
+        ids.forEach(id -> requireKnown(id, chosen));
+        Faults.Outcome cleared = faults.clear(chosen);
+        cleared.succeeded().forEach((node, all) -> all.forEach(it -> noteCleared(node, it)));
+        failed.putAll(cleared.failed());
+      }
+      failed.forEach((node, why) -> warn("cannot reach " + node + ": " + why + "."));
+      return failed.isEmpty() ? ExitCode.OK : ExitCode.UNREACHABLE;
+    }
+  }
+
+  private void noteCleared(NodeId node, FaultView fault) {
+    String text = FaultSummary.withUnits(fault.spec().describe());
+    note("Cleared the fault \"" + node + ": " + text + "\".");
+  }
+
+  private void requireKnown(String id, Map<NodeId, List<FaultView>> chosen) {
+    List<NodeId> owners =
+        chosen.keySet().stream()
+            .filter(node -> chosen.get(node).stream().anyMatch(it -> it.id().equals(id)))
+            .toList();
+    if (owners.isEmpty()) {
+      throw ClusterException.usage(
+          "there is no active fault %s%s, so nothing was cleared; see mqctl fault list."
+              .formatted(id, nodes.isEmpty() ? "" : " on " + String.join(", ", nodes)));
+    }
+    if (owners.size() > 1 && nodes.isEmpty()) {
+      throw ClusterException.usage(
+          "%s each have a fault %s; name the node, as in mqctl fault clear %s --id %s."
+              .formatted(names(owners), id, owners.getFirst(), id));
+    }
   }
 }

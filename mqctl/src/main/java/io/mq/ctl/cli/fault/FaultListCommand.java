@@ -11,6 +11,7 @@ import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.fault.PacketCount;
 import io.mq.shared.id.NodeId;
+import java.util.List;
 import java.util.function.BiConsumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -21,7 +22,8 @@ import picocli.CommandLine.Option;
     description = {
       "List active faults, as reported by the nodes",
       "",
-      "A partition or a blocked link is one row. -v and -o list the part of each node."
+      "A partition or a blocked link is one row. -v and -o list the part of each node.",
+      "mqctl fault clear NODE --id ID clears one fault."
     },
     footer = {"  mqctl fault list", "  mqctl fault list --links -o json"})
 final class FaultListCommand extends BaseCommand {
@@ -56,21 +58,24 @@ final class FaultListCommand extends BaseCommand {
 
   private static Table summary(Faults.Outcome listed, ClusterState state) {
     Table table = new Table("fault", "ends_in", "affected");
-    for (FaultSummary fault : FaultSummary.of(listed.succeeded(), state.nodeIds())) {
+    List<FaultSummary> faults = FaultSummary.of(listed.succeeded(), state.nodeIds());
+    for (FaultSummary fault : faults) {
       table.add(
           fault.text(),
           Durations.readable(fault.remainingMillis()),
           fault.evidence().map(FaultEvidence::describe).orElse(null));
     }
-    return table;
+    return faults.stream().allMatch(fault -> fault.id().isEmpty())
+        ? table
+        : table.with("id", faults.stream().map(fault -> fault.id().orElse(null)).toList());
   }
 
-  private static void add(Table table, NodeId node, FaultView fault) {
+  private void add(Table table, NodeId node, FaultView fault) {
     table.add(
         node.toString(),
         fault.id(),
         fault.spec().effect().type().toString(),
-        fault.spec().describe(),
+        isTable() ? FaultSummary.withUnits(fault.spec().describe()) : fault.spec().describe(),
         fault.spec().leaseMillis(),
         fault.remainingMillis(),
         fault.evidence().map(FaultEvidence::describe).orElse(null));

@@ -21,6 +21,22 @@ public final class Durations {
     return millis % 1_000 == 0 ? millis / 1_000 + "s" : millis + "ms";
   }
 
+  /** Returns a duration as people type it, such as {@code 200ms}, {@code 1.5s} or {@code 1m30s}. */
+  public static String exact(long millis) {
+    if (millis < 0) {
+      return "-" + exact(-Math.max(millis, -Long.MAX_VALUE));
+    }
+    if (millis < 1_000) {
+      return millis + "ms";
+    }
+    long hours = millis / 3_600_000;
+    long minutes = millis / 60_000 % 60;
+    BigDecimal seconds = BigDecimal.valueOf(millis % 60_000, 3).stripTrailingZeros();
+    return (hours == 0 ? "" : hours + "h")
+        + (minutes == 0 ? "" : minutes + "m")
+        + (seconds.signum() == 0 ? "" : seconds.toPlainString() + "s");
+  }
+
   /** Parses a duration into milliseconds. */
   public static long parseMillis(String text) throws ConfigException {
     Matcher matcher = FORM.matcher(text.strip());

@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster.fault;
 
+import io.mq.ctl.cluster.config.Durations;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.FaultSpec;
@@ -16,6 +17,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,9 +28,26 @@ import java.util.stream.Stream;
  * blocked now: two blocks that together cut off a node are a partition, too.
  *
  * @param remainingMillis until the first part of it ends
+ * @param id empty for blocked links, which consist of several faults
  */
 public record FaultSummary(
-    String text, boolean isPartition, long remainingMillis, Optional<FaultEvidence> evidence) {
+    String text,
+    boolean isPartition,
+    long remainingMillis,
+    Optional<FaultEvidence> evidence,
+    Optional<String> id) {
+
+  private static final Pattern MILLIS = Pattern.compile("(\\d{1,18}) ms\\b|(?<= \\+-)(\\d{1,18})");
+
+  /**
+   * Writes the times in the description of a fault as people type them. The description itself
+   * keeps its milliseconds, because programs read it from JSON and TSV.
+   */
+  public static String withUnits(String description) {
+    return MILLIS
+        .matcher(description)
+        .replaceAll(it -> Durations.exact(Long.parseLong(it.group(it.group(1) == null ? 2 : 1))));
+  }
 
   /** A fault that lets nothing pass on some links between nodes. */
   private record Cut(NodeId node, FaultView fault, SortedSet<NodeId> peers, SortedSet<Link> links) {
@@ -74,10 +93,11 @@ public record FaultSummary(
                 } else {
                   others.add(
                       new FaultSummary(
-                          node + ": " + fault.spec().describe(),
+                          node + ": " + withUnits(fault.spec().describe()),
                           false,
                           fault.remainingMillis(),
-                          fault.evidence()));
+                          fault.evidence(),
+                          Optional.of(fault.id())));
                 }
               }
             });
@@ -117,7 +137,11 @@ public record FaultSummary(
             .min()
             .orElse(0);
     return new FaultSummary(
-        text, isPartition, remaining, FaultView.total(parts.stream().map(Cut::fault).toList()));
+        text,
+        isPartition,
+        remaining,
+        FaultView.total(parts.stream().map(Cut::fault).toList()),
+        Optional.empty());
   }
 
   /** Returns the groups between which no message passes in either direction. */

@@ -131,6 +131,11 @@ public final class Faults implements AutoCloseable {
     return onAll(cluster.get().nodes(), admin::faults);
   }
 
+  /** Lists the active faults of some nodes. */
+  public Outcome list(Collection<NodeId> nodes) {
+    return onAll(nodes(nodes), admin::faults);
+  }
+
   /** Returns what active faults do. */
   public static List<FaultSpec> specs(List<FaultView> active) {
     return active.stream().map(FaultView::spec).toList();
