@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Puts that stop at the first failure, so that no message follows a gap. Internal to mq. */
@@ -19,7 +20,9 @@ public final class PutSeries {
 
   private PutSeries() {}
 
-  /** Puts at least one message, and waits for the outcomes. */
+  /**
+   * Puts at least one message, and waits for the outcomes. An interrupt cancels the unsent rest.
+   */
   public static End put(
       MqSession session, String topic, List<String> messages, Map<String, Object> options) {
     AtomicBoolean failed = new AtomicBoolean();
@@ -31,8 +34,17 @@ public final class PutSeries {
       }
     }
     int count = 0;
-    while (count < puts.size() && puts.get(count).join() instanceof Outcome.Done) {
-      count++;
+    try {
+      while (count < puts.size() && puts.get(count).get() instanceof Outcome.Done) {
+        count++;
+      }
+    } catch (InterruptedException e) {
+      // From the end, so that no message follows a gap.
+      puts.reversed().forEach(put -> put.cancel(false));
+      Thread.currentThread().interrupt();
+      return new End(count, new Outcome.Unknown<>("interrupted"));
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e.getCause());
     }
     return new End(count, puts.get(Math.min(count, puts.size() - 1)).join());
   }

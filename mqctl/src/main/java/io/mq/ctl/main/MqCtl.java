@@ -11,10 +11,13 @@ import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.net.ProxySelector;
 import java.nio.charset.CharacterCodingException;
+import java.time.Duration;
 import java.util.List;
 
 /** The program {@code mqctl}. */
 public final class MqCtl {
+
+  private static final Duration CLOSE_TIME = Duration.ofSeconds(3);
 
   private MqCtl() {}
 
@@ -43,7 +46,16 @@ public final class MqCtl {
             new StandardStream(FileDescriptor.err, terminals.err()),
             terminals);
     // Also after Ctrl-C: closes the session, which the cluster would otherwise keep for minutes.
-    Runtime.getRuntime().addShutdownHook(new Thread(context::close, "close"));
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> close(context), "close"));
     System.exit(new CommandTree(context).run(words));
+  }
+
+  /** The client waits for puts in flight, which would hold up Ctrl-C until their timeout. */
+  private static void close(Context context) {
+    try {
+      var _ = Thread.ofPlatform().daemon().start(context::close).join(CLOSE_TIME);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

@@ -37,8 +37,8 @@ final class BenchGetCommand extends BenchmarkCommand {
     int batchSize = Math.clamp(BATCH_BYTES / Math.max(1, size), 1, 1_000);
     List<String> messages = Collections.nCopies(batchSize, "x".repeat(size));
     for (int left = prefill; left > 0; left -= batchSize) {
-      RequestException.require(
-          session.putAll(topic, messages.subList(0, Math.min(left, batchSize))));
+      List<String> next = messages.subList(0, Math.min(left, batchSize));
+      RequestException.require(patiently(() -> session.putAll(topic, next)));
     }
   }
 }

@@ -3,6 +3,7 @@ package io.mq.ctl.cli.queue;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.FailureCause;
 import io.mq.ctl.cli.base.RequestException;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
@@ -29,12 +30,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
 /** Base class of the measurements. */
 abstract class BenchmarkCommand extends BaseCommand {
 
-  private static final int PREPARE_MILLIS = 60_000;
+  private static final int STEP_MILLIS = 10_000;
+  private static final int STEP_TRIES = 6;
+  private static final int HOPELESS_MILLIS = 3_000;
   private static final int MAX_CLIENTS = 10_000;
 
   @Option(
@@ -87,6 +91,8 @@ abstract class BenchmarkCommand extends BaseCommand {
   Path key;
 
   private final BenchPlan.Operation operation;
+  private Optional<ClusterState> cluster = Optional.empty();
+  private boolean mayHaveTopic;
 
   BenchmarkCommand(BenchPlan.Operation operation) {
     this.operation = operation;
@@ -105,8 +111,8 @@ abstract class BenchmarkCommand extends BaseCommand {
     if (urls == null && (ca != null || certificate != null || key != null)) {
       throw ClusterException.usage("--ca, --cert and --key only apply to --url.");
     }
-    Optional<ClusterState> cluster =
-        urls != null ? Optional.empty() : Optional.of(cluster().state());
+    mayHaveTopic = false;
+    cluster = urls != null ? Optional.empty() : Optional.of(cluster().state());
     ClientSettings settings =
         context()
             .withToken(cluster.map(Host::clientSettings).orElseGet(this::settingsForUrls))
@@ -116,11 +122,11 @@ abstract class BenchmarkCommand extends BaseCommand {
         MqClient client =
             new MqClient(cluster.map(Context::urlsRunningFirst).orElse(urls), settings)) {
       try {
-        prepare(patientSession(client));
+        prepare(client.session(STEP_MILLIS));
         result = new BenchRun(plan, this::print).run(() -> new BenchClient(plan, client.session()));
       } finally {
-        if (temporaryTopic) {
-          Threads.finish(() -> deleteTopic(patientSession(client)));
+        if (temporaryTopic && mayHaveTopic) {
+          Threads.finish(() -> deleteTopic(client));
         }
       }
     }
@@ -158,11 +164,31 @@ abstract class BenchmarkCommand extends BaseCommand {
             Optional.empty()));
   }
 
-  /** Returns a session for the steps before and after the measurement. */
-  private static MqSession patientSession(MqClient client) {
-    MqSession session = client.session();
-    session.setDeadlineMillis(PREPARE_MILLIS);
-    return session;
+  /**
+   * Sends a request before or after the measurement. Repeats it for up to a minute if the cluster
+   * is only slow, but not if it has no majority.
+   */
+  final <T> Outcome<T> patiently(Supplier<Outcome<T>> request) {
+    Outcome<T> outcome = request.get();
+    for (int tries = 1; tries < STEP_TRIES && hasTimedOut(outcome) && serves(); tries++) {
+      outcome = request.get();
+    }
+    return outcome;
+  }
+
+  private static boolean hasTimedOut(Outcome<?> outcome) {
+    return outcome instanceof Outcome.Unknown
+        || isRefused(outcome, ErrorCode.NO_LEADER)
+        || isRefused(outcome, ErrorCode.BUSY);
+  }
+
+  private static boolean isRefused(Outcome<?> outcome, ErrorCode code) {
+    return outcome instanceof Outcome.Refused<?> refused && refused.code() == code;
+  }
+
+  /** Returns false if that is unknown. */
+  private boolean serves() {
+    return cluster.flatMap(FailureCause::diagnose).filter(found -> found.serves()).isPresent();
   }
 
   private BenchPlan plan() {
@@ -185,19 +211,24 @@ abstract class BenchmarkCommand extends BaseCommand {
     if (urls == null) {
       beginWait(cluster(), "the leader");
     }
-    Outcome<Boolean> created = session.createTopic(topic);
+    Outcome<Boolean> created =
+        patiently(
+            () -> {
+              Outcome<Boolean> outcome = session.createTopic(topic);
+              mayHaveTopic |= !(outcome instanceof Outcome.Refused);
+              return outcome;
+            });
     endWait();
-    boolean exists =
-        created instanceof Outcome.Refused<Boolean>(ErrorCode code, String _)
-            && code == ErrorCode.TOPIC_EXISTS;
-    if (!exists) {
+    if (!isRefused(created, ErrorCode.TOPIC_EXISTS)) {
       RequestException.require(created);
     }
   }
 
-  private void deleteTopic(MqSession session) {
-    Outcome<Boolean> deleted = session.deleteTopic(topic);
-    if (!(deleted instanceof Outcome.Done<Boolean>)) {
+  private void deleteTopic(MqClient client) {
+    MqSession session = client.session(urls != null || serves() ? STEP_MILLIS : HOPELESS_MILLIS);
+    Outcome<Boolean> deleted = patiently(() -> session.deleteTopic(topic));
+    if (!(deleted instanceof Outcome.Done<Boolean>)
+        && !isRefused(deleted, ErrorCode.TOPIC_UNKNOWN)) {
       warn("could not delete topic " + topic + ": " + deleted.detail() + ".");
     }
   }

@@ -3,11 +3,13 @@ package io.mq.ctl.cli.queue;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.RequestException;
+import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Threads;
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.MqSession;
@@ -39,6 +41,25 @@ abstract class ClientCommand extends BaseCommand {
   /** Marks the start of a request. A command that first waits for its user calls this again. */
   final void beginRequest() {
     beginWait(cluster, node == null ? "the leader" : node);
+  }
+
+  /** Sends requests that change something, and says after Ctrl-C whether they may have done so. */
+  final void change(Runnable requests) {
+    try (ShutdownGuard _ = new ShutdownGuard()) {
+      try {
+        requests.run();
+      } catch (RequestException e) {
+        if (Thread.currentThread().isInterrupted()) {
+          Threads.finish(() -> warn("interrupted; " + afterInterrupt(e.code().isEmpty())));
+        }
+        throw e;
+      }
+    }
+  }
+
+  /** Says what has become of a request that was interrupted. */
+  String afterInterrupt(boolean mayTakeEffect) {
+    return mayTakeEffect ? unconfirmed() : "the request had no effect.";
   }
 
   @Override

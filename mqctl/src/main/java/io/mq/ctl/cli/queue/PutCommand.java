@@ -116,10 +116,10 @@ public final class PutCommand extends ClientCommand {
       } else {
         List<String> batch = file == null ? messages : List.of(readFile());
         beginRequest();
-        put(session, batch);
+        change(() -> put(session, batch));
       }
     } catch (RequestException | IOException e) {
-      if (count > 0) {
+      if (count > 0 && !(e instanceof RequestException && Thread.currentThread().isInterrupted())) {
         warn("put " + count(count, "message") + " before the failure.");
       }
       if (e instanceof Utf8Lines.InvalidLineException && context().terminals().in()) {
@@ -145,6 +145,14 @@ public final class PutCommand extends ClientCommand {
     return count == 0
         ? "the put was not confirmed, and may still be stored."
         : "the messages after those were not confirmed, and some may still be stored.";
+  }
+
+  @Override
+  String afterInterrupt(boolean mayTakeEffect) {
+    return (count == 0 ? "" : "put " + count(count, "message") + ", but ")
+        + (mayTakeEffect
+            ? unconfirmed()
+            : "nothing " + (count == 0 ? "" : "more ") + "was stored.");
   }
 
   @Override
@@ -232,8 +240,12 @@ public final class PutCommand extends ClientCommand {
   /** Puts lines up to the first that fails, so that the user can continue there. */
   private void putInOrder(MqSession session, List<String> lines) {
     beginRequest();
+    change(() -> putSeries(session, lines));
+    endWait();
+  }
+
+  private void putSeries(MqSession session, List<String> lines) {
     int done = 0;
-    // An interrupt ends a blocking put, but not the asynchronous ones.
     while (lines.size() - done > 1
         && cluster().state().runsMqnode()
         && !Thread.currentThread().isInterrupted()) {
@@ -247,7 +259,6 @@ public final class PutCommand extends ClientCommand {
       }
     }
     put(session, lines.subList(done, lines.size()));
-    endWait();
   }
 
   private void put(MqSession session, List<String> batch) {

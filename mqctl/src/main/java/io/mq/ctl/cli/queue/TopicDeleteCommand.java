@@ -20,7 +20,7 @@ final class TopicDeleteCommand extends ClientCommand {
   @Override
   ExitCode run(MqSession session) {
     for (String topic : topics) {
-      RequestException.require(topic, session.deleteTopic(topic));
+      change(() -> RequestException.require(topic, session.deleteTopic(topic)));
       note("Deleted topic " + topic + ".");
     }
     return ExitCode.OK;

@@ -20,8 +20,11 @@ final class TopicPurgeCommand extends ClientCommand {
   @Override
   ExitCode run(MqSession session) {
     for (String topic : topics) {
-      long removed = RequestException.require(topic, session.purge(topic));
-      note("Removed " + count(removed, "message") + " from " + topic + ".");
+      change(
+          () -> {
+            long removed = RequestException.require(topic, session.purge(topic));
+            note("Removed " + count(removed, "message") + " from " + topic + ".");
+          });
     }
     return ExitCode.OK;
   }

@@ -25,6 +25,11 @@ final class TopicRedriveCommand extends ClientCommand {
 
   @Override
   ExitCode run(MqSession session) {
+    change(() -> redrive(session));
+    return ExitCode.OK;
+  }
+
+  private void redrive(MqSession session) {
     long moved = 0;
     long last;
     do {
@@ -36,6 +41,10 @@ final class TopicRedriveCommand extends ClientCommand {
       var _ = RequestException.require(target, session.topic(target));
     }
     note("Moved " + count(moved, "message") + ".");
-    return ExitCode.OK;
+  }
+
+  @Override
+  String afterInterrupt(boolean mayTakeEffect) {
+    return "some messages may have been moved; repeat the command to move the rest.";
   }
 }

@@ -104,7 +104,7 @@ abstract class TopicSettingsCommand extends ClientCommand {
   final ExitCode run(MqSession session) {
     Map<String, Object> settings = settings();
     for (String topic : topics) {
-      note(apply(session, topic, settings));
+      change(() -> note(apply(session, topic, settings)));
     }
     return ExitCode.OK;
   }

@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 public final class BenchRun {
 
   private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long LAST_REQUESTS_SECONDS = 2;
 
   /** A client that sends one request at a time. */
   public interface Client {
@@ -68,7 +69,8 @@ public final class BenchRun {
       }
       BenchResult result = measure();
       stopping = true;
-      running.await();
+      // Without a majority, the last requests would wait until their deadline.
+      var _ = running.await(LAST_REQUESTS_SECONDS, TimeUnit.SECONDS);
       return result;
     } finally {
       stopping = true;
