@@ -202,7 +202,15 @@ public final class CommandTree implements Commands {
 
   /** Runs a command line on the streams of the context. */
   public int run(List<String> words) {
-    return run(words, context.out(), context.err());
+    List<String> line = new ArrayList<>(words);
+    if (!context.isShared() && skipGlobalOptions(words) == words.size() && hasCommandsOnStdin()) {
+      line.add("repl");
+    }
+    return run(line, context.out(), context.err());
+  }
+
+  private boolean hasCommandsOnStdin() {
+    return context.terminals().in() ? context.terminals().out() : context.hasInput();
   }
 
   @Override
@@ -235,11 +243,8 @@ public final class CommandTree implements Commands {
 
   private List<String> usualForm(List<String> words) {
     List<String> line = new ArrayList<>(words);
-    if (line.isEmpty()) {
-      line.add(context.terminals().in() && context.terminals().out() ? "repl" : "--help");
-    }
     // Hints and examples begin with the name of the program, and people paste them into the shell.
-    if (line.getFirst().equals("mqctl")) {
+    if (!line.isEmpty() && line.getFirst().equals("mqctl")) {
       line.removeFirst();
     }
     if (line.isEmpty() || line.equals(List.of("--version"))) {
@@ -321,11 +326,12 @@ public final class CommandTree implements Commands {
         CommandSpec.forAnnotatedObject(new Root(context, CommandTree::new)).optionsMap();
     int position = 0;
     while (position < words.size()) {
-      OptionSpec option = options.get(words.get(position));
+      String[] parts = words.get(position).split("=", 2);
+      OptionSpec option = options.get(parts[0]);
       if (option == null || option.usageHelp()) {
         break;
       }
-      position += 1 + option.arity().min();
+      position += 1 + (parts.length == 1 ? option.arity().min() : 0);
     }
     return position;
   }

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
+import java.io.PushbackInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
@@ -81,6 +82,21 @@ public final class Context implements AutoCloseable {
 
   public InputStream in() {
     return in;
+  }
+
+  /** Waits for the first byte of stdin, and leaves it there. Returns false if stdin is empty. */
+  public boolean hasInput() {
+    PushbackInputStream peeked = new PushbackInputStream(in);
+    try {
+      int first = peeked.read();
+      if (first >= 0) {
+        peeked.unread(first);
+        in = peeked;
+      }
+      return first >= 0;
+    } catch (IOException e) {
+      return false; // As under nohup, which makes stdin unreadable.
+    }
   }
 
   public PrintWriter out() {

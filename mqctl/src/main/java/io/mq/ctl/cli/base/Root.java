@@ -15,7 +15,7 @@ import picocli.CommandLine.ScopeType;
       "mqctl, starts a cluster, follows its leader, breaks it on purpose and proves",
       "what happened, also for your own system.",
       "",
-      "Without a command, opens a shell on a terminal and prints this help elsewhere."
+      "Without a command, opens a shell, or runs the commands that are piped into it."
     },
     synopsisSubcommandLabel = "COMMAND",
     optionListHeading = "%nGlobal options:%n",

@@ -143,8 +143,8 @@ public final class Shell {
             });
     if (Pitfalls.breaksJson(text)) {
       throw new ScriptException(
-          "this JSON would lose its quotes or be split at its spaces, so nothing was done; put"
-              + " single quotes around it, as in '{\"id\": 1}'.");
+          "this JSON would lose its quotes or be split at its spaces, so nothing was done; "
+              + Pitfalls.jsonAdvice(text));
     }
     Pitfalls.changesOfMessages(text).forEach(warning -> err.println("mqctl: " + warning));
     err.flush();

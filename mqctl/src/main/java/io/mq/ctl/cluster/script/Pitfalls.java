@@ -16,7 +16,13 @@ public final class Pitfalls {
   private static final Pattern JSON_START = Pattern.compile("\\[|\\{(?!\\w+})");
 
   /** A string right behind a bracket outside of quotes, also after a prefix such as {@code a=}. */
-  private static final Pattern BARE_STRING = Pattern.compile("[^'\"\\\\]*[\\[{]\"");
+  private static final Pattern BARE_STRING = Pattern.compile("[^'\"\\\\]*[\\[{][\"']");
+
+  /** A quote behind text that has none, as in {@code it's}, but not in {@code name="a b"}. */
+  private static final Pattern INNER_QUOTE = Pattern.compile("[^'\"\\\\]*[^'\"\\\\=}]['\"]");
+
+  /** The two ways in which a shell gets an apostrophe between single quotes. */
+  private static final Pattern APOSTROPHE = Pattern.compile("'(\\\\'|\"'\")'");
 
   private Pitfalls() {}
 
@@ -30,10 +36,8 @@ public final class Pitfalls {
                     "scripts have no pipes or redirections, so \"%s\" is an argument; quote it if you mean that."
                         .formatted(word)));
     List<Word> words = line.strip().startsWith("say ") ? List.of() : Words.scan(line).words();
-    if (losesQuotes(line, words)) {
-      warnings.add(
-          "the double quotes inside the JSON are removed, as in a shell; to keep them, put single"
-              + " quotes around it, as in '{\"id\":1}'.");
+    if (losesQuotes(line)) {
+      warnings.add("the quotes inside the JSON are removed, as in a shell; " + jsonAdvice(line));
     }
     if (IntStream.range(1, words.size())
         .anyMatch(
@@ -46,7 +50,7 @@ public final class Pitfalls {
 
   /** Returns true if a line has JSON that would lose its quotes, or be put in pieces. */
   public static boolean breaksJson(String line) {
-    return (!line.strip().startsWith("say ") && losesQuotes(line, Words.scan(line).words()))
+    return losesQuotes(line)
         || wordsOfPut(line).stream()
             .map(word -> line.substring(word.start(), word.end()))
             .anyMatch(
@@ -54,6 +58,14 @@ public final class Pitfalls {
                     BARE_STRING.matcher(typed).lookingAt()
                         || (JSON_START.matcher(typed).lookingAt()
                             && count(typed, "[{") > count(typed, "]}")));
+  }
+
+  /** Says how to keep the quotes of the JSON in a line. */
+  public static String jsonAdvice(String line) {
+    return "put single quotes around it, as in '{\"id\": 1}'."
+        + (losesQuotes(line, "'")
+            ? " To keep single quotes inside, put double quotes around it, as in \"{'id': 1}\"."
+            : "");
   }
 
   /** Returns a sentence for each way in which the messages of a put differ from what was typed. */
@@ -64,6 +76,12 @@ public final class Pitfalls {
       warnings.add(
           "# begins a comment, so the rest of the line is not put; to keep it, put single quotes"
               + " around the message.");
+    }
+    if (words.stream()
+        .anyMatch(it -> INNER_QUOTE.matcher(line).region(it.start(), it.end()).lookingAt())) {
+      warnings.add(
+          "a quote within a word is not put; to keep it, put the other kind of quotes around the"
+              + " message.");
     }
     for (Word word : words) {
       // Before a quote, a space, a brace or a #, a backslash can only be meant as an escape.
@@ -94,14 +112,19 @@ public final class Pitfalls {
         : "";
   }
 
-  private static boolean losesQuotes(String line, List<Word> words) {
+  private static boolean losesQuotes(String line) {
+    return !line.strip().startsWith("say ") && (losesQuotes(line, "\"") || losesQuotes(line, "'"));
+  }
+
+  private static boolean losesQuotes(String typedLine, String quote) {
+    String line = APOSTROPHE.matcher(typedLine).replaceAll("_");
     boolean followsBracket = false;
-    for (Word word : words) {
+    for (Word word : Words.scan(line).words()) {
       String typed = line.substring(word.start(), word.end());
-      long removed = count(typed, "\"") - count(word.text(), "\"");
+      long removed = count(typed, quote) - count(word.text(), quote);
       boolean isJson = JSON_START.matcher(word.text()).lookingAt();
       if ((followsBracket && removed > 0)
-          || (isJson && removed > (typed.startsWith("\"") ? 2 : 0))) {
+          || (isJson && removed > (typed.startsWith(quote) ? 2 : 0))) {
         return true;
       }
       followsBracket = typed.equals("{") || typed.equals("[");

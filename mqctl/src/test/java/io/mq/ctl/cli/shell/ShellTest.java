@@ -150,6 +150,11 @@ class ShellTest {
         "put t {\"id\":1}",
         "put t [1, 2]",
         "put t a={\"id\": 1}",
+        "put t {'id':5}",
+        "put t ['a','b']",
+        "put t { 'id': 5 }",
+        "put t '{'id':5}'",
+        "put t order={'id':5}",
         "repeat 2 put t { \"a\": 1 }"
       })
   void json_without_quotes_is_refused_only_when_typed(String line) throws IOException {
@@ -159,7 +164,14 @@ class ShellTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"put t order #5", "put t C:\\temp", "put t \"C:\\new\""})
+  @ValueSource(
+      strings = {
+        "put t order #5",
+        "put t it's Bob's",
+        "put t f(\"x\")",
+        "put t C:\\temp",
+        "put t \"C:\\new\""
+      })
   void a_changed_message_gets_a_warning_only_when_typed(String line) throws IOException {
     assertTrue(runs(line, false));
     assertEquals("", err.toString());
@@ -172,6 +184,7 @@ class ShellTest {
       strings = {
         "put t '{\"id\": 1}'",
         "put t [1,2] a#b 'C:\\x' a\\ b",
+        "put t \"{'id': 5}\" '[\"it'\\''s\"]' \"it's\"",
         "repeat 2 put t {i}",
         "status # why"
       })
