@@ -92,6 +92,11 @@ public final class StateHome {
     return entries().stream().filter(ClusterFolder::exists).toList();
   }
 
+  /** Returns the clusters that are not the temporary ones of a demo, a script or a search. */
+  public List<ClusterFolder> lasting() {
+    return folders().stream().filter(folder -> !folder.isTemporary()).toList();
+  }
+
   /** Returns all directories, including those without a cluster's state, sorted by name. */
   public List<ClusterFolder> entries() {
     try (Stream<Path> entries = Files.list(clusters)) {
@@ -184,7 +189,7 @@ public final class StateHome {
 
   /**
    * Returns the cluster of commands that name none: the current one, else the only one, else the
-   * only one that runs.
+   * only one that runs. Temporary clusters do not count.
    */
   public Optional<ClusterFolder> inUse() {
     return current()
@@ -193,19 +198,25 @@ public final class StateHome {
 
   /** Returns the clusters that run, or all if none does. */
   private List<ClusterFolder> candidates() {
-    List<ClusterFolder> all = folders();
+    List<ClusterFolder> all = lasting();
     List<ClusterFolder> running = all.stream().filter(StateHome::isRunning).toList();
     return running.isEmpty() ? all : running;
   }
 
-  private static boolean isRunning(ClusterFolder folder) {
+  /** Returns true if any node of a cluster runs. */
+  public static boolean isRunning(ClusterFolder folder) {
     return Host.load(folder).filter(Host::isRunning).isPresent();
   }
 
   private ClusterException noneOrSeveral() {
     List<ClusterFolder> candidates = candidates();
     if (candidates.isEmpty()) {
-      return ClusterException.usage("there is no cluster yet; mqctl cluster up starts one.");
+      return ClusterException.usage(
+          "there is no cluster yet; mqctl cluster up starts one."
+              + folders().stream()
+                  .findFirst()
+                  .map(it -> " To use a temporary one, name it, as in --cluster " + it.name() + ".")
+                  .orElse(""));
     }
     return ClusterException.usage(
         ("several clusters %s (%s): name one with --cluster NAME, or select one with "

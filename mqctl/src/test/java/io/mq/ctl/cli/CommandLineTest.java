@@ -225,6 +225,29 @@ class CommandLineTest extends CommandLineFixture {
   }
 
   @Test
+  void runs_the_commands_that_are_piped_into_it() {
+    assertEquals(0, mqctl(input("echo one\necho two\n")));
+    assertEquals("one\ntwo\n", out.toString());
+    assertEquals(2, mqctl(input("status\n"), "--cluster=gone", "-q"));
+    assertTrue(err.toString().contains("there is no cluster gone"), err.toString());
+  }
+
+  @Test
+  void a_cluster_that_may_not_exist_is_removed_by_its_name() {
+    assertEquals(0, mqctl("cluster", "down", "gone", "--purge", "--if-exists"));
+    assertEquals(2, mqctl("cluster", "down", "gone", "--purge"));
+    assertEquals(2, mqctl("cluster", "down", "--purge", "--if-exists"));
+  }
+
+  @Test
+  void an_election_timeout_is_refused_only_for_its_own_faults() {
+    assertEquals(2, mqctl("cluster", "up", "--election-timeout", "2m"));
+    assertEquals("mqctl: --election-timeout must be 150ms to 1m; got 2m.\n", err.toString());
+    assertEquals(2, mqctl("cluster", "up", "--election-timeout", "1m", "-f", "five.yaml"));
+    assertTrue(err.toString().contains("set timing in the file"), err.toString());
+  }
+
+  @Test
   void lists_are_printed_as_table_and_json() {
     assertEquals(0, mqctl("cluster", "list"));
     assertEquals("CLUSTER  IN USE  NODES  RUNNING  FOLDER  HOST\n", out.toString());

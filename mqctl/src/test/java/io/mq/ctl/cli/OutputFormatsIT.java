@@ -33,6 +33,20 @@ class OutputFormatsIT {
   /** Command lines that print data, with the fields that they print. */
   private static final Map<String, List<String>> DATA = new LinkedHashMap<>();
 
+  /** Later fields, which TSV lacks because a new column would break its readers. */
+  private static final List<String> OF_STATUS = List.of("cluster", "shared_url");
+
+  private static final Map<String, List<String>> NOT_IN_TSV =
+      Map.of(
+          "cluster up",
+          OF_STATUS,
+          "cluster status",
+          OF_STATUS,
+          "status",
+          OF_STATUS,
+          "cluster list",
+          List.of("shared_url"));
+
   /**
    * Commands that print no data or have their own format or tests. The name of a group stands for
    * all its subcommands.
@@ -229,8 +243,10 @@ class OutputFormatsIT {
       String call = entry.getKey();
       List<String> fields = entry.getValue();
       assertFalse(mqctl(call).contains("\u001b"), call + " has codes off a terminal");
-      assertFields(fields, JsonMapper.builder().build(), call + " -o json");
-      assertFields(fields, new ObjectMapper(new YAMLFactory()), call + " -o yaml");
+      List<String> all = new ArrayList<>(fields);
+      all.addAll(NOT_IN_TSV.getOrDefault(call, List.of()));
+      assertFields(all, JsonMapper.builder().build(), call + " -o json");
+      assertFields(all, new ObjectMapper(new YAMLFactory()), call + " -o yaml");
       List<String> lines = mqctl(call + " -o tsv").lines().toList();
       assertEquals(fields, List.of(lines.getFirst().split("\t")), call);
       for (String line : lines) {

@@ -61,10 +61,13 @@ class ClusterFilesIT {
       mqctl.run("cluster up --name demo -f " + file).done();
       Ended repeated = mqctl.run("cluster up --name demo -f " + file);
       assertEquals(0, repeated.status());
-      assertTrue(repeated.err().contains("keeps its program and its settings"), repeated.err());
+      assertFalse(repeated.err().contains("ignored"), repeated.err());
+      Files.writeString(file, Files.readString(file) + "fail_fast: true\n");
+      Ended changed = mqctl.run("cluster up --name demo -f " + file);
+      assertTrue(changed.err().contains("are ignored: fail_fast."), changed.err());
       Ended resized = mqctl.run("cluster up --name demo -n 7 --election-timeout 1s");
       assertEquals(2, resized.status());
-      assertFalse(resized.err().contains("keeps its program"), resized.err());
+      assertFalse(resized.err().contains("ignored"), resized.err());
       mqctl.run("cluster add").done();
       mqctl.run("cluster remove n3").done();
       final List<String> urls = mqctl.clientUrls("demo");

@@ -98,17 +98,79 @@ class ExplanationsIT {
     assertEquals(
         List.of("n1 | ", "n2 | ", "n3 | "),
         mqctl
-            .run("logs all -n 1")
+            .run("logs all -n 1 -o tsv")
             .done()
             .lines()
+            .skip(1)
             .map(line -> line.substring(0, 5))
             .sorted()
             .toList());
     try (Screen screen = onTerminal("logs n1 n2 -f -n 1")) {
-      screen.await("n2 | ");
+      screen.await("Z n2 ");
       Files.writeString(
           mqctl.folder("default").resolve("n2/log"), "news\n", StandardOpenOption.APPEND);
       screen.await("n2 | news");
+    }
+  }
+
+  @Test
+  void the_logs_tell_a_failover_and_leave_connections_to_the_verbose_level() {
+    String killed = mqctl.run("select leader").done();
+    mqctl.run("kill " + killed).done();
+
+    Waits.waitFor("the election in the logs")
+        .untilAsserted(
+            () -> {
+              String logs = mqctl.run("logs").done();
+              String after = logs.substring(logs.lastIndexOf("to leader " + killed) + 1);
+              for (String step : List.of("lost the connection to leader " + killed, " wins t")) {
+                assertTrue(logs.contains(step), logs);
+              }
+              assertTrue(after.contains(" its vote for t"), logs);
+              assertFalse(logs.contains("link to") || logs.contains(" | 20"), logs);
+            });
+    assertTrue(mqctl.run("logs -v").done().contains("debug: link to " + killed));
+  }
+
+  @Test
+  void status_begins_with_the_cluster_and_its_address_only_on_a_terminal() throws Exception {
+    String url = "http://127.0.0.1:" + mqctl.written("default").number("sharedPort", 0);
+    try (Screen screen = onTerminal("status")) {
+      screen.await("Cluster default, any running node at " + url);
+    }
+    assertTrue(mqctl.run("status").out().startsWith("NODE"));
+    assertTrue(mqctl.run("cluster list -o json").done().contains("\"shared_url\":\"" + url));
+    String plan = mqctl.run("cluster up new --election-timeout 1m --dry-run -o json").done();
+    assertTrue(plan.contains("\"electionMinMillis\":60000"), plan);
+  }
+
+  @Test
+  void one_of_two_delays_on_a_link_is_cleared() {
+    mqctl.run("fault add delay --from n1 --to n2 --delay 1m").done();
+    mqctl.run("fault add delay --from n1 --to n2 --delay 1500ms").done();
+    String row = mqctl.run("fault list").done().lines().toList().get(1);
+    assertTrue(row.startsWith("n1: delay 1m out n2 "), row);
+    String clear = "fault clear n1 --id " + row.substring(row.lastIndexOf(' ') + 1);
+
+    mqctl.run(clear).done();
+
+    String left = mqctl.run("fault list").done();
+    assertTrue(left.contains("delay 1.5s") && !left.contains("delay 1m"), left);
+    assertEquals(2, mqctl.run(clear).status());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"put t a --timeout 5m, ''", "put t - --timeout 5m, a"})
+  void ctrl_c_says_whether_a_put_may_be_stored(String command, String line) throws Exception {
+    mqctl.run("kill n1 n2").done();
+    try (Screen screen = onTerminal(command)) {
+      screen.type(line + "\n" + line + "\n");
+      screen.await("Waiting for the leader.");
+      screen.type("C-c");
+
+      screen.await("interrupted; ");
+      screen.await("stored.");
+      assertEquals(130, screen.awaitExit());
     }
   }
 
@@ -120,7 +182,8 @@ class ExplanationsIT {
     }
     assertNotEquals(0, mqctl.run("cluster down missing --purge").status());
 
-    mqctl.run("cluster up other -n 1").done();
+    Tool.Ended second = mqctl.run("cluster up other -n 1");
+    assertTrue(second.err().contains("run mqctl cluster use other."), second.toString());
     assertTrue(Files.exists(mqctl.folder("other")));
     mqctl.run("cluster down other --purge").done();
 

@@ -17,11 +17,18 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "down",
     description = "Stop all nodes but keep their data",
-    footer = {"  mqctl cluster down", "  mqctl cluster down demo --purge"})
+    footer = {
+      "  mqctl cluster down",
+      "  mqctl cluster down demo --purge",
+      "  mqctl cluster down demo --purge --if-exists"
+    })
 final class ClusterDownCommand extends BaseCommand {
 
   @Option(names = "--purge", description = "Also remove the cluster with all its data")
   boolean purge;
+
+  @Option(names = "--if-exists", description = "Succeed if the named cluster does not exist")
+  boolean ifExists;
 
   @Parameters(arity = "0..1", paramLabel = "CLUSTER", description = "Name of the cluster")
   String argument;
@@ -33,6 +40,10 @@ final class ClusterDownCommand extends BaseCommand {
 
   @Override
   protected ExitCode run() {
+    if (ifExists && isMissing()) {
+      note("There is no cluster " + clusterName().orElseThrow() + ", so nothing was done.");
+      return ExitCode.OK;
+    }
     Cluster cluster = cluster();
     String name = cluster.folder().name();
     if (!cluster.host().can(Ability.PROCESSES)) {
@@ -62,5 +73,19 @@ final class ClusterDownCommand extends BaseCommand {
       forgetMissingCluster();
     }
     return ExitCode.OK;
+  }
+
+  /**
+   * Needs a name, because the same command would otherwise remove the next cluster when repeated.
+   */
+  private boolean isMissing() {
+    String name =
+        clusterName()
+            .orElseThrow(
+                () ->
+                    ClusterException.usage(
+                        "--if-exists needs the name of a cluster, as in mqctl cluster down default"
+                            + " --if-exists."));
+    return !context().clusters().home().folder(name).exists();
   }
 }

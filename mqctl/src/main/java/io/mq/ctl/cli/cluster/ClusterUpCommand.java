@@ -10,6 +10,7 @@ import io.mq.ctl.cli.output.Table;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.ClusterUsers;
 import io.mq.ctl.cluster.Clusters;
+import io.mq.ctl.cluster.IgnoredSettings;
 import io.mq.ctl.cluster.StateHome;
 import io.mq.ctl.cluster.UpPlan;
 import io.mq.ctl.cluster.admin.AccessFindings;
@@ -18,6 +19,7 @@ import io.mq.ctl.cluster.backup.Backup;
 import io.mq.ctl.cluster.change.HelmInstall;
 import io.mq.ctl.cluster.change.PodRestore;
 import io.mq.ctl.cluster.config.ClusterFile;
+import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.Host;
@@ -62,6 +64,8 @@ import picocli.CommandLine.Parameters;
       "  mqctl cluster up -n 5 --kube kind-test/shop --name orders"
     })
 final class ClusterUpCommand extends BaseCommand {
+
+  private static final long LONG_ELECTION_MILLIS = 10_000;
 
   @Parameters(arity = "0..1", paramLabel = "CLUSTER", description = "Name of the cluster")
   String argument;
@@ -113,8 +117,7 @@ final class ClusterUpCommand extends BaseCommand {
   @Option(
       names = "--election-timeout",
       paramLabel = "TIME",
-      description =
-          "With -n: followers wait this long for a silent leader, or up to twice (default: 300ms)")
+      description = "Followers wait this long for a silent leader, or up to twice (default: 300ms)")
   TimeSpan electionTimeout;
 
   @Option(names = "--no-wait", description = "Return once the nodes answer, even without a leader")
@@ -140,6 +143,13 @@ final class ClusterUpCommand extends BaseCommand {
     if (release.isPresent()) {
       return upOnKubernetes(release.get());
     }
+    if (electionTimeout != null) {
+      settings =
+          Optional.of(
+              settings
+                  .orElseGet(() -> ClusterFile.ofSize(size(cluster)))
+                  .with(Fields.TIMING, timing()));
+    }
     if (tls) {
       settings = Optional.of(settings.orElseGet(() -> ClusterFile.ofSize(size(cluster))).withTls());
     }
@@ -158,12 +168,27 @@ final class ClusterUpCommand extends BaseCommand {
     if (temporary) {
       useTemporary(cluster);
     }
-    boolean existed = context().clusters().home().folder(cluster).exists();
+    start(cluster, settings, restored);
+    return ExitCode.OK;
+  }
+
+  private void start(
+      String cluster, Optional<ClusterFile> settings, Optional<BackupSummary> restored) {
+    ClusterFolder folder = context().clusters().home().folder(cluster);
+    boolean existed = folder.exists();
+    boolean wasRunning = existed && StateHome.isRunning(folder);
+    long firstElection = electionTimeout == null ? 0 : timing().electionMaxMillis();
+    if (firstElection > LONG_ELECTION_MILLIS && !existed && !noWait) {
+      noteWrapped(
+          "The first election may take up to %s; --no-wait does not wait for it."
+              .formatted(Durations.exact(firstElection)));
+    }
     long millis =
-        settings
-            .filter(_ -> timeout == null)
-            .flatMap(given -> given.description().find(Fields.START_TIMEOUT))
-            .orElse(timeoutMillis("60s"));
+        timeout != null
+            ? timeout.millis()
+            : settings
+                .flatMap(given -> given.description().find(Fields.START_TIMEOUT))
+                .orElse(timeoutMillis("60s") + firstElection);
     Cluster started = up(cluster, settings, millis);
     ClusterHealth health = started.health();
     printer().rows(StatusCommand.table(started, health, isTable()));
@@ -176,20 +201,37 @@ final class ClusterUpCommand extends BaseCommand {
     started.state().credentials().ca().ifPresent(ca -> note("Clients must trust " + ca + "."));
     restored.ifPresent(this::noteRestored);
     if (existed) {
-      noteKeptSettings(cluster);
+      noteIgnoredSettings(cluster, settings);
     }
-    return ExitCode.OK;
+    if (!wasRunning && !temporary) {
+      noteNextCluster(cluster);
+    }
+  }
+
+  private void noteWrapped(String sentences) {
+    note(style().sentence(sentences, 0));
+  }
+
+  private void noteNextCluster(String started) {
+    NextCluster.describe(context(), started).ifPresent(this::noteWrapped);
   }
 
   /** Without this, a user who has changed the file would take the old cluster for the new one. */
-  private void noteKeptSettings(String cluster) {
-    if (files.source().isPresent() || electionTimeout != null) {
-      note(
-          ("Cluster %s already exists, so it keeps its program and its settings; cluster up changes"
-                  + " only its topics and users. To get a cluster with other settings, choose"
-                  + " another --name, or first delete this one and its data with mqctl cluster down"
-                  + " %1$s --purge.")
-              .formatted(cluster));
+  private void noteIgnoredSettings(String cluster, Optional<ClusterFile> settings) {
+    ClusterFolder folder = context().clusters().home().folder(cluster);
+    ClusterState state = context().clusters().open(folder).layout();
+    List<String> ignored = List.of();
+    if (files.source().isPresent()) {
+      ignored = IgnoredSettings.of(settings.orElseThrow(), state, folder);
+    } else if (electionTimeout != null && IgnoredSettings.hasOtherTiming(state, timing())) {
+      ignored = List.of("--election-timeout");
+    }
+    if (!ignored.isEmpty()) {
+      noteWrapped(
+          ("Cluster %1$s exists, so these changed settings are ignored: %2$s. To use them, choose"
+                  + " another name, or first delete the cluster and its data with mqctl cluster"
+                  + " down %1$s --purge.")
+              .formatted(cluster, String.join(", ", ignored)));
     }
   }
 
@@ -259,6 +301,7 @@ final class ClusterUpCommand extends BaseCommand {
     Optional<PodRestore.Source> from =
         Optional.ofNullable(backup).map(path -> new PodRestore.Source(path, Backup.verify(path)));
     long millis = timeoutMillis("5m");
+    boolean existed = context().clusters().home().folder(release.name()).exists();
     Cluster started =
         tellingInterrupt(
             () -> HelmInstall.up(context().clusters(), release, settings, from, millis, progress()),
@@ -268,6 +311,9 @@ final class ClusterUpCommand extends BaseCommand {
         "Clients in Kubernetes reach it at https://%s.%s.svc:%d."
             .formatted(release.objectName(), release.namespace(), Pods.CLIENT_PORT));
     from.map(PodRestore.Source::summary).ifPresent(this::noteRestored);
+    if (!existed) {
+      noteNextCluster(release.name());
+    }
     return ExitCode.OK;
   }
 
@@ -298,27 +344,24 @@ final class ClusterUpCommand extends BaseCommand {
   private Optional<ClusterFile> settings() throws ConfigException {
     requireSize(nodes, files.first());
     if (electionTimeout != null) {
-      long millis = electionTimeout.millis();
-      if (nodes == null || millis < 150 || millis > 60_000) {
+      if (files.source().isPresent()) {
         throw ClusterException.usage(
-            "--election-timeout needs -n, and a time from 150ms to 1m; got "
-                + electionTimeout
-                + ".");
+            "--election-timeout and -f exclude each other; set timing in the file.");
       }
-      NodeTiming usual = NodeTiming.DEFAULT;
-      return Optional.of(
-          ClusterFile.ofSize(nodes)
-              .with(
-                  Fields.TIMING,
-                  new NodeTiming(
-                      usual.tickMillis(),
-                      usual.heartbeatMillis(),
-                      (int) millis,
-                      2 * (int) millis)));
+      if (electionTimeout.millis() < 150 || electionTimeout.millis() > 60_000) {
+        throw ClusterException.usage(
+            "--election-timeout must be 150ms to 1m; got " + electionTimeout + ".");
+      }
     }
     return files.source().isPresent()
         ? Optional.of(readCluster(files.source().orElseThrow()))
         : Optional.ofNullable(nodes).map(ClusterFile::ofSize);
+  }
+
+  private NodeTiming timing() {
+    int millis = (int) electionTimeout.millis();
+    NodeTiming usual = NodeTiming.DEFAULT;
+    return new NodeTiming(usual.tickMillis(), usual.heartbeatMillis(), millis, 2 * millis);
   }
 
   private int size(String cluster) {
@@ -396,7 +439,7 @@ final class ClusterUpCommand extends BaseCommand {
       forgetMissingCluster();
     }
     StateHome home = context().clusters().home();
-    List<ClusterFolder> all = nodes == null && backup == null ? home.folders() : List.of();
+    List<ClusterFolder> all = nodes == null && backup == null ? home.lasting() : List.of();
     return home.current()
         .or(() -> all.size() == 1 ? Optional.of(all.getFirst()) : Optional.empty())
         .map(ClusterFolder::name);
@@ -429,7 +472,7 @@ final class ClusterUpCommand extends BaseCommand {
       throw plan.trouble().get();
     }
     if (!plan.isNew()) {
-      noteKeptSettings(cluster);
+      noteIgnoredSettings(cluster, settings);
     }
     return ExitCode.OK;
   }

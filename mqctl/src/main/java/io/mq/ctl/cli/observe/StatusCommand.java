@@ -23,6 +23,7 @@ import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -34,6 +35,8 @@ import picocli.CommandLine.Command;
     description = {
       "Show each node's process, role, term and log positions",
       "",
+      "A terminal also shows the cluster's name, and the address that reaches any",
+      "running node; in JSON and YAML, they are the fields cluster and shared_url.",
       "Exit code 3 if there is no leader that serves."
     },
     footer = {"  mqctl status", "  mqctl status -o json"})
@@ -43,8 +46,12 @@ public final class StatusCommand extends BaseCommand {
   protected ExitCode run() {
     Cluster cluster = cluster();
     ClusterHealth health = cluster.health();
-    printer().rows(table(cluster, health, isTable()));
     ClusterState saved = cluster.state();
+    if (isTable() && style().terminal()) {
+      String address = saved.sharedUrl().map(url -> ", any running node at " + url).orElse("");
+      out().println(style().wrapped("Cluster " + cluster.folder().name() + address, 0));
+    }
+    printer().rows(table(cluster, health, isTable()));
     saved.program().ifPresent(this::noteSidecar);
     health.pendingUpgrade().ifPresent(this::note);
     health.nodes().forEach(node -> node.diskFindings().forEach(this::note));
@@ -88,7 +95,12 @@ public final class StatusCommand extends BaseCommand {
       table =
           table.with("published", ids.stream().map(id -> published(cluster, state, id)).toList());
     }
-    return isForPeople && !state.runsMqnode() ? forPeople(table, state, ids) : table;
+    if (isForPeople && !state.runsMqnode()) {
+      return forPeople(table, state, ids);
+    }
+    return table
+        .withField("cluster", Collections.nCopies(ids.size(), cluster.folder().name()))
+        .withField("shared_url", Collections.nCopies(ids.size(), state.sharedUrl().orElse(null)));
   }
 
   /** Puts the names first, and shows only what is known about another program. */

@@ -66,7 +66,8 @@ public abstract class Printer {
     }
 
     @Override
-    public void rows(Table table) {
+    public void rows(Table all) {
+      Table table = all.withoutFields();
       List<List<String>> lines = new ArrayList<>();
       lines.add(table.columns().stream().map(TablePrinter::heading).toList());
       table.rows().forEach(row -> lines.add(row.stream().map(TablePrinter::text).toList()));
@@ -151,7 +152,8 @@ public abstract class Printer {
     @Override
     public void item(Map<String, Object> item) {
       out.println(
-          String.join(GAP, item.values().stream().map(TablePrinter::text).toList()).stripTrailing());
+          String.join(GAP, item.values().stream().map(TablePrinter::text).toList())
+              .stripTrailing());
     }
 
     @Override
@@ -240,7 +242,8 @@ public abstract class Printer {
     }
 
     @Override
-    public void rows(Table table) {
+    public void rows(Table all) {
+      Table table = all.withoutFields();
       line(table.columns());
       table.rows().forEach(this::line);
     }

@@ -14,6 +14,7 @@ public final class Table {
   private final List<String> columns;
   private final List<List<Object>> rows = new ArrayList<>();
   private List<Integer> optional = List.of();
+  private List<String> fields = List.of();
 
   public Table(String... columns) {
     this.columns = List.of(columns);
@@ -36,7 +37,22 @@ public final class Table {
       wider.add(Stream.concat(rows.get(i).stream(), Stream.of(values.get(i))).toArray());
     }
     wider.optional = optional;
+    wider.fields = fields;
     return wider;
+  }
+
+  /** Like {@link #with}, for a field of JSON and YAML only: a new column would break TSV. */
+  public Table withField(String field, List<?> values) {
+    Table wider = with(field, values);
+    wider.fields = Stream.concat(fields.stream(), Stream.of(field)).toList();
+    return wider;
+  }
+
+  /** Returns this table without what {@link #withField} has added. */
+  Table withoutFields() {
+    return fields.isEmpty()
+        ? this
+        : only(columns.stream().filter(column -> !fields.contains(column)).toList());
   }
 
   /** Returns a copy with only these columns, in this order. */

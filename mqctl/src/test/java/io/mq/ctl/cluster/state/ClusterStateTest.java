@@ -157,6 +157,18 @@ class ClusterStateTest {
   }
 
   @Test
+  void a_temporary_cluster_is_used_only_by_its_name() throws Exception {
+    make("script", 1);
+    Files.createFile(home().folder("script").ownerFile());
+    assertEquals(Optional.empty(), home().inUse());
+
+    make("mine", 1);
+
+    assertEquals("mine", home().choose(Optional.empty()).name());
+    assertEquals("script", home().choose(Optional.of("script")).name());
+  }
+
+  @Test
   void refuses_to_choose_between_several_clusters() {
     make("a", 1);
     make("b", 1);
