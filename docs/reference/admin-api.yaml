@@ -245,7 +245,11 @@ components:
       properties:
         term: {type: integer}
         kind: {type: string}
-        text: {type: string, description: "The first 40 characters."}
+        text: {type: string, description: "The first 40 characters; for a put, of its first message."}
+        topic: {type: string, nullable: true}
+        count: {type: integer, description: "The number of messages of a put."}
+        truncated: {type: boolean, description: "Whether text is only the beginning."}
+        binary: {type: boolean, description: "Whether the first message is not UTF-8."}
     Events:
       type: object
       properties:

@@ -2,8 +2,8 @@
 # No node asks for votes within nine minutes, so figure8.mq can show the logs and choose the candidate.
 timing: {electionMinMillis: 540000, electionMaxMillis: 600000}
 nodes:
-  - {term: 4, log: [{term: 1, create: scene}, {term: 2, put: scene, message: of term 2}, {term: 4, put: scene, message: of term 4}]}
-  - {term: 4, log: [{term: 1, create: scene}, {term: 2, put: scene, message: of term 2}]}
-  - {term: 4, log: [{term: 1, create: scene}, {term: 2, put: scene, message: of term 2}]}
+  - {term: 4, log: [{term: 1, create: scene}, {term: 2, put: scene, message: apples}, {term: 4, put: scene, message: cheese}]}
+  - {term: 4, log: [{term: 1, create: scene}, {term: 2, put: scene, message: apples}]}
+  - {term: 4, log: [{term: 1, create: scene}, {term: 2, put: scene, message: apples}]}
   - {term: 4, log: [{term: 1, create: scene}]}
-  - {term: 4, log: [{term: 1, create: scene}, {term: 3, put: scene, message: of term 3}]}
+  - {term: 4, log: [{term: 1, create: scene}, {term: 3, put: scene, message: bread}]}

@@ -60,6 +60,9 @@ public final class MqSession implements AutoCloseable {
    */
   public record LeasedMessage(String receipt, String text) {}
 
+  /** A message that stays in its topic. */
+  public record PeekedMessage(long id, String text) {}
+
   /** Like {@link LeasedMessage}, with the bytes of a message that need not be UTF-8. */
   @SuppressWarnings("ArrayRecordComponent") // Callers own the array, and do not compare messages.
   public record LeasedBytes(String receipt, byte[] bytes) {}
@@ -320,6 +323,15 @@ public final class MqSession implements AutoCloseable {
   public Outcome<List<String>> peek(String topic, int max) {
     String path = messagesPath(topic) + "?max=" + max;
     return ask(HttpRequest.of("GET", path), Replies::messages, deadline());
+  }
+
+  /**
+   * Like {@link #peek}, but begins behind the message with an id, or at the head for 0. Nodes
+   * before 0.11.0 always begin at the head.
+   */
+  public Outcome<List<PeekedMessage>> peekAfter(String topic, long id, int max) {
+    String path = messagesPath(topic) + "?max=" + max + (id == 0 ? "" : "&after=" + id);
+    return ask(HttpRequest.of("GET", path), Replies::peeked, deadline());
   }
 
   /** Returns the statistics of a topic. */

@@ -1,6 +1,7 @@
 package io.mq.shared.client;
 
 import io.mq.shared.client.MqSession.LeasedBytes;
+import io.mq.shared.client.MqSession.PeekedMessage;
 import io.mq.shared.client.MqSession.TopicInfo;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
@@ -26,6 +27,14 @@ final class Replies {
     List<String> messages = new ArrayList<>();
     for (JsonObject each : response.json().objects("messages")) {
       messages.add(text(each));
+    }
+    return messages;
+  }
+
+  static List<PeekedMessage> peeked(Reply response) throws IOException {
+    List<PeekedMessage> messages = new ArrayList<>();
+    for (JsonObject each : response.json().objects("messages")) {
+      messages.add(new PeekedMessage(each.number("id"), text(each)));
     }
     return messages;
   }

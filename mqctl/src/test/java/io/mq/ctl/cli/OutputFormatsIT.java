@@ -45,7 +45,9 @@ class OutputFormatsIT {
           "status",
           OF_STATUS,
           "cluster list",
-          List.of("shared_url"));
+          List.of("shared_url"),
+          "entries",
+          List.of("topic", "message", "truncated", "count", "unanswered"));
 
   /**
    * Commands that print no data or have their own format or tests. The name of a group stands for

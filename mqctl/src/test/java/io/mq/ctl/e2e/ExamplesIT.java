@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -79,22 +81,33 @@ class ExamplesIT {
         assertTrue(mqctl.run("demo").done().contains(name));
         // One of them runs as the ordinary script that it also is.
         boolean isScript = name.equals("failover");
-        Tool.Ended ended =
+        String shown =
             isScript
-                ? mqctl.run("", "run", demo.toString())
-                : mqctl.run("\n".repeat(50), "demo", name, "--step");
-        assertTrue(
-            ended.done().lines().allMatch(line -> line.length() <= 80 || line.contains("http")),
-            ended.out());
-        assertEquals(
-            isScript,
-            ended.err().contains("\nok: ") && ended.err().contains("\nPASSED: "),
-            ended.err());
-        assertFalse(ended.toString().contains("{old}"), "it names the nodes: " + ended);
-        assertTrue(!name.equals("figure8") || ended.out().contains("*(t3 put)"), ended.out());
+                ? onTerminal(mqctl, "run", demo.toString())
+                : onTerminal(mqctl, "demo", name, "--step");
+        assertEquals(isScript, shown.contains("\nok: ") && shown.contains("\nPASSED: "), shown);
+        assertFalse(shown.contains("{old}"), "it names the nodes: " + shown);
+        assertTrue(!name.equals("figure8") || shown.contains("*(t3 put bread)"), shown);
+        assertTrue(!name.equals("partition") || shown.contains("*(t1 put kiwis)"), shown);
       }
       assertFalse(mqctl.run("q\n", "demo", "pause", "--step").done().contains("NODE"));
       assertEquals(1, mqctl.run("cluster list").done().lines().count(), "no cluster is left");
+    }
+  }
+
+  /** Returns what a command shows on a terminal, into which it must fit. Presses Enter for it. */
+  private static String onTerminal(Tool mqctl, String... words) throws Exception {
+    List<String> arguments =
+        new ArrayList<>(List.of("-c", "yes '' | \"$0\" \"$@\"", mqctl.launcher().toString()));
+    arguments.addAll(List.of(words));
+    try (Screen screen =
+        new Screen(
+            Map.of("XDG_STATE_HOME", mqctl.state().toString()),
+            Path.of("/bin/sh"),
+            arguments.toArray(String[]::new))) {
+      assertEquals(0, screen.awaitExit(), screen.transcript());
+      assertEquals(List.of(), screen.overlongLines());
+      return screen.transcript();
     }
   }
 

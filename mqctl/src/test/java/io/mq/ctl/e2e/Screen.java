@@ -3,6 +3,7 @@ package io.mq.ctl.e2e;
 import com.pty4j.PtyProcess;
 import com.pty4j.PtyProcessBuilder;
 import com.pty4j.WinSize;
+import io.mq.ctl.cli.output.TextWidth;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Reader;
@@ -31,6 +32,7 @@ final class Screen implements AutoCloseable {
   private static final int ROWS = 24;
 
   private final ScreenTerminal emulator = new ScreenTerminal(COLUMNS, ROWS);
+  private final StringBuffer written = new StringBuffer();
   private final PtyProcess process;
   private final Thread reader;
   private int columns = COLUMNS;
@@ -55,6 +57,7 @@ final class Screen implements AutoCloseable {
     char[] buffer = new char[8192];
     try (Reader output = new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8)) {
       for (int count = output.read(buffer); count >= 0; count = output.read(buffer)) {
+        written.append(buffer, 0, count);
         emulator.write(new String(buffer, 0, count));
         // Programs ask a terminal where its cursor is and what it can do.
         send(emulator.read());
@@ -105,6 +108,19 @@ final class Screen implements AutoCloseable {
   /** Returns the lines on the screen, without trailing spaces. */
   String text() {
     return text(cell -> true);
+  }
+
+  /** Returns all that a program has printed line by line, without colors. */
+  String transcript() {
+    return written.toString().replaceAll("\u001b\\[[0-9;]*m", "").replace("\r\n", "\n");
+  }
+
+  /** Returns the lines that the terminal had to break, except for single words such as a path. */
+  List<String> overlongLines() {
+    return transcript()
+        .lines()
+        .filter(line -> TextWidth.of(line) > columns && line.contains(" "))
+        .toList();
   }
 
   /** Returns the same with a space for each cell that does not match. */

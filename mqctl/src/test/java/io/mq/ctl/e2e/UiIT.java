@@ -167,6 +167,13 @@ class UiIT {
             return each.contains(document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2));
           }).length === 9\
           """);
+      page.awaitTrue("/may I.*pre-vote/.test(document.querySelector('#key').innerText)");
+      page.awaitTrue(
+          """
+          [document.querySelector('#causes button')].every((latest) => latest
+              && latest.scrollWidth <= latest.clientWidth
+              && latest.offsetHeight <= document.querySelector('#causes').clientHeight)\
+          """);
     } finally {
       mqctl.run("resume all").done();
       mqctl.run("heal").done();

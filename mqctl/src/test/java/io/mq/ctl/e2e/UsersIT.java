@@ -71,6 +71,7 @@ class UsersIT {
       assertTrue(out.endsWith("hello"), out);
 
       String old = mqctl.run("user secret shop").done();
+      assertEntriesNeedTheRightToConsume(mqctl, old);
       shell(mqctl, script("Rotate a secret"));
       String secret = mqctl.run("user secret shop").done();
       assertEquals("401 401 401", statuses(mqctl, "-H 'Authorization: Bearer " + old + "'"));
@@ -103,6 +104,15 @@ class UsersIT {
       assertTrue(shown.contains("--users " + file) && shown.contains("users: true"), shown);
       assertFalse(shown.contains(secret) || shown.contains(old), shown);
     }
+  }
+
+  private static void assertEntriesNeedTheRightToConsume(Tool mqctl, String shop) throws Exception {
+    mqctl.run("topic create wages").done();
+    mqctl.run("put wages plenty").done();
+
+    assertTrue(mqctl.run("entries").done().contains("put plenty"));
+    String shown = shell(mqctl, "MQ_TOKEN=" + shop + " mqctl entries -n 30 -o json");
+    assertTrue(shown.contains("hello") && !shown.matches("(?s).*(plenty|wages).*"), shown);
   }
 
   /** Returns the status with which each node answers curl. */

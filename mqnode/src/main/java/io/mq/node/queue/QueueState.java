@@ -293,7 +293,7 @@ public class QueueState {
                   .toList());
       case Query.ShowTime _ -> new Result.Counted(atMillis);
       case ShowTopic(String name) -> withTopic(name, topic -> topic.info(atMillis));
-      case Peek(String name, int max) -> withTopic(name, topic -> topic.peek(max, atMillis));
+      case Peek peek -> withTopic(peek.topic(), topic -> topic.peek(peek, atMillis));
       case Query.Oldest(String name) -> withTopic(name, QueueState::oldest);
       case FindDelivered(String name, long id) ->
           withTopic(name, topic -> new Result.Counted(topic.messages().hasDelivered(id) ? 1 : 0));

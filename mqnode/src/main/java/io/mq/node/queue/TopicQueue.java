@@ -7,6 +7,7 @@ import io.mq.node.queue.command.DeadLetter;
 import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.Hashes;
 import io.mq.node.queue.command.MessageTimes;
+import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.Result.Refusal;
 import io.mq.node.queue.command.TopicSettings;
@@ -379,12 +380,17 @@ final class TopicQueue {
   }
 
   /** Returns the first messages ready at a log time, with the attempts made so far. */
-  Result peek(int max, long timeMillis) {
+  Result peek(Query.Peek peek, long timeMillis) {
+    int max = peek.max();
+    // An ordered topic tests the first message of each group twice.
+    int[] skipsLeft = {2 * Query.Peek.MAX_SKIPPED};
     TreeMap<Long, QueuedMessage> first = new TreeMap<>();
     messages.forEachReady(
         max,
         timeMillis,
-        message -> !isExpired(message, timeMillis),
+        // Once too many were skipped, all pass, which ends the scan.
+        message ->
+            !isExpired(message, timeMillis) && (message.id() > peek.after() || --skipsLeft[0] < 0),
         message -> {
           if (first.size() < max || message.id() < first.lastKey()) {
             first.put(message.id(), message);
@@ -393,6 +399,9 @@ final class TopicQueue {
             first.pollLastEntry();
           }
         });
+    if (skipsLeft[0] < 0) {
+      return new Result.Refused(Result.Refusal.TOO_FAR);
+    }
     Delivery delivery = new Delivery(max);
     for (QueuedMessage message : first.values()) {
       if (!delivery.hasRoomFor(message)) {

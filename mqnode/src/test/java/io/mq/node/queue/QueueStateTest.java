@@ -13,6 +13,7 @@ import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.Result.Delivered;
 import io.mq.node.queue.command.Result.Refusal;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -213,6 +214,19 @@ class QueueStateTest {
     assertEquals(List.of("b", "c"), texts(bodies.in(state.query(new Query.Peek("t", 2), 100))));
     assertEquals(
         List.of("a", "b", "c"), texts(bodies.in(state.query(new Query.Peek("t", 3), 300))));
+  }
+
+  @Test
+  void a_peek_skips_many_messages_but_never_scans_a_whole_backlog() {
+    apply(new Command.CreateTopic("t"));
+    int skipped = Query.Peek.MAX_SKIPPED;
+    apply(Command.Put.of("t", Collections.nCopies(skipped, Body.of("a"))));
+    put("b");
+    apply(Command.Put.of("t", Collections.nCopies(skipped, Body.of("c"))));
+
+    assertEquals(List.of("b"), texts(bodies.in(state.query(new Query.Peek("t", 1, skipped), now))));
+    assertEquals(
+        refused(Refusal.TOO_FAR), state.query(new Query.Peek("t", 1, Long.MAX_VALUE), now));
   }
 
   @Test

@@ -111,7 +111,7 @@ final class ReferenceQueues {
           Query.ListLimitedSubscribers _,
           Query.Oldest _ ->
           throw new IllegalStateException("not compared");
-      case Query.Peek(String name, int max) ->
+      case Query.Peek(String name, int max, long after) ->
           find(name)
               .map(
                   topic ->
@@ -119,6 +119,7 @@ final class ReferenceQueues {
                           topic.entries.stream()
                               .filter(entry -> entry.isReadyAt(now))
                               .filter(entry -> !topic.isExpiredAt(entry, now))
+                              .filter(entry -> entry.id > after)
                               .limit(max)
                               .map(entry -> entry.delivered(entry.attempts))
                               .toList()))

@@ -79,6 +79,8 @@ class ReferenceQueuesTest {
       Query peek = new Query.Peek(topic.topic(), 5);
       assertEquals(reference.query(show, now), state.query(show, now), context);
       assertEquals(reference.query(peek, now), bodies.in(state.query(peek, now)), context);
+      Query page = new Query.Peek(topic.topic(), 2, Math.max(0, topic.nextMessageId() - 5));
+      assertEquals(reference.query(page, now), bodies.in(state.query(page, now)), context);
     }
   }
 

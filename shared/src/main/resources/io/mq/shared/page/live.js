@@ -11,6 +11,7 @@ import {linkItem, listenToRing} from './gestures.js';
 /** So many events and reasons stand beside the ring. */
 const MOST_EVENTS = 8;
 const MOST_REASONS = 3;
+const PRE_VOTE = '“may I?” is a pre-vote: the node asks if it could win an election';
 const MOST_TOPICS = 3;
 
 /** Whoever looks at the last seconds looks at the present. */
@@ -85,7 +86,7 @@ class Live {
       ring.hasLogs = now.hasLogs;
       ring.names = now.names;
       byId('key').hidden = !now.hasLogs;
-      fill('key', `<p>Log entries:${logKey()}</p><p>${contentKey()}</p>`);
+      fill('key', `<p>Log entries:${logKey()}</p><p>${contentKey()}</p><p id="asks">${PRE_VOTE}</p>`);
       ring.layout(now.nodes, recording.clients);
     }
     const t = this.past === null ? this.end : this.past;
@@ -136,6 +137,9 @@ class Live {
     const matters = ({detail, says}) => !/candidate/.test(detail.role) || / is back/.test(says);
     fill('causes', this.recording.notable.filter(matters).slice(-MOST_EVENTS).reverse().map((event) =>
       `<li><button data-t="${event.t}"${event.who === 'you' ? ' class="you"' : ''}><time>${this.time(event.t)}</time>${escape(event.says)}</button></li>`).join(''));
+    // In a low window, only the older events are cut off.
+    const newest = byId('causes').querySelector('li');
+    byId('causes').style.minHeight = `${newest ? newest.offsetHeight : 0}px`;
     this.offerRepairs();
   }
 

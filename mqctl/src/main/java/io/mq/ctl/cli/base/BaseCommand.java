@@ -75,10 +75,13 @@ public abstract class BaseCommand implements Callable<Integer> {
       return code.status();
     } catch (RequestException e) {
       endWait();
-      throw e.explained(opened.flatMap(Host::load), unconfirmed(), unanswered(), isVerbose());
+      RequestException explained =
+          e.explained(opened.flatMap(Host::load), unconfirmed(), unanswered(), isVerbose());
+      throw explained.withMessage(advising(explained.getMessage()));
     } catch (ClusterException e) {
       endWait();
-      throw nodeNames.in(withCause(e));
+      ClusterException explained = withCause(e);
+      throw nodeNames.in(explained.withMessage(advising(explained.getMessage())));
     } finally {
       endWait();
       context().setConsent(outerConsent);
@@ -293,10 +296,22 @@ public abstract class BaseCommand implements Callable<Integer> {
     say("mqctl: " + message);
   }
 
+  /** Repeats {@code --cluster} in the commands that a text suggests, if they need it. */
+  protected final String advising(String text) {
+    if (opened.isEmpty() || !isClusterNamed() || !text.contains("mqctl ")) {
+      return text;
+    }
+    Optional<String> otherwise =
+        context().cluster().or(() -> context().clusters().home().inUse().map(ClusterFolder::name));
+    return otherwise.equals(Optional.of(root().cluster))
+        ? text
+        : Advice.forCluster(text, root().cluster);
+  }
+
   private void say(String message) {
     endWait();
     out().flush(); // A terminal shows both streams.
-    err().println(forAudience(Style.escaped(nodeNames.inMessage(message))));
+    err().println(forAudience(Style.escaped(nodeNames.inMessage(advising(message)))));
     err().flush();
   }
 

@@ -139,8 +139,13 @@ public final class Context implements AutoCloseable {
 
   /** Returns how to print on a writer, which is stdout unless a script captures the output. */
   public Style style(PrintWriter writer, boolean noColor) {
-    if (!terminals.out() || writer instanceof CapturedOutput) {
+    if (!terminals.out()) {
       return new Style(false, false);
+    }
+    if (writer instanceof CapturedOutput captured) {
+      return captured.isShown()
+          ? new Style(false, false, Terminals.columns())
+          : new Style(false, false);
     }
     boolean colored =
         !noColor

@@ -2,6 +2,7 @@ package io.mq.ctl.cli.base;
 
 import io.mq.ctl.cluster.explain.Diagnosis;
 import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.support.Escape;
 import io.mq.ctl.support.Suggestions;
 import io.mq.shared.client.Outcome;
 import io.mq.shared.wire.ErrorCode;
@@ -60,6 +61,10 @@ public final class RequestException extends RuntimeException {
             + found.map(it -> " " + FailureCause.describe(it)).orElse(""));
   }
 
+  RequestException withMessage(String message) {
+    return new RequestException(code, message, unknownTopic);
+  }
+
   /** Returns why the request was refused; empty if the outcome is unknown. */
   public Optional<ErrorCode> code() {
     return code;
@@ -80,12 +85,17 @@ public final class RequestException extends RuntimeException {
     return switch (refusal) {
       case TOPIC_UNKNOWN ->
           "there is no topic %s; create it with mqctl topic create %s"
-              .formatted(topic, topic.matches("\\w[\\w.-]*") ? topic : "TOPIC");
+              .formatted(topic, isTypable(topic) ? Escape.shell(topic) : "TOPIC");
       case TOPIC_EXISTS -> "topic " + topic + " already exists";
       case TOPIC_FULL -> "topic " + topic + " is full";
       case QUEUE_EMPTY -> "topic " + topic + " is empty";
       default -> detail;
     };
+  }
+
+  /** Returns true if a name is no option, and all shells read it alike between single quotes. */
+  private static boolean isTypable(String topic) {
+    return topic.matches("[\\p{L}\\p{N}_][^'\\\\\\p{C}]*") && !topic.endsWith(".");
   }
 
   /** Returns the result of a successful request and throws for any other outcome. */

@@ -97,7 +97,7 @@ public final class DoctorCommand extends BaseCommand {
                   + " ".repeat(checkWidth - each.check().length() + 2)
                   + style().wrapped(each.found(), indent));
       if (!each.advice().isEmpty()) {
-        out().println(" ".repeat(indent) + "-> " + style().wrapped(each.advice(), indent + 3));
+        out().println(" ".repeat(indent) + "-> " + style().sentence(each.advice(), indent + 3));
       }
     }
   }

@@ -2,16 +2,22 @@ package io.mq.ctl.cli.observe;
 
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.output.Table;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.AdminClient;
+import io.mq.ctl.cluster.admin.LogEntry;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.support.ClusterException;
+import io.mq.shared.client.ClientSettings;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -22,16 +28,20 @@ import picocli.CommandLine.Parameters;
     description = {
       "Show the last Raft entries of all nodes side by side",
       "",
-      "\"t2 put\" is a put of term 2. A new leader begins with a no-op, and a client",
-      "with the opening of its session. Parentheses mean that the node has not",
-      "committed the entry, and * that the nodes have different entries at this index.",
-      "A missing entry is shown as -, and one of a node that does not answer as ?."
+      "\"t2 put apples\" is a put of term 2, with its first message. A new leader begins",
+      "with a no-op, and a client with the opening of its session. Parentheses mean",
+      "that the node has not committed the entry, and * that the nodes have different",
+      "entries at this index. A missing entry is shown as -, and one of a node that",
+      "does not answer as ?. Nodes that agree share a column if room is short."
     },
     footer = {"  mqctl entries", "  mqctl entries -n 30 leader n2"})
 public final class EntriesCommand extends BaseCommand {
 
   /** As many as a node returns at once. */
   private static final int MAX_ENTRIES = 100;
+
+  /** A pipe has no width, but its reader, such as less, usually has this one. */
+  private static final int PIPE_WIDTH = 80;
 
   @Parameters(
       arity = "0..*",
@@ -63,23 +73,69 @@ public final class EntriesCommand extends BaseCommand {
             .max()
             .orElse(0);
     long after = Math.max(0, last - count);
-    EntryTable table;
     try (AdminClient admin = new AdminClient(cluster.state())) {
-      table =
-          new EntryTable(
-              asked.stream().map(node -> read(admin, node, after)).toList(), after + 1, last);
-    }
-    if (table.columns().stream().allMatch(column -> column.log().isEmpty())) {
-      throw ClusterException.unreachable(
-          "no entries could be read from "
-              + String.join(", ", nodes).replace("all", "any node")
-              + ".");
-    }
-    printer().rows(isTable() ? table.sideBySide() : table.rows());
-    if (isTable() && !table.legend().isEmpty()) {
-      out().println(table.legend());
+      List<EntryTable.Column> columns =
+          asked.stream().map(node -> read(admin, node, after)).toList();
+      if (columns.stream().allMatch(column -> column.log().isEmpty())) {
+        throw ClusterException.unreachable(
+            "no entries could be read from "
+                + String.join(", ", nodes).replace("all", "any node")
+                + ".");
+      }
+      EntryTable table = new EntryTable(columns, after + 1, last, rights(admin, asked));
+      print(table);
+      if (!table.puts().allMatch(table.isReadable())) {
+        note("Some messages are hidden: MQ_TOKEN needs the right consume on their topics.");
+      }
     }
     return ExitCode.OK;
+  }
+
+  private void print(EntryTable table) {
+    if (!isTable()) {
+      printer().rows(table.rows());
+      return;
+    }
+    int columns = style().columns().getAsInt();
+    SideBySide layout = new SideBySide(table, columns == Integer.MAX_VALUE ? PIPE_WIDTH : columns);
+    List<Table> tables = layout.tables();
+    for (int i = 0; i < tables.size(); i++) {
+      out().print(i == 0 ? "" : "\n");
+      printer().rows(tables.get(i));
+    }
+    layout.legend().forEach(out()::println);
+  }
+
+  /**
+   * The admin token may read all messages. With {@code MQ_TOKEN}, mqctl reads as that user, as in
+   * {@code peek}. An older node does not name the topic, so the user's right to it is unknown.
+   */
+  private Predicate<LogEntry> rights(AdminClient admin, List<NodeHealth> asked) {
+    String token = context().environment().getOrDefault("MQ_TOKEN", "").strip();
+    List<NodeHealth> answering = asked.stream().filter(node -> node.state().isPresent()).toList();
+    if (token.isEmpty()
+        || answering.stream().allMatch(node -> node.state().get().users() == null)) {
+      return _ -> true;
+    }
+    var _ = context().withToken(ClientSettings.DEFAULT); // Rejects a malformed token.
+    Map<String, Boolean> byTopic = new HashMap<>();
+    Predicate<String> mayPeek = topic -> mayPeek(admin, answering, token, topic);
+    return entry ->
+        entry.topic().map(topic -> byTopic.computeIfAbsent(topic, mayPeek::test)).orElse(false);
+  }
+
+  private static boolean mayPeek(
+      AdminClient admin, List<NodeHealth> nodes, String token, String topic) {
+    for (NodeHealth node : nodes) {
+      try {
+        if (node.state().orElseThrow().users() != null) {
+          return admin.mayPeek(node.node(), token, topic);
+        }
+      } catch (IOException e) {
+        // The next node has the same users.
+      }
+    }
+    return false;
   }
 
   /** The commit index was read first, so an entry that is shown as committed really is. */

@@ -4,18 +4,26 @@ import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.cluster.explain.Diagnosis;
 import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cluster.fault.FaultSummary;
 import io.mq.ctl.cluster.fault.Faults;
+import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.MemberStatus;
+import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
 /** {@code mqctl explain}. */
@@ -40,7 +48,7 @@ public final class ExplainCommand extends BaseCommand {
       active = faults.list().succeeded();
     }
     Vocabulary words = Vocabulary.of(state);
-    Diagnosis diagnosis = Diagnosis.of(health, active, words);
+    Diagnosis diagnosis = Diagnosis.of(health, active, words, wiped(cluster, health));
     if (isTable()) {
       List<String> reasons = new ArrayList<>(diagnosis.reasonsWithout(active, words));
       for (FaultSummary fault : FaultSummary.of(active, state.nodeIds())) {
@@ -49,11 +57,34 @@ public final class ExplainCommand extends BaseCommand {
                 .formatted(
                     words.names().in(fault.text()), Durations.readable(fault.remainingMillis())));
       }
-      out().println(style().sentence(diagnosis.verdict(), 0));
-      reasons.forEach(reason -> out().println("- " + style().sentence(reason, 2)));
+      out().println(style().sentence(advising(diagnosis.verdict()), 0));
+      reasons.forEach(reason -> out().println("- " + style().sentence(advising(reason), 2)));
     } else {
       printer().record(Json.fields(diagnosis));
     }
     return diagnosis.serves() ? ExitCode.OK : ExitCode.UNREACHABLE;
+  }
+
+  /** Returns the nodes that are down, and that a start would refuse for their lost data. */
+  private static Set<NodeId> wiped(Cluster cluster, ClusterHealth health) {
+    if (cluster.state().attachment().isPresent()) {
+      return Set.of(); // Their disks are elsewhere.
+    }
+    ClusterFolder folder = cluster.folder();
+    return health.nodes().stream()
+        .filter(node -> node.condition() == NodeHealth.Condition.DOWN)
+        .map(NodeHealth::node)
+        .filter(
+            node ->
+                node.servesAdminApi()
+                    ? node.hasData() && isEmpty(folder.dataFolder(node.id()))
+                    : !MemberStatus.of(folder, node.id()).mayRun())
+        .map(NodeRecord::id)
+        .collect(Collectors.toSet());
+  }
+
+  private static boolean isEmpty(Path data) {
+    String[] files = data.toFile().list();
+    return files == null ? Files.notExists(data) : files.length == 0;
   }
 }

@@ -9,8 +9,8 @@ import java.util.stream.IntStream;
 
 /**
  * Fits a table into a terminal. Leaves out optional columns first, and then wraps the widest cells
- * at their spaces. Never cuts a word, because the user may want to copy it: as in {@code df}, a word
- * that is too long for its column gets a line of its own.
+ * at their spaces. Never cuts a word, because the user may want to copy it: as in {@code df}, a
+ * word that is too long for its column gets a line of its own.
  */
 final class Columns {
 

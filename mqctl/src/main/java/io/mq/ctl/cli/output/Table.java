@@ -48,6 +48,12 @@ public final class Table {
     return wider;
   }
 
+  /** Makes the columns from this one on fields, as if {@link #withField} had added them. */
+  public Table fieldsFrom(String column) {
+    fields = columns.subList(columns.indexOf(column), columns.size());
+    return this;
+  }
+
   /** Returns this table without what {@link #withField} has added. */
   Table withoutFields() {
     return fields.isEmpty()

@@ -58,7 +58,8 @@ final class Presenter implements CommandRunner, Script.Pause {
     StringWriter printed = new StringWriter();
     StringWriter said = new StringWriter();
     int exitCode =
-        commands.run(words, new Interpreter.CapturedOutput(printed), new PrintWriter(said));
+        commands.run(
+            words, new Interpreter.CapturedOutput(printed, isShown), new PrintWriter(said));
     pass(printed, out, screen, exitCode);
     pass(said, err, messages, exitCode);
     return exitCode;

@@ -3,6 +3,7 @@ package io.mq.ctl.cli.ui;
 import io.mq.ctl.cli.ui.Sentences.Sentence;
 import io.mq.ctl.cli.watch.Probe.Observation;
 import io.mq.ctl.cluster.admin.AdminClient.LogExcerpt;
+import io.mq.ctl.cluster.admin.LogEntry;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.admin.NodeStatus;
@@ -226,7 +227,7 @@ final class ClusterObserver implements AutoCloseable {
         details.map(AdminState::membership).orElse(""),
         after,
         after,
-        tail == null ? List.of() : tail.entries(),
+        tail == null ? List.of() : tail.entries().stream().map(LogEntry::cell).toList(),
         details.map(AdminState::durableIndex).orElse(-1L),
         now.commitIndex(),
         now.appliedIndex(),

@@ -139,7 +139,9 @@ public final class WatchScreen {
           .ifPresent(
               typed ->
                   press(
-                      Objects.requireNonNullElse(bindings.getBound(typed), Key.OTHER), typed, worker));
+                      Objects.requireNonNullElse(bindings.getBound(typed), Key.OTHER),
+                      typed,
+                      worker));
     }
   }
 

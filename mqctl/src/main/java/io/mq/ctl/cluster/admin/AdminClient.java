@@ -17,13 +17,14 @@ import io.mq.shared.fault.FaultJson.Renewal;
 import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
-import io.mq.shared.journal.JournalEvent.Cell;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.AdminState;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.ErrorCode.RetryRule;
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -150,17 +151,34 @@ public final class AdminClient implements AutoCloseable {
    *
    * @param after the index before the first of them
    */
-  public record LogExcerpt(long after, List<Cell> entries) {}
+  public record LogExcerpt(long after, List<LogEntry> entries) {}
 
   /** Returns up to {@code max} log entries after an index, except for compacted ones. */
   public LogExcerpt log(NodeRecord node, long after, int max) throws IOException {
     String path = "/admin/log?after=" + after + "&max=" + max;
     JsonObject json = send(node, HttpRequest.of("GET", path));
-    List<Cell> cells = new ArrayList<>();
+    List<LogEntry> entries = new ArrayList<>();
     for (JsonObject entry : json.objects("entries")) {
-      cells.add(entry.as(Cell.class));
+      entries.add(LogEntry.read(entry));
     }
-    return new LogExcerpt(json.number("after"), cells);
+    return new LogExcerpt(json.number("after"), entries);
+  }
+
+  /**
+   * Returns true if a node lets the user with a token peek into a topic. The node answers from its
+   * own state, so this needs no leader.
+   */
+  public boolean mayPeek(NodeRecord node, String userToken, String topic) throws IOException {
+    String name = URLEncoder.encode(topic, StandardCharsets.UTF_8).replace("+", "%20");
+    HttpRequest peek =
+        HttpRequest.of("GET", "/v1/topics/" + name + "/messages?consistency=local")
+            .with("Authorization", "Bearer " + userToken);
+    HttpResponse answer =
+        http.send(node.clientUrl(), peek, ACT_TIMEOUT_MILLIS + host.route().extraMillis());
+    String code = answer.errorCode().orElse("");
+    return answer.isSuccess()
+        || code.equals(ErrorCode.QUEUE_EMPTY.name())
+        || code.equals(ErrorCode.TOPIC_UNKNOWN.name());
   }
 
   /** Returns the active faults of a node. */

@@ -203,7 +203,8 @@ final class ClusterChecks {
         "states",
         "%s of cluster %s was not stopped, but is down: pid %s is gone"
             .formatted(part, cluster, pid),
-        "check its output with mqctl logs, and start it with mqctl cluster up --name " + cluster);
+        "check its output with mqctl logs all --cluster %s, and start it with mqctl cluster up --name %1$s"
+            .formatted(cluster));
   }
 
   static CheckResult withoutState(ClusterFolder folder) {

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -31,22 +32,30 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
   private static final long MAX_LAG = 1_000;
 
   private static final String RESCUE =
-      " If too few disks are left, stop the nodes, and save what they hold: mqctl cluster backup"
-          + " --offline FILE, or on servers mqnode backup FILE DIR. Then start a new cluster from"
-          + " it: mqctl cluster up --from FILE.";
+      " If too few disks are left, save what they hold: mqctl cluster down, then mqctl cluster"
+          + " backup --offline FILE; on servers, stop the nodes and run mqnode backup FILE DIR."
+          + " Then start a new cluster from it: mqctl cluster up --from FILE --name NEW.";
 
   /** Diagnoses a cluster from the status and the active faults of its nodes. */
   public static Diagnosis of(ClusterHealth health, Map<NodeId, List<FaultView>> faults) {
-    return new Reasoning(health, faults).conclude();
+    return new Reasoning(health, faults, Set.of()).conclude();
   }
 
   /** Like {@link #of(ClusterHealth, Map)}, in the words that fit the cluster. */
   public static Diagnosis of(
       ClusterHealth health, Map<NodeId, List<FaultView>> faults, Vocabulary words) {
+    return of(health, faults, words, Set.of());
+  }
+
+  /** Also knows the nodes that are down and cannot start, because they have lost their data. */
+  public static Diagnosis of(
+      ClusterHealth health,
+      Map<NodeId, List<FaultView>> faults,
+      Vocabulary words,
+      Set<NodeId> wiped) {
+    Reasoning reasoning = new Reasoning(health, faults, wiped);
     Diagnosis found =
-        words.hasElections(health)
-            ? of(health, faults)
-            : new Reasoning(health, faults).describe(words.hasRoles());
+        words.hasElections(health) ? reasoning.conclude() : reasoning.describe(words.hasRoles());
     return new Diagnosis(
         found.serves, words.names().in(found.verdict), words.names().in(found.reasons));
   }
@@ -62,7 +71,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
   /** Returns a diagnosis of a few short sentences, for an error or a note on a wait. */
   public static Diagnosis brief(
       ClusterHealth health, Map<NodeId, List<FaultView>> faults, Vocabulary words) {
-    Reasoning reasoning = new Reasoning(health, faults);
+    Reasoning reasoning = new Reasoning(health, faults, Set.of());
     if (words.hasElections(health)) {
       return reasoning.summarize();
     }
@@ -94,6 +103,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
 
     private final ClusterHealth health;
     private final Map<NodeId, List<FaultView>> faults;
+    private final Set<NodeId> wiped;
     private final Connections connections;
     private final List<String> reasons = new ArrayList<>();
     private final TreeSet<NodeId> voters = new TreeSet<>();
@@ -103,8 +113,9 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
     private final TreeSet<NodeId> slow = new TreeSet<>();
     private final int majority;
 
-    Reasoning(ClusterHealth health, Map<NodeId, List<FaultView>> faults) {
+    Reasoning(ClusterHealth health, Map<NodeId, List<FaultView>> faults, Set<NodeId> wiped) {
       this.health = health;
+      this.wiped = wiped;
       this.faults = faults;
       this.connections = new Connections(health.nodes(), faults);
       findVoters();
@@ -269,7 +280,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
             + " mqctl cluster init.";
       }
       if (answering < majority) {
-        if (health.nodes().stream().anyMatch(it -> it.state().isPresent())) {
+        if (mayHaveLostDisks()) {
           reasons.add(RESCUE.strip());
         }
         return "No leader is possible: a majority is %s of %s voters, and %s."
@@ -311,6 +322,17 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
           .formatted(names(largest));
     }
 
+    /** A node that is only down or paused on this machine has its disk, and can simply go on. */
+    private boolean mayHaveLostDisks() {
+      long inReach =
+          health.nodes().stream()
+              .filter(node -> voters.contains(node.id()) && !wiped.contains(node.id()))
+              .filter(node -> node.condition() != NodeHealth.Condition.UNREACHABLE)
+              .count();
+      return inReach < majority
+          && (!wiped.isEmpty() || health.nodes().stream().anyMatch(it -> it.state().isPresent()));
+    }
+
     private void addCondition(NodeHealth node) {
       NodeId id = node.id();
       if (node.isRepairing()) {
@@ -329,7 +351,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
       switch (node.condition()) {
         case UP -> {}
         case PAUSED -> reasons.add("%s is paused; mqctl resume %s.".formatted(id, id));
-        case DOWN -> reasons.add("%s is down; mqctl start %s.".formatted(id, id));
+        case DOWN -> reasons.add(down(id));
         case SILENT ->
             reasons.add("%s runs, but does not answer: %s.".formatted(id, node.trouble()));
         case UNREACHABLE ->
@@ -338,6 +360,16 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
                     .formatted(id, node.node().adminUrl(), node.trouble()));
       }
       addRefusal(id, node.state().map(AdminState::refuses).orElse(""));
+    }
+
+    /** A node with an empty disk does not start, and only a leader can add it again. */
+    private String down(NodeId id) {
+      if (!wiped.contains(id)) {
+        return "%s is down; mqctl start %s.".formatted(id, id);
+      }
+      return health.leader().isPresent()
+          ? "%s has lost its data; mqctl node rejoin %s.".formatted(id, id)
+          : id + " has lost its data, and cannot rejoin without a leader.";
     }
 
     private void addRefusal(NodeId id, String code) {

@@ -64,10 +64,21 @@ public final class Interpreter implements AutoCloseable {
 
   /** Output that a script compares or stores. It is never colored, even on a terminal. */
   public static final class CapturedOutput extends PrintWriter {
+    private final boolean isShown;
     private long chars;
 
     public CapturedOutput(Writer out) {
+      this(out, false);
+    }
+
+    /** Creates output that the audience of a demo may also see, on the terminal. */
+    public CapturedOutput(Writer out, boolean isShown) {
       super(out);
+      this.isShown = isShown;
+    }
+
+    public boolean isShown() {
+      return isShown;
     }
 
     /** A repeated echo would otherwise fill the heap within seconds. */

@@ -1,47 +1,154 @@
 package io.mq.ctl.cli.observe;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.cli.observe.EntryTable.Column;
+import io.mq.ctl.cli.output.Printer;
+import io.mq.ctl.cli.output.Style;
+import io.mq.ctl.cli.output.TextWidth;
 import io.mq.ctl.cluster.admin.AdminClient.LogExcerpt;
+import io.mq.ctl.cluster.admin.LogEntry;
 import io.mq.shared.journal.JournalEvent.Cell;
+import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.LongStream;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class EntryTableTest {
 
-  private static EntryTable.Column node(String name, long after, long commit, long... terms) {
-    List<Cell> entries = LongStream.of(terms).mapToObj(term -> new Cell(term, "put", "a")).toList();
-    return new EntryTable.Column(
-        name,
+  private static LogEntry put(long term, String topic, String text, long count) {
+    return new LogEntry(
+        new Cell(term, "put", text),
+        Optional.of(topic),
+        Optional.of(new LogEntry.Message(text, false, false, count)));
+  }
+
+  private static LogEntry put(long term, String text) {
+    return put(term, "t", text, 1);
+  }
+
+  private static Column node(int number, long after, long commit, LogEntry... entries) {
+    LogExcerpt excerpt = new LogExcerpt(after, List.of(entries));
+    return new Column(
+        "n" + number,
         "follower",
-        Optional.of(
-            new EntryTable.Part(3, commit, after + terms.length, new LogExcerpt(after, entries))));
+        Optional.of(new EntryTable.Part(3, commit, after + entries.length, excerpt)));
+  }
+
+  private static EntryTable table(long last, List<Column> nodes) {
+    return new EntryTable(nodes, 1, last, entry -> !entry.topic().equals(Optional.of("secret")));
+  }
+
+  private static String shown(int width, EntryTable table) {
+    StringWriter text = new StringWriter();
+    Printer printer =
+        Printer.Format.TABLE.printer(new PrintWriter(text), new Style(false, true, () -> width));
+    SideBySide layout = new SideBySide(table, width);
+    layout.tables().forEach(printer::rows);
+    layout.legend().forEach(line -> text.append(line).append('\n'));
+    return text.toString();
+  }
+
+  private static List<String> cells(LogEntry... entries) {
+    return shown(80, table(entries.length, List.of(node(1, 0, entries.length, entries))))
+        .lines()
+        .skip(1)
+        .limit(entries.length)
+        .map(line -> line.substring("commit  ".length()))
+        .toList();
   }
 
   @Test
   void entries_that_differ_are_uncommitted_missing_compacted_or_unknown_look_different() {
     EntryTable table =
-        new EntryTable(
+        table(
+            3,
             List.of(
-                node("n1", 0, 1, 1, 2),
-                node("n2", 1, 2, 3, 3),
-                new EntryTable.Column("n3", "down", Optional.empty())),
-            1,
-            3);
+                node(1, 0, 1, put(1, "a"), put(2, "b")),
+                node(2, 1, 2, put(3, "c"), put(3, "d")),
+                new Column("n3", "down", Optional.empty())));
 
     assertEquals(
-        List.of(
-            "[1, t1 put, snapshot, ?]",
-            "[2, *(t2 put), *t3 put, ?]",
-            "[3, -, (t3 put), ?]",
-            "[commit, 1, 2, ?]",
-            "[term, 3, 3, ?]",
-            "[role, follower, follower, down]"),
-        table.sideBySide().objects().stream().map(row -> row.values().toString()).toList());
+        """
+        INDEX   n1           n2          n3
+             1  t1 put a     snapshot    ?
+             2  *(t2 put b)  *t3 put c   ?
+             3  -            (t3 put d)  ?
+        commit  1            2           ?
+        term    3            3           ?
+        role    follower     follower    down
+        ( ) not committed on this node    * the nodes differ at this index
+        """,
+        shown(80, table));
     assertEquals(
-        "{node=n1, index=2, term=2, command=put, committed=false, differs=true}",
+        "{node=n1, index=2, term=2, command=put, committed=false, differs=true, topic=t,"
+            + " message=b, truncated=false, count=1, unanswered=[n3]}",
         table.rows().objects().get(1).toString());
+  }
+
+  @Test
+  void a_message_stays_text_in_its_cell() {
+    assertEquals(
+        List.of("t1 put a\\nb\\u001b[2J", "t1 put \"\"", "t1 put a +2"),
+        cells(put(1, "a\nb\u001b[2J"), put(1, ""), put(1, "t", "a", 3)));
+  }
+
+  @Test
+  void topics_are_named_if_there_are_several_and_hidden_without_the_right() {
+    LogEntry secret = put(1, "secret", "password", 2);
+
+    assertEquals(
+        List.of("t1 put a to x", "t1 put b to y", "t1 put"),
+        cells(put(1, "x", "a", 1), put(1, "y", "b", 1), secret));
+    String json = table(1, List.of(node(1, 0, 1, secret))).rows().objects().toString();
+    assertFalse(json.contains("password") || json.contains("secret"), json);
+  }
+
+  private static LogEntry old(String kind, String text) throws JsonException {
+    return LogEntry.read(
+        Json.parse(Json.write(Json.object("term", 1, "kind", kind, "text", text))));
+  }
+
+  @Test
+  void the_entries_of_an_older_node_show_what_it_tells() throws JsonException {
+    assertEquals(
+        List.of("t1 put a", "t1 put " + "b".repeat(40) + "…", "t1 put <binary>", "t1 put"),
+        cells(
+            old("put", "a"),
+            old("put", "b".repeat(40)),
+            old("put", "\ufffdPNG"),
+            old("note", "put t []")));
+  }
+
+  @Test
+  void nodes_that_agree_share_a_column_if_there_are_nine_or_the_terminal_is_narrow() {
+    List<Column> nine =
+        IntStream.rangeClosed(1, 9)
+            .mapToObj(n -> n == 3 ? node(n, 0, 0) : node(n, 0, 1, put(1, "apples")))
+            .toList();
+
+    assertTrue(shown(200, table(1, nine)).startsWith("INDEX   n1,n2,n4-n9    n3\n"));
+    assertTrue(shown(40, table(1, nine.subList(0, 3))).startsWith("INDEX   n1,n2          n3\n"));
+    assertTrue(shown(80, table(1, nine.subList(0, 3))).startsWith("INDEX   n1             n2 "));
+  }
+
+  @Test
+  void nine_nodes_that_all_differ_fit_any_usual_terminal() {
+    List<Column> nine =
+        IntStream.rangeClosed(1, 9)
+            .mapToObj(n -> node(n, 0, 0, put(n, "topic".repeat(n), "注文".repeat(20), 1000)))
+            .toList();
+
+    for (int width : List.of(50, 80, 132)) {
+      String shown = shown(width, table(1, nine));
+      assertTrue(shown.lines().allMatch(line -> TextWidth.of(line) <= width), shown);
+      assertEquals(9, shown.split("put 注文", -1).length - 1, shown);
+    }
   }
 }

@@ -203,7 +203,15 @@ class DiagnosisTest {
             "n4 is down; mqctl start n4.",
             "n5 runs, but does not answer: no answer within 1000 ms."),
         diagnosis.reasons().subList(0, 4));
-    assertTrue(diagnosis.reasons().getLast().contains("backup --offline"));
+    assertFalse(diagnosis.paragraph().contains("backup"), diagnosis.paragraph());
+  }
+
+  @Test
+  void advises_a_rescue_only_if_the_disks_of_a_majority_may_be_gone() {
+    for (int number = 3; number <= 5; number++) {
+      put(number, Condition.UNREACHABLE, Optional.empty(), "connection refused");
+    }
+    assertTrue(diagnose().reasons().getLast().contains("backup --offline"));
   }
 
   @Test
@@ -282,9 +290,10 @@ class DiagnosisTest {
     }
     assertEquals(
         "No leader is possible: 3 undamaged voters must reach each other, and n1 n2 n3 have lost"
-            + " data. If too few disks are left, stop the nodes, and save what they hold: mqctl"
-            + " cluster backup --offline FILE, or on servers mqnode backup FILE DIR. Then start a"
-            + " new cluster from it: mqctl cluster up --from FILE.",
+            + " data. If too few disks are left, save what they hold: mqctl cluster down, then"
+            + " mqctl cluster backup --offline FILE; on servers, stop the nodes and run mqnode"
+            + " backup FILE DIR. Then start a new cluster from it: mqctl cluster up --from FILE"
+            + " --name NEW.",
         diagnose().verdict());
   }
 

@@ -15,8 +15,17 @@ public sealed interface Query {
   /** Lists the subscribers of a topic that refuse puts when they are full. */
   record ListLimitedSubscribers(String topic) implements Query {}
 
-  /** Returns the first {@code max} ready messages without removing them. */
-  record Peek(String topic, int max) implements Query {}
+  /** Returns the first {@code max} ready messages with ids above {@code after}, and keeps them. */
+  record Peek(String topic, int max, long after) implements Query {
+
+    /** So many ready messages may come before {@code after}. The node has to read them all. */
+    public static final int MAX_SKIPPED = 100_000;
+
+    /** Begins at the head of the topic. */
+    public Peek(String topic, int max) {
+      this(topic, max, 0);
+    }
+  }
 
   /** Returns the first message of a topic, whether it is ready, leased or delayed. */
   record Oldest(String topic) implements Query {}
@@ -35,7 +44,8 @@ public sealed interface Query {
       case ShowTopic(String topic) -> "show " + topic;
       case ListOrigins(String topic) -> "origins of " + topic;
       case ListLimitedSubscribers(String topic) -> "limited subscribers of " + topic;
-      case Peek(String topic, int max) -> "peek " + topic + " up to " + max;
+      case Peek(String topic, int max, long after) ->
+          "peek " + topic + " up to " + max + (after == 0 ? "" : " after #" + after);
       case Oldest(String topic) -> "oldest of " + topic;
       case FindDelivered(String topic, long messageId) -> "find " + topic + " #" + messageId;
     };

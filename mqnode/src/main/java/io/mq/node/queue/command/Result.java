@@ -198,7 +198,9 @@ public sealed interface Result {
     TOO_SOON,
     SESSIONS_FULL,
     /** The topic has more overdue work than one command may do. The leader repeats the command. */
-    BEHIND;
+    BEHIND,
+    /** Too many messages come before those that a peek asks for. */
+    TOO_FAR;
 
     /** Returns true if clients are told to send the same request again. */
     public boolean isTransient() {

@@ -1,7 +1,9 @@
 package io.mq.node.replica.snapshot;
 
+import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.CommandCodec;
+import io.mq.node.queue.command.Message;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.RaftCore;
 import io.mq.shared.id.LogIndex;
@@ -23,16 +25,53 @@ public record LogExcerpt(LogIndex after, List<Entry> entries) {
     return new LogExcerpt(start, core.entriesFrom(start.next(), max));
   }
 
-  /** Returns how the entries are drawn, with only the beginning of long messages. */
-  public List<Cell> cells() {
-    return entries.stream().map(LogExcerpt::cell).map(LogExcerpt::shortened).toList();
+  /**
+   * An entry as the admin API shows it: a {@link Cell} and more.
+   *
+   * @param topic null if the entry concerns none
+   * @param count the number of messages of a put
+   * @param truncated whether {@code text} is only the beginning
+   * @param binary whether the first message of a put is not UTF-8
+   */
+  public record Summary(
+      long term,
+      String kind,
+      String text,
+      String topic,
+      int count,
+      boolean truncated,
+      boolean binary) {}
+
+  /** Describes the entries, with only the beginning of long messages. */
+  public List<Summary> summaries() {
+    return entries.stream().map(LogExcerpt::summary).toList();
   }
 
-  private static Cell shortened(Cell cell) {
+  private static Summary summary(Entry entry) {
+    if (entry.kind() != Entry.Kind.COMMAND) {
+      return summary(cell(entry), null, List.of());
+    }
+    Command command = CommandCodec.decode(entry.payload());
+    return summary(
+        cell(entry.term().value(), command),
+        command.affectedTopic().orElse(null),
+        command.bare() instanceof Command.Put put ? put.messages() : List.of());
+  }
+
+  private static Summary summary(Cell cell, String topic, List<Message> messages) {
     String text = cell.text();
-    return text.length() <= MAX_TEXT
-        ? cell
-        : new Cell(cell.term(), cell.kind(), text.substring(0, MAX_TEXT));
+    int end = Math.min(text.length(), MAX_TEXT);
+    if (end > 0 && Character.isHighSurrogate(text.charAt(end - 1))) {
+      end--;
+    }
+    return new Summary(
+        cell.term(),
+        cell.kind(),
+        text.substring(0, end),
+        topic,
+        messages.size(),
+        end < text.length(),
+        !messages.isEmpty() && !Body.of(text).equals(messages.getFirst().body()));
   }
 
   /** Returns how a log entry is drawn. */

@@ -191,7 +191,7 @@ public final class AdminApi {
     LogIndex after = new LogIndex(number(request, "after", Long.MAX_VALUE));
     int max = (int) number(request, "max", MAX_LOG_ENTRIES);
     LogExcerpt excerpt = await(replica.log(after, max), TIMEOUT_MILLIS);
-    List<?> entries = excerpt.cells().stream().map(Json::fields).toList();
+    List<?> entries = excerpt.summaries().stream().map(Json::fields).toList();
     return respond(200, Json.object("after", excerpt.after().value(), "entries", entries));
   }
 

@@ -327,6 +327,11 @@ public final class ReplicaClient {
           new ApiException(
               ErrorCode.TOPIC_NOT_EMPTY, "ordered can be changed only while the topic is empty");
       case BEHIND -> new ApiException(ErrorCode.BUSY, describe(ErrorCode.BUSY));
+      case TOO_FAR ->
+          ApiException.badRequest(
+              "after must be the id of one of the first "
+                  + Query.Peek.MAX_SKIPPED
+                  + " ready messages");
       case QUEUE_EMPTY -> new ApiException(ErrorCode.QUEUE_EMPTY, "the topic is empty");
       case SESSION_UNKNOWN ->
           new ApiException(ErrorCode.SESSION_UNKNOWN, "the session expired or never existed");

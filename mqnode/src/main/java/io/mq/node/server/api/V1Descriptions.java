@@ -82,7 +82,12 @@ final class V1Descriptions {
                       "The data of each event is a Message. The stream pauses while max of them are"
                           + " on lease.")));
   static final Description PEEK =
-      delivers(read(ofTopic("peek", 200, "Read the first messages without removing them")));
+      delivers(read(ofTopic("peek", 200, "Read the first messages without removing them")))
+          .with(
+              query(
+                  "after",
+                  Schemas.number(
+                      0, Long.MAX_VALUE, "The id of the last message of the previous page.")));
   static final Description PUT =
       command("put", 201, "Put messages, all or none")
           .reads(

@@ -316,7 +316,8 @@ final class V1Routes {
   }
 
   private HttpResponse peek(HttpRequest request) throws ApiException {
-    Query.Peek peek = new Query.Peek(Requests.topic(request), Requests.max(request));
+    long after = Requests.number(request, "after", 0, Long.MAX_VALUE, 0);
+    Query.Peek peek = new Query.Peek(Requests.topic(request), Requests.max(request), after);
     return Responses.peeked(request, replica.query(request, peek, Result.Messages.class));
   }
 

@@ -132,7 +132,8 @@ final class AdminApiTest {
   void the_log_shows_the_beginning_of_long_messages() throws Exception {
     assertEquals(
         "200 {\"after\":8,\"entries\":[{\"term\":7,\"kind\":\"put\","
-            + "\"text\":\"a message that is longer than forty char\"}]}",
+            + "\"text\":\"a message that is longer than forty char\",\"topic\":\"t\","
+            + "\"count\":1,\"truncated\":true,\"binary\":false}]}",
         http.answer("GET", "/admin/log?after=8&max=6", null, TOKEN));
     assertEquals(400, http.call("GET", "/admin/log?after=8&max=101", null, TOKEN).statusCode());
     assertEquals(400, http.call("GET", "/admin/log?max=6", null, TOKEN).statusCode());
