@@ -1,4 +1,4 @@
-"""A small Raft for a key-value store, with one bug. docs/testing/raft.md finds the bug and fixes it.
+"""A small Raft for a key-value store, with two bugs. docs/testing/raft.md finds and fixes them.
 
 server.py holds `lock` whenever it calls a method.
 """
@@ -23,6 +23,7 @@ class Raft:
         self.lock = threading.Condition()
         self.disk = storage.load()
         self.role = "follower"
+        self.disk.vote = None
         # An entry is applied as soon as it is known to be committed.
         self.values, self.applied = dict(self.disk.snapshot), self.disk.snapshot_index
         self.votes: set[str] = set()

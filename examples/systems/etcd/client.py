@@ -51,16 +51,28 @@ def acquire(node, key):
     locks[key] = lock["key"]
 
 
+def status(node):
+    first = call(node, "maintenance/status", {})
+    applied = int(first.get("raftAppliedIndex", 0))
+    raft = {"commit": int(first.get("raftIndex", 0))}
+    # etcd reads its fields one after the other. The revision belongs to `applied` only if that entry
+    # was applied before the revision was read, and no later one was committed afterwards.
+    if applied == raft["commit"]:
+        second = call(node, "maintenance/status", {})
+        if int(second.get("raftIndex", 0)) == applied:
+            raft["hash"] = second["header"]["revision"]
+    # Without raftTerm: etcd does not read it together with the leader.
+    leads = first.get("leader") == first["header"]["member_id"]
+    return {"role": "leader" if leads else "follower", "applied": applied, "raft": raft}
+
+
 def answer(node, body):
     key = body.get("key")
     match body["type"]:
         case "init":
             addresses.update(body["addresses"])
         case "status":
-            status = call(node, "maintenance/status", {})
-            # Without raftTerm: etcd does not read it together with the leader.
-            leads = status.get("leader") == status["header"]["member_id"]
-            return {"role": "leader" if leads else "follower"}
+            return status(node)
         case "read" if key.endswith("g-set"):
             found = call(node, "kv/range", {"key": encode(key + "/"), "range_end": encode(key + "0")})
             return {"value": [decode_json(each["value"]) for each in found.get("kvs", [])]}

@@ -79,6 +79,7 @@ class ImportRulesTest {
     usesOnly("io.mq.shared.wire", resideInAnyPackage("java..", "io.mq.shared.id"));
     usesOnly("io.mq.shared.fault", resideInAnyPackage("java..", "io.mq.shared.[id|json]"));
     usesOnly("io.mq.shared.check", PURE.or(resideInAPackage("io.mq.shared.[id|history]")));
+    usesOnly("io.mq.shared.check.raft", PURE);
     neverUses("io.mq.shared.[config|history]", HTTP_LIBRARIES);
   }
 

@@ -6,6 +6,7 @@ import io.mq.ctl.chaos.evidence.TimedLogs;
 import io.mq.ctl.chaos.run.UserSources;
 import io.mq.ctl.chaos.story.FaultSpan;
 import io.mq.ctl.chaos.verdict.Facts;
+import io.mq.ctl.chaos.verdict.ForgottenTerms;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.search.model.NodeError;
@@ -53,7 +54,14 @@ record SideEvidence(Facts facts) {
         isViolation ? List.of() : errors(faults),
         lags(
             polls(), (from, to) -> faults.stream().anyMatch(it -> it.overlaps(from, to)), folder()),
-        silence(faults));
+        silence(faults),
+        facts.raftCoverage(),
+        isViolation ? Optional.empty() : forgotten());
+  }
+
+  private Optional<Observed.Forgotten> forgotten() {
+    return ForgottenTerms.forgetting(facts)
+        .map(it -> new Observed.Forgotten(facts.wording().of(it) + ".", folder(), 1));
   }
 
   private String folder() {

@@ -55,10 +55,11 @@ class GuidesIT {
   }
 
   @Test
-  void the_raft_guide_finds_the_stale_read_and_does_not_find_it_after_the_fix() throws Exception {
+  void the_raft_guide_finds_both_bugs_and_does_not_find_them_after_their_fixes() throws Exception {
     String page = "docs/testing/raft.md";
     List<Step> searches = steps(page);
-    assertEquals(2, searches.size());
+    List<String> diffs = blocks(page, "diff");
+    assertEquals(3, searches.size());
 
     try (Tool mqctl = new Tool()) {
       Files.createSymbolicLink(mqctl.state().resolve("examples"), Tool.root().resolve("examples"));
@@ -75,13 +76,24 @@ class GuidesIT {
       assertTrue(hasLine(merged, "n\\d +\\| term \\d+: became leader"), merged);
       assertTrue(hasLine(merged, "mqctl \\| read .*<- the violation"), merged);
 
-      apply(blocks(page, "diff").getFirst(), folder.resolve("raft.py"));
+      apply(diffs.getFirst(), folder.resolve("raft.py"));
       // What had failed comes first, so a shorter search shows the same.
-      Ended after = mqctl.shell(folder, searches.getLast().command().replace(" 2m", " 40s"));
+      Ended after = mqctl.shell(folder, searches.get(1).command().replace(" 2m", " 30s"));
 
       assertEquals(5, after.status(), after.toString());
       assertTrue(after.toString().contains("raft.py has changed"), after.toString());
       assertTrue(after.out().endsWith("Verdict: UNDECIDED (unfinished)\n"), after.toString());
+
+      apply(diffs.get(1), folder.resolve("raft.py"));
+      Ended forgetful = mqctl.shell(folder, searches.getLast().command());
+
+      assertEquals(4, forgetful.status(), forgetful.toString());
+      assertTrue(forgetful.out().contains("(One Vote per Term, "), forgetful.toString());
+
+      apply(diffs.getLast(), folder.resolve("raft.py"));
+      Ended sound = mqctl.shell(folder, searches.getLast().command() + " --time 15s");
+
+      assertTrue(List.of(0, 5).contains(sound.status()), sound.toString());
     }
   }
 

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.verdict.RaftCoverage;
 import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.search.loop.Observations;
 import io.mq.ctl.search.model.NodeError;
@@ -17,6 +18,7 @@ import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.support.Escape;
 import io.mq.ctl.support.finding.Status;
+import io.mq.shared.check.raft.RaftRule;
 import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -83,7 +85,16 @@ class AlsoSeenTest {
 
     SimulatedSearch search =
         search(soundShop(), "db:kill,db:pause", "")
-            .distorting(it -> showing(it, new Observed(errors, List.of(), Optional.empty())))
+            .distorting(
+                it ->
+                    showing(
+                        it,
+                        new Observed(
+                            errors,
+                            List.of(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty())))
             .call(1)
             .call(HOURS);
     search.result(folder).write();
@@ -112,7 +123,12 @@ class AlsoSeenTest {
   @Test
   void the_errors_of_other_trials_do_not_stand_below_the_story_of_a_finding() {
     Observed noise =
-        new Observed(List.of(error("ERROR retrying", "", 1, false)), List.of(), Optional.empty());
+        new Observed(
+            List.of(error("ERROR retrying", "", 1, false)),
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     Outcome.Run story =
         new Outcome.Run("run", "repeat", List.of("db was killed"), List.of(), List.of());
     UnaryOperator<Result> fails =
@@ -139,7 +155,12 @@ class AlsoSeenTest {
   void a_stopped_storm_is_listed_with_its_silence_and_not_as_untried() {
     Model model = Models.all().stream().filter(it -> it.elects).findFirst().orElseThrow().fixed();
     Observed dead =
-        new Observed(List.of(), List.of(), Optional.of(new Observed.Silence(108_000, 100_000)));
+        new Observed(
+            List.of(),
+            List.of(),
+            Optional.of(new Observed.Silence(108_000, 100_000)),
+            Optional.empty(),
+            Optional.empty());
 
     SimulatedSearch search =
         search(model, "storm random", "").call(1).stoppingNext(it -> showing(it, dead));
@@ -205,5 +226,35 @@ class AlsoSeenTest {
         List.of(),
         lags(time -> Math.min(50, 10 * time), 0),
         "a replica that never catches up is reported by the verdict instead");
+  }
+
+  @Test
+  void what_a_node_forgot_is_listed_and_the_rules_of_raft_are_those_of_all_trials() {
+    Model model = Models.all().stream().filter(it -> it.elects).findFirst().orElseThrow().fixed();
+    UnaryOperator<Result> reporting =
+        it -> {
+          boolean hasFault = it.faults().haveActed();
+          RaftRule rule = hasFault ? RaftRule.RISING_TERM : RaftRule.ELECTION_SAFETY;
+          RaftCoverage checked =
+              new RaftCoverage(
+                  List.of(rule), List.of(RaftCoverage.Field.TERM), false, true, List.of());
+          Optional<Observed.Forgotten> lapse =
+              hasFault
+                  ? Optional.of(new Observed.Forgotten("n2 came back with no vote.", "trial", 1))
+                  : Optional.empty();
+          return showing(
+              it,
+              new Observed(List.of(), List.of(), Optional.empty(), Optional.of(checked), lapse));
+        };
+
+    SimulatedSearch search =
+        search(model, "storm cut-leader", "").distorting(reporting).call(HOURS);
+
+    assertEquals(Status.OK, search.status());
+    assertTrue(
+        screen(search).contains("Also seen, and not judged:\n  n2 came back with no vote."),
+        screen(search));
+    assertTrue(screen(search).contains(": Election Safety and Rising Terms.\n"), screen(search));
+    assertTrue(screen(search).contains("Send raft.stored to check"), screen(search));
   }
 }

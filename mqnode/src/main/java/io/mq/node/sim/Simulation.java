@@ -80,6 +80,13 @@ public final class Simulation {
     return new Simulation(options, assembly, Optional.empty(), false).run();
   }
 
+  /** Runs a simulation, after an observer has had the chance to schedule its own events. */
+  static Result observe(SimOptions options, Assembly assembly, Consumer<SimCluster> observer) {
+    Simulation simulation = new Simulation(options, assembly, Optional.empty(), false);
+    observer.accept(simulation.sim);
+    return simulation.run();
+  }
+
   /** Runs a simulation and reports every event, without lines for traces. */
   public static Result record(
       SimOptions options, Assembly assembly, Consumer<JournalEvent> journal) {

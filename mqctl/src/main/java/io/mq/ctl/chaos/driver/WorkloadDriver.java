@@ -17,9 +17,12 @@ import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.checker.workload.FinalState;
 import io.mq.ctl.checker.workload.Generator;
 import io.mq.ctl.checker.workload.Generator.Drained;
+import io.mq.ctl.checker.workload.LostWrites;
 import io.mq.ctl.checker.workload.Workload;
+import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
+import io.mq.shared.history.Operation;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -173,7 +176,7 @@ public final class WorkloadDriver implements Driver {
   private Drained drain(Recovery recovery) throws InterruptedException {
     Map<Integer, RecordedClient> clients = new HashMap<>();
     IntFunction<RecordedClient> reader =
-        node -> clients.computeIfAbsent(node, _ -> client("drain", node));
+        node -> clients.computeIfAbsent(node, _ -> client(LostWrites.FINAL_READER, node));
     long millis = run.convergeMillis();
     Optional<FinalState> state = generator.finalState();
     if (state.isPresent() && run.trial().system() instanceof Subject.Maelstrom) {
@@ -194,6 +197,19 @@ public final class WorkloadDriver implements Driver {
       }
     }
     return generator.drain(reader::apply, millis);
+  }
+
+  @Override
+  public void readAgain(List<String> keys) {
+    for (int node = 0; node < system.targets().size(); node++) {
+      RecordedClient reader = client(LostWrites.FINAL_READER, node);
+      for (String key : keys) {
+        // A node that does not answer may still have the write, whatever the others say.
+        if (generator.readKey(reader, key) == Operation.Outcome.UNKNOWN) {
+          return;
+        }
+      }
+    }
   }
 
   private RecordedClient client(String job, int node) {

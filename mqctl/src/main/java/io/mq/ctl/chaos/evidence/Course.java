@@ -44,6 +44,9 @@ public final class Course {
   /** The nodes report their own terms, and keep their data when they are started again. */
   public record StoredTerms(long time) implements Observation {}
 
+  /** The nodes report terms, and could add the object {@code raft} to their status. */
+  public record TermsOnly(long time) implements Observation {}
+
   /** An earlier trial has injected faults into the same cluster. */
   public record EarlierFaults(long time) implements Observation {}
 

@@ -100,11 +100,12 @@ final class Effects {
     FaultSpec spec = spec(fault.kind(), fault.settings());
     FaultSpec seeded = spec.effect().isRandom() ? spec.seeded(target.random().nextLong()) : spec;
     List<NodeId> nodes = victims.get();
+    String peers = String.join(" ", spec.peers().stream().map(NodeId::toString).toList());
     String way =
         switch (spec.direction()) {
-          case IN -> " on incoming links";
-          case OUT -> " on outgoing links";
-          case BOTH -> "";
+          case IN -> peers.isEmpty() ? " on incoming links" : " on the links from " + peers;
+          case OUT -> peers.isEmpty() ? " on outgoing links" : " on the links to " + peers;
+          case BOTH -> peers.isEmpty() ? "" : " on the links with " + peers;
         };
     String where = spec.peers().contains(NodeId.CLIENT) ? " on the links to the clients" : way;
     return target.inject(

@@ -136,6 +136,11 @@ public record RunFolder(Path path) {
     return path.resolve("verdict.json");
   }
 
+  /** Returns the file with the states of Raft, which exists if the nodes have reported any. */
+  public Path raftStates() {
+    return path.resolve("raft-states.jsonl");
+  }
+
   public Path report() {
     return path.resolve("report.html");
   }

@@ -1,6 +1,8 @@
 package io.mq.ctl.chaos.load;
 
 import io.mq.ctl.checker.workload.Generator;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +57,7 @@ public final class AimedClients {
   private final Executor threads;
   private final Random random;
   private final Map<Integer, List<Slot>> writers = new HashMap<>();
-  private final Map<Integer, Slot> readers = new HashMap<>();
+  private final Map<Integer, Deque<Slot>> readers = new HashMap<>();
   private long readNanos = System.nanoTime();
 
   AimedClients(
@@ -119,10 +121,30 @@ public final class AimedClients {
     }
     readNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(READ_INTERVAL_MILLIS);
     for (int node = 0; node < nodes; node++) {
-      Slot reader = readers.computeIfAbsent(node, Slot::new);
-      if (reader.work.isDone()) {
-        var _ = reader.submit(client -> generator.read(client, random));
+      Deque<Slot> pair = readers(node);
+      if (pair.stream().allMatch(it -> it.work.isDone())) {
+        pair.addLast(pair.removeFirst());
+        var _ = pair.getFirst().submit(client -> generator.read(client, random));
       }
     }
+  }
+
+  /**
+   * Begins a read of the latest write, although the usual read of a paused node is stuck. That one
+   * began too early to miss a write of the next leader.
+   */
+  public void readLatest(int node) {
+    readers(node).stream()
+        .filter(it -> it.work.isDone())
+        .forEach(
+            it -> {
+              var _ = it.submit(client -> generator.readLatest(client, random));
+            });
+  }
+
+  /** Two readers take turns, so that the one that is not stuck has a connection already. */
+  private Deque<Slot> readers(int node) {
+    return readers.computeIfAbsent(
+        node, _ -> new ArrayDeque<>(List.of(new Slot(node), new Slot(node))));
   }
 }

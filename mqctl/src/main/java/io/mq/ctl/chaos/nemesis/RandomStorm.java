@@ -94,6 +94,26 @@ final class RandomStorm {
     }
   }
 
+  /**
+   * Pauses the leader until its successor has acknowledged a write. Chance seldom draws that, and
+   * nothing else tests a leader that trusts its lease without looking at the time.
+   */
+  void oversleep() throws Missed, InterruptedException {
+    heal();
+    serve();
+    steps.awaitReplicas(leader);
+    NodeId sleeper = leader;
+    Active pause =
+        new Active(StepFault.PAUSE, List.of(sleeper), steps.begin("pause", List.of(sleeper)));
+    active.add(pause);
+    note(pause, Sentence.of("until another leader has acknowledged a write"));
+    if (awaitLeader()) {
+      commit();
+    }
+    end(_ -> true);
+    steps.sleep(StormSteps.READ_MILLIS);
+  }
+
   private Occasion bringAbout(Moment moment, List<NodeId> order, RandomGenerator random)
       throws Missed, InterruptedException {
     return switch (moment) {
@@ -113,7 +133,12 @@ final class RandomStorm {
             leader,
             steps.servesAgain(leader) ? "after reads alone" : "after a time without writes");
       }
-      case ELECTION -> plan.mayDelay() && random.nextBoolean() ? slowElection(random) : election();
+      case ELECTION -> {
+        if (plan.mayDelay() && random.nextBoolean()) {
+          yield slowElection(random);
+        }
+        yield plan.mayDelay() && random.nextBoolean() ? secondElection(order, random) : election();
+      }
       case NEW_LEADER -> {
         depose();
         yield awaitLeader()
@@ -182,6 +207,26 @@ final class RandomStorm {
     delays.forEach(steps::end);
     leader = winner.orElse(leader);
     return new Occasion(leader, "after an election on slow links");
+  }
+
+  /** Causes two elections, while one link carries the messages of the first into the second. */
+  private Occasion secondElection(List<NodeId> order, RandomGenerator random)
+      throws Missed, InterruptedException {
+    heal();
+    Item link = steps.holdBack(order.get(0), order.get(1), random);
+    steps.note(
+        round,
+        Sentence.of(
+            "delay from %s to %s, so that messages arrive one election late",
+            Sentence.node(order.get(0)), Sentence.node(order.get(1))));
+    var _ = election();
+    // If the election needs the late link, it goes through several terms by itself.
+    boolean hasWinner = awaitLeader();
+    end(_ -> true);
+    NodeId node = hasWinner ? election().node() : leader;
+    steps.sleep(random.nextLong(steps.electionMillis()));
+    steps.end(link);
+    return new Occasion(node, "after an election with a late link");
   }
 
   private long partOfElection(double part) {

@@ -95,7 +95,13 @@ final class Storm {
         case PARTIAL_CUT -> partialCut(measured(leader));
         case STAGGERED_STOPS -> staggeredStops();
         case OLD_ENTRIES -> oldEntries(measured(leader));
-        case LATE_MESSAGES -> lateMessages(measured(leader));
+        case LATE_MESSAGES -> {
+          if (random.nextBoolean()) {
+            lateMessages(measured(leader));
+          } else {
+            lateLink(measured(leader));
+          }
+        }
         case FAR_BEHIND -> farBehind(measured(leader));
         case MEMBER_CHANGE -> memberChange(measured(leader));
       }
@@ -116,8 +122,13 @@ final class Storm {
               "partition of the leader %s, to see how long an election takes",
               Sentence.node(leader)));
     }
-    new RandomStorm(steps, target, RandomTry.draw(allowed, seed, round), round, measured(leader))
-        .play();
+    RandomStorm storm =
+        new RandomStorm(
+            steps, target, RandomTry.draw(allowed, seed, round), round, measured(leader));
+    storm.play();
+    if (allowed.contains(StepFault.PAUSE) && round % 2 == 1) {
+      storm.oversleep();
+    }
   }
 
   /** Causes an election unless its time is known, and returns the leader. */
@@ -315,6 +326,25 @@ final class Storm {
     steps.commit(next);
     steps.sleep(random.nextLong(millis));
     replace(next, slow, List.of(leader));
+  }
+
+  /**
+   * One link between the old leader and a follower carries the messages of each term into the next.
+   * The first election does not need that link, but the second one may.
+   */
+  private void lateLink(NodeId leader) throws Missed, InterruptedException {
+    List<NodeId> ends = shuffled(List.of(leader, followers(leader).getFirst()));
+    Item link = steps.holdBack(ends.getFirst(), ends.getLast(), random);
+    steps.flood(leader);
+    steps.sleep(random.nextLong(steps.electionMillis()) / 2);
+    Item first = cut(List.of(leader));
+    NodeId next = steps.successor(without(List.of(leader)));
+    steps.end(first);
+    steps.flood(next);
+    cut(List.of(next));
+    var _ = steps.leaderWithin(2 * steps.electionMillis(), without(List.of(next)));
+    steps.end(link);
+    serve(steps.anyLeader(without(List.of(next))));
   }
 
   private void blackout(NodeId leader) throws Missed, InterruptedException {

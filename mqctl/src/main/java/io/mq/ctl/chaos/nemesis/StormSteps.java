@@ -11,15 +11,20 @@ import io.mq.ctl.chaos.nemesis.Agenda.Item;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.shared.check.Sentence;
+import io.mq.shared.fault.Effect;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
@@ -39,6 +44,9 @@ final class StormSteps {
   private static final long POLL_MILLIS = 10;
   private static final int PILE = 100;
 
+  /** In this time, the request of a client reaches the socket of its node. */
+  private static final long SEND_MILLIS = 30;
+
   /** In this time, clients read a few times at each node. */
   static final long READ_MILLIS = 250;
 
@@ -50,6 +58,7 @@ final class StormSteps {
   private final RunClock clock;
   private final AimedClients clients;
   private final List<Item> active = new ArrayList<>();
+  private final Map<Item, List<NodeId>> paused = new HashMap<>();
   private final Replicas replicas = new Replicas();
   private Optional<NodeStatus> leader = Optional.empty();
   private int elections;
@@ -99,6 +108,9 @@ final class StormSteps {
                 0));
     require(item.state == Agenda.State.ACTIVE);
     active.add(item);
+    if (kind.equals("pause")) {
+      paused.put(item, nodes);
+    }
     return item;
   }
 
@@ -116,12 +128,39 @@ final class StormSteps {
     nemesis.note(new Cued.StormStep(clock.nanos(), round, text));
   }
 
+  /**
+   * Holds back what one node sends to another for about as long as an election takes, and then
+   * delivers it. What is sent in one election then arrives in the next.
+   */
+  Item holdBack(NodeId from, NodeId to, RandomGenerator random) throws Missed {
+    long millis = Math.min((long) (electionMillis * random.nextDouble(0.8, 2)), Effect.MAX_MILLIS);
+    return begin(
+        "delay",
+        List.of(from),
+        Map.of("direction", "out", "peers", to.toString(), "delayMillis", Long.toString(millis)));
+  }
+
+  /**
+   * Sends reads to paused nodes just before they resume. The reads then wait beside the messages
+   * that would tell of a new leader, and an old leader may well answer them first.
+   */
+  private void readBeforeResuming(Item fault) {
+    List<NodeId> nodes = paused.remove(fault);
+    if (nodes != null && fault.state == Agenda.State.ACTIVE && !holdsReads) {
+      nodes.forEach(node -> clients.readLatest(index(node)));
+      // An interrupt ends this early, and stays pending for the next wait.
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(SEND_MILLIS));
+    }
+  }
+
   void end(Item fault) {
+    readBeforeResuming(fault);
     fault.isCalledOff = true;
     var _ = nemesis.attend();
   }
 
   void endAllBut(Item... kept) {
+    active.stream().filter(it -> !List.of(kept).contains(it)).forEach(this::readBeforeResuming);
     active.forEach(it -> it.isCalledOff |= !List.of(kept).contains(it));
     var _ = nemesis.attend();
   }

@@ -51,11 +51,15 @@ record Highlight(
               .toList();
       List<Operation> evidence = Violation.shown(named, proof);
       long end = evidence.stream().mapToLong(Operation::endNanos).max().orElse(0);
-      all.add(of(violation, end, evidence, wording).with(hints));
+      boolean isLost = all.isEmpty() && verdict.truth("lost_write", false);
+      String name = isLost ? "LOST_WRITE" : violation.text("kind");
+      all.add(of(name, violation, end, evidence, wording).with(hints));
       hints.clear();
     }
     for (JsonObject breach : verdict.objects("findings")) {
-      all.add(of(breach, breach.number("time", 0), List.of(), wording).with(hints));
+      all.add(
+          of(breach.text("kind"), breach, breach.number("time", 0), List.of(), wording)
+              .with(hints));
       hints.clear();
     }
     Map<String, Highlight> first = new LinkedHashMap<>();
@@ -64,8 +68,8 @@ record Highlight(
   }
 
   private static Highlight of(
-      JsonObject json, long nanos, List<Operation> evidence, Wording wording) throws IOException {
-    String name = json.text("kind");
+      String name, JsonObject json, long nanos, List<Operation> evidence, Wording wording)
+      throws IOException {
     // Names such as G2-item stay as the literature spells them.
     String kind = name.matches("[A-Z_]+") ? name.toLowerCase(Locale.ROOT).replace('_', ' ') : name;
     Map<Long, String> sentences = new HashMap<>();

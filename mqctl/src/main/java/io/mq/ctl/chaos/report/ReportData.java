@@ -78,6 +78,7 @@ record ReportData(String journal, String run) {
     run.put(
         "story",
         verdict.has("fault_story") ? verdict.object("fault_story").texts("lines") : List.of());
+    run.put("states", StateTable.read(folder, wording));
     run.put("log", PageLog.read(folder, verdict));
     run.put("version", verdict.text("system_version", ""));
     run.put("schedule", Files.exists(folder.schedule()) ? Files.readString(folder.schedule()) : "");

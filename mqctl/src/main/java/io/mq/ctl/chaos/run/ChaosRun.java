@@ -67,6 +67,9 @@ public final class ChaosRun {
 
   private static final long PROGRESS_MILLIS = 2_000;
 
+  /** A violation is certain by then, so its report waits no longer for the nodes. */
+  private static final long REREAD_MILLIS = 5_000;
+
   private final Driver.Context run;
   private final SystemUnderTest system;
   private final RunClock clock;
@@ -74,6 +77,7 @@ public final class ChaosRun {
   private final Driver driver;
   private final ExitWatch exits;
   private final BugWatch bugs;
+  private final LiveCheck check;
   private final Nemesis nemesis;
   private final Replicas replicas;
   private final BooleanSupplier hasProof;
@@ -85,17 +89,22 @@ public final class ChaosRun {
       Schedule schedule,
       Driver driver,
       Monitor monitor,
+      RaftWatch raft,
       LiveCheck check,
       BugWatch bugs) {
     boolean endsEarly = endsAtProof(run.trial(), schedule);
     this.hasProof =
-        () -> bugs.hasMatch() || (endsEarly && (check.hasProof() || !monitor.breaches().isEmpty()));
+        () ->
+            bugs.hasMatch()
+                || (endsEarly
+                    && (check.hasProof() || raft.hasProof() || !monitor.breaches().isEmpty()));
     this.run = run;
     this.system = run.site().system();
     this.clock = run.clock();
     this.evidence = run.evidence();
     this.driver = driver;
     this.bugs = bugs;
+    this.check = check;
     this.replicas = monitor.replicas;
     this.exits = new ExitWatch(system, clock, evidence, run.log());
     Target target = new Target(system, driver.load(), new Random(run.seed()), monitor::changeLinks);
@@ -151,6 +160,7 @@ public final class ChaosRun {
                   header(trial, seed));
           LiveCheck check = liveCheck(trial, schedule, seed);
           Monitor monitor = new Monitor(system, clock, folder.events());
+          RaftWatch raft = new RaftWatch(system, clock, folder, schedule);
           BugWatch bugs = watchBugs(trial, site, clock, evidence);
           LogTimes logTimes = new LogTimes(system::logFiles, clock::nanos)) {
         Driver.Context run =
@@ -164,15 +174,15 @@ public final class ChaosRun {
                 evidence,
                 () -> monitor.hasProgramFailed() || bugs.hasMatch(),
                 monitor::leadership,
-                line ->
-                    log.accept(
-                        String.format(
-                            Locale.ROOT, "%6.1f s  %s", clock.millis() / 1e3, names.in(line))));
+                timed(log, clock, names));
         try (Driver driver = trial.driver().open(run)) {
           monitor.start();
           logTimes.start();
-          new ChaosRun(run, schedule, driver, monitor, check, bugs).breakAndRecover();
+          ChaosRun chaos = new ChaosRun(run, schedule, driver, monitor, raft, check, bugs);
+          raft.start(chaos.nemesis::spans);
+          chaos.breakAndRecover();
           monitor.finish();
+          raft.finish(evidence, monitor.hasTerms());
           monitor.breaches().forEach(evidence::add);
           witnesses.forEach(witness -> witness.report(system, clock, evidence));
         }
@@ -212,6 +222,11 @@ public final class ChaosRun {
       check.start();
     }
     return check;
+  }
+
+  private static Consumer<String> timed(Consumer<String> log, RunClock clock, NodeNames names) {
+    return line ->
+        log.accept(String.format(Locale.ROOT, "%6.1f s  %s", clock.millis() / 1e3, names.in(line)));
   }
 
   private static NodeNames recordNames(SystemUnderTest system, EvidenceLog evidence) {
@@ -301,8 +316,32 @@ public final class ChaosRun {
       String reason = "the run ended at its first violation, without final reads";
       run.log().accept(reason);
       evidence.add(new Course.Drain(clock.nanos(), 0, reason));
+      lookForLostWrites();
     }
     exits.poll();
+  }
+
+  /** Only another read, once the faults are over, tells a lost write from a stale read. */
+  private void lookForLostWrites() {
+    List<String> keys = check.staleKeys();
+    if (keys.isEmpty() || wasInterrupted) {
+      return;
+    }
+    try {
+      Recovery recovery =
+          Recovery.await(
+              system,
+              driver.probe(),
+              Optional::empty,
+              REREAD_MILLIS,
+              REREAD_MILLIS,
+              this::isHopeless);
+      if (recovery.succeeded()) {
+        driver.readAgain(keys);
+      }
+    } catch (InterruptedException e) {
+      noteInterrupt("interrupted after the faults were cleared");
+    }
   }
 
   /** Returns true if some node will not come back. */

@@ -4,9 +4,11 @@ import io.mq.ctl.chaos.load.RunClock;
 import io.mq.ctl.checker.workload.Availability;
 import io.mq.ctl.checker.workload.Workloads;
 import io.mq.shared.check.CheckSettings;
+import io.mq.shared.check.Violation;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryBuilder;
 import io.mq.shared.history.HistoryEvent;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -23,6 +25,7 @@ final class LiveCheck implements Consumer<HistoryEvent>, AutoCloseable {
   /** Later events are checked only at the end of the run. */
   private static final int MAX_EVENTS = 100_000;
 
+  private static final int MAX_STALE_KEYS = 10;
   private static final long PAUSE_MILLIS = 1_000;
 
   /** Each pause is at least this many times as long as the check before it. */
@@ -58,6 +61,17 @@ final class LiveCheck implements Consumer<HistoryEvent>, AutoCloseable {
 
   boolean hasProof() {
     return hasProof;
+  }
+
+  /** Returns the first keys that have had a stale read. Call it after the clients have stopped. */
+  synchronized List<String> staleKeys() {
+    return !hasProof
+        ? List.of()
+        : Workloads.check(history.build(), QUICK).violations().stream()
+            .filter(it -> it.kind() == Violation.Kind.STALE_READ)
+            .map(Violation::topic)
+            .limit(MAX_STALE_KEYS)
+            .toList();
   }
 
   /**

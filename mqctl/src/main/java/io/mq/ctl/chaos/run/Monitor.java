@@ -203,6 +203,13 @@ final class Monitor implements AutoCloseable {
         .anyMatch(breach -> breach.kind() == InvariantChecker.Kind.PROGRAM_FAILED);
   }
 
+  /** Returns true if a node was seen to lead a term. */
+  boolean hasTerms() {
+    synchronized (invariants) {
+      return invariants.terms() > 0;
+    }
+  }
+
   /** Returns how often the committed entries of two nodes were compared. */
   int comparisons() {
     synchronized (invariants) {

@@ -3,6 +3,8 @@ package io.mq.ctl.chaos.story;
 import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
 import io.mq.ctl.os.disk.PowerLoss;
 import io.mq.shared.check.Sentence;
+import io.mq.shared.check.raft.Contradiction;
+import io.mq.shared.check.raft.RaftState;
 import io.mq.shared.history.Operation;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +57,9 @@ public record Story(List<Event> events, List<Event> all, List<Sentence> notes) {
 
   /** mqctl has stopped waiting for the system to recover. */
   public record GaveUp(long nanos, long waitedMillis, Sentence problem) implements Event {}
+
+  /** A node has reported one of the states that break a rule of Raft together. */
+  public record Reported(long nanos, Contradiction breach, RaftState state) implements Event {}
 
   /** A checker has seen something, and has described it in its own words. */
   public record Observed(long nanos, Sentence text) implements Event {}

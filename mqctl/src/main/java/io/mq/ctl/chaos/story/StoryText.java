@@ -88,6 +88,7 @@ public record StoryText(Wording wording) {
                   .formatted(
                       Wording.seconds(TimeUnit.MILLISECONDS.toNanos(it.waitedMillis())),
                       wording.of(it.problem())));
+      case Story.Reported it -> List.of(wording.of(RaftText.reported(it.breach(), it.state())));
       case Story.Observed it -> List.of(wording.of(it.text()));
       case Story.Logged it -> logged(it);
       case Story.Gap it -> List.of("(" + it.events() + " more events are in the logs)");

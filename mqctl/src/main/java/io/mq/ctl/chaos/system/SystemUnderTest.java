@@ -8,6 +8,7 @@ import io.mq.ctl.cluster.fault.Machines;
 import io.mq.ctl.cluster.fault.NodePoints;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.os.clock.ClockRecord;
+import io.mq.ctl.os.sidecar.RaftAnswers;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.MessageType;
@@ -16,6 +17,7 @@ import io.mq.shared.wire.Checkpoint;
 import io.mq.shared.wire.NodeEvent;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -125,6 +127,17 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
 
   /** Asks all nodes for their condition, their role and their term. */
   SystemStatus status();
+
+  /**
+   * Returns the states of Raft that members have reported since the last call, to whoever has asked
+   * them. For one thread.
+   *
+   * @param since earlier ones are left out
+   * @param often whether the nodes should be asked every few milliseconds for a while
+   */
+  default RaftAnswers.Batch takeRaftStates(Instant since, boolean often) {
+    return RaftAnswers.Batch.EMPTY;
+  }
 
   /** Returns the nodes that may have no process, without asking them. */
   default List<NodeId> stopped() {

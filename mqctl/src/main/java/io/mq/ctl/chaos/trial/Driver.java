@@ -14,6 +14,7 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.history.HistoryRecorder;
 import java.io.Closeable;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -95,6 +96,9 @@ public interface Driver extends Closeable {
 
   /** Makes the final reads or runs the final tests, to the extent that the system recovered. */
   void finish(Recovery recovery) throws InterruptedException;
+
+  /** Reads some keys through each node, after a run has ended at a stale read of them. */
+  default void readAgain(List<String> keys) {}
 
   /** Returns a line about the work so far. Thread-safe. */
   String progress();

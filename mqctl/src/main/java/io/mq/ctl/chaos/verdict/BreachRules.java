@@ -6,12 +6,17 @@ import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.story.Headline;
 import io.mq.ctl.chaos.story.Headline.Failure;
 import io.mq.ctl.chaos.story.Headline.Occasion;
+import io.mq.ctl.chaos.story.RaftText;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
 import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Verdict;
+import io.mq.shared.check.raft.Contradiction;
+import io.mq.shared.check.raft.RaftState;
 import io.mq.shared.history.Operation;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The rules about violations that the history does not show. */
 final class BreachRules {
@@ -29,6 +34,23 @@ final class BreachRules {
         .map(breaches -> breached(facts, breaches, also));
   }
 
+  /** Comes before the rule for the history, because a wrong answer is only its consequence. */
+  static Optional<Answer> brokenRuleOfRaft(Facts facts) {
+    List<Breach> breaches = facts.raft().breaches();
+    if (breaches.isEmpty()) {
+      return Optional.empty();
+    }
+    Contradiction first = facts.raft().violations().getFirst();
+    List<RaftState> states =
+        Stream.concat(first.others().stream(), Stream.of(first.accused())).toList();
+    List<String> evidence = new ArrayList<>(RaftText.table(states, facts.wording()));
+    facts
+        .history()
+        .worst()
+        .ifPresent(it -> evidence.add("also " + new Verdict.Violated(it).reason()));
+    return Optional.of(breached(facts, breaches, evidence));
+  }
+
   static Optional<Answer> brokenInvariant(Facts facts) {
     return Optional.of(observed(facts, false))
         .filter(breaches -> !breaches.isEmpty())
@@ -36,7 +58,7 @@ final class BreachRules {
   }
 
   private static List<Breach> observed(Facts facts, boolean isOfProgram) {
-    return facts.evidence().all(Breach.class).stream()
+    return facts.otherBreaches().stream()
         .filter(breach -> (breach.kind() == InvariantChecker.Kind.PROGRAM_FAILED) == isOfProgram)
         .toList();
   }

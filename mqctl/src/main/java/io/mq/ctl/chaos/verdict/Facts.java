@@ -11,6 +11,7 @@ import io.mq.ctl.chaos.story.FaultSpan;
 import io.mq.ctl.chaos.story.HeadlineText;
 import io.mq.ctl.chaos.story.Wording;
 import io.mq.ctl.chaos.system.Obstacle;
+import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
 import io.mq.ctl.chaos.verdict.Timeline.Leader;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
@@ -45,7 +46,8 @@ public record Facts(
     Timeline timeline,
     Course.Plan plan,
     List<FaultOutcome> faults,
-    DiskFindings disks) {
+    DiskFindings disks,
+    RaftFindings raft) {
 
   private static final int MAX_LEADERS = 10;
 
@@ -69,7 +71,19 @@ public record Facts(
         Timeline.of(events, history.history().faults()),
         plan,
         evidence.all(FaultOutcome.class),
-        DiskFindings.of(evidence));
+        DiskFindings.of(evidence),
+        RaftFindings.read(folder));
+  }
+
+  /** Returns the breaches that the run has recorded, except for those that its states show. */
+  List<Breach> otherBreaches() {
+    List<InvariantChecker.Kind> shown = raft.breaches().stream().map(Breach::kind).toList();
+    return evidence.all(Breach.class).stream().filter(it -> !shown.contains(it.kind())).toList();
+  }
+
+  /** Returns which rules of Raft were checked; empty if the nodes report too little for any. */
+  public Optional<RaftCoverage> raftCoverage() {
+    return raft.coverage(evidence);
   }
 
   /** Returns the names by which users know the nodes. */

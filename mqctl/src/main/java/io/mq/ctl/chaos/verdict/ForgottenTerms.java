@@ -3,7 +3,10 @@ package io.mq.ctl.chaos.verdict;
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.story.FaultSpan;
+import io.mq.ctl.chaos.story.RaftText;
 import io.mq.shared.check.Sentence;
+import io.mq.shared.check.raft.Contradiction;
+import io.mq.shared.check.raft.RaftRule;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.NodeEvent;
 import java.util.ArrayList;
@@ -19,7 +22,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A correct server may report a term before it has stored it, 0 while it starts, and the terms
  * of old entries while it replays them. So a term counts only if the node led it, or kept reporting
- * it, and 0 only if the node kept leading it.
+ * it, and 0 only if the node kept leading it. If nodes send the object {@code raft}, this also
+ * tells of any term, vote or entry that they forgot without having said that it was synced.
  */
 public final class ForgottenTerms {
 
@@ -42,18 +46,42 @@ public final class ForgottenTerms {
    * full stop.
    */
   public static Optional<Sentence> describe(Facts facts) {
-    Optional<Sentence> unread =
-        facts.events().stream()
-            .filter(event -> event.text("text", "").endsWith(NodeEvent.UNREAD_TERM))
-            .map(event -> Sentence.node(event.text("node", "")))
-            .map(
-                node ->
-                    node.plus(
-                        " sends a term that is no whole number, so its terms were not checked"))
-            .findFirst();
-    if (unread.isPresent() || facts.evidence().last(Course.StoredTerms.class).isEmpty()) {
-      return unread;
+    return unreadTerm(facts).or(() -> forgetting(facts));
+  }
+
+  private static Optional<Sentence> unreadTerm(Facts facts) {
+    return facts.events().stream()
+        .filter(event -> event.text("text", "").endsWith(NodeEvent.UNREAD_TERM))
+        .map(event -> Sentence.node(event.text("node", "")))
+        .map(
+            node ->
+                node.plus(" sends a term that is no whole number, so its terms were not checked"))
+        .findFirst();
+  }
+
+  /** Returns a sentence about the first thing that a node has forgotten, without a full stop. */
+  public static Optional<Sentence> forgetting(Facts facts) {
+    if (facts.evidence().last(Course.StoredTerms.class).isEmpty()
+        || facts.raft().violations().stream().anyMatch(it -> it.rule() == RaftRule.RISING_TERM)) {
+      return Optional.empty();
     }
+    return steadyFall(facts)
+        .or(
+            () ->
+                facts.raft().forgotten().stream()
+                    .findFirst()
+                    .map(ForgottenTerms::describeUnsynced));
+  }
+
+  private static Sentence describeUnsynced(Contradiction lapse) {
+    return RaftText.clause(lapse)
+        .plus(
+            " at %s. That is a bug if it had synced what it reported at %s; it can say so with"
+                + " raft.stored",
+            Sentence.time(lapse.accused().nanos()), Sentence.time(lapse.other().nanos()));
+  }
+
+  private static Optional<Sentence> steadyFall(Facts facts) {
     List<FaultSpan> spans = facts.spans();
     List<Fall> falls =
         facts.events().stream()

@@ -40,9 +40,12 @@ final class HistoryRule {
     remarks.removeIf(
         it -> it == Remark.Plain.NO_SINGLE_FAULT && occasion != Occasion.Plain.UNKNOWN);
     slowCatchUp(facts, scene).ifPresent(remarks::add);
-    Headline headline =
-        new Headline(
-            occasion, new Failure.WrongAnswer(worst, history.report().accounting()), remarks);
+    Failure failure =
+        history.isLostWrite(worst)
+            ? new Failure.Broken(
+                Sentence.of("an acknowledged write was lost: no node returns it any more"))
+            : new Failure.WrongAnswer(worst, history.report().accounting());
+    Headline headline = new Headline(occasion, failure, remarks);
     List<String> evidence = new ArrayList<>(List.of(new Verdict.Violated(worst).reason()));
     evidence.addAll(history.evidence());
     long endNanos = worst.operations().stream().mapToLong(Operation::endNanos).max().orElseThrow();
@@ -52,12 +55,13 @@ final class HistoryRule {
             .explain(worst);
     Symptom symptom =
         Symptom.named(
-            worst.kind().equals(Availability.UNAVAILABLE)
-                ? Symptom.Kind.UNAVAILABLE
-                : Symptom.Kind.WRONG_RESULT,
-            worst.kind().name(),
-            worst.explanation(),
-            endNanos);
+                worst.kind().equals(Availability.UNAVAILABLE)
+                    ? Symptom.Kind.UNAVAILABLE
+                    : Symptom.Kind.WRONG_RESULT,
+                worst.kind().name(),
+                worst.explanation(),
+                endNanos)
+            .labelled(history.kindForPeople(worst));
     return Optional.of(
         Answer.violation(new Answer.Accusation(headline, symptom), evidence, List.of())
             .hinting(cause.details(), advice));

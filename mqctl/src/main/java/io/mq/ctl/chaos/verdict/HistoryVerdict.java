@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.verdict;
 
+import io.mq.ctl.checker.workload.LostWrites;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.Workloads;
 import io.mq.shared.check.Accounting;
@@ -85,7 +86,26 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
                                 && it.operations().stream()
                                     .allMatch(each -> each.endNanos() < calmNanos))
                     .findFirst()
+                    .or(() -> lostWriteBeside(worst))
                     .orElse(worst));
+  }
+
+  /** A later write hides the loss of an earlier one, so only some keys can show it. */
+  private Optional<Violation> lostWriteBeside(Violation worst) {
+    return report.violations().stream()
+        .filter(it -> it.kind() == worst.kind())
+        .limit(MAX_EVIDENCE)
+        .filter(this::isLostWrite)
+        .findFirst();
+  }
+
+  boolean isLostWrite(Violation violation) {
+    return LostWrites.isShownBy(violation, history);
+  }
+
+  /** Programs know a lost write as a stale read, as in earlier releases. People get its name. */
+  String kindForPeople(Violation violation) {
+    return isLostWrite(violation) ? "LOST_WRITE" : violation.kind().name();
   }
 
   private Optional<Violation> commonest() {
@@ -147,7 +167,7 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
             worst -> {
               named.add(worst.kind());
               if (!TestsWorkload.wrote(history)) {
-                lines.add(Sentence.of("%s: %s", worst.kind(), worst.sentence()));
+                lines.add(Sentence.of("%s: %s", kindForPeople(worst), worst.sentence()));
               }
               worst.cycle().stream().map(Violation.Edge::sentence).forEach(lines::add);
               List<Operation> shown = Violation.shown(worst.operations(), worst.subHistory());

@@ -1,7 +1,11 @@
 package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.chaos.evidence.Observation;
+import io.mq.ctl.chaos.story.RaftText;
 import io.mq.shared.check.Sentence;
+import io.mq.shared.check.raft.ElectionSafety;
+import io.mq.shared.check.raft.RaftState;
+import io.mq.shared.check.raft.StateMachineSafety;
 import io.mq.shared.history.Operation;
 import io.mq.shared.wire.Checkpoint;
 import java.util.ArrayList;
@@ -12,8 +16,9 @@ import java.util.Optional;
 
 /**
  * Checks invariants of Raft by comparing what nodes report about themselves: a term has at most one
- * leader, replicas have equal states after the same entry, and committed entries never change. For
- * one thread.
+ * leader, replicas have equal states after the same entry, and committed entries never change.
+ * These hold for mqnode even if its files are damaged, and the first for any system with terms.
+ * {@link RaftFindings} has the rules that need more. For one thread.
  */
 public final class InvariantChecker {
 
@@ -52,7 +57,14 @@ public final class InvariantChecker {
     /** No node starts again after a power loss. */
     UNRECOVERABLE,
     /** A node has logged a line that its cluster file declares to mean a bug. */
-    BUG_LOGGED
+    BUG_LOGGED,
+    /** A leader lacked entries that were committed in an earlier term. */
+    LEADER_INCOMPLETE,
+    TERM_FELL,
+    VOTE_CHANGED,
+    /** A node lost entries that it had committed. */
+    COMMITTED_ENTRY_LOST,
+    LEADER_WITHOUT_MAJORITY
   }
 
   /** Reports about older entries are forgotten. */
@@ -60,26 +72,17 @@ public final class InvariantChecker {
 
   private record Report(String node, long term, String hash, long nanos) {}
 
-  private final Map<Long, String> leadersByTerm = new LinkedHashMap<>();
-  private final Map<Long, Report> statesByIndex = boundedMap();
+  private final ElectionSafety leaders = new ElectionSafety();
+  private final StateMachineSafety states = new StateMachineSafety();
   private final Map<Long, Report> entriesByIndex = boundedMap();
   private final List<Breach> breaches = new ArrayList<>();
   private int comparisons;
 
   /** Takes the report of a node that leads. Ignores it if the system has no terms. */
   public void leader(String node, long term, long nanos) {
-    if (term == 0) {
-      return;
-    }
-    String known = leadersByTerm.putIfAbsent(term, node);
-    if (known != null && !known.equals(node)) {
-      add(
-          Kind.TWO_LEADERS,
-          Sentence.of(
-              "term %d had two leaders, %s and %s",
-              term, Sentence.node(known), Sentence.node(node)),
-          nanos);
-    }
+    leaders
+        .see(RaftState.leading(node, term, nanos))
+        .ifPresent(it -> add(Kind.TWO_LEADERS, RaftText.clause(it), nanos));
   }
 
   /** Takes the report that a node has failed without being stopped. */
@@ -89,22 +92,10 @@ public final class InvariantChecker {
 
   /** Takes the hash of a node's state after applying the entry at {@code index}. */
   public void state(String node, long index, String hash, long nanos) {
-    if (index == 0 || hash == null) {
-      return;
-    }
-    Report known = statesByIndex.putIfAbsent(index, new Report(node, 0, hash, nanos));
-    if (known != null && !known.hash().equals(hash)) {
-      add(
-          Kind.STATE_DIVERGED,
-          Sentence.of(
-              "after applying entry %d, %s has state %s, but %s had state %s (at %s)",
-              index,
-              Sentence.node(node),
-              hash,
-              Sentence.node(known.node()),
-              known.hash(),
-              Sentence.time(known.nanos())),
-          nanos);
+    if (hash != null) {
+      states
+          .see(RaftState.applying(node, index, hash, nanos))
+          .ifPresent(it -> add(Kind.STATE_DIVERGED, RaftText.clause(it), nanos));
     }
   }
 
@@ -170,7 +161,7 @@ public final class InvariantChecker {
 
   /** Returns how many terms have had a leader. */
   public int terms() {
-    return leadersByTerm.size();
+    return leaders.terms();
   }
 
   public List<Breach> breaches() {

@@ -15,6 +15,7 @@ import io.mq.ctl.support.Excerpt;
 import io.mq.ctl.support.finding.Status;
 import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Violation;
+import io.mq.shared.check.raft.Contradiction;
 import io.mq.shared.history.Operation;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Finds the events that show what was wrong in a run. A story never leaves out any of them. */
 record ProofEvents(RunVerdict verdict, Facts facts) {
@@ -108,7 +110,12 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
 
   private List<Event> breaches() {
     List<Event> events = new ArrayList<>();
-    for (InvariantChecker.Breach breach : facts.evidence().all(InvariantChecker.Breach.class)) {
+    // The notes of a story name any further rules that were broken.
+    for (Contradiction first : facts.raft().violations().stream().limit(1).toList()) {
+      Stream.concat(first.others().stream(), Stream.of(first.accused()))
+          .forEach(it -> events.add(new Story.Reported(it.nanos(), first, it)));
+    }
+    for (InvariantChecker.Breach breach : facts.otherBreaches()) {
       if (breach.kind() == InvariantChecker.Kind.TWO_LEADERS) {
         facts
             .timeline()

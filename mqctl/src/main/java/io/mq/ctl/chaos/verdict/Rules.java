@@ -26,6 +26,7 @@ public final class Rules {
           coded("STAYED_DOWN", ExitRules::stayedDown),
           coded("FAILED_TEST", TestVerdict::failedTest),
           coded("FAILED_PROGRAM", BreachRules::failedProgram),
+          coded("BROKEN_RULE_OF_RAFT", BreachRules::brokenRuleOfRaft),
           coded("WRONG_HISTORY", HistoryRule::violation),
           coded("STALLED", BreachRules::stalled),
           coded("UNRECOVERABLE", BreachRules::unrecoverable),

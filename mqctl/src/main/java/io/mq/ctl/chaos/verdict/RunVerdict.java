@@ -302,6 +302,7 @@ public record RunVerdict(
     if (comparisons() > 0) {
       lines.add("comparisons of committed entries between nodes: " + comparisons());
     }
+    facts.raftCoverage().map(RaftCoverage::sentences).ifPresent(lines::addAll);
     facts.recovery().map(this::describe).ifPresent(lines::add);
     facts
         .evidence()
@@ -430,6 +431,8 @@ public record RunVerdict(
     Map<String, Object> checked = history().asMap();
     map.put("violations", checked.get("violations"));
     map.put("accounting", checked.get("accounting"));
+    map.put("lost_write", history().worst().filter(history()::isLostWrite).isPresent());
+    facts.raftCoverage().ifPresent(it -> map.put("raft_rules", it.asMap()));
     map.putAll(history().report().details());
     return map;
   }

@@ -9,10 +9,12 @@ import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.story.FaultSpan;
 import io.mq.ctl.chaos.story.FaultText;
 import io.mq.ctl.chaos.story.Headline.Occasion;
+import io.mq.ctl.chaos.story.RaftText;
 import io.mq.ctl.chaos.story.Story;
 import io.mq.ctl.chaos.story.Story.Event;
 import io.mq.ctl.os.disk.PowerLoss;
 import io.mq.shared.check.Sentence;
+import io.mq.shared.check.raft.RaftState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -243,6 +245,9 @@ public final class Stories {
 
   private List<Sentence> notes(List<Event> told) {
     List<Sentence> notes = new ArrayList<>(facts.history().reasoning());
+    facts.raft().breaches().stream()
+        .filter(it -> !it.kind().name().equals(verdict.code()))
+        .forEach(it -> notes.add(Sentence.of("Also, %s.", it.told())));
     if (occasion() == Occasion.Plain.NO_FAULT
         && !faults.isEmpty()
         && facts.evidence().last(Course.Control.class).isEmpty()) {
@@ -256,7 +261,21 @@ public final class Stories {
         .story()
         .ifPresent(it -> it.calls().forEach(call -> notes.add(Sentence.data(facts.named(call)))));
     verdict.advice().forEach(it -> notes.add(it.plus(".")));
+    notes.addAll(lastStates());
     return notes;
+  }
+
+  /** The story of a broken rule has the states that matter already. */
+  private List<Sentence> lastStates() {
+    List<RaftState> states = facts.raft().lastStates();
+    if (states.isEmpty() || !facts.raft().violations().isEmpty()) {
+      return List.of();
+    }
+    return Stream.concat(
+            Stream.of("The last state that each node reported:"),
+            RaftText.table(states, facts.wording()).stream().map(row -> "  " + row))
+        .map(Sentence::data)
+        .toList();
   }
 
   /** The events show the faults of the random storm, but not the moments that it chose for them. */

@@ -80,6 +80,11 @@ public record Symptom(
     return kind == Kind.WRONG_RESULT ? cause : kind.name();
   }
 
+  /** Returns the same symptom, with the label of another kind of violation. */
+  Symptom labelled(String violation) {
+    return new Symptom(kind, cause, violation.replace('_', ' '), clause, node, millis, isAtStart);
+  }
+
   Symptom atStart(boolean is) {
     return new Symptom(kind, cause, label, clause, node, millis, is);
   }

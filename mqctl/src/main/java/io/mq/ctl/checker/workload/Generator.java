@@ -1,6 +1,7 @@
 package io.mq.ctl.checker.workload;
 
 import io.mq.ctl.support.ClusterException;
+import io.mq.shared.history.Operation;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -31,6 +32,16 @@ public interface Generator {
   /** The same for a read, which a leader without a majority might answer by itself. */
   default void read(Session client, RandomGenerator random) {
     operate(client, random);
+  }
+
+  /** Reads what was written last, or performs any read if the workload does not know that. */
+  default void readLatest(Session client, RandomGenerator random) {
+    read(client, random);
+  }
+
+  /** Reads one key. Only a workload whose checker reports stale reads needs to do that. */
+  default Operation.Outcome readKey(Session client, String key) {
+    return Operation.Outcome.UNKNOWN;
   }
 
   /** Performs the next operation of a client that takes nothing. */

@@ -119,6 +119,16 @@ final class RegisterWorkload implements Workload {
       }
     }
 
+    @Override
+    public void readLatest(Session client, RandomGenerator random) {
+      get(client, lastWritten);
+    }
+
+    @Override
+    public Operation.Outcome readKey(Session client, String key) {
+      return client.perform(READ, key, null).outcome();
+    }
+
     private void putOnce(Session client, boolean isAimed) {
       once.next()
           .ifPresentOrElse(

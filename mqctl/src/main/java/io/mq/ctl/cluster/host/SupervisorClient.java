@@ -13,6 +13,7 @@ import io.mq.ctl.os.sidecar.ContactLog;
 import io.mq.ctl.os.sidecar.Conversation;
 import io.mq.ctl.os.sidecar.KeptRequests;
 import io.mq.ctl.os.sidecar.NodeStart;
+import io.mq.ctl.os.sidecar.RaftAnswers;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.Http;
 import io.mq.shared.client.HttpRequest;
@@ -172,6 +173,25 @@ public final class SupervisorClient {
     }
   }
 
+  /**
+   * Returns what nodes have reported about Raft, from the answer with the number {@code next} on.
+   * Empty if the sidecar has ended, or is that of an earlier release.
+   */
+  public static Optional<RaftAnswers.Batch> raftAnswers(
+      ClusterState state, long next, long sinceEpochNanos, boolean often) {
+    String body = Json.write(Json.object("next", next, "since", sinceEpochNanos, "often", often));
+    try {
+      return Optional.of(
+          sendOften(
+                  state,
+                  state.nodeIds().getFirst(),
+                  HttpRequest.json("POST", "/admin/raft-answers", body))
+              .as(RaftAnswers.Batch.class));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
   /** Returns true if traffic between the nodes has passed the proxies, so that faults reach it. */
   public static boolean carriesPeers(ClusterState state) {
     NodeId any = state.nodeIds().getFirst();
@@ -210,7 +230,10 @@ public final class SupervisorClient {
     String route = (isClient ? "client-contacts" : "contacts") + "?since=" + sinceMillis;
     try {
       return Optional.of(
-          askOften(state, isClient ? state.nodeIds().getFirst() : host, route)
+          sendOften(
+                  state,
+                  isClient ? state.nodeIds().getFirst() : host,
+                  HttpRequest.of("GET", "/admin/" + route))
               .as(ContactLog.Report.class));
     } catch (IOException e) {
       return Optional.empty();
@@ -273,12 +296,12 @@ public final class SupervisorClient {
   }
 
   /** Asks on a connection that is kept, or on a new one if the sidecar has closed that. */
-  private static JsonObject askOften(ClusterState state, NodeId node, String route)
+  private static JsonObject sendOften(ClusterState state, NodeId node, HttpRequest request)
       throws IOException {
     try {
-      return send(KeptConnections.HTTP, state, node, HttpRequest.of("GET", "/admin/" + route));
+      return send(KeptConnections.HTTP, state, node, request);
     } catch (IOException e) {
-      return ask(state, node, "GET", route);
+      return send(state, node, request);
     }
   }
 

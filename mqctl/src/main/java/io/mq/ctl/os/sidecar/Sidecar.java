@@ -27,12 +27,14 @@ public final class Sidecar implements AutoCloseable {
   private final FaultTables faults;
   private final SupervisedDisks disks;
   private final Hosts hosts;
+  private final RaftAnswers raftAnswers;
   private Network network;
   private ControlServer control;
 
   private Sidecar(SidecarConfig config, Hosts hosts, Consumer<String> log) {
     this.hosts = hosts;
     this.log = log;
+    raftAnswers = new RaftAnswers(config.nodes().stream().map(it -> it.id().toString()).toList());
     faults =
         new FaultTables(
             config.nodes().stream().map(SidecarConfig.Node::id).toList(), this::logFault);
@@ -62,17 +64,18 @@ public final class Sidecar implements AutoCloseable {
 
   private WatchedNode watch(SidecarConfig config, SidecarConfig.Node node) {
     if (node.probes().isPresent()) {
-      return WatchedNode.of(node, node.probes().get(), hosts);
+      return WatchedNode.of(node, node.probes().get(), hosts, raftAnswers);
     }
     if (config.client().isEmpty()) {
-      return WatchedNode.ofRrmq(node, hosts);
+      return WatchedNode.ofRrmq(node, hosts, raftAnswers);
     }
     Consumer<String> errors =
         line -> log.accept("client for the status of " + node.id() + ": " + line);
     return WatchedNode.of(
         node,
         ClientProgram.of("mqctl", config.client(), config.nodes(), errors)
-            .onStart(hosts::noteProbe));
+            .onStart(hosts::noteProbe),
+        raftAnswers);
   }
 
   Optional<WatchedNode> node(NodeId id) {
@@ -88,6 +91,10 @@ public final class Sidecar implements AutoCloseable {
     } catch (IOException e) {
       throw new Refusal(503, e.getMessage());
     }
+  }
+
+  RaftAnswers raftAnswers() {
+    return raftAnswers;
   }
 
   boolean carriesPeers() {

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A node that runs another program. Polls its status and records changes as events. Thread-safe.
@@ -27,6 +27,10 @@ import java.util.concurrent.TimeUnit;
 final class WatchedNode implements AutoCloseable {
 
   private static final long POLL_MILLIS = 200;
+
+  /** Often enough to see a term that lasts only for one round of votes. */
+  private static final long QUICK_POLL_MILLIS = 20;
+
   private static final long STEADY_POLL_MILLIS = 2_000;
   private static final int CONNECT_TIMEOUT_MILLIS = 300;
   private static final long TIMEOUT_MILLIS = 700;
@@ -55,12 +59,14 @@ final class WatchedNode implements AutoCloseable {
 
   /** Asks a node for its status. */
   private interface Probe {
-    Status ask() throws IOException;
+    JsonObject ask() throws IOException;
   }
 
   private final SidecarConfig.Node node;
   private final Probe probe;
   private final Runnable onClose;
+  private final RaftAnswers raftAnswers;
+  private final AtomicLong failures = new AtomicLong();
   private final Thread thread;
   private final Deque<NodeEvent> events = new ArrayDeque<>();
 
@@ -69,8 +75,12 @@ final class WatchedNode implements AutoCloseable {
 
   private volatile Optional<Polled> polled = Optional.empty();
   private volatile String problem = "not ready";
+  private volatile boolean sendsRaft;
+  private volatile long askedNanos = System.nanoTime();
 
-  private WatchedNode(SidecarConfig.Node node, Probe probe, Runnable onClose) {
+  private WatchedNode(
+      SidecarConfig.Node node, Probe probe, Runnable onClose, RaftAnswers raftAnswers) {
+    this.raftAnswers = raftAnswers;
     this.node = node;
     this.probe = probe;
     this.onClose = onClose;
@@ -79,27 +89,26 @@ final class WatchedNode implements AutoCloseable {
   }
 
   /** Returns a node whose status a client program knows. */
-  static WatchedNode of(SidecarConfig.Node node, ClientProgram client) {
+  static WatchedNode of(SidecarConfig.Node node, ClientProgram client, RaftAnswers answers) {
     return new WatchedNode(
         node,
-        () ->
-            status(
-                client.request(
-                    node.id().toString(), Map.of("type", "status"), CLIENT_TIMEOUT_MILLIS)),
-        client::close);
+        () -> client.request(node.id().toString(), Map.of("type", "status"), CLIENT_TIMEOUT_MILLIS),
+        client::close,
+        answers);
   }
 
   /** Returns a node whose status the probes of its cluster file tell. */
-  static WatchedNode of(SidecarConfig.Node node, NodeProbes probes, Hosts hosts) {
+  static WatchedNode of(
+      SidecarConfig.Node node, NodeProbes probes, Hosts hosts, RaftAnswers answers) {
     Http http = http(node, hosts);
     return new WatchedNode(
-        node, () -> new Status(probes.role(http, hosts), 0, false, Optional.empty()), http::close);
+        node, () -> new JsonObject(Map.of("role", probes.role(http, hosts))), http::close, answers);
   }
 
   /** Returns a node that speaks the RRMQ API. */
-  static WatchedNode ofRrmq(SidecarConfig.Node node, Hosts hosts) {
+  static WatchedNode ofRrmq(SidecarConfig.Node node, Hosts hosts, RaftAnswers answers) {
     Http http = http(node, hosts);
-    return new WatchedNode(node, () -> ask(node, http), http::close);
+    return new WatchedNode(node, () -> ask(node, http), http::close, answers);
   }
 
   private static Http http(SidecarConfig.Node node, Hosts hosts) {
@@ -107,13 +116,44 @@ final class WatchedNode implements AutoCloseable {
     return new Http(CONNECT_TIMEOUT_MILLIS, 1, Credentials.NONE, dialer);
   }
 
-  private static Status ask(SidecarConfig.Node node, Http http) throws IOException {
+  private static JsonObject ask(SidecarConfig.Node node, Http http) throws IOException {
     HttpResponse answer =
         http.send(node.clientUrl(), HttpRequest.of("GET", "/status"), TIMEOUT_MILLIS);
     if (!answer.isSuccess()) {
       throw new IOException("its /status answered " + answer.status());
     }
-    return status(answer.json());
+    return answer.json();
+  }
+
+  private Status ask() throws IOException {
+    askedNanos = System.nanoTime();
+    Instant asked = Instant.now();
+    Optional<String> before = sendsRaft ? incarnation() : Optional.empty();
+    try {
+      JsonObject answer = probe.ask();
+      Status status = status(answer);
+      if (answer.has(RaftFields.OBJECT)) {
+        sendsRaft = true;
+        // An answer that may be that of either of two processes is like no other.
+        String process =
+            incarnation()
+                .filter(it -> before.equals(Optional.of(it)))
+                .orElse("?" + RaftAnswers.epochNanos(asked));
+        raftAnswers.add(node.id().toString(), process, asked, answer);
+      }
+      return status;
+    } catch (IOException e) {
+      failures.incrementAndGet();
+      throw e;
+    }
+  }
+
+  /**
+   * Returns a text that changes whenever the server may have restarted. A script or a container can
+   * restart it under the same pid, so each request that has failed counts as a restart, too.
+   */
+  private Optional<String> incarnation() {
+    return pid().map(pid -> pid + "." + failures.get());
   }
 
   static Status status(JsonObject json) throws IOException {
@@ -126,21 +166,19 @@ final class WatchedNode implements AutoCloseable {
             .filter(Long.class::isInstance)
             .map(Long.class::cast)
             .findFirst();
-    OptionalLong term = term(json);
+    Object given = json.fields().get("term");
+    Optional<Long> term = given == null || given.equals("") ? Optional.of(0L) : wholeNumber(given);
     return new Status(
-        json.text("role").toUpperCase(Locale.ROOT), term.orElse(0), term.isEmpty(), applied);
+        json.text("role").toUpperCase(Locale.ROOT), term.orElse(0L), term.isEmpty(), applied);
   }
 
   /** Takes text, too, because that is how JSON often carries numbers of 64 bits. */
-  private static OptionalLong term(JsonObject status) {
-    Object term = status.fields().get("term");
+  static Optional<Long> wholeNumber(Object value) {
     try {
-      return OptionalLong.of(
-          term == null || term.equals("")
-              ? 0
-              : new BigDecimal(term.toString().strip()).longValueExact());
+      return Optional.ofNullable(value)
+          .map(it -> new BigDecimal(it.toString().strip()).longValueExact());
     } catch (NumberFormatException | ArithmeticException e) {
-      return OptionalLong.empty();
+      return Optional.empty();
     }
   }
 
@@ -155,7 +193,7 @@ final class WatchedNode implements AutoCloseable {
    */
   Status status() throws IOException {
     if (!probesByCommand()) {
-      return probe.ask();
+      return ask();
     }
     // A command may take longer than mqctl waits for a status, so only the poller runs it. A node
     // can restart between two polls, and its old process says nothing about the new one.
@@ -180,10 +218,13 @@ final class WatchedNode implements AutoCloseable {
 
   /** Returns the process that was started for the node; empty if that has ended. */
   private Optional<ProcessHandle> process() {
+    return pid().flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)));
+  }
+
+  private Optional<String> pid() {
     return Optional.ofNullable(node.folder())
         .flatMap(folder -> Sockets.startedPid(Path.of(folder)))
-        .filter(pid -> pid.matches("[0-9]{1,18}"))
-        .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)));
+        .filter(pid -> pid.matches("[0-9]{1,18}"));
   }
 
   private void poll() {
@@ -195,7 +236,7 @@ final class WatchedNode implements AutoCloseable {
         try {
           // Leaves out how far the node has caught up, or each write would be a change of status.
           status =
-              Optional.of(probe.ask())
+              Optional.of(ask())
                   .map(
                       now ->
                           new Status(
@@ -211,11 +252,26 @@ final class WatchedNode implements AutoCloseable {
           addEvent("role", term > 0 ? role + " in term " + term : role + remark, status);
         }
         last = status;
-        Thread.sleep(status.isPresent() && !hasNews() ? STEADY_POLL_MILLIS : POLL_MILLIS);
+        if (sendsRaft && raftAnswers.areWantedOften()) {
+          awaitQuickPoll();
+        } else {
+          Thread.sleep(status.isPresent() && !hasNews() ? STEADY_POLL_MILLIS : POLL_MILLIS);
+        }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** The requests of a storm take the place of quick polls, but only a poll records a new role. */
+  private void awaitQuickPoll() throws InterruptedException {
+    long quickNanos = TimeUnit.MILLISECONDS.toNanos(QUICK_POLL_MILLIS);
+    long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS);
+    do {
+      // A node that answers slowly still gets a rest.
+      TimeUnit.NANOSECONDS.sleep(
+          Math.max(quickNanos / 2, askedNanos + quickNanos - System.nanoTime()));
+    } while (System.nanoTime() - askedNanos < quickNanos && endNanos - System.nanoTime() > 0);
   }
 
   synchronized void addEvent(String type, String text, Optional<Status> status) {

@@ -1,5 +1,6 @@
 package io.mq.ctl.search.loop;
 
+import io.mq.ctl.chaos.verdict.RaftCoverage;
 import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.NodeError;
@@ -25,9 +26,12 @@ public record Observations(
     boolean hasMoreErrors,
     List<Observed.Lag> lags,
     List<Stopped> stopped,
-    List<FailedStart> failedStarts) {
+    List<FailedStart> failedStarts,
+    Optional<RaftCoverage> raft,
+    Optional<Observed.Forgotten> forgotten) {
   public static final Observations NONE =
-      new Observations(List.of(), false, List.of(), List.of(), List.of());
+      new Observations(
+          List.of(), false, List.of(), List.of(), List.of(), Optional.empty(), Optional.empty());
 
   public static final int MAX_ERRORS = 100;
   private static final int MAX_OTHERS = 100;
@@ -82,7 +86,12 @@ public record Observations(
             .limit(MAX_OTHERS)
             .toList(),
         stopped,
-        failedStarts);
+        failedStarts,
+        Stream.concat(raft.stream(), run.raft().stream()).reduce(RaftCoverage::plus),
+        Stream.concat(forgotten.stream(), run.forgotten().stream())
+            .reduce(
+                (first, _) ->
+                    new Observed.Forgotten(first.sentence(), first.folder(), first.runs() + 1)));
   }
 
   Observations plus(Stopped run) {
@@ -104,7 +113,8 @@ public record Observations(
     } else if (all.size() < MAX_OTHERS) {
       all.add(start);
     }
-    return new Observations(errors, hasMoreErrors, lags, stopped, List.copyOf(all));
+    return new Observations(
+        errors, hasMoreErrors, lags, stopped, List.copyOf(all), raft, forgotten);
   }
 
   /** A later call runs the stopped trials again, but may not see again what they have seen. */
@@ -119,6 +129,12 @@ public record Observations(
 
   private Observations withStopped(Stream<Stopped> runs) {
     return new Observations(
-        errors, hasMoreErrors, lags, runs.limit(MAX_OTHERS).toList(), failedStarts);
+        errors,
+        hasMoreErrors,
+        lags,
+        runs.limit(MAX_OTHERS).toList(),
+        failedStarts,
+        raft,
+        forgotten);
   }
 }

@@ -1,5 +1,6 @@
 package io.mq.ctl.search.model;
 
+import io.mq.ctl.chaos.verdict.RaftCoverage;
 import java.util.List;
 import java.util.Optional;
 
@@ -8,9 +9,25 @@ import java.util.Optional;
  *
  * @param errors one for each kind; none if the run was a violation, whose story quotes them
  * @param silence present if a run was stopped while nothing had succeeded for a while
+ * @param raft present if any rule of Raft could be checked
  */
-public record Observed(List<NodeError> errors, List<Lag> lags, Optional<Silence> silence) {
-  public static final Observed NOTHING = new Observed(List.of(), List.of(), Optional.empty());
+public record Observed(
+    List<NodeError> errors,
+    List<Lag> lags,
+    Optional<Silence> silence,
+    Optional<RaftCoverage> raft,
+    Optional<Forgotten> forgotten) {
+  public static final Observed NOTHING =
+      new Observed(List.of(), List.of(), Optional.empty(), Optional.empty(), Optional.empty());
+
+  /**
+   * A node has come back from a restart without a term, a vote or entries that it had reported.
+   *
+   * @param sentence about the first such restart
+   * @param folder of its run, within that of the search
+   * @param runs how many have had such a restart
+   */
+  public record Forgotten(String sentence, String folder, int runs) {}
 
   /**
    * A replica that stayed behind the others for long, and then caught up.

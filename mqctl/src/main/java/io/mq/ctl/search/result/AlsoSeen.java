@@ -39,6 +39,7 @@ record AlsoSeen(Observations seen, Layout layout, Path folder) {
   /** Returns all observations, in the order in which people should read them. */
   List<Item> items() {
     return Stream.of(
+            seen.forgotten().stream().map(this::item),
             seen.failedStarts().stream().map(this::item),
             seen.stopped().stream().map(this::item),
             seen.lags().stream().map(this::item),
@@ -79,6 +80,7 @@ record AlsoSeen(Observations seen, Layout layout, Path folder) {
 
   private List<Item> brief() {
     return Stream.of(
+            seen.forgotten().stream().map(this::item),
             seen.failedStarts().stream().limit(BRIEF_OTHERS).map(this::item),
             seen.stopped().stream()
                 .filter(Stopped::hasSeenSomething)
@@ -91,6 +93,16 @@ record AlsoSeen(Observations seen, Layout layout, Path folder) {
                 .map(this::item))
         .flatMap(some -> some)
         .toList();
+  }
+
+  private Item item(Observed.Forgotten lapse) {
+    return new Item(
+        "forgotten_state",
+        lapse.sentence()
+            + (lapse.runs() > 1 ? " Nodes forgot something in " + lapse.runs() + " runs." : ""),
+        List.of(),
+        lapse.folder() + "/report.html",
+        Json.object("runs", (long) lapse.runs()));
   }
 
   private Item item(FailedStart start) {

@@ -1,6 +1,7 @@
 package io.mq.ctl.search.result;
 
 import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.verdict.RaftCoverage;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.model.Outcome;
@@ -35,6 +36,7 @@ record ResultJson(Summary summary) {
     map.put("storms", summary.storms.asMaps());
     map.put("diagnostics", Finding.asMaps(summary.all()));
     map.put("also_seen", summary.seen.asMaps());
+    map.put("raft_rules", summary.raft.map(RaftCoverage::asMap).orElse(null));
     return map;
   }
 

@@ -28,6 +28,7 @@ record ResultLines(Summary summary) {
         .forEach(shown::add);
     Finding.Evidence last = shown.getLast().evidence();
     List<String> before = isVerbose ? allTrials() : someTrials(last.equals(Finding.Evidence.NONE));
+    before.addAll(summary.raftRules());
     before.addAll(review.notes());
     before.addAll(before.isEmpty() ? List.of() : List.of(""));
     List<String> after = new ArrayList<>(last.brief().isEmpty() ? List.of() : List.of(""));

@@ -50,6 +50,7 @@ public record SearchPage(
                 summary.table.legend(),
                 List.of(summary.untried.sentence()),
                 summary.notes(),
+                summary.raftRules(),
                 summary.triage.review().notes())
             .flatMap(List::stream)
             .toList(),

@@ -1,5 +1,6 @@
 package io.mq.ctl.search.result;
 
+import io.mq.ctl.chaos.verdict.RaftCoverage;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.loop.Progress;
@@ -48,6 +49,9 @@ final class Summary {
   final FailureList failures;
   final AlsoSeen seen;
 
+  /** Which rules of Raft were checked; empty if the nodes report too little for any. */
+  final Optional<RaftCoverage> raft;
+
   /** The findings that no cell shows. */
   final List<Suspicion> otherFindings;
 
@@ -73,6 +77,7 @@ final class Summary {
     pace = progress.pace();
     left = Left.of(progress);
     seen = new AlsoSeen(progress.observations(), progress.layout(), folder);
+    raft = progress.observations().raft();
     List<Attempt> stopped =
         progress.observations().stopped().stream().flatMap(it -> it.struck().stream()).toList();
     storms = StormReport.of(progress, stopped);
@@ -140,6 +145,11 @@ final class Summary {
   /** Returns what the user should know about how the tests were run and judged. */
   List<String> notes() {
     return Stream.of(warnings, remarks, failures.lines()).flatMap(List::stream).toList();
+  }
+
+  /** Returns a line that names the rules of Raft that were checked, and one for each gap. */
+  List<String> raftRules() {
+    return raft.map(RaftCoverage::sentences).orElse(List.of());
   }
 
   /** Returns the headings and rows of a table that counts the points; empty without any. */

@@ -7,11 +7,14 @@ import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.evidence.LogTimes;
 import io.mq.ctl.chaos.evidence.NodeWitness;
 import io.mq.ctl.chaos.evidence.Observation;
+import io.mq.ctl.chaos.evidence.RaftEvent;
 import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.run.RunResult;
 import io.mq.ctl.chaos.system.Obstacle;
+import io.mq.ctl.checker.workload.LostWrites;
+import io.mq.shared.check.raft.RaftState;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryRecorder;
 import io.mq.shared.history.HistoryWriter;
@@ -51,6 +54,7 @@ public final class ScriptedRun {
   private final LogTimes times;
   private final Map<NodeId, Path> logs = new TreeMap<>();
   private final List<String> events = new ArrayList<>();
+  private final List<RaftEvent> raft = new ArrayList<>();
   private long now;
 
   public ScriptedRun(Path path) throws IOException {
@@ -123,6 +127,47 @@ public final class ScriptedRun {
     return this;
   }
 
+  /** Lets a node answer {@code status} with the object {@code raft}. A process is a name. */
+  ScriptedRun reports(
+      String node,
+      String process,
+      String role,
+      long term,
+      long lastIndex,
+      long commit,
+      boolean stored) {
+    if (raft.isEmpty()) {
+      raft.add(new RaftEvent.Cluster(3, true, false));
+      evidence.add(new Course.StoredTerms(0));
+    }
+    step();
+    raft.add(
+        new RaftEvent.Report(
+            new RaftState(
+                node,
+                process,
+                now,
+                now,
+                role,
+                term,
+                RaftState.UNKNOWN,
+                commit,
+                lastIndex,
+                1,
+                Optional.empty(),
+                Optional.empty(),
+                stored)));
+    return this;
+  }
+
+  /** Makes the final read of a node. */
+  ScriptedRun finallyReads(String node, Long value) {
+    long op =
+        history.invoke(step(), LostWrites.FINAL_READER + node.substring(1), "read", KEY, null);
+    history.ok(step(), op, value, node, 0);
+    return this;
+  }
+
   public ScriptedRun suffers(String kind, String node) {
     return during(kind, node, () -> {});
   }
@@ -160,6 +205,9 @@ public final class ScriptedRun {
     times.save(folder, logs.keySet().stream().collect(Collectors.toMap(it -> it, _ -> 0L)));
     times.close();
     Files.write(folder.events(), events);
+    if (!raft.isEmpty()) {
+      Files.write(folder.raftStates(), raft.stream().map(RaftEvent::line).toList());
+    }
     return RunResult.judge(folder).save(Map.of("command", "mqctl chaos run -f cluster.yaml"));
   }
 }

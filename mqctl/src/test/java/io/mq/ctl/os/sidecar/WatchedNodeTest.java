@@ -45,7 +45,8 @@ class WatchedNodeTest {
             new SidecarConfig.Node(
                 new NodeId(1), "http://127.0.0.1:1", folder.toString(), Optional.of(probes)),
             probes,
-            Hosts.THIS_MACHINE);
+            Hosts.THIS_MACHINE,
+            new RaftAnswers(List.of("n1")));
     awaitReady(node);
     return node;
   }

@@ -1,7 +1,5 @@
 package io.mq.node.sim.cluster;
 
-import static io.mq.node.sim.engine.InvariantViolation.check;
-
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.HardState;
@@ -11,7 +9,12 @@ import io.mq.node.raft.RaftStatus;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.replica.Replica;
+import io.mq.node.sim.engine.InvariantViolation;
 import io.mq.node.sim.plan.Counters;
+import io.mq.shared.check.raft.Contradiction;
+import io.mq.shared.check.raft.ElectionSafety;
+import io.mq.shared.check.raft.RaftState;
+import io.mq.shared.check.raft.StateMachineSafety;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
 import java.nio.ByteBuffer;
@@ -22,6 +25,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /**
  * Checks the properties of Raft figure 3, of the log and of the queue after every step. It observes
@@ -46,15 +50,15 @@ public final class Invariants {
   private final List<SimNode> nodes;
   private final Counters counters;
   private final long quotaBytes;
-  private final Map<Long, NodeId> leaders = new TreeMap<>();
+  private final ElectionSafety leaders = new ElectionSafety();
+  private final StateMachineSafety states = new StateMachineSafety();
   private final Map<Long, TermLog> termLogs = new TreeMap<>();
   private final MessageInvariants messages;
   private final MembershipInvariants membership;
   private long[] committedHashes = new long[1024];
   private long[] committedTerms = new long[1024];
   private long[] committedTimes = new long[1024];
-  private long[] stateHashes = new long[1024];
-  private boolean[] stateHashKnown = new boolean[1024];
+  private boolean isLenient;
   private long committed;
   private long committedLogMillis;
   private long newestLogMillis;
@@ -72,6 +76,18 @@ public final class Invariants {
     this.seenTerm = new long[nodeCount + 1];
     this.seenCommit = new long[nodeCount + 1];
     this.seenApplied = new long[nodeCount + 1];
+  }
+
+  /**
+   * Lets a run go on although Raft is broken. These checks see every step, so they would end it
+   * long before a checker of samples could notice a planted bug.
+   */
+  public void tolerateBugs() {
+    isLenient = true;
+  }
+
+  private void check(boolean holds, String invariant, Supplier<String> details) {
+    InvariantViolation.check(holds || isLenient, invariant, details);
   }
 
   /** Returns the hash of the committed log up to {@code index}. */
@@ -195,7 +211,9 @@ public final class Invariants {
 
   /** Checks a message before it is sent. */
   void sending(SimNode node, NodeId to, ByteBuffer bytes) {
-    messages.sending(node, to, bytes);
+    if (!isLenient) {
+      messages.sending(node, to, bytes);
+    }
   }
 
   /** Checks a node after a step. */
@@ -267,12 +285,14 @@ public final class Invariants {
 
   private void elected(SimNode node, long term) {
     counters.elections++;
-    NodeId known = leaders.putIfAbsent(term, node.id());
+    Optional<Contradiction> rival = leaders.see(RaftState.leading(node.id().toString(), term, 0));
     check(
-        known == null || known.equals(node.id()),
+        rival.isEmpty(),
         "one leader per term",
-        () -> known + " and " + node.id() + " lead in term " + term);
-    messages.elected(node, term);
+        () -> rival.orElseThrow().other().node() + " and " + node.id() + " lead in term " + term);
+    if (!isLenient) {
+      messages.elected(node, term);
+    }
     long index = committed;
     while (index > 0 && committedTerms[(int) index] >= term) {
       index--;
@@ -298,8 +318,6 @@ public final class Invariants {
       committedHashes = Arrays.copyOf(committedHashes, 2 * committedHashes.length);
       committedTerms = Arrays.copyOf(committedTerms, 2 * committedTerms.length);
       committedTimes = Arrays.copyOf(committedTimes, 2 * committedTimes.length);
-      stateHashes = Arrays.copyOf(stateHashes, 2 * stateHashes.length);
-      stateHashKnown = Arrays.copyOf(stateHashKnown, 2 * stateHashKnown.length);
     }
     if (commit > committed) {
       onMajority(node, commit);
@@ -372,14 +390,9 @@ public final class Invariants {
         "committed entries are applied in order",
         () -> node.id() + " applies " + applied + " after " + seenApplied[id]);
     seenApplied[id] = applied;
-    long hash = node.replica().queues().stateHash();
-    int at = (int) applied;
-    if (!stateHashKnown[at]) {
-      stateHashKnown[at] = true;
-      stateHashes[at] = hash;
-    }
+    String hash = Long.toHexString(node.replica().queues().stateHash());
     check(
-        stateHashes[at] == hash,
+        states.see(RaftState.applying(node.id().toString(), applied, hash, 0)).isEmpty(),
         "replicas have the same state at the same index",
         () -> node.id() + " has a different state at " + applied);
   }

@@ -42,6 +42,7 @@ import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.os.clock.ClockRecord;
 import io.mq.ctl.os.process.FolderProcesses;
 import io.mq.ctl.os.sidecar.ClientProgram;
+import io.mq.ctl.os.sidecar.RaftAnswers;
 import io.mq.ctl.os.sidecar.SidecarConfig;
 import io.mq.ctl.support.ErrorLine;
 import io.mq.ctl.support.Progress;
@@ -51,6 +52,7 @@ import io.mq.shared.wire.NodeEvent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -74,6 +76,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
   private final LeasedFaults leasedFaults;
   private final PauseGuard pauseGuard = new PauseGuard();
   private final ClientLogs clientLogs = new ClientLogs();
+  private final RaftStateSource raftStates = new RaftStateSource();
   private final long sidecarLogSize;
   private final Optional<ProgramState> sidecar;
   private final Optional<Machines> machines;
@@ -189,7 +192,24 @@ public abstract class ClusterSystem implements SystemUnderTest {
 
   /** Asks all nodes through their admin API. */
   protected final ClusterHealth health() {
-    return ClusterHealth.of(cluster.state(), admin);
+    Instant asked = Instant.now();
+    ClusterHealth health = ClusterHealth.of(cluster.state(), admin);
+    raftStates.add(health, asked);
+    return health;
+  }
+
+  @Override
+  public final RaftAnswers.Batch takeRaftStates(Instant since, boolean often) {
+    ClusterState layout = cluster.layout();
+    return raftStates.take(
+        sidecar.map(_ -> layout),
+        () ->
+            layout.nodeIds().stream()
+                .map(NodeId::toString)
+                .filter(node -> !isMember(node))
+                .collect(Collectors.toSet()),
+        since,
+        often);
   }
 
   @Override

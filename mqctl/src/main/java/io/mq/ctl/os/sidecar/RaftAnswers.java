@@ -1,0 +1,99 @@
+package io.mq.ctl.os.sidecar;
+
+import io.mq.shared.check.raft.RaftState;
+import io.mq.shared.json.JsonObject;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The latest answers to {@code status} that had the object {@code raft}, whoever has asked. They
+ * wait here until a run fetches them. Thread-safe.
+ */
+public final class RaftAnswers {
+
+  /**
+   * Some answers.
+   *
+   * @param next the number of the first answer after them
+   * @param states their times are in nanoseconds since the epoch
+   * @param problems a sentence about each field that was of no use, by the field's name
+   */
+  public record Batch(long next, List<RaftState> states, Map<String, String> problems) {
+
+    public static final Batch EMPTY = new Batch(0, List.of(), Map.of());
+  }
+
+  private record Answer(long number, RaftState state, Map<String, String> problems) {}
+
+  /** The oldest answers are dropped beyond this. That can hide a violation, but not invent one. */
+  private static final int MAX_ANSWERS = 4_096;
+
+  /** An unchanged state still shows that its process lives on, so it is repeated now and then. */
+  private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
+
+  /** The nodes are asked often for so long after a run has last wished for that. */
+  private static final long WISH_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private final List<String> nodes;
+  private final Deque<Answer> answers = new ArrayDeque<>();
+  private final Map<String, RaftState> latest = new HashMap<>();
+  private long next;
+  private volatile long oftenUntilNanos = System.nanoTime();
+
+  RaftAnswers(List<String> nodes) {
+    this.nodes = nodes;
+  }
+
+  /** Returns the time as answers have it. */
+  public static long epochNanos(Instant time) {
+    return ChronoUnit.NANOS.between(Instant.EPOCH, time);
+  }
+
+  /** Takes an answer that has just come. */
+  synchronized void add(String node, String process, Instant asked, JsonObject status) {
+    RaftFields fields = new RaftFields(status, nodes);
+    RaftState state = fields.state(node, process, epochNanos(asked), epochNanos(Instant.now()));
+    RaftState before = latest.get(node);
+    if (before != null
+        && Math.abs(state.nanos() - before.nanos()) < REPEAT_NANOS
+        && state.at(before.askedNanos(), before.nanos()).equals(before)) {
+      return;
+    }
+    latest.put(node, state);
+    if (answers.size() == MAX_ANSWERS) {
+      answers.removeFirst();
+    }
+    answers.addLast(new Answer(next++, state, fields.problems()));
+  }
+
+  /**
+   * Returns the answers from a number on that were asked for after some time.
+   *
+   * @param often whether the nodes should be asked often from now on
+   */
+  synchronized Batch since(long number, long epochNanos, boolean often) {
+    if (often) {
+      oftenUntilNanos = System.nanoTime() + WISH_NANOS;
+    }
+    List<Answer> fresh =
+        answers.reversed().stream()
+            .takeWhile(it -> it.number() >= number)
+            .filter(it -> it.state().askedNanos() >= epochNanos)
+            .toList()
+            .reversed();
+    Map<String, String> problems = new TreeMap<>();
+    fresh.forEach(it -> it.problems().forEach(problems::putIfAbsent));
+    return new Batch(next, fresh.stream().map(Answer::state).toList(), problems);
+  }
+
+  boolean areWantedOften() {
+    return oftenUntilNanos - System.nanoTime() > 0;
+  }
+}
