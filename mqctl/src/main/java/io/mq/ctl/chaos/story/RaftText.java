@@ -64,14 +64,11 @@ public final class RaftText {
               now.term(),
               other.node().equals(now.node()) ? "it" : Sentence.node(other.node()));
       case STATE_MACHINE_SAFETY ->
-          Sentence.of(
-              "after applying entry %d, %s has state %s, but %s had state %s (at %s)",
-              now.applied(),
-              node,
-              now.hash().orElseThrow(),
-              Sentence.node(other.node()),
-              other.hash().orElseThrow(),
-              Sentence.time(other.nanos()));
+          now.node().equals(other.node())
+              ? Sentence.of("%s had two different states after entry %d", node, now.applied())
+              : Sentence.of(
+                  "%s and %s had different states after entry %d",
+                  Sentence.node(other.node()), node, now.applied());
       case RISING_TERM ->
           Sentence.of(
               isBack

@@ -95,8 +95,19 @@ public final class InvariantChecker {
     if (hash != null) {
       states
           .see(RaftState.applying(node, index, hash, nanos))
-          .ifPresent(it -> add(Kind.STATE_DIVERGED, RaftText.clause(it), nanos));
+          .ifPresent(it -> add(Kind.STATE_DIVERGED, difference(it.accused(), it.other()), nanos));
     }
+  }
+
+  private static Sentence difference(RaftState now, RaftState known) {
+    return Sentence.of(
+        "after applying entry %d, %s has state %s, but %s had state %s (at %s)",
+        now.applied(),
+        Sentence.node(now.node()),
+        now.hash().orElseThrow(),
+        Sentence.node(known.node()),
+        known.hash().orElseThrow(),
+        Sentence.time(known.nanos()));
   }
 
   /** Takes a node's own finding, after which it applies too few entries to be compared here. */
