@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -68,7 +69,12 @@ class ClusterFilesIT {
       Ended resized = mqctl.run("cluster up --name demo -n 7 --election-timeout 1s");
       assertEquals(2, resized.status());
       assertFalse(resized.err().contains("ignored"), resized.err());
-      mqctl.run("cluster add").done();
+      Map<String, String> state = Map.of("XDG_STATE_HOME", mqctl.state().toString());
+      try (Screen logs = new Screen(state, mqctl.launcher(), "logs", "-f", "-n", "1")) {
+        logs.await("Z n1 ");
+        mqctl.run("cluster add").done();
+        logs.await("Z n4 ");
+      }
       mqctl.run("cluster remove n3").done();
       final List<String> urls = mqctl.clientUrls("demo");
       assertTrue(sharesItsCache(mqctl, "demo"));

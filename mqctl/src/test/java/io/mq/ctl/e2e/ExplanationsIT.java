@@ -175,6 +175,16 @@ class ExplanationsIT {
   }
 
   @Test
+  void bench_without_a_majority_gives_up_and_has_no_topic_to_delete() {
+    mqctl.run("kill all").done();
+
+    Tool.Ended ended = mqctl.run("bench put");
+
+    assertEquals(3, ended.status(), ended.toString());
+    assertFalse(ended.err().contains("could not delete"), ended.err());
+  }
+
+  @Test
   void up_and_down_take_a_name_and_leave_other_clusters_alone() {
     for (String mistake :
         List.of("up 5", "up five.yaml", "up a --name b", "down a --purge --cluster default")) {

@@ -17,7 +17,12 @@ public final class ShutdownGuard implements AutoCloseable {
   private volatile boolean shuttingDown;
 
   public ShutdownGuard() {
-    Runtime.getRuntime().addShutdownHook(hook);
+    try {
+      Runtime.getRuntime().addShutdownHook(hook);
+    } catch (IllegalStateException e) {
+      shuttingDown = true; // Ctrl-C came between two requests of a command.
+      thread.interrupt();
+    }
   }
 
   private void interruptAndWait() {
