@@ -81,7 +81,7 @@ class Report {
     byId('story').textContent = run.story.join('\n');
     byId('kept').hidden = !run.dataCommand;
     byId('data-command').textContent = run.dataCommand;
-    byId('reported').hidden = !run.states.length;
+    byId('to-states').hidden = byId('reported').hidden = !run.states.length;
     byId('states').textContent = run.states.join('\n');
     byId('untested').hidden = !run.untested.length;
     byId('not-tested').textContent = run.untested.join('\n');

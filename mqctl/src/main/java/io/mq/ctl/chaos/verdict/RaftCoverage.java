@@ -93,7 +93,7 @@ public record RaftCoverage(
     }
     if (hasLostData) {
       sentences.add(
-          "Once a fault may have cost a node its data, only its terms and votes were checked.");
+          "In a run with a fault that can cost a node its data, most checks ended there.");
     }
     sentences.addAll(notes);
     return sentences;
