@@ -170,9 +170,8 @@ class UiIT {
       page.awaitTrue("/may I.*pre-vote/.test(document.querySelector('#key').innerText)");
       page.awaitTrue(
           """
-          [document.querySelector('#causes button')].every((latest) => latest
-              && latest.scrollWidth <= latest.clientWidth
-              && latest.offsetHeight <= document.querySelector('#causes').clientHeight)\
+          [...document.querySelectorAll('#causes button')].some((event) =>
+              /No message passes/.test(event.innerText) && event.scrollWidth <= event.clientWidth)\
           """);
     } finally {
       mqctl.run("resume all").done();

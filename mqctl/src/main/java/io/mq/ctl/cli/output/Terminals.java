@@ -60,7 +60,8 @@ public record Terminals(boolean in, boolean out, boolean err) {
   private static int askColumns(int descriptor) {
     try {
       // The answer comes on the other one of the two.
-      String script = "exec stty size <&" + descriptor + (descriptor == 1 ? " >&2" : "");
+      String script =
+          "exec stty size <&" + descriptor + (descriptor == 1 ? " >&2" : " 2>/dev/null");
       ProcessBuilder stty = new ProcessBuilder("/bin/sh", "-c", script);
       String size =
           descriptor == 1
