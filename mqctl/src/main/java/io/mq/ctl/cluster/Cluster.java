@@ -15,6 +15,7 @@ import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.os.process.FolderProcesses;
+import io.mq.ctl.os.process.ProcessIdentity;
 import io.mq.ctl.os.process.Signal;
 import io.mq.ctl.os.process.TemporaryFolder;
 import io.mq.ctl.support.ClusterException;
@@ -28,7 +29,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -47,6 +50,8 @@ public final class Cluster {
   private static final long ELECTION_DELAY_MILLIS = 300;
 
   private final ClusterFolder folder;
+  private final Map<NodeId, ProcessIdentity> launched = new ConcurrentHashMap<>();
+  private final AtomicInteger launches = new AtomicInteger();
   private final Map<String, String> environment;
   private Consumer<Cluster> confirmation = _ -> {};
   private Runnable beforeElection = () -> {};
@@ -261,7 +266,22 @@ public final class Cluster {
    */
   public void launch(Collection<NodeId> nodes) {
     host().require(Ability.PROCESSES, "start nodes");
-    locked(Progress.NONE, each -> each.launch(records(nodes)));
+    launches.incrementAndGet();
+    try {
+      locked(Progress.NONE, each -> each.launch(records(nodes)));
+      ClusterState state = layout();
+      nodes.forEach(node -> state.node(node).process().ifPresent(it -> launched.put(node, it)));
+    } finally {
+      launches.decrementAndGet();
+    }
+  }
+
+  /**
+   * Returns true if {@link #launch} of this object may have started a node's process. Thread-safe.
+   */
+  public boolean mayHaveLaunched(NodeRecord node) {
+    return launches.get() > 0
+        || node.process().equals(Optional.ofNullable(launched.get(node.id())));
   }
 
   /**

@@ -98,6 +98,37 @@ class GuidesIT {
   }
 
   @Test
+  void the_fixed_raft_is_not_accused_if_its_user_wipes_a_node_during_a_run() throws Exception {
+    try (Tool mqctl = new Tool()) {
+      Files.createSymbolicLink(mqctl.state().resolve("examples"), Tool.root().resolve("examples"));
+      String copy = blocks("docs/testing/raft.md", "sh").getFirst();
+      Path folder = Path.of(mqctl.shell(mqctl.state(), copy + "pwd").done());
+      for (String diff : blocks("docs/testing/raft.md", "diff")) {
+        apply(diff, folder.resolve("raft.py"));
+      }
+
+      Ended run =
+          mqctl.shell(
+              folder,
+              """
+              awaits() { until cat runs/2*/raft-states.jsonl | tail -n 20 | grep -q "$1"; do sleep 0.1; done; }
+              mqctl cluster up -f cluster.yaml
+              mqctl chaos run --faults none --duration 10m &
+              awaits '"n3".*"commit":[1-9][0-9]'
+              mqctl wipe n3 --yes && mqctl start n3
+              until grep -q data-loss runs/2*/raft-states.jsonl; do sleep 0.1; done
+              awaits '"n3".*"commit":[1-9][0-9]'
+              kill $! && wait
+              mqctl chaos check runs/latest
+              """);
+
+      assertTrue(
+          Files.readString(folder.resolve("runs/latest/raft-states.jsonl")).contains("data-loss"));
+      assertEquals(5, run.status(), run.toString());
+    }
+  }
+
+  @Test
   void the_file_for_a_course_starts_a_program_whose_search_finds_its_bug() throws Exception {
     String page = "docs/testing/courses.md";
     List<Step> steps = steps(page);

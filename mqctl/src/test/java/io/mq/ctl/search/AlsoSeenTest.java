@@ -234,7 +234,7 @@ class AlsoSeenTest {
     UnaryOperator<Result> reporting =
         it -> {
           boolean hasFault = it.faults().haveActed();
-          RaftRule rule = hasFault ? RaftRule.RISING_TERM : RaftRule.ELECTION_SAFETY;
+          RaftRule rule = hasFault ? RaftRule.RISING_TERMS : RaftRule.ELECTION_SAFETY;
           RaftCoverage checked =
               new RaftCoverage(
                   List.of(rule), List.of(RaftCoverage.Field.TERM), false, true, List.of());

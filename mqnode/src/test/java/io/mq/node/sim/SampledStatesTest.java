@@ -120,7 +120,7 @@ class SampledStatesTest {
    */
   @ParameterizedTest
   @CsvSource({
-    "VOTE_TWICE, NETWORK, SINGLE_VOTE",
+    "VOTE_TWICE, NETWORK, ONE_VOTE_PER_TERM",
     "VOTE_FOR_ANY_LOG, CRASH, LEADER_COMPLETENESS",
     "KEEP_CONFLICTS, NETWORK, STATE_MACHINE_SAFETY"
   })

@@ -160,7 +160,8 @@ public final class WorkloadDriver implements Driver {
   @Override
   public IntPredicate probe() {
     Map<Integer, RecordedClient> clients = new HashMap<>();
-    return node -> generator.isServed(clients.computeIfAbsent(node, _ -> client("recovery", node)));
+    return node ->
+        generator.isServed(clients.computeIfAbsent(node, _ -> client(LostWrites.PROBER, node)));
   }
 
   @Override

@@ -55,6 +55,7 @@ final class RaftWatch implements AutoCloseable {
 
   private Supplier<List<Nemesis.Span>> faults = List::of;
   private volatile boolean hasProof;
+  private boolean canReport;
   private Optional<Writer> out = Optional.empty();
   private Optional<IOException> failure = Optional.empty();
 
@@ -87,7 +88,9 @@ final class RaftWatch implements AutoCloseable {
   }
 
   private void fetch(boolean often) throws IOException {
-    RaftAnswers.Batch batch = system.takeRaftStates(clock.start(), often);
+    Optional<RaftAnswers.Batch> taken = system.takeRaftStates(clock.start(), often);
+    canReport |= taken.isPresent();
+    RaftAnswers.Batch batch = taken.orElse(RaftAnswers.Batch.EMPTY);
     if (batch.states().isEmpty()) {
       return;
     }
@@ -115,11 +118,12 @@ final class RaftWatch implements AutoCloseable {
     for (RaftState state : batch.states()) {
       add(new RaftEvent.Report(state.at(state.askedNanos() - start, state.nanos() - start)));
     }
+    out.get().flush();
     hasProof = !findings.violations().isEmpty();
   }
 
   private boolean mayHaveLostData(List<FaultKind> kinds) {
-    if (kinds.stream().anyMatch(it -> it.has(Impact.DAMAGES))) {
+    if (system.takeForeignStart() || kinds.stream().anyMatch(it -> it.has(Impact.DAMAGES))) {
       return true;
     }
     long startMillis = clock.start().toEpochMilli();
@@ -152,9 +156,7 @@ final class RaftWatch implements AutoCloseable {
     }
     fetch(false);
     findings.breaches().forEach(evidence::add);
-    if (out.isEmpty()
-        && hasTerms
-        && system.traits().messages() == SystemUnderTest.Selectable.NONE) {
+    if (out.isEmpty() && hasTerms && canReport && !system.traits().isMqnode()) {
       evidence.add(new Course.TermsOnly(clock.nanos()));
     }
   }

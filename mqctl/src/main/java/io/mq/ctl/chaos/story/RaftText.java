@@ -24,18 +24,18 @@ public final class RaftText {
       case ELECTION_SAFETY -> "Election Safety";
       case LEADER_COMPLETENESS -> "Leader Completeness";
       case STATE_MACHINE_SAFETY -> "State Machine Safety";
-      case RISING_TERM -> "Rising Terms";
-      case SINGLE_VOTE -> "One Vote per Term";
-      case KEPT_ENTRIES -> "Durable Commits";
+      case RISING_TERMS -> "Rising Terms";
+      case ONE_VOTE_PER_TERM -> "One Vote per Term";
+      case DURABLE_COMMITS -> "Durable Commits";
       case MAJORITY_OF_VOTES -> "Majority of Votes";
     };
   }
 
   private static String section(RaftRule rule) {
     return switch (rule) {
-      case RISING_TERM -> "5.1";
-      case ELECTION_SAFETY, SINGLE_VOTE, MAJORITY_OF_VOTES -> "5.2";
-      case KEPT_ENTRIES -> "5.3";
+      case RISING_TERMS -> "5.1";
+      case ELECTION_SAFETY, ONE_VOTE_PER_TERM, MAJORITY_OF_VOTES -> "5.2";
+      case DURABLE_COMMITS -> "5.3";
       case LEADER_COMPLETENESS -> "5.4";
       case STATE_MACHINE_SAFETY -> "5.4.3";
     };
@@ -69,7 +69,7 @@ public final class RaftText {
               : Sentence.of(
                   "%s and %s had different states after entry %d",
                   Sentence.node(other.node()), node, now.applied());
-      case RISING_TERM ->
+      case RISING_TERMS ->
           Sentence.of(
               isBack
                   ? "%s had been in term %d, and came back in term %d"
@@ -77,15 +77,15 @@ public final class RaftText {
               node,
               other.term(),
               now.term());
-      case SINGLE_VOTE ->
+      case ONE_VOTE_PER_TERM ->
           Sentence.of(
               "%s voted for %s in term %d, and %s with %s in the same term",
               node,
               vote(other),
               now.term(),
               isBack ? "came back" : "went on",
-              hasVoted(now) ? Sentence.of("a vote for %s", vote(now)) : "no vote");
-      case KEPT_ENTRIES ->
+              now.hasVoted() ? Sentence.of("a vote for %s", vote(now)) : "no vote");
+      case DURABLE_COMMITS ->
           Sentence.of(
               "%s %s entries that it had committed",
               node, isBack ? "came back without" : "dropped");
@@ -98,10 +98,6 @@ public final class RaftText {
     };
   }
 
-  private static boolean hasVoted(RaftState state) {
-    return !state.vote().orElse(RaftState.NO_VOTE).equals(RaftState.NO_VOTE);
-  }
-
   private static Sentence vote(RaftState state) {
     return Sentence.node(state.vote().orElseThrow());
   }
@@ -110,30 +106,40 @@ public final class RaftText {
   static Sentence reported(Contradiction breach, RaftState state) {
     Sentence fields =
         switch (breach.rule()) {
-          case ELECTION_SAFETY, RISING_TERM -> Sentence.EMPTY;
-          case LEADER_COMPLETENESS, KEPT_ENTRIES ->
+          case ELECTION_SAFETY, RISING_TERMS -> Sentence.EMPTY;
+          case LEADER_COMPLETENESS, DURABLE_COMMITS ->
               Sentence.of(", last entry %s, commit %s", lastEntry(state), number(state.commit()));
           case STATE_MACHINE_SAFETY ->
               Sentence.of(", applied %d, hash %s", state.applied(), state.hash().orElseThrow());
-          case SINGLE_VOTE, MAJORITY_OF_VOTES ->
-              hasVoted(state)
+          case ONE_VOTE_PER_TERM, MAJORITY_OF_VOTES ->
+              state.hasVoted()
                   ? Sentence.of(", voted for %s", vote(state))
                   : Sentence.of(", no vote");
         };
     return Sentence.of(
-        "%s reported: %s%s%s%s",
+        "%s reported%s: %s%s%s%s",
         Sentence.node(state.node()),
+        side(breach, state),
         state.role(),
         state.term() == RaftState.UNKNOWN ? "" : " in term " + state.term(),
         fields,
         state.equals(breach.accused()) ? "  <- " + flaw(breach) : "");
   }
 
+  /** A kill takes a moment, so the times in a story may not show which process has answered. */
+  private static String side(Contradiction breach, RaftState state) {
+    RaftState now = breach.accused();
+    if (!now.node().equals(breach.other().node()) || now.isOfSameProcess(breach.other())) {
+      return "";
+    }
+    return state.nanos() < breach.nanos() ? " before it went away" : " when it was back";
+  }
+
   private static String flaw(Contradiction breach) {
     RaftState now = breach.accused();
     long commit = breach.other().commit();
     return switch (breach.rule()) {
-      case LEADER_COMPLETENESS, KEPT_ENTRIES -> {
+      case LEADER_COMPLETENESS, DURABLE_COMMITS -> {
         if (!now.isShorterThanCommitOf(breach.other())) {
           yield "lacks the entry " + lastEntry(breach.other());
         }
@@ -143,8 +149,8 @@ public final class RaftText {
       }
       case ELECTION_SAFETY -> "a second leader";
       case STATE_MACHINE_SAFETY -> "another hash";
-      case RISING_TERM -> "an earlier term";
-      case SINGLE_VOTE -> hasVoted(now) ? "a second vote" : "the vote is gone";
+      case RISING_TERMS -> "an earlier term";
+      case ONE_VOTE_PER_TERM -> now.hasVoted() ? "a second vote" : "the vote is gone";
       case MAJORITY_OF_VOTES -> "too few votes";
     };
   }
@@ -156,7 +162,7 @@ public final class RaftText {
     columns.put("node", it -> wording.name(it.node()));
     columns.put("role", RaftState::role);
     columns.put("term", it -> number(it.term()));
-    columns.put("vote", it -> hasVoted(it) ? wording.of(vote(it)) : NONE);
+    columns.put("vote", it -> it.hasVoted() ? wording.of(vote(it)) : NONE);
     columns.put("last entry", RaftText::lastEntry);
     columns.put("commit", it -> number(it.commit()));
     columns.put("applied", it -> number(it.applied()));

@@ -134,9 +134,18 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
    *
    * @param since earlier ones are left out
    * @param often whether the nodes should be asked every few milliseconds for a while
+   * @return empty if the nodes have no way to report any
    */
-  default RaftAnswers.Batch takeRaftStates(Instant since, boolean often) {
-    return RaftAnswers.Batch.EMPTY;
+  default Optional<RaftAnswers.Batch> takeRaftStates(Instant since, boolean often) {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns true if another command has started a node since the last call. It may have wiped the
+   * node first. For one thread.
+   */
+  default boolean takeForeignStart() {
+    return false;
   }
 
   /** Returns the nodes that may have no process, without asking them. */

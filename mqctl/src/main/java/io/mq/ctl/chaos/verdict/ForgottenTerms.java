@@ -62,7 +62,7 @@ public final class ForgottenTerms {
   /** Returns a sentence about the first thing that a node has forgotten, without a full stop. */
   public static Optional<Sentence> forgetting(Facts facts) {
     if (facts.evidence().last(Course.StoredTerms.class).isEmpty()
-        || facts.raft().violations().stream().anyMatch(it -> it.rule() == RaftRule.RISING_TERM)) {
+        || facts.raft().violations().stream().anyMatch(it -> it.rule() == RaftRule.RISING_TERMS)) {
       return Optional.empty();
     }
     return steadyFall(facts)

@@ -55,7 +55,7 @@ public record RaftCoverage(
         case COMMIT -> state.commit() != RaftState.UNKNOWN;
         case LAST_INDEX -> state.lastIndex() != RaftState.UNKNOWN;
         case LAST_TERM -> state.lastTerm() != RaftState.UNKNOWN;
-        case VOTED_FOR -> state.vote().isPresent();
+        case VOTED_FOR -> state.hasVoted();
         case HASH -> state.hash().isPresent();
         case STORED -> state.stored();
       };
@@ -93,13 +93,18 @@ public record RaftCoverage(
     }
     if (hasLostData) {
       sentences.add(
-          "In a run with a fault that can cost a node its data, most checks ended there.");
+          "After a node may have lost its data, a run checked only terms and votes, on all nodes.");
     }
     sentences.addAll(notes);
     return sentences;
   }
 
   private List<String> advice() {
+    if (!fields.contains(Field.TERM) && !checked.isEmpty()) {
+      return List.of(
+          "Most other rules need term; send it only if you can read it at the same moment as"
+              + " role.");
+    }
     Map<List<Field>, List<RaftRule>> byLack = new LinkedHashMap<>();
     for (RaftRule rule : RaftRule.values()) {
       if (!missing(rule).isEmpty()) {
@@ -126,11 +131,11 @@ public record RaftCoverage(
   private List<Field> missing(RaftRule rule) {
     Stream<Field> needed =
         switch (rule) {
-          case ELECTION_SAFETY, RISING_TERM -> Stream.of(Field.TERM);
+          case ELECTION_SAFETY, RISING_TERMS -> Stream.of(Field.TERM);
           case LEADER_COMPLETENESS -> Stream.of(Field.TERM, Field.COMMIT, Field.LAST_INDEX);
           case STATE_MACHINE_SAFETY -> Stream.of(Field.APPLIED, Field.HASH);
-          case SINGLE_VOTE, MAJORITY_OF_VOTES -> Stream.of(Field.TERM, Field.VOTED_FOR);
-          case KEPT_ENTRIES -> Stream.of(Field.COMMIT, Field.LAST_INDEX);
+          case ONE_VOTE_PER_TERM, MAJORITY_OF_VOTES -> Stream.of(Field.TERM, Field.VOTED_FOR);
+          case DURABLE_COMMITS -> Stream.of(Field.COMMIT, Field.LAST_INDEX);
         };
     return needed.filter(it -> !fields.contains(it)).toList();
   }

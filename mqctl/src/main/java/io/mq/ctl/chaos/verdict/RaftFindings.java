@@ -77,9 +77,9 @@ public final class RaftFindings implements Consumer<RaftEvent> {
       case ELECTION_SAFETY -> InvariantChecker.Kind.TWO_LEADERS;
       case LEADER_COMPLETENESS -> InvariantChecker.Kind.LEADER_INCOMPLETE;
       case STATE_MACHINE_SAFETY -> InvariantChecker.Kind.STATE_DIVERGED;
-      case RISING_TERM -> InvariantChecker.Kind.TERM_FELL;
-      case SINGLE_VOTE -> InvariantChecker.Kind.VOTE_CHANGED;
-      case KEPT_ENTRIES -> InvariantChecker.Kind.COMMITTED_ENTRY_LOST;
+      case RISING_TERMS -> InvariantChecker.Kind.TERM_FELL;
+      case ONE_VOTE_PER_TERM -> InvariantChecker.Kind.VOTE_CHANGED;
+      case DURABLE_COMMITS -> InvariantChecker.Kind.COMMITTED_ENTRY_LOST;
       case MAJORITY_OF_VOTES -> InvariantChecker.Kind.LEADER_WITHOUT_MAJORITY;
     };
   }

@@ -14,18 +14,24 @@ import java.util.Set;
 
 /**
  * Tells a lost write from a stale read. Both are a read that misses an acknowledged write. The
- * write is lost if the final reads miss it too, at every node, once the system serves again.
+ * write is lost if the final reads miss it too, at every node, although the system shows a new
+ * write at once after its faults.
  */
 public final class LostWrites {
 
   /** Begins the names of the clients that make the final reads; there is one for each node. */
   public static final String FINAL_READER = "drain";
 
+  /** Begins the names of the clients that test whether the system serves again. */
+  public static final String PROBER = "recovery";
+
   private LostWrites() {}
 
   /** Returns true if a violation is a stale read of a write that no node returns any more. */
   public static boolean isShownBy(Violation violation, History history) {
-    if (violation.kind() != Violation.Kind.STALE_READ) {
+    if (violation.kind() != Violation.Kind.STALE_READ
+        || history.faults().isEmpty()
+        || !showsNewWrite(history)) {
       return false;
     }
     Set<String> readers = new HashSet<>();
@@ -49,6 +55,23 @@ public final class LostWrites {
         && lastReads.values().stream().noneMatch(it -> it.outcome() == Outcome.UNKNOWN)
         && !answers.isEmpty()
         && answers.stream().allMatch(read -> missesWrite(read, updates));
+  }
+
+  /** The control: a system that answers from an old cache misses a new write, too. */
+  private static boolean showsNewWrite(History history) {
+    List<Operation> probes =
+        history.operations().stream()
+            .filter(it -> it.process().startsWith(PROBER) && it.outcome() == Outcome.OK)
+            .toList();
+    Set<Object> written = new HashSet<>();
+    for (Operation each : probes) {
+      if (each.kind() != Operation.Kind.READ) {
+        written.add(LinearizationSearch.newValue(each));
+      } else if (written.contains(LinearizationSearch.seenValue(each))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns true if a write was acknowledged between that of the value and the read. */

@@ -114,7 +114,7 @@ public final class EntriesCommand extends BaseCommand {
     String token = context().environment().getOrDefault("MQ_TOKEN", "").strip();
     List<NodeHealth> answering = asked.stream().filter(node -> node.state().isPresent()).toList();
     if (token.isEmpty()
-        || answering.stream().allMatch(node -> node.state().get().users() == null)) {
+        || answering.stream().allMatch(node -> node.state().get().users().isEmpty())) {
       return _ -> true;
     }
     var _ = context().withToken(ClientSettings.DEFAULT); // Rejects a malformed token.
@@ -128,7 +128,7 @@ public final class EntriesCommand extends BaseCommand {
       AdminClient admin, List<NodeHealth> nodes, String token, String topic) {
     for (NodeHealth node : nodes) {
       try {
-        if (node.state().orElseThrow().users() != null) {
+        if (node.state().orElseThrow().users().isPresent()) {
           return admin.mayPeek(node.node(), token, topic);
         }
       } catch (IOException e) {

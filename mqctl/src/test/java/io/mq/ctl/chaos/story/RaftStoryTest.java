@@ -137,6 +137,7 @@ class RaftStoryTest {
         run()
             .suffers("kill", "n1")
             .reads("n2", null)
+            .recovers(99L)
             .finallyReads("n1", null)
             .finallyReads("n2", null)
             .end();
@@ -158,6 +159,7 @@ class RaftStoryTest {
         run()
             .suffers("kill", "n1")
             .reads("n2", null)
+            .recovers(99L)
             .finallyReads("n1", 1L)
             .finallyReads("n2", null)
             .end();
@@ -167,8 +169,41 @@ class RaftStoryTest {
 
   @Test
   void a_write_that_another_has_replaced_is_not_called_lost() throws IOException {
-    RunResult result = run().reads("n2", null).writes("n1", 2).finallyReads("n1", 2L).end();
+    RunResult result =
+        run()
+            .suffers("kill", "n1")
+            .reads("n2", null)
+            .writes("n1", 2)
+            .recovers(99L)
+            .finallyReads("n1", 2L)
+            .end();
 
     assertEquals("STALE READ", result.verdict().symptom().orElseThrow().label());
+  }
+
+  @Test
+  void a_cache_that_also_misses_a_new_write_has_lost_nothing() throws IOException {
+    RunResult result =
+        run().suffers("kill", "n1").reads("n2", null).recovers(null).finallyReads("n1", null).end();
+
+    assertEquals("STALE READ", result.verdict().symptom().orElseThrow().label());
+  }
+
+  @Test
+  void a_story_says_which_state_came_before_a_restart() throws IOException {
+    RunResult result =
+        run()
+            .reports("n2", "b", "follower", 6, 9, 9, true)
+            .reports("n2", "c", "follower", 5, 9, 9, true)
+            .end();
+
+    assertTrue(
+        told(result)
+            .contains(
+                """
+                12:00:00.300 n2 reported before it went away: follower in term 6
+                12:00:00.400 n2 reported when it was back: follower in term 5  <- an earlier term
+                """),
+        told(result));
   }
 }

@@ -160,6 +160,15 @@ public final class ScriptedRun {
     return this;
   }
 
+  /** Writes 99 to another key after the faults, and reads it back. */
+  ScriptedRun recovers(Long readBack) {
+    long write = history.invoke(step(), LostWrites.PROBER + 1, "write", "k1", 99L);
+    history.ok(step(), write, null, "n1", 0);
+    long read = history.invoke(step(), LostWrites.PROBER + 1, "read", "k1", null);
+    history.ok(step(), read, readBack, "n1", 0);
+    return this;
+  }
+
   /** Makes the final read of a node. */
   ScriptedRun finallyReads(String node, Long value) {
     long op =

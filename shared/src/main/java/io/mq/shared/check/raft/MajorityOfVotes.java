@@ -26,7 +26,7 @@ final class MajorityOfVotes {
   }
 
   Optional<Contradiction> see(RaftState state) {
-    if (state.term() <= 0 || state.vote().orElse(RaftState.NO_VOTE).equals(RaftState.NO_VOTE)) {
+    if (state.term() <= 0 || !state.hasVoted()) {
       return Optional.empty();
     }
     Election election = byTerm.getOrAdd(state.term(), new Election());

@@ -41,7 +41,7 @@ final class NodeMemory {
     }
     Optional<RaftState> higher = term.filter(it -> it.term() > state.term());
     term = Optional.of(state);
-    return higher.map(it -> new Contradiction(RaftRule.RISING_TERM, state, it));
+    return higher.map(it -> new Contradiction(RaftRule.RISING_TERMS, state, it));
   }
 
   private Optional<Contradiction> seeVote(RaftState state) {
@@ -50,8 +50,8 @@ final class NodeMemory {
     }
     Optional<RaftState> other =
         vote.filter(it -> it.term() == state.term() && !it.vote().equals(state.vote()));
-    vote = state.vote().filter(it -> !it.equals(RaftState.NO_VOTE)).map(_ -> state);
-    return other.map(it -> new Contradiction(RaftRule.SINGLE_VOTE, state, it));
+    vote = Optional.of(state).filter(RaftState::hasVoted);
+    return other.map(it -> new Contradiction(RaftRule.ONE_VOTE_PER_TERM, state, it));
   }
 
   private Optional<Contradiction> seeLog(RaftState state) {
@@ -72,6 +72,6 @@ final class NodeMemory {
     if (state.endsAtCommit()) {
       commitAtEndOfLog = Optional.of(state);
     }
-    return lost.map(it -> new Contradiction(RaftRule.KEPT_ENTRIES, state, it));
+    return lost.map(it -> new Contradiction(RaftRule.DURABLE_COMMITS, state, it));
   }
 }

@@ -53,8 +53,8 @@ public final class RaftChecker {
   public void see(RaftState state) {
     memories.computeIfAbsent(state.node(), _ -> new NodeMemory()).see(state).forEach(this::weigh);
     boolean hasTerm = state.term() > 0;
-    note(RaftRule.RISING_TERM, hasTerm);
-    note(RaftRule.SINGLE_VOTE, hasTerm && state.vote().isPresent());
+    note(RaftRule.RISING_TERMS, hasTerm);
+    note(RaftRule.ONE_VOTE_PER_TERM, hasTerm && state.hasVoted());
     if (mayHaveLostData) {
       return;
     }
@@ -65,10 +65,10 @@ public final class RaftChecker {
     note(RaftRule.ELECTION_SAFETY, hasTerm);
     note(RaftRule.LEADER_COMPLETENESS, hasTerm && hasLog);
     note(RaftRule.STATE_MACHINE_SAFETY, hashes.hasCompared());
-    note(RaftRule.KEPT_ENTRIES, hasLog);
+    note(RaftRule.DURABLE_COMMITS, hasLog);
     if (!hasOtherMembers) {
       majority.see(state).ifPresent(this::accuse);
-      note(RaftRule.MAJORITY_OF_VOTES, hasTerm && state.vote().isPresent());
+      note(RaftRule.MAJORITY_OF_VOTES, hasTerm && state.hasVoted());
     }
   }
 
@@ -80,7 +80,7 @@ public final class RaftChecker {
 
   private void weigh(Contradiction lapse) {
     if (lapse.accused().isOfSameProcess(lapse.other())) {
-      if (!mayHaveLostData || lapse.rule() != RaftRule.KEPT_ENTRIES) {
+      if (!mayHaveLostData || lapse.rule() != RaftRule.DURABLE_COMMITS) {
         accuse(lapse);
       }
     } else if (keepsData && !mayHaveLostData && !hasOtherMembers) {

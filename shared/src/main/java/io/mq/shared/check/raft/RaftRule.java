@@ -11,11 +11,11 @@ public enum RaftRule {
   /** Nodes that have applied the same number of entries have the same state. */
   STATE_MACHINE_SAFETY,
   /** The term of a node never falls. */
-  RISING_TERM,
+  RISING_TERMS,
   /** A node does not change its vote within a term. */
-  SINGLE_VOTE,
+  ONE_VOTE_PER_TERM,
   /** The log of a node keeps the entries that the node has committed. */
-  KEPT_ENTRIES,
+  DURABLE_COMMITS,
   /** A leader has the votes of a majority. */
   MAJORITY_OF_VOTES
 }

@@ -80,6 +80,10 @@ public record RaftState(
     return role.equals(LEADER);
   }
 
+  public boolean hasVoted() {
+    return !vote.orElse(NO_VOTE).equals(NO_VOTE);
+  }
+
   /** Returns true if this moment certainly came after the other one. */
   public boolean isAfter(RaftState other) {
     return askedNanos >= other.nanos;

@@ -1,11 +1,11 @@
 package io.mq.shared.check.raft;
 
+import static io.mq.shared.check.raft.RaftRule.DURABLE_COMMITS;
 import static io.mq.shared.check.raft.RaftRule.ELECTION_SAFETY;
-import static io.mq.shared.check.raft.RaftRule.KEPT_ENTRIES;
 import static io.mq.shared.check.raft.RaftRule.LEADER_COMPLETENESS;
 import static io.mq.shared.check.raft.RaftRule.MAJORITY_OF_VOTES;
-import static io.mq.shared.check.raft.RaftRule.RISING_TERM;
-import static io.mq.shared.check.raft.RaftRule.SINGLE_VOTE;
+import static io.mq.shared.check.raft.RaftRule.ONE_VOTE_PER_TERM;
+import static io.mq.shared.check.raft.RaftRule.RISING_TERMS;
 import static io.mq.shared.check.raft.RaftRule.STATE_MACHINE_SAFETY;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -193,14 +193,16 @@ class RaftCheckerTest {
 
   static Stream<Arguments> lapses() {
     return Stream.of(
-        Arguments.of(RISING_TERM, "n1 follower 5 last=9/4", "n1 follower 4 last=9/4"),
-        Arguments.of(RISING_TERM, "n1 follower 5 last=9/4", "n1 follower 0 last=9/4"),
-        Arguments.of(SINGLE_VOTE, "n1 follower 5 vote=n2", "n1 follower 5 vote=n3"),
-        Arguments.of(SINGLE_VOTE, "n1 follower 5 vote=n2", "n1 follower 5 vote="),
+        Arguments.of(RISING_TERMS, "n1 follower 5 last=9/4", "n1 follower 4 last=9/4"),
+        Arguments.of(RISING_TERMS, "n1 follower 5 last=9/4", "n1 follower 0 last=9/4"),
+        Arguments.of(ONE_VOTE_PER_TERM, "n1 follower 5 vote=n2", "n1 follower 5 vote=n3"),
+        Arguments.of(ONE_VOTE_PER_TERM, "n1 follower 5 vote=n2", "n1 follower 5 vote="),
         Arguments.of(
-            KEPT_ENTRIES, "n1 follower 5 last=9/4 commit=8", "n1 follower 5 last=7/4 commit=0"),
+            DURABLE_COMMITS, "n1 follower 5 last=9/4 commit=8", "n1 follower 5 last=7/4 commit=0"),
         Arguments.of(
-            KEPT_ENTRIES, "n1 follower 5 last=9/4 commit=9", "n1 follower 5 last=12/3 commit=9"));
+            DURABLE_COMMITS,
+            "n1 follower 5 last=9/4 commit=9",
+            "n1 follower 5 last=12/3 commit=9"));
   }
 
   @ParameterizedTest
@@ -324,6 +326,15 @@ class RaftCheckerTest {
     assertBroken();
 
     reports("n1 follower 6 last=3/1");
-    assertBroken(RISING_TERM);
+    assertBroken(RISING_TERMS);
+  }
+
+  @Test
+  void votes_count_as_checked_only_once_one_was_seen() {
+    reports("n1 follower 1 vote=");
+    assertFalse(checker.checked().contains(ONE_VOTE_PER_TERM));
+
+    reports("n1 follower 1 vote=n2");
+    assertTrue(checker.checked().containsAll(List.of(ONE_VOTE_PER_TERM, MAJORITY_OF_VOTES)));
   }
 }

@@ -41,6 +41,7 @@ import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.os.clock.ClockRecord;
 import io.mq.ctl.os.process.FolderProcesses;
+import io.mq.ctl.os.process.ProcessIdentity;
 import io.mq.ctl.os.sidecar.ClientProgram;
 import io.mq.ctl.os.sidecar.RaftAnswers;
 import io.mq.ctl.os.sidecar.SidecarConfig;
@@ -55,6 +56,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,6 +79,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
   private final PauseGuard pauseGuard = new PauseGuard();
   private final ClientLogs clientLogs = new ClientLogs();
   private final RaftStateSource raftStates = new RaftStateSource();
+  private final Map<NodeId, ProcessIdentity> processes = new HashMap<>();
   private final long sidecarLogSize;
   private final Optional<ProgramState> sidecar;
   private final Optional<Machines> machines;
@@ -88,6 +91,10 @@ public abstract class ClusterSystem implements SystemUnderTest {
     this.faults = new Faults(cluster::state);
     this.leasedFaults = new LeasedFaults(faults);
     nodes().forEach(node -> logSizes.put(node, cluster.log(node).size()));
+    cluster
+        .layout()
+        .nodes()
+        .forEach(node -> node.process().ifPresent(it -> processes.put(node.id(), it)));
     sidecarLogSize = new NodeLog(cluster.folder().sidecarLogFile()).size();
     sidecar = cluster.state().program().filter(SidecarProcess::isRunning);
     machines = Optional.of(cluster).filter(it -> it.state().isSandboxed()).map(Machines::new);
@@ -199,7 +206,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
   }
 
   @Override
-  public final RaftAnswers.Batch takeRaftStates(Instant since, boolean often) {
+  public final Optional<RaftAnswers.Batch> takeRaftStates(Instant since, boolean often) {
     ClusterState layout = cluster.layout();
     return raftStates.take(
         sidecar.map(_ -> layout),
@@ -210,6 +217,20 @@ public abstract class ClusterSystem implements SystemUnderTest {
                 .collect(Collectors.toSet()),
         since,
         often);
+  }
+
+  /** mqnode needs no such excuse: it notices that it has lost its data. */
+  @Override
+  public final boolean takeForeignStart() {
+    ClusterState layout = cluster.layout();
+    boolean isForeign = false;
+    for (NodeRecord node : layout.nodes()) {
+      if (node.process().isPresent()) {
+        ProcessIdentity before = processes.put(node.id(), node.process().get());
+        isForeign |= !node.process().get().equals(before) && !cluster.mayHaveLaunched(node);
+      }
+    }
+    return isForeign && !layout.runsMqnode();
   }
 
   @Override

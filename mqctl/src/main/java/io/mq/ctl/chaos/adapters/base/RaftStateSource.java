@@ -75,7 +75,7 @@ final class RaftStateSource {
    * @param sidecar empty if the cluster has none
    * @param findStrangers returns the nodes that are no members now
    */
-  RaftAnswers.Batch take(
+  Optional<RaftAnswers.Batch> take(
       Optional<ClusterState> sidecar,
       Supplier<Set<String>> findStrangers,
       Instant since,
@@ -83,8 +83,11 @@ final class RaftStateSource {
     long sinceNanos = RaftAnswers.epochNanos(since);
     Optional<RaftAnswers.Batch> fetched =
         sidecar.flatMap(it -> SupervisorClient.raftAnswers(it, next, sinceNanos, often));
+    if (sidecar.isPresent() && fetched.isEmpty()) {
+      return Optional.empty();
+    }
     RaftAnswers.Batch batch = fetched.orElse(RaftAnswers.Batch.EMPTY);
-    next = fetched.isPresent() ? batch.next() : next;
+    next = batch.next();
     List<RaftState> states = new ArrayList<>(batch.states());
     synchronized (ofMqnode) {
       ofMqnode.stream().filter(it -> it.askedNanos() >= sinceNanos).forEach(states::add);
@@ -95,6 +98,6 @@ final class RaftStateSource {
     strangers = findStrangers.get();
     outside.addAll(strangers);
     states.removeIf(it -> outside.contains(it.node()));
-    return new RaftAnswers.Batch(next, states, batch.problems());
+    return Optional.of(new RaftAnswers.Batch(next, states, batch.problems()));
   }
 }
