@@ -51,7 +51,7 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * The clients of scripts/beside-nats. The arguments are {@code mq}, {@code http} or {@code nats},
+ * The clients of benchmarks/beside-nats. The arguments are {@code mq}, {@code http} or {@code nats},
  * and the nodes' URLs. It stays alive between turns, so that its code stays compiled, and answers
  * each line of its input with one line. Any operation that fails ends it.
  *
