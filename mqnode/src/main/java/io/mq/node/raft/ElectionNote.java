@@ -72,7 +72,9 @@ public sealed interface ElectionNote {
           + (isPreVote ? " a pre-vote for " : " its vote for ")
           + term
           + ": "
-          + (refusal.isEmpty() ? "that log is up to date" : refusal.get().describe());
+          + (refusal.isEmpty()
+              ? candidate + "'s log is up to date"
+              : refusal.get().describe(candidate));
     }
   }
 
@@ -96,17 +98,17 @@ public sealed interface ElectionNote {
   sealed interface Refusal {
 
     /** Returns the reason, in which "it" is the node that refuses. */
-    default String describe() {
+    default String describe(NodeId candidate) {
       return switch (this) {
-        case OldTerm(Term own) -> "it is already in " + own;
+        case OldTerm(Term own) -> "its own term is already " + own;
         case Leads() -> "it is the leader";
         case HearsLeader(NodeId leader) -> "it still hears leader " + leader;
         case MayNotVote() -> "its disk is new or under repair";
         case VotedFor(NodeId other) -> "it has voted for " + other;
         case VotedForItself() -> "it has voted for itself";
         case LogBehind(Term term, LogIndex index, Term ownTerm, LogIndex ownIndex) ->
-            "that log is behind (entry %s of %s, against its own %s of %s)"
-                .formatted(index, term, ownIndex, ownTerm);
+            "%s's log is behind (entry %s of %s, against its own %s of %s)"
+                .formatted(candidate, index, term, ownIndex, ownTerm);
       };
     }
 

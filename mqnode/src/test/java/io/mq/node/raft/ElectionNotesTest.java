@@ -69,9 +69,9 @@ class ElectionNotesTest implements TestCluster.Listener {
             "n3 lost the connection to leader n1",
             "n2 has not heard from leader n1 for [3-6]\\d0ms",
             "n2 asks for pre-votes for t2",
-            "n3 grants n2 a pre-vote for t2: that log is up to date",
+            "n3 grants n2 a pre-vote for t2: n2's log is up to date",
             "n2 asks for votes for t2",
-            "n3 grants n2 its vote for t2: that log is up to date",
+            "n3 grants n2 its vote for t2: n2's log is up to date",
             "n2 wins t2 with its own vote and that of n3"),
         said);
   }
@@ -97,9 +97,9 @@ class ElectionNotesTest implements TestCluster.Listener {
 
     assertEquals(
         List.of(
-            "n3 refuses n2 its vote for t0: it is already in t1",
+            "n3 refuses n2 its vote for t0: its own term is already t1",
             "n3 refuses n2 its vote for t1: it has voted for n1",
-            "n3 refuses n2 its vote for t2: that log is behind (entry 0 of t0, against its own 1 of"
+            "n3 refuses n2 its vote for t2: n2's log is behind (entry 0 of t0, against its own 1 of"
                 + " t1)"),
         said);
   }

@@ -200,7 +200,7 @@ final class SideBySide {
     if (logs.puts()
         .filter(logs.isReadable())
         .anyMatch(put -> put.message().orElseThrow().count() > 1)) {
-      parts.add("+N further messages of the put");
+      parts.add("+2 means two more messages in that put");
     }
     List<String> lines = new ArrayList<>();
     for (String part : parts) {

@@ -117,13 +117,14 @@ abstract class BenchmarkCommand extends BaseCommand {
         context()
             .withToken(cluster.map(Host::clientSettings).orElseGet(this::settingsForUrls))
             .withMaxIdleConnections(plan.clients());
+    BenchRun run = new BenchRun(plan, this::print);
     BenchResult result;
     try (ShutdownGuard _ = new ShutdownGuard();
         MqClient client =
             new MqClient(cluster.map(Context::urlsRunningFirst).orElse(urls), settings)) {
       try {
         prepare(client.session(STEP_MILLIS));
-        result = new BenchRun(plan, this::print).run(() -> new BenchClient(plan, client.session()));
+        result = run.run(() -> new BenchClient(plan, client.session()));
       } finally {
         if (temporaryTopic && mayHaveTopic) {
           Threads.finish(() -> deleteTopic(client));
@@ -137,6 +138,12 @@ abstract class BenchmarkCommand extends BaseCommand {
     }
     if (!result.lastProblem().isEmpty()) {
       note("Some requests failed, the last one with: " + result.lastProblem() + ".");
+    }
+    if (run.unanswered() > 0) {
+      warn(
+          "the figures leave out "
+              + count(run.unanswered(), "request")
+              + " that got no answer; see mqctl explain.");
     }
     return result.operations() == 0 ? ExitCode.FAILED : ExitCode.OK;
   }

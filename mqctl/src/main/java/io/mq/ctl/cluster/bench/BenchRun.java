@@ -46,6 +46,7 @@ public final class BenchRun {
   private final Trend trend = new Trend();
   private Counts counts = new Counts();
   private String lastProblem = "";
+  private long unanswered;
   private volatile boolean stopping;
 
   /** Creates a run that reports its progress every second, on the thread of {@link #run}. */
@@ -70,12 +71,17 @@ public final class BenchRun {
       BenchResult result = measure();
       stopping = true;
       // Without a majority, the last requests would wait until their deadline.
-      var _ = running.await(LAST_REQUESTS_SECONDS, TimeUnit.SECONDS);
+      unanswered = running.await(LAST_REQUESTS_SECONDS, TimeUnit.SECONDS) ? 0 : running.getCount();
       return result;
     } finally {
       stopping = true;
       threads.forEach(Thread::interrupt);
     }
+  }
+
+  /** Returns how many requests were still waiting well after the end. No count includes them. */
+  public long unanswered() {
+    return unanswered;
   }
 
   private void sendRepeatedly(Client client) {

@@ -185,4 +185,27 @@ class BenchRunTest {
                     BenchPlan.Operation.GET, "t", 1, Duration.ZERO, Duration.ofSeconds(1), 1, 257));
     assertEquals("the batch size of a get must be 1 to 256; got 257", refused.getMessage());
   }
+
+  @Test
+  @Tag("slow")
+  void says_how_many_requests_never_got_an_answer() throws Exception {
+    BenchPlan plan =
+        new BenchPlan(
+            BenchPlan.Operation.PUT, "t", 3, Duration.ZERO, Duration.ofSeconds(1), 100, 1);
+    CountDownLatch sent = new CountDownLatch(3);
+    // The first report of progress waits until each client hangs.
+    BenchRun run =
+        new BenchRun(plan, _ -> waitFor("the requests").until(() -> sent.getCount() == 0));
+
+    BenchResult result =
+        run.run(
+            () ->
+                () -> {
+                  sent.countDown();
+                  Thread.sleep(Duration.ofHours(1));
+                  return EMPTY;
+                });
+
+    assertEquals(List.of(0L, 3L), List.of(result.unknown(), run.unanswered()));
+  }
 }

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import okhttp3.Call;
 import okhttp3.Callback;
@@ -56,7 +55,7 @@ final class PeerConnector {
   private final Handshake handshake;
   private final Greeter greeter;
   private final OkHttpClient client;
-  private final Consumer<String> log;
+  private final ConnectionLog log;
   private String lastRefusal = "";
   private List<String> urls;
   private volatile String url;
@@ -69,7 +68,7 @@ final class PeerConnector {
       Handshake handshake,
       Greeter greeter,
       OkHttpClient client,
-      Consumer<String> log) {
+      ConnectionLog log) {
     this.peer = peer;
     this.urls = urls;
     this.url = urls.getFirst();
@@ -106,9 +105,12 @@ final class PeerConnector {
       }
       tried = String.join(" or ", urls);
     }
-    log.accept(
-        "cannot reach %s at %s (%s); if it has moved, correct its address in the configuration file"
-            .formatted(peer, tried, unexplained.get()));
+    String line = "cannot reach %s at %s (%s)".formatted(peer, tried, unexplained.get());
+    if (tried.matches("\\w+://127\\.[\\d.:]+")) {
+      log.debug(line); // A node on this machine has been stopped, and has not moved.
+    } else {
+      log.accept(line + "; if it has moved, correct its address in the configuration file");
+    }
   }
 
   /** Starts to open a connection. Events arrive on other threads. */
