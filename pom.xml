@@ -15,12 +15,12 @@
        as thread-safe (.mvn/jvm.config). It writes its cache in this module, before any other starts. -->
   <modules>
     <module>shared</module>
-    <module>scripts/picocli</module>
+    <module>build/picocli</module>
     <module>junit</module>
     <module>mqctl</module>
     <module>mqnode</module>
     <module>client</module>
-    <module>scripts/assemble</module>
+    <module>build/integration</module>
   </modules>
 
   <properties>
@@ -71,7 +71,7 @@
     <!-- Where a module's jar and its libraries go. -->
     <product.directory>${project.basedir}/target</product.directory>
 
-    <!-- Which files scripts/lint checks: "changed" or "all". "format" rewrites them (see .ci/format). -->
+    <!-- Which files build/lint checks: "changed" or "all". "format" rewrites them (see .ci/format). -->
     <lint>changed</lint>
     <!-- mvn verify runs the end-to-end test of the README's tour. -Pe2e runs all of them and
          the tests tagged slow or e2e, -Psoak also those that are long or limit the wall time. -->
@@ -553,7 +553,7 @@
       </modules>
       <properties>
         <e2e.tests>**/*IT.java</e2e.tests>
-        <!-- The tests tagged idle run after the others, one at a time: here, and in scripts/assemble. -->
+        <!-- The tests tagged idle run after the others, one at a time: here, and in build/integration. -->
         <tests.left.out>idle</tests.left.out>
         <!-- A tag of end-to-end tests that the machine is too small for, among those tagged idle. -->
         <soak.left.out/>
@@ -614,7 +614,7 @@
         </property>
       </activation>
       <modules>
-        <module>scripts/lint</module>
+        <module>build/lint</module>
       </modules>
     </profile>
     <profile>

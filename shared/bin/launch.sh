@@ -73,7 +73,7 @@ find_java() {
 
 # Succeeds if a source of the two programs is newer than the file $1.
 changed_since() {
-  [ -n "$(find "$root/pom.xml" "$root/scripts/picocli/pom.xml" "$root/shared/pom.xml" "$root/shared/src/main" \
+  [ -n "$(find "$root/pom.xml" "$root/build/picocli/pom.xml" "$root/shared/pom.xml" "$root/shared/src/main" \
     "$root/client/src/main" "$root/mqnode/pom.xml" "$root/mqnode/src/main" "$root/mqctl/pom.xml" "$root/mqctl/src/main" \
     -newer "$1" 2> /dev/null)" ]
 }

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 record Checkout(Path root) {
 
   private static final List<String> MODULES =
-      List.of("mqctl", "mqnode", "mqnode/page", "shared", "client", "junit", "scripts/lint");
+      List.of("mqctl", "mqnode", "mqnode/page", "shared", "client", "junit", "build/lint");
 
   /** Returns the roots of all Java packages, those of tests too. */
   List<Path> sourceFolders() {

@@ -11,9 +11,9 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>mq-assemble</artifactId>
+  <artifactId>mq-integration</artifactId>
   <packaging>pom</packaging>
-  <name>assemble</name>
+  <name>integration</name>
   <description>
     The steps that need both programs: the start-up caches, the end-to-end tests and the archive. Because they are here,
     mqctl and mqnode are built and tested side by side.
@@ -150,7 +150,7 @@
               <arguments>
                 <argument>-XX:+UseSerialGC</argument>
                 <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>${maven.multiModuleProjectDirectory}/scripts/TestSummary.java</argument>
+                <argument>${maven.multiModuleProjectDirectory}/build/integration/TestSummary.java</argument>
                 <argument>${skipping}</argument>
                 <argument>${maven.multiModuleProjectDirectory}</argument>
                 <argument>${maven.build.timestamp}</argument>
