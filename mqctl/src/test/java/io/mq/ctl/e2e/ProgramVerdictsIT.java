@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.e2e.Tool.Ended;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,10 +15,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each program in {@code examples/programs} gets the right verdict, for the right reason. */
+/**
+ * Each program in {@code examples/programs} and {@code mqctl/src/test/programs} gets the right
+ * verdict, for the right reason.
+ */
 class ProgramVerdictsIT {
 
   @TempDir Path folder;
+  @TempDir Path programs;
 
   /**
    * A program.
@@ -83,7 +88,7 @@ class ProgramVerdictsIT {
   }
 
   private void judge(Program program, String seeds) throws Exception {
-    Path file = Tool.naiveProgram().resolveSibling(program.name() + ".yaml");
+    Path file = allPrograms().resolve(program.name() + ".yaml");
     try (Tool mqctl = new Tool()) {
       Ended run =
           mqctl.run(
@@ -94,6 +99,19 @@ class ProgramVerdictsIT {
       assertEquals(seeds.length() == 1 ? 1 : 3, verdicts.size(), run.toString());
       verdicts.forEach(line -> assertTrue(line.matches(".*: " + program.sentence() + ".*"), line));
     }
+  }
+
+  /** Copies the programs into one folder, because they all import the example {@code naive.py}. */
+  private Path allPrograms() throws IOException {
+    for (Path source :
+        List.of(Tool.naiveProgram().getParent(), Tool.root().resolve("mqctl/src/test/programs"))) {
+      try (Stream<Path> files = Files.list(source)) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          Files.copy(file, programs.resolve(file.getFileName()));
+        }
+      }
+    }
+    return programs;
   }
 
   @Test
