@@ -109,6 +109,25 @@ class ImportRulesTest {
   }
 
   @Test
+  void the_root_of_the_command_line_leaves_the_services_to_its_commands() {
+    usesOnly(
+        "io.mq.ctl.cli",
+        resideInAnyPackage(
+            "java..",
+            "picocli..",
+            "io.mq.ctl.cli..",
+            "io.mq.ctl.cluster.script",
+            "io.mq.ctl.chaos.faults"));
+  }
+
+  @Test
+  void cluster_files_are_read_without_the_rest_of_mqctl() {
+    usesOnly(
+        "io.mq.ctl.cluster.config",
+        resideInAnyPackage("java..", "io.mq.shared..", "io.mq.ctl.support"));
+  }
+
+  @Test
   void the_sidecar_and_the_supervisor_know_nothing_of_the_rest() {
     DescribedPredicate<JavaClass> others = not(resideInAPackage("io.mq.ctl.."));
     usesOnly("io.mq.ctl.os.linux", others);
