@@ -25,16 +25,34 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Many seeds of every profile, and what makes the simulator trustworthy. */
 class SimulationTest {
 
-  private static final int SEEDS = Cases.of(100);
+  private static final int FEW_SEEDS = 5;
+  private static final int MANY_SEEDS = 100;
   private static final long SHORT_NANOS = 15 * Scheduler.SECONDS;
   private static final long LONG_NANOS = 60 * Scheduler.SECONDS;
+
+  /** The part of the sweep that is quick enough for a plain {@code mvn verify}. */
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "DEMO")
+  void a_few_seeds_of_every_profile_break_no_promise(Profile profile) {
+    Counters counters = sweep(profile, FEW_SEEDS);
+
+    assertTrue(counters.committedEntries > 100 * FEW_SEEDS, "hardly anything was committed");
+  }
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "DEMO")
   @Tag("slow")
-  void seeds_of_every_profile_break_no_promise(Profile profile) {
+  void many_seeds_of_every_profile_break_no_promise(Profile profile) {
+    Counters counters = sweep(profile, MANY_SEEDS);
+
+    assertTrue(counters.committedEntries > 100 * MANY_SEEDS, "hardly anything was committed");
+    assertEvenRareFaultsStruck(profile, counters);
+  }
+
+  /** Runs the first seeds of a profile, and fails if one of them breaks a promise. */
+  private static Counters sweep(Profile profile, int seeds) {
     Counters counters = new Counters();
-    LongStream.rangeClosed(1, SEEDS)
+    LongStream.rangeClosed(1, seeds)
         .parallel()
         .mapToObj(seed -> Simulation.run(SimOptions.draw(seed, profile, 0, duration(seed))))
         .forEach(
@@ -46,10 +64,7 @@ class SimulationTest {
                 counters.add(result.counters());
               }
             });
-    assertTrue(counters.committedEntries > Cases.of(10_000), "hardly anything was committed");
-    if (Cases.areAllTried()) {
-      assertEvenRareFaultsStruck(profile, counters);
-    }
+    return counters;
   }
 
   private static void assertEvenRareFaultsStruck(Profile profile, Counters counters) {
