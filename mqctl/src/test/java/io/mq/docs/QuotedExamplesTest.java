@@ -16,7 +16,6 @@ class QuotedExamplesTest {
   @CsvSource({
     "README.md, examples/registers/cluster.yaml",
     "docs/start/tutorial.md, examples/orders/cluster.yaml",
-    "docs/start/tutorial.md, examples/registers/cluster.yaml",
     "docs/testing/points.md, examples/bank/between.yaml",
     "docs/testing/raft.md, examples/raft/cluster.yaml",
     "docs/testing/raft.md, examples/raft/client.py",
@@ -35,18 +34,6 @@ class QuotedExamplesTest {
     String quoted = read("docs/start/tutorial.md").split("```python\n")[1].split("```")[0];
 
     assertTrue(read("examples/orders/test_orders.py").contains(quoted), quoted);
-  }
-
-  @Test
-  void the_readmes_chaos_run_is_one_that_the_tutorial_has() throws IOException {
-    String run =
-        read("README.md")
-            .lines()
-            .filter(it -> it.startsWith("$ mqctl -q chaos run"))
-            .findFirst()
-            .orElseThrow();
-
-    assertTrue(read("docs/start/tutorial.md").contains(run + "\n"), run);
   }
 
   private static String read(String file) throws IOException {

@@ -3,6 +3,8 @@ package io.mq.docs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.config.ClusterFileReader;
 import io.mq.shared.config.NodeSnapshots;
@@ -13,10 +15,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The tables in {@code docs/} match the code. */
@@ -51,6 +55,24 @@ class ReferenceTablesTest {
         page("reference/mqctl").stream().filter(line -> line.matches("\\| \\d+ \\| .*")).toList());
   }
 
+  @Test
+  void the_table_of_outages_lists_each_once_and_the_readme_counts_them() throws IOException {
+    assertEquals(
+        Stream.of(Outage.values()).map(Outage::word).toList(),
+        fields(page("reference/outages"), "| outage |"));
+
+    String count = Outage.values().length + " [kinds of outage]";
+    assertTrue(String.join(" ", page("../README")).contains(" " + count), count);
+  }
+
+  @Test
+  void the_page_on_failed_tests_has_the_words_that_a_verdict_prints() throws IOException {
+    String text = String.join(" ", page("reference/verdicts"));
+    for (TestEnd end : EnumSet.complementOf(EnumSet.of(TestEnd.PASSED, TestEnd.CANCELLED))) {
+      assertTrue(text.contains("`" + end.phrase() + "`"), end.phrase());
+    }
+  }
+
   /** Each row of the tables of fields, and the fields of fields that are named in them. */
   @Test
   void the_tables_of_cluster_files_list_every_field_that_is_read() throws IOException {
@@ -82,7 +104,7 @@ class ReferenceTablesTest {
       } else if (!line.startsWith("|")) {
         inside = false;
       } else if (inside && !line.startsWith("|---")) {
-        Matcher names = Pattern.compile("`([a-z_]+)`").matcher(line.split(" \\| ")[0]);
+        Matcher names = Pattern.compile("`([a-z_-]+)`").matcher(line.split(" \\| ")[0]);
         names.results().forEach(name -> found.add(name.group(1)));
       }
     }

@@ -84,18 +84,18 @@ class TutorialIT {
   }
 
   @Test
-  void the_last_chapter_convicts_the_registers_with_their_cache_and_acquits_them_without()
+  void the_readme_convicts_the_registers_with_their_cache_and_acquits_them_without()
       throws Exception {
     Path registers = ROOT.resolve("examples/registers");
     for (String name : List.of("server.py", "client.py")) {
       Files.copy(registers.resolve(name), folder.resolve(name));
     }
-    String cluster = find(TUTORIAL, "(?s)```yaml\n(.*?)```").getLast();
+    String cluster = find("README.md", "(?s)```yaml\n(.*?)```").getFirst();
     Files.writeString(folder.resolve("cluster.yaml"), cluster);
-    List<String> commands = find(TUTORIAL, COMMAND);
+    String command = find("README.md", "(?m)^\\$ (mqctl -q chaos run .*)").getFirst();
 
-    run(4, commands.get(3));
-    run(0, commands.get(4));
+    run(4, command);
+    run(0, "NO_CACHE=1 " + command);
   }
 
   @Test
@@ -103,7 +103,7 @@ class TutorialIT {
   @Tag("long")
   void the_tutorial_convicts_the_shop_shrinks_the_run_and_acquits_the_fix() throws Exception {
     List<String> commands = find(TUTORIAL, COMMAND);
-    assertEquals(5, commands.size(), "the last two belong to the chapter on databases");
+    assertEquals(3, commands.size());
 
     run(4, commands.get(0));
     String log = Files.readString(folder.resolve("runs/latest/logs/n1.log"));

@@ -79,6 +79,11 @@ public enum TestEnd {
     return name().toLowerCase(Locale.ROOT);
   }
 
+  /** Returns the words with which a verdict says that a test has ended this way. */
+  public String phrase() {
+    return phrase;
+  }
+
   /** Returns the error of a test for its history. */
   public String error(String detail, List<String> output) {
     return (word() + ": " + detail + "\n" + String.join("\n", output)).stripTrailing();
@@ -87,7 +92,7 @@ public enum TestEnd {
   /** Returns a text such as {@code failed (exit code 1)}. */
   public static String describe(Operation test) {
     String detail = head(test).replaceFirst("^[a-z]+: ", "");
-    return of(test).phrase + (detail.isEmpty() ? "" : " (" + detail + ")");
+    return of(test).phrase() + (detail.isEmpty() ? "" : " (" + detail + ")");
   }
 
   /** Returns the lines of output that a history has of a test. */

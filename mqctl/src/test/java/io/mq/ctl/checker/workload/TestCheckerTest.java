@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The table of docs/reference/tests.md. */
+/** The table for chaos runs in docs/reference/verdicts.md. */
 class TestCheckerTest {
 
   /** Writes the history of a run of tests. */
