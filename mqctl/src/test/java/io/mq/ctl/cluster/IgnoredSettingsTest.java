@@ -55,11 +55,12 @@ class IgnoredSettingsTest {
 
   @Test
   void no_example_differs_from_the_cluster_that_it_has_made() throws Exception {
-    try (Stream<Path> files =
-        Stream.concat(
-            Files.list(Path.of("../examples/clusters")),
-            Stream.of("orders", "registers")
-                .map(name -> Path.of("../examples", name, "cluster.yaml")))) {
+    try (Stream<Path> clusters = Files.list(Path.of("../examples/clusters"))) {
+      Stream<Path> files =
+          Stream.concat(
+              clusters,
+              Stream.of("orders", "registers")
+                  .map(name -> Path.of("../examples", name, "cluster.yaml")));
       for (Path file : files.filter(it -> it.toString().endsWith(".yaml")).toList()) {
         assertEquals(List.of(), ignored(read(file), read(file)), file.toString());
       }

@@ -19,7 +19,6 @@ import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -41,7 +40,7 @@ class SampledStatesTest {
 
     private final RaftChecker checker;
     private final SimCluster sim;
-    private final Map<Object, String> processes = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, String> processes = new IdentityHashMap<>();
 
     Sampler(SimCluster sim) {
       this.sim = sim;

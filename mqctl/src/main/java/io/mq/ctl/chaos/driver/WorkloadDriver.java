@@ -19,7 +19,6 @@ import io.mq.ctl.checker.workload.Generator;
 import io.mq.ctl.checker.workload.Generator.Drained;
 import io.mq.ctl.checker.workload.LostWrites;
 import io.mq.ctl.checker.workload.Workload;
-import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.history.Operation;

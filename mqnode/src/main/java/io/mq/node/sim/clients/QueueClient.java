@@ -261,6 +261,7 @@ public final class QueueClient extends SimClient {
           SEQUENCE_REUSED,
           TOO_SOON,
           BEHIND,
+          TOO_FAR,
           SESSIONS_FULL ->
           throw new IllegalStateException("unexpected refusal: " + reason);
     }
