@@ -41,10 +41,14 @@ public final class RaftAnswers {
   /** The nodes are asked often for so long after a run has last wished for that. */
   private static final long WISH_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  /** A short-lived term seldom comes alone, so the nodes are not calm for so long after a turn. */
+  private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+
   private final List<String> nodes;
   private final Deque<Answer> answers = new ArrayDeque<>();
   private final Map<String, RaftState> latest = new HashMap<>();
   private long next;
+  private volatile long calmFromNanos = System.nanoTime();
   private volatile long oftenUntilNanos = System.nanoTime();
 
   RaftAnswers(List<String> nodes) {
@@ -66,11 +70,20 @@ public final class RaftAnswers {
         && state.at(before.askedNanos(), before.nanos()).equals(before)) {
       return;
     }
+    if (before == null || isTurn(before, state)) {
+      calmFromNanos = System.nanoTime() + TURN_NANOS;
+    }
     latest.put(node, state);
     if (answers.size() == MAX_ANSWERS) {
       answers.removeFirst();
     }
     answers.addLast(new Answer(next++, state, fields.problems()));
+  }
+
+  private static boolean isTurn(RaftState before, RaftState now) {
+    return now.term() != before.term()
+        || !now.role().equals(before.role())
+        || !now.isOfSameProcess(before);
   }
 
   /**
@@ -91,6 +104,11 @@ public final class RaftAnswers {
     Map<String, String> problems = new TreeMap<>();
     fresh.forEach(it -> it.problems().forEach(problems::putIfAbsent));
     return new Batch(next, fresh.stream().map(Answer::state).toList(), problems);
+  }
+
+  /** Returns true if no node has restarted, or changed its role or term, for a while. */
+  boolean isCalm() {
+    return System.nanoTime() - calmFromNanos > 0;
   }
 
   boolean areWantedOften() {

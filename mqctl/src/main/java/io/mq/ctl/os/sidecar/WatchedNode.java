@@ -31,6 +31,9 @@ final class WatchedNode implements AutoCloseable {
   /** Often enough to see a term that lasts only for one round of votes. */
   private static final long QUICK_POLL_MILLIS = 20;
 
+  /** Quick polls throughout would cost a search on two cores a part of its elections. */
+  private static final long CALM_POLL_MILLIS = 60;
+
   private static final long STEADY_POLL_MILLIS = 2_000;
   private static final int CONNECT_TIMEOUT_MILLIS = 300;
   private static final long TIMEOUT_MILLIS = 700;
@@ -253,7 +256,7 @@ final class WatchedNode implements AutoCloseable {
         }
         last = status;
         if (sendsRaft && raftAnswers.areWantedOften()) {
-          awaitQuickPoll();
+          awaitQuickPoll(status.isPresent());
         } else {
           Thread.sleep(status.isPresent() && !hasNews() ? STEADY_POLL_MILLIS : POLL_MILLIS);
         }
@@ -264,14 +267,15 @@ final class WatchedNode implements AutoCloseable {
   }
 
   /** The requests of a storm take the place of quick polls, but only a poll records a new role. */
-  private void awaitQuickPoll() throws InterruptedException {
-    long quickNanos = TimeUnit.MILLISECONDS.toNanos(QUICK_POLL_MILLIS);
+  private void awaitQuickPoll(boolean hasAnswered) throws InterruptedException {
     long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS);
+    long millis;
     do {
-      // A node that answers slowly still gets a rest.
-      TimeUnit.NANOSECONDS.sleep(
-          Math.max(quickNanos / 2, askedNanos + quickNanos - System.nanoTime()));
-    } while (System.nanoTime() - askedNanos < quickNanos && endNanos - System.nanoTime() > 0);
+      Thread.sleep(QUICK_POLL_MILLIS);
+      // The first answer of a node that is back shows what it has remembered.
+      millis = hasAnswered && raftAnswers.isCalm() ? CALM_POLL_MILLIS : QUICK_POLL_MILLIS;
+    } while (System.nanoTime() - askedNanos < TimeUnit.MILLISECONDS.toNanos(millis)
+        && endNanos - System.nanoTime() > 0);
   }
 
   synchronized void addEvent(String type, String text, Optional<Status> status) {
