@@ -189,7 +189,8 @@ public final class StateHome {
 
   /**
    * Returns the cluster of commands that name none: the current one, else the only one, else the
-   * only one that runs. Temporary clusters do not count.
+   * only one that runs. The temporary cluster of a script counts only while no lasting one runs,
+   * and those of demos and searches never do.
    */
   public Optional<ClusterFolder> inUse() {
     return current()
@@ -200,6 +201,12 @@ public final class StateHome {
   private List<ClusterFolder> candidates() {
     List<ClusterFolder> all = lasting();
     List<ClusterFolder> running = all.stream().filter(StateHome::isRunning).toList();
+    if (running.isEmpty()) {
+      running =
+          folders().stream()
+              .filter(folder -> folder.isScripted() && (all.isEmpty() || isRunning(folder)))
+              .toList();
+    }
     return running.isEmpty() ? all : running;
   }
 

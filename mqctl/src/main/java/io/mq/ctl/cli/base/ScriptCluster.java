@@ -13,13 +13,15 @@ public final class ScriptCluster implements AutoCloseable {
   private static final long STOP_MILLIS = 5_000;
 
   private final Context context;
+  private final boolean isDemo;
   private final Optional<String> outerCluster;
   private final Thread script = Thread.currentThread();
   private final Thread shutdownHook = new Thread(this::interruptAndRemove, "script-cluster");
   private volatile Optional<String> name = Optional.empty();
 
-  public ScriptCluster(Context context) {
+  public ScriptCluster(Context context, boolean isDemo) {
     this.context = context;
+    this.isDemo = isDemo;
     this.outerCluster = context.cluster();
   }
 
@@ -32,6 +34,13 @@ public final class ScriptCluster implements AutoCloseable {
     }
     name = Optional.of(newName);
     context.setCluster(name);
+  }
+
+  /** Lets commands in other terminals find the started cluster, unless it belongs to a demo. */
+  public void offer() {
+    if (!isDemo) {
+      name.ifPresent(cluster -> context.clusters().home().folder(cluster).markScripted());
+    }
   }
 
   /** Does not wait for the script, which may be blocked reading a key. */

@@ -3,6 +3,7 @@ package io.mq.ctl.cli.cluster;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.FileOptions;
+import io.mq.ctl.cli.base.ScriptCluster;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cli.observe.StatusCommand;
@@ -169,6 +170,9 @@ final class ClusterUpCommand extends BaseCommand {
       useTemporary(cluster);
     }
     start(cluster, settings, restored);
+    if (temporary) {
+      context().scriptCluster().ifPresent(ScriptCluster::offer);
+    }
     return ExitCode.OK;
   }
 

@@ -95,6 +95,11 @@ public final class DemoCommand extends ScriptCommand {
     return ExitCode.OK;
   }
 
+  @Override
+  boolean isDemo() {
+    return true;
+  }
+
   private void list(List<String> demos) throws IOException {
     Table table = new Table("demo", "shows");
     for (String demo : demos) {

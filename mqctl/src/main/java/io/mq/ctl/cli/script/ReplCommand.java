@@ -73,7 +73,7 @@ public final class ReplCommand extends BaseCommand {
 
   private int run(CommandRunner runner, LineReader lines) throws IOException {
     Optional<ScriptCluster> outer = context().scriptCluster();
-    try (ScriptCluster cluster = new ScriptCluster(context());
+    try (ScriptCluster cluster = new ScriptCluster(context(), false);
         Interpreter interpreter = new Interpreter(runner, out(), err(), style()::narration)) {
       if (lines.isTyped()) { // So that a script can be pasted.
         context().setScriptCluster(Optional.of(cluster));

@@ -25,6 +25,10 @@ abstract class ScriptCommand extends BaseCommand {
 
   static final String STDIN = "-";
 
+  boolean isDemo() {
+    return false;
+  }
+
   /** Checks and runs a script. Returns false if the user has ended it early. */
   final boolean play(
       String script,
@@ -39,7 +43,7 @@ abstract class ScriptCommand extends BaseCommand {
     // Scripts run without confirmation.
     Function<String, Optional<String>> outerPrompt = context().setPrompt(Context.UNATTENDED);
     Optional<ScriptCluster> outerCluster = context().scriptCluster();
-    try (ScriptCluster cluster = new ScriptCluster(context());
+    try (ScriptCluster cluster = new ScriptCluster(context(), isDemo());
         LineReader lines = new TextLines(file, script, this::warn);
         Interpreter interpreter = new Interpreter(runner, out, err, style()::narration)) {
       context().setScriptCluster(Optional.of(cluster));

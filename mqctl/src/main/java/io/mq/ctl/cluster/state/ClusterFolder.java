@@ -105,6 +105,27 @@ public final class ClusterFolder {
     return Files.exists(ownerFile());
   }
 
+  /** Returns true for a temporary cluster that the user's own script or shell has started. */
+  public boolean isScripted() {
+    return isTemporary() && Files.exists(scriptedFile());
+  }
+
+  /** Tells a temporary cluster apart from those that demos and searches start for themselves. */
+  public void markScripted() {
+    try {
+      Files.writeString(scriptedFile(), "");
+      Files.setPosixFilePermissions(scriptedFile(), LocalFiles.PRIVATE_FILE);
+    } catch (NoSuchFileException e) {
+      // Ctrl-C has removed the cluster, whose folder must not come back.
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot write " + e.getMessage() + ".");
+    }
+  }
+
+  private Path scriptedFile() {
+    return folder.resolve("scripted");
+  }
+
   /** Keeps a new cluster from being removed as the rest of a temporary one of the same name. */
   public void disown() {
     try {

@@ -157,15 +157,21 @@ class ClusterStateTest {
   }
 
   @Test
-  void a_temporary_cluster_is_used_only_by_its_name() throws Exception {
+  void the_cluster_of_a_search_is_used_only_by_its_name_and_that_of_a_script_if_it_is_alone()
+      throws Exception {
+    make("search", 1);
+    Files.createFile(home().folder("search").ownerFile());
+    assertEquals(Optional.empty(), home().inUse());
+
     make("script", 1);
     Files.createFile(home().folder("script").ownerFile());
-    assertEquals(Optional.empty(), home().inUse());
+    home().folder("script").markScripted();
+    assertEquals("script", home().choose(Optional.empty()).name());
 
     make("mine", 1);
 
     assertEquals("mine", home().choose(Optional.empty()).name());
-    assertEquals("script", home().choose(Optional.of("script")).name());
+    assertEquals("search", home().choose(Optional.of("search")).name());
   }
 
   @Test
