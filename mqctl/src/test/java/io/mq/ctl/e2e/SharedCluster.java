@@ -48,7 +48,8 @@ final class SharedCluster implements BeforeAllCallback, AfterEachCallback, After
       return nodes.mqctl;
     }
     Tool mqctl = nodes.mqctl;
-    for (String step : new String[] {"resume all", "start all", "heal", "wait leader"}) {
+    // In this order, because resume fails if a test has left no node alive.
+    for (String step : new String[] {"start all", "resume all", "heal", "wait leader"}) {
       mqctl.run(step).done();
     }
     for (String row : mqctl.run("topic list -o tsv").done().lines().skip(1).toList()) {
