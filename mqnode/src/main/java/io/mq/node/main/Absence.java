@@ -12,6 +12,8 @@ final class Absence {
   private final Runnable rejoin;
   private final Executor afterPeriod;
   private long calls;
+  private boolean hasStarted;
+  private boolean isAway;
 
   Absence(Runnable leave, Runnable rejoin, Executor afterPeriod) {
     this.leave = leave;
@@ -19,15 +21,32 @@ final class Absence {
     this.afterPeriod = afterPeriod;
   }
 
+  /**
+   * Joins the port for the first time. mqctl can suspend a node that is still starting; if that
+   * node joined both now and after its absence, it would keep a listener that it never closes.
+   */
+  synchronized void started() {
+    hasStarted = true;
+    if (!isAway) {
+      rejoin.run();
+    }
+  }
+
   synchronized void begin() {
     long call = ++calls;
-    leave.run();
+    isAway = true;
+    if (hasStarted) {
+      leave.run();
+    }
     afterPeriod.execute(() -> end(call));
   }
 
   private synchronized void end(long call) {
     if (call == calls) {
-      rejoin.run();
+      isAway = false;
+      if (hasStarted) {
+        rejoin.run();
+      }
     }
   }
 }

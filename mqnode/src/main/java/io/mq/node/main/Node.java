@@ -146,7 +146,8 @@ final class Node {
         new PeerConnections(identity(options), memberLinks, links, tls, faults, loop, log);
     loop.onThreadDeath(this::onThreadDeath);
     loop.start(parts.links(connections.messages()), connections.snapshots(), faults.clock());
-    this.peerServer = servePeers(options, ports, book);
+    Absence absence = absenceFromSharedPort();
+    this.peerServer = servePeers(options, ports, book, absence);
     connections.start(this::onLinkRefused);
     memberLinks.recordMoves(loop, log);
     this.clientApi =
@@ -166,7 +167,7 @@ final class Node {
     connections.serveForwarded(
         clientApi.server(), config.timing().electionMaxMillis(), this::silentMillis);
     monitor.start(clientApi, ports.metrics(), log);
-    config.sharedPort().ifPresent(this::listenAtShared);
+    absence.started();
     tls.ifPresent(files -> files.watch(parts.tlsPoll()));
     users.directory().ifPresent(UserDirectory::start);
   }
@@ -190,7 +191,7 @@ final class Node {
         node -> book.clientUrl(node).map(url -> connections.wayTo(node, url)));
   }
 
-  private HttpServer servePeers(Options options, Ports ports, AddressBook book) {
+  private HttpServer servePeers(Options options, Ports ports, AddressBook book, Absence absence) {
     AdminApi admin =
         new AdminApi(
             nodeInfo(options, memory.queueBytes(), directory.data().opened().lost()),
@@ -200,7 +201,7 @@ final class Node {
             introductions,
             faults.table(),
             faults::losePower,
-            absenceFromSharedPort()::begin,
+            absence::begin,
             events,
             options.secrets().adminTokens());
     return HttpServer.start(
