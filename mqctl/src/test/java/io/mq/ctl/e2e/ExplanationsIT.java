@@ -98,10 +98,9 @@ class ExplanationsIT {
     assertEquals(
         List.of("n1 | ", "n2 | ", "n3 | "),
         mqctl
-            .run("logs all -n 1 -o tsv")
+            .run("logs all -n 1")
             .done()
             .lines()
-            .skip(1)
             .map(line -> line.substring(0, 5))
             .sorted()
             .toList());
@@ -127,7 +126,7 @@ class ExplanationsIT {
                 assertTrue(logs.contains(step), logs);
               }
               assertTrue(after.contains(" its vote for t"), logs);
-              assertFalse(logs.contains("link to") || logs.contains(" | 20"), logs);
+              assertFalse(logs.contains("link to"), logs);
             });
     assertTrue(mqctl.run("logs -v").done().contains("debug: link to " + killed));
   }

@@ -30,18 +30,15 @@ final class LogLines {
   }
 
   /**
-   * Returns a line of mqnode that names its node once. A terminal gets it wrapped, and without the
-   * date if that is today's.
+   * Returns a line of mqnode. A terminal gets it wrapped, with the node's name once, and without
+   * today's date. A pipe gets the prefix, because scripts select lines by it.
    *
    * @param today in UTC
    */
   static String forPeople(MergedLogs.Entry line, Set<String> names, Style style, LocalDate today) {
     Matcher start = OF_MQNODE.matcher(line.text());
-    if (!start.lookingAt() || !start.group(3).equals(line.node())) {
+    if (!style.terminal() || !start.lookingAt() || !start.group(3).equals(line.node())) {
       return style.data(marked(line, names));
-    }
-    if (!style.terminal()) {
-      return line.text();
     }
     int first = start.group(1).equals(today.toString()) ? start.start(2) : 0;
     String head = line.text().substring(first, start.end(2));

@@ -18,9 +18,9 @@ class LogLinesTest {
   }
 
   @Test
-  void each_line_names_its_node_once() {
+  void a_pipe_gets_the_prefix_of_the_node_on_each_line() {
     String line = "2027-01-03T15:01:45.626Z n1 leader t2";
-    assertEquals(line, shown(line, PIPE));
+    assertEquals("n1 | " + line, shown(line, PIPE));
     assertEquals("n1 |   at Main.main", shown("  at Main.main", PIPE));
   }
 
