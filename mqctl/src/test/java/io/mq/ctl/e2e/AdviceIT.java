@@ -18,7 +18,7 @@ class AdviceIT {
 
   @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster();
 
-  /** A command ends with its clause, or where the sentence goes on. */
+  /** Finds a suggested command in a sentence, without the words that follow it. */
   private static final Pattern COMMAND =
       Pattern.compile("\\bmqctl ([a-z].*?)(?=[,;.](\\s|$)| (clears|shows|starts|first|again)\\b)");
 

@@ -142,7 +142,7 @@ final class StormSteps {
 
   /**
    * Sends reads to paused nodes just before they resume. The reads then wait beside the messages
-   * that would tell of a new leader, and an old leader may well answer them first.
+   * that announce a new leader, so an old leader may answer the reads first.
    */
   private void readBeforeResuming(Item fault) {
     List<NodeId> nodes = paused.remove(fault);

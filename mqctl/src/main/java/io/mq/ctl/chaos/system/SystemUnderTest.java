@@ -129,8 +129,8 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
   SystemStatus status();
 
   /**
-   * Returns the states of Raft that members have reported since the last call, to whoever has asked
-   * them. For one thread.
+   * Returns the Raft states that members have reported since the last call, including their answers
+   * to other callers. For one thread.
    *
    * @param since earlier ones are left out
    * @param often whether the nodes should be asked every few milliseconds for a while

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
  * <p>A correct server may report a term before it has stored it, 0 while it starts, and the terms
  * of old entries while it replays them. So a term counts only if the node led it, or kept reporting
  * it, and 0 only if the node kept leading it. If nodes send the object {@code raft}, this also
- * tells of any term, vote or entry that they forgot without having said that it was synced.
+ * reports any term, vote or entry that they forgot but had never claimed to have synced.
  */
 public final class ForgottenTerms {
 

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The latest answers to {@code status} that had the object {@code raft}, whoever has asked. They
+ * The latest answers to {@code status} that had the object {@code raft}, from all callers. They
  * wait here until a run fetches them. Thread-safe.
  */
 public final class RaftAnswers {

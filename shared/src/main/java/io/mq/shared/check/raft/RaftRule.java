@@ -1,7 +1,8 @@
 package io.mq.shared.check.raft;
 
 /**
- * What the Raft paper guarantees, as far as the states of nodes can show it. Runs save the names.
+ * The guarantees of the Raft paper that can be checked on the states of nodes. Saved runs contain
+ * these names, so they must not change.
  */
 public enum RaftRule {
   /** A term has at most one leader. */
