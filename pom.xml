@@ -6,7 +6,7 @@
 
   <groupId>io.mq</groupId>
   <artifactId>mq</artifactId>
-  <version>0.11.0</version>
+  <version>0.12.0</version>
   <packaging>pom</packaging>
   <name>mq</name>
   <description>A durable FIFO message queue replicated by Raft, and the tool that runs and tests it.</description>

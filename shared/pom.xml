@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.mq</groupId>
     <artifactId>mq</artifactId>
-    <version>0.11.0</version>
+    <version>0.12.0</version>
   </parent>
 
   <artifactId>mq-shared</artifactId>
