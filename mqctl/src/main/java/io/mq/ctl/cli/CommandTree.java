@@ -18,7 +18,6 @@ import io.mq.ctl.cli.fault.BlockCommand;
 import io.mq.ctl.cli.fault.FaultCommand;
 import io.mq.ctl.cli.fault.HealCommand;
 import io.mq.ctl.cli.fault.IsolateCommand;
-import io.mq.ctl.cli.fault.IsolateLeaderCommand;
 import io.mq.ctl.cli.fault.PartitionCommand;
 import io.mq.ctl.cli.fault.UnblockCommand;
 import io.mq.ctl.cli.help.CompleteCommand;
@@ -26,7 +25,6 @@ import io.mq.ctl.cli.help.CompletionCommand;
 import io.mq.ctl.cli.help.HelpCommand;
 import io.mq.ctl.cli.help.HelpPage;
 import io.mq.ctl.cli.help.ManCommand;
-import io.mq.ctl.cli.help.ValuesCommand;
 import io.mq.ctl.cli.help.VersionCommand;
 import io.mq.ctl.cli.node.CrashLoopCommand;
 import io.mq.ctl.cli.node.ElectCommand;
@@ -35,7 +33,6 @@ import io.mq.ctl.cli.node.KillCommand;
 import io.mq.ctl.cli.node.KillLeaderCommand;
 import io.mq.ctl.cli.node.NodeCommand;
 import io.mq.ctl.cli.node.PauseCommand;
-import io.mq.ctl.cli.node.PauseLeaderCommand;
 import io.mq.ctl.cli.node.PowerLossCommand;
 import io.mq.ctl.cli.node.RestartCommand;
 import io.mq.ctl.cli.node.ResumeCommand;
@@ -102,10 +99,9 @@ public final class CommandTree implements Commands {
       List.of(
           ("cluster start stop restart node tls user topic put get consume peek status watch ui"
                + " logs entries exec events explain doctor kill pause resume power-loss crash-loop"
-               + " wipe elect transfer-leader kill-leader pause-leader isolate-leader isolate block"
-               + " unblock partition fault heal chaos maelstrom bench playground run demo repl wait"
-               + " when select help man completion complete values sidecar clean-up session"
-               + " version")
+               + " wipe elect transfer-leader kill-leader isolate block unblock partition fault"
+               + " heal chaos maelstrom bench playground run demo repl wait when select help man"
+               + " completion complete sidecar clean-up session version")
               .split(" "));
 
   private final Context context;
@@ -146,9 +142,7 @@ public final class CommandTree implements Commands {
       case "wipe" -> new WipeCommand();
       case "elect" -> new ElectCommand();
       case "kill-leader" -> new KillLeaderCommand();
-      case "pause-leader" -> new PauseLeaderCommand();
       case "isolate" -> new IsolateCommand();
-      case "isolate-leader" -> new IsolateLeaderCommand();
       case "transfer-leader" -> new TransferLeaderCommand();
       case "partition" -> new PartitionCommand();
       case "block" -> new BlockCommand();
@@ -182,7 +176,6 @@ public final class CommandTree implements Commands {
   private static Object createHidden(String name) {
     return switch (name) {
       case "complete" -> new CompleteCommand();
-      case "values" -> new ValuesCommand();
       case "sidecar" -> new SidecarCommand();
       case "clean-up" -> new CleanUpCommand();
       case "session" -> new SessionCommand();

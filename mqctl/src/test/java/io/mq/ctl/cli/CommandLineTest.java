@@ -96,8 +96,6 @@ class CommandLineTest extends CommandLineFixture {
           "resume",
           "restart",
           "kill-leader",
-          "pause-leader",
-          "isolate-leader",
           "transfer-leader",
           "partition",
           "heal",

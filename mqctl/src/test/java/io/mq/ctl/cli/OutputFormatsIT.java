@@ -61,7 +61,6 @@ class OutputFormatsIT {
           "maelstrom",
           "clean-up",
           "cluster add",
-          "cluster adopt",
           "cluster attach",
           "cluster backup",
           "cluster configure",
@@ -85,14 +84,12 @@ class OutputFormatsIT {
           "heal",
           "help",
           "isolate",
-          "isolate-leader",
           "kill",
           "kill-leader",
           "man",
           "node rejoin",
           "partition",
           "pause",
-          "pause-leader",
           "playground",
           "power-loss",
           "sidecar",
@@ -162,7 +159,6 @@ class OutputFormatsIT {
     DATA.put("put t a b c d", List.of("topic", "count"));
     DATA.put("get t", List.of("messages"));
     DATA.put("peek t", List.of("messages"));
-    DATA.put("values nodes", List.of("values"));
     DATA.put("version", List.of("version", "commit"));
   }
 

@@ -195,12 +195,11 @@ class RunCommandTest extends CommandLineFixture {
               "expect exit 1 run {here}/fails.mq")
           .forEach(line -> lines.add(keyword + line));
     }
-    Path cast = temporary.resolve("story.cast");
     Path story = script(lines.toArray(String[]::new));
 
-    assertEquals(0, mqctl("run", "--record", cast.toString(), story.toString()), err.toString());
+    assertEquals(0, mqctl("run", story.toString()), err.toString());
 
-    String all = out.toString() + err + Files.readString(cast);
+    String all = out.toString() + err;
     assertTrue(all.contains("\nok: {s}\n") && !all.contains("canary"), all);
   }
 

@@ -115,7 +115,7 @@ class AttachIT {
     for (String command :
         List.of(
             "isolate n1",
-            "--no-input isolate-leader",
+            "--no-input isolate leader",
             "partition n1|rest",
             "fault add delay --delay 1ms",
             "fault add clock-drift n1 --speed 2",

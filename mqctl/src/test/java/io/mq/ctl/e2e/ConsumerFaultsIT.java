@@ -46,7 +46,7 @@ class ConsumerFaultsIT {
           CompletableFuture.runAsync(() -> produce(one.session()), Thread::startVirtualThread);
       try {
         for (String step :
-            List.of("kill-leader", "start all", "pause-leader", "resume all", "isolate-leader")) {
+            List.of("kill-leader", "start all", "pause leader", "resume all", "isolate leader")) {
           int before = deliveries.size();
           waitFor("progress before " + step).until(() -> deliveries.size() > before + 500);
           mqctl.run(step).done();

@@ -163,14 +163,14 @@ class ToolIT {
     mqctl.run("topic create t").done();
     String paused = mqctl.run("select leader").done();
 
-    mqctl.run("pause-leader").done();
+    mqctl.run("pause leader").done();
     mqctl.run("put t while-paused").done();
     assertNotEquals(paused, mqctl.run("select leader").done());
     mqctl.run("resume " + paused).done();
 
     mqctl.run("wait leader").done();
     String isolated = mqctl.run("select leader").done();
-    mqctl.run("isolate-leader").done();
+    mqctl.run("isolate leader").done();
     assertTrue(mqctl.run("fault list -o tsv").done().contains("block"));
     mqctl.run("put t while-isolated").done();
     Ended alone = mqctl.run("put t lost --timeout 1s --node " + isolated);

@@ -143,12 +143,6 @@ class UsersIT {
       assertEquals("401", statuses(mqctl, ""));
       assertEquals("200", statuses(mqctl, "--aws-sigv4 aws:amz:any:sqs -u a:b"));
       assertEquals("", mqctl.run("cluster up").err().replaceFirst("Clients and AWS.*\n", ""));
-
-      // Adoption must not open it again.
-      Files.delete(mqctl.folder("default").resolve("cluster.json"));
-      mqctl.run("cluster adopt").done();
-      mqctl.run("restart n1").done();
-      assertEquals("401", statuses(mqctl, ""));
     }
   }
 

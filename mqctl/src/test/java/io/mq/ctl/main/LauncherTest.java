@@ -174,7 +174,6 @@ class LauncherTest {
       assertFalse(launch("mqctl", Map.of(), line.split(" ")).contains(FIRST_COMPILER_ONLY), line);
     }
     assertFalse(launch("mqctl", Map.of()).contains(FIRST_COMPILER_ONLY), "the shell");
-    assertTrue(launch("mqctl", Map.of(), "proxies", "f").contains(FIRST_COMPILER_ONLY), "old name");
   }
 
   /** Changes the source a minute after everything else, as some shells compare whole seconds. */

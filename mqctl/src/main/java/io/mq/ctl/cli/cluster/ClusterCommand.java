@@ -33,7 +33,6 @@ public final class ClusterCommand extends CommandGroup {
         new ClusterAddCommand(),
         new ClusterRemoveCommand(),
         new ClusterScaleCommand(),
-        new ClusterAdoptCommand(),
         status);
   }
 }

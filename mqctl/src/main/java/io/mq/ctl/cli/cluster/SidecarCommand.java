@@ -20,7 +20,6 @@ import picocli.CommandLine.Parameters;
 /** {@code mqctl sidecar}, which {@code mqctl cluster up} starts for nodes of other programs. */
 @Command(
     name = "sidecar",
-    aliases = "proxies",
     hidden = true,
     description = {
       "Run the sidecar of nodes that run other programs",

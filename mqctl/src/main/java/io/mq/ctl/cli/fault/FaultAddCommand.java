@@ -58,9 +58,6 @@ import picocli.CommandLine.Parameters;
     })
 final class FaultAddCommand extends CommandGroup {
 
-  /** The deprecated way to give a clock jump a negative distance. */
-  private static final String BACK = "--back";
-
   /** Creates the command with a subcommand for each fault that has an effect or damages files. */
   static CommandLine create() {
     CommandLine add = new CommandLine(new FaultAddCommand());
@@ -95,9 +92,6 @@ final class FaultAddCommand extends CommandGroup {
             .toArray(String[]::new));
     kind.settings()
         .forEach(setting -> setting.option().ifPresent(own -> spec.addOption(option(own))));
-    if (kind.name().equals(Effect.Type.CLOCK_JUMP.toString())) {
-      spec.addOption(OptionSpec.builder(BACK).hidden(true).description("Deprecated").build());
-    }
     return spec;
   }
 
@@ -158,10 +152,6 @@ final class FaultAddCommand extends CommandGroup {
         if (setting.option().isPresent()) {
           Setting.Option option = setting.option().get();
           String text = spec.findOption(option.name()).getValue();
-          if (spec.commandLine().getParseResult().hasMatchedOption(BACK) && !text.startsWith("-")) {
-            text = "-" + text;
-            note(BACK + " is deprecated; use " + option.name() + " " + text + ".");
-          }
           written.put(setting.name(), parse(option, text).toString());
         }
       }

@@ -6,12 +6,8 @@ import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.cluster.fault.Faults;
-import io.mq.ctl.cluster.fault.Link;
-import io.mq.ctl.support.ClusterException;
-import io.mq.shared.fault.Effect.Block;
 import io.mq.shared.id.NodeId;
 import java.util.List;
-import java.util.SortedSet;
 import picocli.CommandLine.Option;
 
 /** Base class of commands that inject a fault. */
@@ -44,15 +40,5 @@ abstract class InjectingCommand extends BaseCommand {
       note(done + " for " + lease + ", or until mqctl heal.");
       return ExitCode.OK;
     }
-  }
-
-  final ExitCode isolate(Cluster cluster, List<NodeId> nodes) {
-    List<NodeId> all = cluster.state().nodeIds();
-    SortedSet<Link> links = Link.between(nodes, all, true);
-    if (links.isEmpty()) {
-      throw ClusterException.usage("a cluster of one node has no links to cut.");
-    }
-    FaultPlan plan = FaultPlan.ofLinks(new Block(), links, FaultPlan.Options.lease(lease.millis()));
-    return inject(cluster, plan, "Isolated " + names(nodes));
   }
 }

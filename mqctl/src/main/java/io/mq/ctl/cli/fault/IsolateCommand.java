@@ -3,7 +3,13 @@ package io.mq.ctl.cli.fault;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.fault.FaultPlan;
+import io.mq.ctl.cluster.fault.Link;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.fault.Effect.Block;
+import io.mq.shared.id.NodeId;
 import java.util.List;
+import java.util.SortedSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -20,6 +26,12 @@ public final class IsolateCommand extends InjectingCommand {
   @Override
   protected ExitCode run() {
     Cluster cluster = cluster();
-    return isolate(cluster, select(cluster, nodes));
+    List<NodeId> selected = select(cluster, nodes);
+    SortedSet<Link> links = Link.between(selected, cluster.state().nodeIds(), true);
+    if (links.isEmpty()) {
+      throw ClusterException.usage("a cluster of one node has no links to cut.");
+    }
+    FaultPlan plan = FaultPlan.ofLinks(new Block(), links, FaultPlan.Options.lease(lease.millis()));
+    return inject(cluster, plan, "Isolated " + names(selected));
   }
 }

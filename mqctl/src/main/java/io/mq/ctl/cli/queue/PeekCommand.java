@@ -80,12 +80,7 @@ public final class PeekCommand extends ClientCommand {
       return List.of();
     }
     List<PeekedMessage> page = RequestException.require(topic, answer);
-    if (page.isEmpty() || page.getFirst().id() > id) {
-      return page;
-    }
-    if (shown >= PAGE) {
-      warn("nodes before 0.11.0 show only the first " + PAGE + " messages; upgrade them for more.");
-    }
-    return List.of();
+    // Another program than mqnode may ignore the position, and answer with its first messages.
+    return page.isEmpty() || page.getFirst().id() > id ? page : List.of();
   }
 }

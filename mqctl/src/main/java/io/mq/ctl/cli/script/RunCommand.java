@@ -5,7 +5,6 @@ import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.output.Style;
 import io.mq.ctl.cli.output.Table;
 import io.mq.ctl.cluster.script.LineReader.Line;
-import io.mq.ctl.cluster.script.Recording;
 import io.mq.ctl.cluster.script.Script;
 import io.mq.ctl.cluster.script.ScriptException;
 import io.mq.ctl.support.ClusterException;
@@ -66,9 +65,6 @@ public final class RunCommand extends ScriptCommand {
       description = "Wait for Enter before each command; q and Enter ends the script")
   boolean step;
 
-  @Option(names = "--record", paramLabel = "FILE", hidden = true, description = "Deprecated")
-  Path record;
-
   @Override
   protected ExitCode run() throws Exception {
     List<String> scripts = new ArrayList<>();
@@ -78,31 +74,16 @@ public final class RunCommand extends ScriptCommand {
     if (step && scripts.contains(STDIN)) {
       throw ClusterException.usage("--step reads from stdin; pass the script as a file.");
     }
-    if (scripts.size() > 1 && (record != null || scripts.contains(STDIN))) {
-      throw ClusterException.usage(
-          "stdin and --record take a single script; got " + scripts.size() + ".");
+    if (scripts.size() > 1 && scripts.contains(STDIN)) {
+      throw ClusterException.usage("stdin must be the only script; got " + scripts.size() + ".");
     }
     passOptionsOn();
     BufferedReader keys = keys();
     if (scripts.size() > 1) {
       return runAll(scripts, keys);
     }
-    String script = scripts.getFirst();
-    if (record == null) {
-      var _ = run(script, keys, out(), err());
-      return ExitCode.OK;
-    }
-    if (Files.exists(record)
-        && Files.exists(Path.of(script))
-        && Files.isSameFile(record, Path.of(script))) {
-      throw ClusterException.usage("--record would overwrite the script " + script + ".");
-    }
-    note("--record is deprecated; use asciinema rec -c 'mqctl run FILE'.");
-    try (Recording recording = new Recording(record, script, context().environment())) {
-      var _ =
-          run(script, keys, recording.tee(out(), Style::shown), recording.tee(err(), Style::shown));
-      return ExitCode.OK;
-    }
+    var _ = run(scripts.getFirst(), keys);
+    return ExitCode.OK;
   }
 
   /** Returns the scripts that a name stands for. Our own shell leaves a star to this command. */
@@ -140,7 +121,7 @@ public final class RunCommand extends ScriptCommand {
         note("== " + script);
         context().setCluster(cluster); // The previous script may have selected another one.
         try {
-          isStopped = !run(script, keys, out(), err());
+          isStopped = !run(script, keys);
           result = isStopped ? "stopped" : "passed";
           passed += isStopped ? 0 : 1;
         } catch (ScriptException | ClusterException | IOException e) {
@@ -160,8 +141,8 @@ public final class RunCommand extends ScriptCommand {
   }
 
   /** Returns false if the user has ended the script early. */
-  private boolean run(String script, BufferedReader keys, PrintWriter out, PrintWriter err)
-      throws IOException {
+  private boolean run(String script, BufferedReader keys) throws IOException {
+    PrintWriter err = err();
     Consumer<String> echo =
         line -> {
           if (step || !isQuiet()) {
@@ -170,7 +151,7 @@ public final class RunCommand extends ScriptCommand {
           }
         };
     Script.Pause pause = line -> !step || waitForEnter(keys, err, line);
-    return play(script, commands(context()), echo, pause, out, err);
+    return play(script, commands(context()), echo, pause, out(), err);
   }
 
   private static boolean waitForEnter(BufferedReader in, PrintWriter err, Line line)

@@ -1,6 +1,6 @@
 /**
  * Job: changes of a running cluster that take several steps: of its members, rolling restarts, the
- * adoption or attachment of running nodes, and the installation of the Helm chart.
+ * attachment of running nodes, and the installation of the Helm chart.
  *
  * <p>Import rule: the JDK, {@code shared}, {@code ctl.cluster} and what it uses.
  */

@@ -66,17 +66,6 @@ public final class ThisMachine {
     }
   }
 
-  /**
-   * Returns the mqnodes with these pids, also those that mqctl did not start; all if there are no
-   * pids.
-   */
-  public static List<RunningNode> findNodes(List<Long> pids) {
-    return ProcessHandle.allProcesses()
-        .filter(process -> pids.isEmpty() || pids.contains(process.pid()))
-        .flatMap(process -> RunningNode.of(process).stream())
-        .toList();
-  }
-
   /** Returns the running processes that were started for a cluster but are not in its state. */
   public static List<ProcessIdentity> leftovers(ClusterFolder folder) {
     // Listed before the state is read, which contains processes that are started in between.

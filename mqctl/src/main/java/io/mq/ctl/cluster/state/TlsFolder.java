@@ -30,7 +30,7 @@ public record TlsFolder(Path path) {
   private static final String TOOL = "mqctl";
 
   public static final String CERT_OPTION = "--tls-cert";
-  public static final String OPTIONAL_OPTION = "--tls-optional";
+  private static final String OPTIONAL_OPTION = "--tls-optional";
   public static final String MUTUAL_OPTION = "--tls-require-client-cert";
 
   public TlsFolder {

@@ -73,7 +73,7 @@ class HelpPageTest {
     String help = mqctl("help --all");
 
     assertTrue(help.contains("\n  cluster up  ") && help.contains("\n  chaos shrink  "), help);
-    assertFalse(help.contains("pause-leader") || help.contains("cluster status"), help);
+    assertFalse(help.contains("sidecar") || help.contains("cluster status"), help);
   }
 
   @Test
