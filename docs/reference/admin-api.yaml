@@ -127,7 +127,7 @@ paths:
       operationId: backUp
       summary: Download a backup. Needs the leader
       parameters:
-        - {name: version, in: query, schema: {type: integer}, description: "The newest format that the caller can read; pass 3."}
+        - {name: version, in: query, schema: {type: integer}, description: "The newest format that the caller can read. Less than 3 is refused."}
       responses:
         "200":
           description: Success.

@@ -16,32 +16,22 @@ import java.util.zip.CheckedOutputStream;
 /** Writes a backup to a stream. Without {@link #finish} it is incomplete, and readers reject it. */
 public final class BackupWriter implements BackupContent<IOException> {
 
-  /** The version that this program writes unless it is asked for another. */
-  public static final int NEWEST_VERSION = BackupReader.VERSION;
-
-  /** The oldest version that it can write, which has no recent ids. */
-  public static final int OLDEST_VERSION = 2;
+  /** The version of the format that this program writes. */
+  public static final int VERSION = BackupReader.VERSION;
 
   private static final int BUFFER_BYTES = 64 << 10;
 
   private final OutputStream target;
   private final CRC32C checksum = new CRC32C();
   private final OutputStream out;
-  private final int version;
   private long topics;
   private long messages;
 
   /** Writes the header. The caller closes {@code target}. */
   public BackupWriter(OutputStream target, Instant createdAt) throws IOException {
-    this(target, createdAt, NEWEST_VERSION);
-  }
-
-  /** Writes the header of a version from {@link #OLDEST_VERSION} to {@link #NEWEST_VERSION}. */
-  public BackupWriter(OutputStream target, Instant createdAt, int version) throws IOException {
-    this.version = version;
     this.target = target;
     this.out = new BufferedOutputStream(new CheckedOutputStream(target, checksum), BUFFER_BYTES);
-    line(BackupReader.MAGIC + " " + version + " " + createdAt.truncatedTo(ChronoUnit.SECONDS));
+    line(BackupReader.MAGIC + " " + VERSION + " " + createdAt.truncatedTo(ChronoUnit.SECONDS));
   }
 
   @Override
@@ -80,10 +70,8 @@ public final class BackupWriter implements BackupContent<IOException> {
 
   @Override
   public void recentId(BackupId id) throws IOException {
-    if (version >= BackupId.SINCE_VERSION) {
-      String hash = HexFormat.of().toHexDigits(id.high()) + HexFormat.of().toHexDigits(id.low());
-      line("recent " + id.messageId() + " " + id.untilMillis() + " " + hash);
-    }
+    String hash = HexFormat.of().toHexDigits(id.high()) + HexFormat.of().toHexDigits(id.low());
+    line("recent " + id.messageId() + " " + id.untilMillis() + " " + hash);
   }
 
   /** Writes the last line, with the checksum. */

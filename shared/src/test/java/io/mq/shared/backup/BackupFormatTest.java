@@ -64,12 +64,8 @@ final class BackupFormatTest {
   }
 
   private static String written() throws IOException {
-    return written(BackupWriter.NEWEST_VERSION);
-  }
-
-  private static String written(int version) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    BackupWriter writer = new BackupWriter(out, Instant.parse("2026-12-17T08:01:02.345Z"), version);
+    BackupWriter writer = new BackupWriter(out, Instant.parse("2026-12-17T08:01:02.345Z"));
     writer.time(85_000);
     writer.topic("orders", 8, new TreeMap<>(Map.of("delayMillis", "5000")));
     writer.message(
@@ -101,8 +97,7 @@ final class BackupFormatTest {
   }
 
   @Test
-  void version_2_is_still_read_and_written_for_older_programs() throws IOException {
-    assertEquals(VERSION_2, written(2));
+  void backups_of_version_2_can_still_be_read() throws IOException {
     assertEquals(2, verify(VERSION_2.getBytes(StandardCharsets.UTF_8)).messages());
   }
 

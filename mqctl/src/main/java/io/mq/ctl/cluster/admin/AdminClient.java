@@ -315,8 +315,9 @@ public final class AdminClient implements AutoCloseable {
 
   /** Passes a backup of all queues to {@code reader} while the leader sends it. */
   public <T> T backup(NodeRecord leader, Http.BodyReader<T> reader) throws IOException {
+    // Without the version, a node that is not upgraded yet leaves out the deduplication ids.
     HttpRequest call =
-        HttpRequest.of("GET", "/admin/backup?version=" + BackupWriter.NEWEST_VERSION)
+        HttpRequest.of("GET", "/admin/backup?version=" + BackupWriter.VERSION)
             .with("Authorization", "Bearer " + token);
     return http.receive(leader.adminUrl(), call, BACKUP_IDLE_MILLIS, reader, AdminClient::refusal);
   }

@@ -25,31 +25,22 @@ final class BackupStream extends OutputStream {
     this.out = out;
   }
 
-  /**
-   * Returns the newest version of the format that the client can read. An mqctl that names none
-   * verifies the backup with a reader that rejects version 3.
-   */
-  private static int version(HttpRequest request) throws ApiException {
-    String asked = request.queryParam("version");
-    if (asked == null) {
-      return BackupWriter.OLDEST_VERSION;
-    }
-    if (!asked.matches("[0-9]{1,9}") || Integer.parseInt(asked) < BackupWriter.OLDEST_VERSION) {
-      throw ApiException.badRequest(
-          "version must be a number of at least " + BackupWriter.OLDEST_VERSION + "; got " + asked);
-    }
-    return Math.min(Integer.parseInt(asked), BackupWriter.NEWEST_VERSION);
-  }
-
   /** Returns a backup. If it cannot be read, the client gets an error or a broken connection. */
   static HttpResponse of(HttpRequest request, Backup state) throws ApiException {
-    int version = version(request);
-    return HttpResponse.stream("application/octet-stream", 0, out -> write(state, version, out));
+    // A client that cannot read the backup must not find that out only when it needs it.
+    String readable = request.queryParam("version");
+    if (readable != null
+        && (!readable.matches("[0-9]{1,9}") || Integer.parseInt(readable) < BackupWriter.VERSION)) {
+      throw ApiException.badRequest(
+          "this node writes only backups of version %d; got version=%s; leave the parameter out"
+              .formatted(BackupWriter.VERSION, readable));
+    }
+    return HttpResponse.stream("application/octet-stream", 0, out -> write(state, out));
   }
 
-  private static void write(Backup state, int version, OutputStream out) throws ApiException {
+  private static void write(Backup state, OutputStream out) throws ApiException {
     try {
-      BackupWriter backup = new BackupWriter(new BackupStream(out), Instant.now(), version);
+      BackupWriter backup = new BackupWriter(new BackupStream(out), Instant.now());
       state.writeTo(
           backup,
           () -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(SnapshotFiles.REREAD_MILLIS)));

@@ -289,6 +289,9 @@ final class AdminApiTest {
 
     String backup = http.call("GET", "/admin/backup", null, TOKEN).body();
 
+    assertTrue(backup.startsWith("mq-backup 3 "), backup);
+    assertEquals(200, http.call("GET", "/admin/backup?version=3", null, TOKEN).statusCode());
+    assertEquals(400, http.call("GET", "/admin/backup?version=2", null, TOKEN).statusCode());
     assertTrue(backup.contains("\ntopic {\"name\":\"t\",\"nextMessageId\":3}\n"), backup);
     BackupSummary summary =
         BackupReader.verify(new ByteArrayInputStream(backup.getBytes(StandardCharsets.UTF_8)));
