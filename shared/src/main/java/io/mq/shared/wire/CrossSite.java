@@ -9,8 +9,8 @@ import java.util.function.UnaryOperator;
 /**
  * Detects requests that a browser sends on behalf of another site's web page. A page can send
  * simple requests to any address and take messages without seeing the response. With a DNS name
- * that resolves to this machine (DNS rebinding), it also sees the response. Programs other than
- * browsers send none of the headers checked here.
+ * that resolves to this machine (DNS rebinding), it also sees the response. All checks rest on
+ * headers that a page can neither set nor remove.
  */
 public final class CrossSite {
 
@@ -49,6 +49,43 @@ public final class CrossSite {
       return Optional.of("cross-site request: Sec-Fetch-Site is " + site);
     }
     return Optional.empty();
+  }
+
+  /**
+   * Returns true if a browser has sent a GET, and does not show that a page of the same origin
+   * asked for it.
+   *
+   * <p>Other methods always carry {@code Origin}. A GET need not: {@code Sec-Fetch-Site} goes only
+   * to HTTPS and some loopback addresses, and a page can leave out its referrer. So the absence of
+   * these headers proves nothing. Nor does {@code Sec-Fetch-Site: none}, which a browser also sends
+   * when it loads a link in advance.
+   */
+  public static boolean mayBeOfOtherPage(UnaryOperator<String> headers) {
+    String site = headers.apply("Sec-Fetch-Site");
+    if (site != null) {
+      return !site.equals("same-origin");
+    }
+    String referrer = headers.apply("Referer");
+    if (referrer != null) {
+      String[] schemeAndHost = lower(referrer).split("/+", 3);
+      return schemeAndHost.length < 2 || !schemeAndHost[1].equals(lower(headers.apply("Host")));
+    }
+    return isBrowser(headers);
+  }
+
+  /**
+   * A page can change {@code User-Agent} only after a preflight, which mq never approves.
+   * PowerShell also begins with "Mozilla/", but names neither an engine nor a language.
+   */
+  private static boolean isBrowser(UnaryOperator<String> headers) {
+    String agent = headers.apply("User-Agent");
+    if (agent == null) {
+      return false;
+    }
+    // Safari leaves audio and video to a component with a name of its own.
+    return agent.startsWith("AppleCoreMedia/")
+        || (agent.startsWith("Mozilla/")
+            && (agent.contains("Gecko") || headers.apply("Accept-Language") != null));
   }
 
   /** Returns true if requests may have this value of the header {@code Host}. */

@@ -92,6 +92,7 @@ public final class LongPolling {
     // Not 0, or the request's session would remember the empty result for its retry.
     long millis = mayWait ? waitMillis : 1;
     CompletableFuture<Void> disconnected = request.startWaiting();
+    request.requireClient(); // The replica serves the command at once if the topic has messages.
     CompletableFuture<Answer> answer =
         replica
             .execute(command, ReplicaClient.memory(request), millis, request.transport().stopping())

@@ -97,6 +97,9 @@ public final class ReplicaClient {
   <R extends Result> CompletableFuture<R> start(
       HttpRequest request, TopicCommand command, Class<R> type) throws ApiException {
     checkAttributes(command);
+    if (command instanceof Command.Get) {
+      request.requireClient();
+    }
     return startAsItIs(request, Requests.inSession(request, command), type);
   }
 
@@ -114,6 +117,9 @@ public final class ReplicaClient {
   CompletableFuture<List<Answer>> startAll(HttpRequest request, List<Command> commands) {
     if (commands.isEmpty()) {
       return CompletableFuture.completedFuture(List.of());
+    }
+    if (commands.stream().anyMatch(command -> command.bare() instanceof Command.Get)) {
+      request.requireClient();
     }
     AtomicReferenceArray<Answer> answers = new AtomicReferenceArray<>(commands.size());
     AtomicInteger missing = new AtomicInteger(commands.size());

@@ -30,4 +30,14 @@ final class CrossSiteGuard {
       throw new ApiException(ErrorCode.SITE_REFUSED, objection.get() + advice);
     }
   }
+
+  /** Rejects a GET with an effect, unless it comes from a program or a page of the same origin. */
+  static void checkChangingGet(HttpRequest request) throws ApiException {
+    if (CrossSite.mayBeOfOtherPage(request::header)) {
+      throw new ApiException(
+          ErrorCode.SITE_REFUSED,
+          "this GET can change or take messages, so a browser may send it only for a page of the"
+              + " same origin; use a program such as curl, without a browser's User-Agent");
+    }
+  }
 }

@@ -104,8 +104,19 @@ final class DirectTransport implements Transport {
 
   @Override
   public CompletableFuture<Void> watch() {
-    watch = DisconnectWatch.start(request.getConnectionMetaData().getConnection());
-    return watch.disconnected();
+    return input().start();
+  }
+
+  @Override
+  public boolean hasClientLeft() {
+    return input().hasEnded();
+  }
+
+  private DisconnectWatch input() {
+    if (watch == null) {
+      watch = new DisconnectWatch(request.getConnectionMetaData().getConnection());
+    }
+    return watch;
   }
 
   /** Lets Jetty read the connection again, which it does as soon as the response has ended. */

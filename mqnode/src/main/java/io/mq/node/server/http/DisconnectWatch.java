@@ -19,26 +19,58 @@ final class DisconnectWatch implements Callback {
 
   private static final int READ_BYTES = 1024;
 
+  /** Fewer than any request has, so they fit into the room that it has left in Jetty's buffer. */
+  private static final int PROBED_BYTES = 8;
+
   private final Connection.UpgradeTo jettysBuffer;
   private final AbstractEndPoint endPoint;
   private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
+  private volatile boolean isStarted;
   private boolean isStopped;
   private boolean hasDroppedInput;
 
-  private DisconnectWatch(Connection connection) {
+  /** Takes the connection of a request that was read to its end. */
+  DisconnectWatch(Connection connection) {
     this.jettysBuffer = (Connection.UpgradeTo) connection;
     this.endPoint = (AbstractEndPoint) connection.getEndPoint();
   }
 
-  /** Watches the connection of a request that was read to its end, until {@link #stop}. */
-  static DisconnectWatch start(Connection connection) {
-    DisconnectWatch watch = new DisconnectWatch(connection);
-    watch.awaitInput();
-    return watch;
+  /** Watches until {@link #stop}. The result is complete at once if the client has already left. */
+  CompletableFuture<Void> start() {
+    isStarted = true;
+    if (hasEnded()) {
+      failed(new IOException("the client has disconnected"));
+    } else {
+      awaitInput();
+    }
+    return disconnected;
   }
 
-  CompletableFuture<Void> disconnected() {
-    return disconnected;
+  /**
+   * Returns true if the end of the input has arrived, behind at most a few stray bytes. Usually
+   * costs one read that finds nothing, and leaves the connection open for a response.
+   */
+  synchronized boolean hasEnded() {
+    try {
+      int count = 1;
+      for (int left = PROBED_BYTES; left > 0 && count > 0; left--) {
+        count = read(1);
+      }
+      return count < 0;
+    } catch (IOException e) {
+      return true;
+    }
+  }
+
+  /** Passes input on to Jetty. Returns the number of bytes, or -1 at the end of the input. */
+  private int read(int maxBytes) throws IOException {
+    ByteBuffer input = BufferUtil.allocate(maxBytes);
+    int count = endPoint.fill(input);
+    if (input.hasRemaining() && !hasDroppedInput) {
+      jettysBuffer.onUpgradeTo(input);
+      hasDroppedInput = input.hasRemaining();
+    }
+    return count;
   }
 
   /**
@@ -52,7 +84,9 @@ final class DisconnectWatch implements Callback {
       isStopped = true;
       isIntact = !hasDroppedInput;
     }
-    endPoint.getFillInterest().onFail(new CancellationException());
+    if (isStarted) {
+      endPoint.getFillInterest().onFail(new CancellationException());
+    }
     return isIntact;
   }
 
@@ -68,14 +102,9 @@ final class DisconnectWatch implements Callback {
     if (isStopped) {
       return;
     }
-    ByteBuffer input = BufferUtil.allocate(READ_BYTES);
     try {
-      if (endPoint.fill(input) < 0) {
+      if (read(READ_BYTES) < 0) {
         throw new IOException("the client has disconnected");
-      }
-      if (input.hasRemaining() && !hasDroppedInput) {
-        jettysBuffer.onUpgradeTo(input);
-        hasDroppedInput = input.hasRemaining();
       }
       awaitInput();
     } catch (IOException e) {

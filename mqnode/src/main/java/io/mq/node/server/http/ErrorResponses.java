@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
@@ -118,6 +119,18 @@ public final class ErrorResponses {
           default -> "rejected with HTTP status " + status;
         };
     return write(response, code, detail, callback);
+  }
+
+  /** Returns the same kind of error as for long headers, whichever API the route belongs to. */
+  static HttpResponse longTrailers() {
+    int status = HttpStatus.REQUEST_HEADER_FIELDS_TOO_LARGE_431;
+    String detail =
+        "the URL, the headers and the trailers together exceed the limit of "
+            + MeteredParser.MAX_HEAD_BYTES
+            + " bytes; send fewer or shorter trailers";
+    String problem = document(ErrorCode.BAD_REQUEST, status, detail);
+    return HttpResponse.of(status, PROBLEM_JSON, problem.getBytes(StandardCharsets.UTF_8))
+        .header(Headers.ERROR, ErrorCode.BAD_REQUEST.name());
   }
 
   /** Responds to a request in plain text at a port that requires TLS. */

@@ -67,6 +67,9 @@ final class Exchange {
       } else {
         CrossSiteGuard.checkAuthenticated(request);
       }
+      if (mayChangeByGet()) {
+        CrossSiteGuard.checkChangingGet(request);
+      }
       permit.checkHeaders();
       route.api().authenticate(request);
     } catch (RuntimeException e) {
@@ -81,7 +84,20 @@ final class Exchange {
     }
   }
 
+  /**
+   * A GET that takes messages or calls SQS is busy or waits, so its route is hot. Of the routes
+   * that only read, just the probes are.
+   */
+  private boolean mayChangeByGet() {
+    return route.method() == Route.Method.GET
+        && route.serving() instanceof Route.Serving.Hot
+        && !(route.access() instanceof Access.Probe);
+  }
+
   private Void received(byte[] bytes, Throwable failure) {
+    if (failure != null && transport.direct().filter(MeteredParser::hasLongTrailers).isPresent()) {
+      return respond(ErrorResponses.longTrailers(), null);
+    }
     if (failure != null) {
       // A stop cuts uploads off, which is no fault of their clients.
       return respond(
@@ -302,6 +318,10 @@ final class Exchange {
 
   boolean isAbandoned() {
     return watch != null && watch.isDone();
+  }
+
+  boolean hasClientLeft() {
+    return watch == null ? transport.hasClientLeft() : watch.isDone();
   }
 
   void whenEnded(Runnable task) {

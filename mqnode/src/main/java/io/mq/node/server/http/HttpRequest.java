@@ -201,9 +201,17 @@ public final class HttpRequest implements ReceivedRequest {
     exchange.permit().require(check);
   }
 
-  /** Returns the headers that tell another node who sent the request, besides its own. */
+  /**
+   * Returns the headers that tell another node who sent the request and whether that client has
+   * left, besides the request's own.
+   */
   public Map<String, String> forwardingHeaders() {
-    return exchange.permit().forwardingHeaders();
+    Map<String, String> headers = exchange.permit().forwardingHeaders();
+    if (exchange.hasClientLeft()) {
+      headers = new LinkedHashMap<>(headers);
+      headers.put(Transport.CLIENT_LEFT, "true");
+    }
+    return headers;
   }
 
   /** Returns true if the client connects from a loopback address. */
@@ -367,6 +375,18 @@ public final class HttpRequest implements ReceivedRequest {
   /** Returns true if the client of a request that waits has left, or has lost its rights. */
   public boolean isAbandoned() {
     return exchange.isAbandoned();
+  }
+
+  /**
+   * Fails if the client has closed its connection. Call it just before removing messages, which
+   * would otherwise reach no one.
+   */
+  public void requireClient() throws ApiException {
+    if (exchange.hasClientLeft()) {
+      throw ApiException.badRequest(
+          "the client has closed its side of the connection, so the request had no effect; keep"
+              + " the connection open until the response has arrived");
+    }
   }
 
   /** Returns the request as it has arrived, to pass it on. */

@@ -1,12 +1,15 @@
 package io.mq.node.server.http;
 
 import org.eclipse.jetty.http.HttpCompliance;
+import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.http.HttpParser;
+import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
+import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.internal.HttpConnection;
 
 /**
@@ -43,6 +46,7 @@ final class MeteredParser extends HttpParser {
   private int maxLineBytes;
   private int maxFieldBytes;
   private int maxFields;
+  private volatile boolean isTooLong;
 
   private MeteredParser(RequestHandler handler, HttpCompliance compliance) {
     super(handler, MAX_HEAD_BYTES, compliance);
@@ -89,6 +93,19 @@ final class MeteredParser extends HttpParser {
       fields++;
     }
     super.setState(next);
+  }
+
+  /** Once the headers are complete, Jetty reports every error as an early end of the input. */
+  @Override
+  protected void badMessage(HttpException error) {
+    isTooLong = error.getCode() == HttpStatus.REQUEST_HEADER_FIELDS_TOO_LARGE_431;
+    super.badMessage(error);
+  }
+
+  /** Returns true if a body could not be read because its trailers exceed the limit. */
+  static boolean hasLongTrailers(Request request) {
+    HttpConnection http = (HttpConnection) request.getConnectionMetaData().getConnection();
+    return ((MeteredParser) http.getParser()).isTooLong;
   }
 
   /** Notes that the present request is passed to Javalin. */

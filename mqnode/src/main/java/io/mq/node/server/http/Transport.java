@@ -12,6 +12,9 @@ import org.eclipse.jetty.server.Request;
  */
 public interface Transport extends Content.Sink {
 
+  /** The header by which a follower tells the leader that the client of a request has left. */
+  String CLIENT_LEFT = "Mq-Client-Left";
+
   String method();
 
   String path();
@@ -41,6 +44,14 @@ public interface Transport extends Content.Sink {
 
   /** Returns what completes if the client leaves before its response ends. Called at most once. */
   CompletableFuture<Void> watch();
+
+  /**
+   * Returns true if the client is known to have closed its connection. Must be called after the
+   * body was read, and not after {@link #watch}.
+   */
+  default boolean hasClientLeft() {
+    return headers().contains(CLIENT_LEFT);
+  }
 
   /** Returns whether the metrics of this node count a response. Its error code may be null. */
   default boolean isCounted(String errorCode) {

@@ -49,6 +49,7 @@ final class QueueAttributes {
   static final int MAX_MESSAGE_BYTES = 1 << 20;
 
   private static final int MAX_RECEIVES = 1000;
+  private static final int DEFAULT_RECEIVES = 10;
   private static final long MILLIS = 1000;
 
   /** A number with its limits. */
@@ -218,7 +219,7 @@ final class QueueAttributes {
     try {
       JsonObject json = Json.parse(policy, new JsonLimits(Parameters.MAX_VALUES));
       Object receives = json.fields().get("maxReceiveCount");
-      int count = receives == null ? 0 : Integer.parseInt(receives.toString());
+      int count = receives == null ? DEFAULT_RECEIVES : Integer.parseInt(receives.toString());
       if (count >= 1 && count <= MAX_RECEIVES) {
         return Optional.of(
             new DeadLetters(Queue.nameInArn(json.text("deadLetterTargetArn")), count));
@@ -229,7 +230,9 @@ final class QueueAttributes {
     throw SqsException.invalid(
         REDRIVE_POLICY,
         policy,
-        "Expected deadLetterTargetArn, and maxReceiveCount from 1 to " + MAX_RECEIVES + ".");
+        "Expected deadLetterTargetArn, and optionally maxReceiveCount from 1 to "
+            + MAX_RECEIVES
+            + ".");
   }
 
   /** Returns all attributes of a queue. */

@@ -105,6 +105,27 @@ final class LikeAwsTest {
   }
 
   @Test
+  void a_redrive_policy_without_a_count_allows_ten_receives() throws Exception {
+    String policy = Json.write(Json.object("deadLetterTargetArn", ARN + "dead"));
+    done("CreateQueue", "{'QueueName':'dead'}");
+    done(
+        "CreateQueue",
+        "{'QueueName':'q','Attributes':{'RedrivePolicy':%s}}".formatted(Json.write(policy)));
+
+    String topic = http.call("GET", "/v1/topics/q", null).body();
+    assertEquals(10L, Json.parse(topic).object("settings").fields().get("maxDeliveries"));
+  }
+
+  @Test
+  void a_browser_cannot_call_an_operation_with_get() throws Exception {
+    String create = "/?Action=CreateQueue&QueueName=q";
+
+    assertEquals(
+        403, http.call("GET", create, null, "User-Agent", "Mozilla/5.0 Gecko").statusCode());
+    assertEquals(404, http.call("GET", "/v1/topics/q", null).statusCode());
+  }
+
+  @Test
   void a_queue_is_found_under_any_prefix_but_other_paths_stay_unknown() throws Exception {
     assertEquals(200, http.call("GET", "/?Action=CreateQueue&QueueName=q", null).statusCode());
     for (String path : List.of("/q", "/queue/q", "/123456789012/q/", "/sqs/eu-west-1/1/q")) {
