@@ -284,10 +284,11 @@ final class Call<T> {
   }
 
   void lost(NoResponseException failure, long now) {
-    if (failure.getCause() instanceof TlsFileException) {
-      rejection =
-          Optional.of(new Rejection(ErrorCode.BAD_REQUEST, failure.getMessage(), true, now));
-      conclude(refused(ErrorCode.BAD_REQUEST, failure.getMessage(), false), now);
+    boolean isOwnFile = failure.getCause() instanceof TlsFileException;
+    if (isOwnFile || failure.getCause() instanceof ProxyLoginException) {
+      ErrorCode code = isOwnFile ? ErrorCode.BAD_REQUEST : ErrorCode.UNAUTHORIZED;
+      rejection = Optional.of(new Rejection(code, failure.getMessage(), true, now));
+      conclude(refused(code, failure.getMessage(), false), now);
       return;
     }
     if (failure.isHanging()) {
@@ -346,7 +347,9 @@ final class Call<T> {
       }
     }
     if (response.status() == 307 && response.location().isPresent()) {
-      return redirected(response.location().get());
+      return response.errorCode().equals(Optional.of(ErrorCode.NOT_LEADER.name()))
+          ? redirected(response.location().get())
+          : redirectedByGateway();
     }
     if (response.status() == 404 && isFromProxyOfMq(response)) {
       lastRefusal = Optional.empty();
@@ -383,6 +386,17 @@ final class Call<T> {
       return null;
     }
     return failed(code.name(), false);
+  }
+
+  /** The host that a gateway names, such as that of a login page, must not get the token. */
+  private Outcome<T> redirectedByGateway() {
+    String error = "status 307 from a server that is no mq node, which is not followed";
+    lastRefusal =
+        Optional.of(
+            new Outcome.Refused<>(
+                ErrorCode.NOT_FOUND,
+                lastNode + ": " + error + "; check the URL, and the routes of any proxy"));
+    return failed(error, false);
   }
 
   private Outcome<T> redirected(String location) {

@@ -12,7 +12,8 @@ public interface Dialer {
   Dialer DIRECT = InetSocketAddress::new;
 
   /**
-   * Returns the address of a new connection. Called by several threads.
+   * Returns the address of a new connection. Called by several threads. A deadline does not
+   * interrupt it.
    *
    * @param host as in a URL, but an IPv6 address has no brackets and may be written in full
    */

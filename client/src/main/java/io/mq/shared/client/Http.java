@@ -23,6 +23,7 @@ import okhttp3.Call;
 import okhttp3.Connection;
 import okhttp3.ConnectionPool;
 import okhttp3.ConnectionSpec;
+import okhttp3.Dns;
 import okhttp3.EventListener;
 import okhttp3.Interceptor;
 import okhttp3.MediaType;
@@ -85,9 +86,24 @@ public final class Http implements AutoCloseable {
   /** A client whose connections go where a dialer says. */
   public Http(
       int connectTimeoutMillis, int maxIdleConnections, Credentials credentials, Dialer dialer) {
+    this(
+        connectTimeoutMillis,
+        maxIdleConnections,
+        credentials,
+        dialer,
+        new OkHttpClient.Builder().dns(new Lookups(Dns.SYSTEM)));
+  }
+
+  /** Takes the resolver and the proxies from {@code system}. */
+  Http(
+      int connectTimeoutMillis,
+      int maxIdleConnections,
+      Credentials credentials,
+      Dialer dialer,
+      OkHttpClient.Builder system) {
     this.credentials = credentials;
     client =
-        NoDelaySocketFactory.install(new OkHttpClient.Builder(), dialer)
+        NoDelaySocketFactory.install(system, dialer)
             .connectionSpecs(List.of(ConnectionSpec.CLEARTEXT))
             .connectTimeout(connectTimeoutMillis, TimeUnit.MILLISECONDS)
             // Each call has a timeout of its own.
@@ -99,6 +115,8 @@ public final class Http implements AutoCloseable {
             .followRedirects(false)
             // It throws an undeclared InterruptedException when a thread is interrupted.
             .fastFallback(false)
+            .proxyAuthenticator((route, response) -> refuseTunnelLogin(response))
+            .addNetworkInterceptor(Http::refuseLogin)
             .addNetworkInterceptor(chain -> rename(chain, RETRY_AFTER, HIDDEN_RETRY_AFTER))
             .addInterceptor(chain -> rename(chain, HIDDEN_RETRY_AFTER, RETRY_AFTER))
             .addInterceptor(Http::observe)
@@ -107,16 +125,33 @@ public final class Http implements AutoCloseable {
     calls = new HttpCalls(client, credentials);
   }
 
+  /** OkHttp also asks before it opens a tunnel, with a response of its own making. */
+  private static Request refuseTunnelLogin(Response response) throws ProxyLoginException {
+    if ("OkHttp-Preemptive".equals(response.header("Proxy-Authenticate"))) {
+      return null;
+    }
+    throw new ProxyLoginException(response.request().url().host());
+  }
+
+  private static Response refuseLogin(Interceptor.Chain chain) throws IOException {
+    Response response = chain.proceed(chain.request());
+    if (response.code() == ProxyLoginException.STATUS) {
+      response.close();
+      throw new ProxyLoginException(chain.request().url().host());
+    }
+    return response;
+  }
+
   private static Response observe(Interceptor.Chain chain) throws IOException {
     SentFlag flag = chain.request().tag(SentFlag.class);
     if (flag == null || flag.observer == null) {
-      return chain.proceed(chain.request());
+      return Lookups.proceed(chain, 0);
     }
     Observer observer = flag.observer;
+    // A name that does not resolve counts like a node that cannot be reached: the next is tried.
+    int millis = observer.connectMillis();
     Response response =
-        chain
-            .withConnectTimeout(observer.connectMillis(), TimeUnit.MILLISECONDS)
-            .proceed(chain.request());
+        Lookups.proceed(chain.withConnectTimeout(millis, TimeUnit.MILLISECONDS), millis);
     observer.received();
     ResponseBody body = response.body();
     Source observed =
@@ -279,7 +314,7 @@ public final class Http implements AutoCloseable {
       throw new NoResponseException(
           refusal.orElseGet(() -> describe(e, timeoutMillis)),
           flag.connected,
-          flag.sent && refusal.isEmpty(),
+          flag.sent && refusal.isEmpty() && !(e instanceof ProxyLoginException),
           timeout,
           e);
     }
@@ -342,6 +377,8 @@ public final class Http implements AutoCloseable {
   private static String describe(IOException e, long timeoutMillis) {
     return switch (e) {
       case TlsFileException unusable -> unusable.getMessage();
+      case ProxyLoginException login -> login.getMessage();
+      case Lookups.LateException late -> late.getMessage();
       case UnknownHostException unknown -> "unknown host";
       case NoRouteToHostException unrouted -> "no route to host";
       case ConnectException refused -> "connection refused";

@@ -39,7 +39,7 @@ public final class MqClient implements AutoCloseable {
   /**
    * Creates a client, which connects on demand.
    *
-   * @param urls of the client ports, without a trailing slash, at least one
+   * @param urls of the client ports, at least one
    */
   public MqClient(List<String> urls, ClientSettings settings) {
     this.route = new Route(urls, settings);
@@ -64,17 +64,6 @@ public final class MqClient implements AutoCloseable {
    */
   public void setToken(String token) {
     http.setToken(token);
-  }
-
-  /**
-   * Replaces the URLs of the nodes.
-   *
-   * @deprecated use {@link #setUrls}
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of every client.
-  public void ask(List<String> newUrls) {
-    setUrls(newUrls);
   }
 
   /** Starts a consumer with the default settings. */

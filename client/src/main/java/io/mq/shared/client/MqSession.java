@@ -42,7 +42,6 @@ public final class MqSession implements AutoCloseable {
    * @param bytes of all messages
    * @param settings those that differ from the default
    */
-  @SuppressWarnings("deprecation")
   public record TopicInfo(
       String topic,
       long ready,
@@ -50,8 +49,7 @@ public final class MqSession implements AutoCloseable {
       long delayed,
       long nextMessageId,
       long bytes,
-      Map<String, Object> settings)
-      implements io.mq.shared.client.TopicInfo {}
+      Map<String, Object> settings) {}
 
   /**
    * A message that returns to the queue unless it is acknowledged in time.

@@ -41,7 +41,7 @@ final class Route {
     if (newUrls.isEmpty()) {
       throw new IllegalArgumentException("a client needs the URL of at least one node");
     }
-    urls = List.copyOf(newUrls);
+    urls = newUrls.stream().map(url -> url.replaceFirst("/+$", "")).toList();
   }
 
   List<String> urls() {

@@ -104,16 +104,6 @@ public enum ErrorCode {
     return definite;
   }
 
-  /**
-   * Returns whether the request may have taken effect.
-   *
-   * @deprecated use {@link #isDefinite}
-   */
-  @Deprecated
-  public Definiteness definiteness() {
-    return definite ? Definiteness.DEFINITE : Definiteness.MAYBE;
-  }
-
   /** Returns whether a client should retry. */
   public RetryRule retryRule() {
     return retryRule;

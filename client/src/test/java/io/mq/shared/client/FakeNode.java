@@ -62,7 +62,14 @@ final class FakeNode implements AutoCloseable {
   }
 
   FakeNode redirectsTo(FakeNode leader, String path) {
-    return answers(307, Map.of("Location", leader.url() + path), "{\"success\":false}");
+    return answers(
+        307,
+        Map.of("Location", leader.url() + path, "Mq-Error", "NOT_LEADER"),
+        "{\"success\":false}");
+  }
+
+  FakeNode redirectsAsGatewayTo(FakeNode other) {
+    return answers(307, Map.of("Location", other.url() + "/login"), "");
   }
 
   /** Accepts a request and never responds. */

@@ -565,4 +565,32 @@ class MqClientTest {
     assertEquals(ErrorCode.BAD_REQUEST, refusal(session.put("t", halfOfAPair)));
     assertEquals(List.of(), node.asked);
   }
+
+  @Test
+  void the_host_that_a_gateway_names_is_not_called() {
+    FakeNode login = node();
+    FakeNode leader = node().answers(201, SESSION_7).answers(201, SUCCESS);
+    MqSession session = session(PATIENT, node().redirectsAsGatewayTo(login).url(), leader.url());
+
+    assertEquals(new Done<>(true), session.put("t", "a"));
+    assertEquals(List.of(), login.asked);
+  }
+
+  @Test
+  void a_proxy_that_asks_for_a_login_is_named() {
+    FakeNode proxy = node().answers(201, SESSION_7).answers(407, "");
+
+    Outcome<Boolean> put = session(PATIENT, proxy.url()).put("t", "a");
+
+    assertEquals(ErrorCode.UNAUTHORIZED, refusal(put));
+    assertTrue(put.toString().contains("asks for a login (status 407)"), put.toString());
+  }
+
+  @Test
+  void a_url_may_end_with_a_slash() {
+    FakeNode node = node().answers(201, SESSION_7).answers(201, SUCCESS);
+
+    assertEquals(new Done<>(true), session(PATIENT, node.url() + "/").put("t", "a"));
+    assertEquals(List.of("POST /v1/sessions", "PUT /message 7/1"), node.asked);
+  }
 }

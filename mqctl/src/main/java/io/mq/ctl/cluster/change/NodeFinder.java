@@ -88,6 +88,7 @@ final class NodeFinder {
     }
     Found found;
     try {
+      requireNode(internal.get());
       found = read(internal.get(), ask(internal.get()));
     } catch (IOException e) {
       throw new IOException(
@@ -158,9 +159,23 @@ final class NodeFinder {
     return advertised.isWildcard() ? new Address(given.host(), advertised.port()) : advertised;
   }
 
+  /** A gateway redirects as a client port does, but the host that it names must get no token. */
+  private void requireNode(Address address) throws IOException {
+    HttpResponse refusal = ask(address, "none");
+    if (refusal.errorCode().isEmpty()) {
+      throw new IOException(
+          "%s answered %d, and is not the internal port of an mqnode"
+              .formatted(address, refusal.status()));
+    }
+  }
+
   private HttpResponse ask(Address address) throws IOException {
+    return ask(address, token);
+  }
+
+  private HttpResponse ask(Address address, String secret) throws IOException {
     Dialer dialer = Route.remote(attachment().mappings()).dialer();
-    try (Http http = new Http(CONNECT_MILLIS, 1, access.credentials().withToken(token), dialer)) {
+    try (Http http = new Http(CONNECT_MILLIS, 1, access.credentials().withToken(secret), dialer)) {
       return http.send(scheme() + address, HttpRequest.of("GET", "/admin/state"), ANSWER_MILLIS);
     } catch (NoResponseException e) {
       throw new IOException(address + " does not answer: " + e.getMessage(), e);

@@ -84,6 +84,7 @@ public final class EventFeed implements AutoCloseable {
             .connectionSpecs(List.of(ConnectionSpec.CLEARTEXT))
             .connectTimeout(CONNECT_MILLIS + route.extraMillis(), TimeUnit.MILLISECONDS)
             .readTimeout(SILENCE_MILLIS, TimeUnit.MILLISECONDS)
+            .followRedirects(false)
             .build();
   }
 

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -30,15 +31,27 @@ import org.junit.jupiter.api.io.TempDir;
 /** Attaches a stand-in for a node, whose advertised addresses lead nowhere. */
 class AttacherTest {
 
+  private static final String LOGIN_PAGE = "<html>Log in</html>";
+
   @TempDir private Path home;
 
   private final List<HttpServer> servers = new ArrayList<>();
+  private final List<String> tokensAtLoginPage = new CopyOnWriteArrayList<>();
   private final List<String> warnings = new ArrayList<>();
   private final List<Integer> unused = FreePorts.find(2, Set.of("127.0.0.1"), Set.of());
 
   @AfterEach
   void stopServers() {
     servers.forEach(server -> server.stop(0));
+  }
+
+  @Test
+  void the_host_that_a_gateway_names_does_not_get_the_admin_token() throws IOException {
+    String gateway = serve(307, "http://" + serve(401, LOGIN_PAGE) + "/admin/state");
+
+    assertThrows(ClusterException.class, () -> attach(List.of(), gateway));
+
+    assertEquals(Set.of("Bearer none"), Set.copyOf(tokensAtLoginPage));
   }
 
   @Test
@@ -129,6 +142,12 @@ class AttacherTest {
           byte[] body = text.getBytes(StandardCharsets.UTF_8);
           if (status == 307) {
             exchange.getResponseHeaders().add("Location", text);
+          }
+          String token = exchange.getRequestHeaders().getFirst("Authorization");
+          if (text.equals(LOGIN_PAGE)) {
+            tokensAtLoginPage.add(token);
+          } else if (token.equals("Bearer none")) {
+            exchange.getResponseHeaders().add("Mq-Error", "UNAUTHORIZED");
           }
           exchange.sendResponseHeaders(status, body.length);
           exchange.getResponseBody().write(body);
