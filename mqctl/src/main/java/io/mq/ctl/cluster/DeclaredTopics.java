@@ -13,11 +13,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Gives a running cluster the topics that its file declares. Never deletes a topic or message. */
 final class DeclaredTopics {
   private static final int CONNECT_MILLIS = 1_000;
   private static final long RETRY_MILLIS = 50;
+  private static final Set<String> NEED_OTHER_TOPIC =
+      Set.of("source", "deadLetterTopic", "maxDeliveries");
 
   private final Cluster cluster;
   private final Http http;
@@ -40,18 +43,24 @@ final class DeclaredTopics {
       return;
     }
     try (Http http = new Http(CONNECT_MILLIS, 1, cluster.state().credentials())) {
-      topics.forEach(new DeclaredTopics(cluster, http, timeoutMillis)::apply);
+      DeclaredTopics declared = new DeclaredTopics(cluster, http, timeoutMillis);
+      // A setting can name only a topic that exists, and the file may list them in any order.
+      topics.forEach(declared::create);
+      topics.forEach(declared::configure);
     }
   }
 
-  private void apply(String topic, Map<String, Object> declared) {
+  private void create(String topic, Map<String, Object> declared) {
     Map<String, Object> settings = new LinkedHashMap<>(declared);
+    settings.keySet().removeAll(NEED_OTHER_TOPIC);
     if (topic.endsWith(".fifo")) {
       settings.putIfAbsent("ordered", true);
     }
     send("PUT", topic, settings);
+  }
+
+  private void configure(String topic, Map<String, Object> declared) {
     if (!declared.isEmpty()) {
-      // Also for a new topic, because only PATCH refuses every unknown setting.
       send("PATCH", topic, declared);
     }
   }

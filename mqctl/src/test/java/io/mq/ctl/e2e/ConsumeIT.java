@@ -83,7 +83,7 @@ class ConsumeIT {
   void given_a_line_that_is_refused_then_put_stops_there_and_says_how_far_it_came() {
     String tooLarge = "x".repeat(2 << 20) + "\n";
 
-    Ended put = mqctl.run(lines(40) + tooLarge + lines(5), "put", "t", "-", "--group", "g");
+    Ended put = mqctl.run(lines(40) + tooLarge + lines(5), "put", "t", "-", "--attribute", "a=b");
 
     assertTrue(put.err().contains("put 40 messages before the failure"), put.toString());
     assertEquals(lines(40), mqctl.run("get t -n 100").out());

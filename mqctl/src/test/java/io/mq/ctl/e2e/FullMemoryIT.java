@@ -138,6 +138,7 @@ class FullMemoryIT {
 
   @Test
   void topics() throws Exception {
+    create("x".repeat(200), Map.of());
     fill(
         FULL,
         () ->

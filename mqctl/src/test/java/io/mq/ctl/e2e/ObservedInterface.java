@@ -77,7 +77,7 @@ final class ObservedInterface {
       GET /message/r
       POST /v1/sessions
       PUT /v1/topics/d
-      PUT /v1/topics/v {"deadLetterTopic":"d","maxDeliveries":1,"deduplication":"by_id"}
+      PUT /v1/topics/v {"deadLetterTopic":"d","maxDeliveries":1,"deduplication":"by_id","ordered":true}
       PATCH /v1/topics/v {"leaseMillis":3600000}
       POST /v1/topics/v/messages {"messages":[{"message":"m","group":"g","deduplicationId":"1","attributes":{"a":"b"}}]}
       POST /v1/topics/v/messages {"messages":[{"message":"m","deduplicationId":"1"}]}

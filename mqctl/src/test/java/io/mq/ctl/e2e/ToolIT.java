@@ -103,7 +103,7 @@ class ToolIT {
   @Test
   void topics_have_settings_and_messages_have_options() throws Exception {
     Tool mqctl = CLUSTER.take();
-    mqctl.run("topic create t --max-messages 2 --deduplicate by_id").done();
+    mqctl.run("topic create t --max-messages 2 --deduplicate by_id --order group").done();
     mqctl.run("put t first --id 1 --group g --attribute color=blue").done();
     mqctl.run("put t repeated --id 1").done();
     mqctl.run("put t later --delay 1h").done();

@@ -43,6 +43,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The replicated state machine: all topics and sessions. It holds no bodies of messages, only
@@ -285,12 +286,17 @@ public class QueueState {
               name,
               target ->
                   new Result.Topics(topics.originsOf(target).map(t -> t.info(atMillis)).toList()));
-      case Query.ListLimitedSubscribers(String name) ->
+      case Query.ListReceivers(String name) ->
           new Result.Topics(
-              topics.subscribersOf(name).stream()
-                  .filter(TopicQueue::mayRefuse)
+              Stream.ofNullable(topics.get(name))
+                  .flatMap(topics::withSubscribers)
                   .map(t -> t.info(atMillis))
                   .toList());
+      case Query.FindAnswered(long id, long sequence) ->
+          new Result.Counted(
+              sessions.find(id, atMillis).stream()
+                  .filter(it -> it.isConfirmed(sequence) || it.answer(sequence).isPresent())
+                  .count());
       case Query.ShowTime _ -> new Result.Counted(atMillis);
       case ShowTopic(String name) -> withTopic(name, topic -> topic.info(atMillis));
       case Peek peek -> withTopic(peek.topic(), topic -> topic.peek(peek, atMillis));

@@ -13,7 +13,6 @@ import io.mq.node.queue.command.Result.Refusal;
 import io.mq.node.queue.command.TopicSettings;
 import io.mq.node.queue.command.TopicSettings.DeadLetters;
 import io.mq.node.queue.command.TopicSettings.Deduplication;
-import io.mq.node.queue.command.TopicSettings.Limits;
 import io.mq.shared.wire.Formats;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -284,7 +283,7 @@ final class TopicQueue {
 
   /** Returns true if the topic refuses puts when it is full. */
   boolean mayRefuse() {
-    return !settings.limits().equals(Limits.NONE) && !settings.limits().dropsOldest();
+    return settings.limits().mayRefuse();
   }
 
   /** Returns true if the limits do not allow a put. */

@@ -258,7 +258,7 @@ final class Topics {
     return topic.put(put, duplicates, remembersIds, index, timeMillis);
   }
 
-  private Stream<TopicQueue> withSubscribers(TopicQueue topic) {
+  Stream<TopicQueue> withSubscribers(TopicQueue topic) {
     return Stream.concat(Stream.of(topic), subscribers.of(topic.name()).stream());
   }
 

@@ -198,20 +198,35 @@ final class ForwardedRequestsTest {
   }
 
   @Test
-  void the_warnings_of_the_leader_arrive_once() throws Exception {
-    assertEquals(
-        List.of("299 - \"later messages of a group overtake one with its own delay: delayMillis\""),
-        put(other, List.of(Json.object("message", "a", "group", "g", "delayMillis", 9)))
-            .headers()
-            .allValues("Warning"));
-    assertEquals(
-        List.of("299 - \"ignored the body; the options of this route belong in the query string\""),
-        one.call("POST", messages + "/lease", "{\"max\":3}", FORWARD)
-            .headers()
-            .allValues("Warning"));
-    assertEquals(
-        List.of(),
-        one.call("POST", messages + "/lease", "{}", FORWARD).headers().allValues("Warning"));
+  void a_group_is_refused_unless_a_receiver_is_ordered_but_a_retry_gets_its_first_answer()
+      throws Exception {
+    String body = "{\"messages\":[{\"message\":\"a\",\"group\":\"g\"}]}";
+    long session =
+        Json.parse(one.call("POST", "/v1/sessions", null, FORWARD).body()).number("session");
+    String[] headers = {
+      "Mq-Forward",
+      "true",
+      "Content-Type",
+      "application/json",
+      "Mq-Session",
+      "" + session,
+      "Mq-Sequence",
+      "1"
+    };
+    String refusal = one.answer("POST", messages, body, headers);
+    assertTrue(refusal.startsWith("400 ") && refusal.contains("is not ordered"), refusal);
+
+    String source = topic.substring(topic.lastIndexOf('/') + 1);
+    one.call(
+        "PUT",
+        topic + "-copy",
+        Json.write(Json.object("source", source, "ordered", true)),
+        FORWARD);
+    String stored = other.answer("POST", messages, body, headers);
+    one.call("DELETE", topic + "-copy", null, FORWARD);
+
+    assertEquals("201 {\"firstMessageId\":1,\"count\":1}", stored);
+    assertEquals(stored, one.answer("POST", messages, body, headers));
   }
 
   @Test

@@ -135,7 +135,9 @@ final class SharedRequestsTest {
           while (halves.requests.get() < 60) {
             // No thread takes more than it has put, so the topic is never empty.
             done(own.put("t", "" + next.getAndIncrement()));
-            done(own.put("t", "" + next.getAndIncrement(), Map.of("group", "\"g\"")));
+            done(
+                own.put(
+                    "t", "" + next.getAndIncrement(), Map.of("attributes", Map.of("a", "\"b\""))));
             assertEquals(ErrorCode.TOPIC_UNKNOWN, refusal(own.get("none")));
             got.add(done(own.get("t")));
             LeasedMessage leased = done(own.lease("t", 1, 600_000, 60_000)).getFirst();
@@ -250,7 +252,8 @@ final class SharedRequestsTest {
     List<CompletableFuture<Outcome<Boolean>>> bad = new ArrayList<>();
 
     for (String number : numbers(300)) {
-      var _ = session.putAsync("t", number, number.endsWith("7") ? Map.of("group", "g") : Map.of());
+      var _ =
+          session.putAsync("t", number, number.endsWith("7") ? Map.of("delayMillis", 0) : Map.of());
       switch (number) {
         case "100" -> bad.add(session.putAsync("t", "m", Map.of("delayMillis", -1)));
         case "150" -> bad.add(session.putAsync("t", "\ud800"));

@@ -119,10 +119,11 @@ enum Backlog {
         new Query.ListTopics(),
         new Query.ShowTopic("t"),
         new Query.ListOrigins("t"),
-        new Query.ListLimitedSubscribers("t"),
+        new Query.ListReceivers("t"),
         new Query.Peek("t", 10),
         new Query.Oldest("t"),
         new Query.FindDelivered("t", 999_999),
+        new Query.FindAnswered(1, 1),
         new Query.ShowTime());
   }
 }

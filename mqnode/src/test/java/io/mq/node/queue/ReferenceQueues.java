@@ -107,8 +107,9 @@ final class ReferenceQueues {
           find(name).map(this::info).orElse(refused(Refusal.TOPIC_UNKNOWN));
       case Query.ShowTime _ -> new Result.Counted(now);
       case Query.FindDelivered _,
+          Query.FindAnswered _,
           Query.ListOrigins _,
-          Query.ListLimitedSubscribers _,
+          Query.ListReceivers _,
           Query.Oldest _ ->
           throw new IllegalStateException("not compared");
       case Query.Peek(String name, int max, long after) ->

@@ -72,10 +72,16 @@ public final class PutCommand extends ClientCommand {
       description = "Deliver the messages after this time (default: that of the topic)")
   TimeSpan delay;
 
-  @Option(names = "--group", paramLabel = "NAME", description = "Group of the messages")
+  @Option(
+      names = "--group",
+      paramLabel = "NAME",
+      description = "Group of the messages; needs a topic with --order group")
   String group;
 
-  @Option(names = "--id", paramLabel = "ID", description = "Deduplication id, for a single message")
+  @Option(
+      names = "--id",
+      paramLabel = "ID",
+      description = "Deduplication id of a single message; needs a topic with --deduplicate")
   String id;
 
   @Option(

@@ -36,10 +36,6 @@ final class TopicRedriveCommand extends ClientCommand {
       last = RequestException.require(topic, session.redrive(topic, target, BATCH));
       moved += last;
     } while (last == BATCH);
-    if (moved == 0 && target != null) {
-      // Nodes only warn of a missing target.
-      var _ = RequestException.require(target, session.topic(target));
-    }
     note("Moved " + count(moved, "message") + ".");
   }
 

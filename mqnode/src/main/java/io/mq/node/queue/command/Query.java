@@ -12,8 +12,8 @@ public sealed interface Query {
   /** Lists the topics from which a topic has dead letters, or will get them. */
   record ListOrigins(String topic) implements Query {}
 
-  /** Lists the subscribers of a topic that refuse puts when they are full. */
-  record ListLimitedSubscribers(String topic) implements Query {}
+  /** Lists a topic and then its subscribers, or nothing if it does not exist. */
+  record ListReceivers(String topic) implements Query {}
 
   /** Returns the first {@code max} ready messages with ids above {@code after}, and keeps them. */
   record Peek(String topic, int max, long after) implements Query {
@@ -33,6 +33,9 @@ public sealed interface Query {
   /** Counts the messages with an id that were delivered before: 1, or 0 if it was removed. */
   record FindDelivered(String topic, long messageId) implements Query {}
 
+  /** Counts the requests of a session with a sequence number that have had an answer: 1 or 0. */
+  record FindAnswered(long session, long sequence) implements Query {}
+
   /** Counts the milliseconds of log time. */
   record ShowTime() implements Query {}
 
@@ -43,9 +46,10 @@ public sealed interface Query {
       case ListTopics() -> "topics";
       case ShowTopic(String topic) -> "show " + topic;
       case ListOrigins(String topic) -> "origins of " + topic;
-      case ListLimitedSubscribers(String topic) -> "limited subscribers of " + topic;
+      case ListReceivers(String topic) -> "receivers of " + topic;
       case Peek(String topic, int max, long after) ->
           "peek " + topic + " up to " + max + (after == 0 ? "" : " after #" + after);
+      case FindAnswered(long session, long sequence) -> "find " + session + "/" + sequence;
       case Oldest(String topic) -> "oldest of " + topic;
       case FindDelivered(String topic, long messageId) -> "find " + topic + " #" + messageId;
     };

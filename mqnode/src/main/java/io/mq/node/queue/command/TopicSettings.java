@@ -79,6 +79,11 @@ public record TopicSettings(
       return (messages > 0 && count > messages) || (bytes > 0 && size > bytes);
     }
 
+    /** Returns true if a full topic refuses puts. */
+    public boolean mayRefuse() {
+      return !equals(NONE) && !dropsOldest;
+    }
+
     /** Unlimited. */
     public static final Limits NONE = new Limits(0, 0, false);
   }

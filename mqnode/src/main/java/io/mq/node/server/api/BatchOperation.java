@@ -60,17 +60,14 @@ enum BatchOperation {
   }
 
   /** Returns the command of an operation, if the caller has the right to it. */
-  Command parse(JsonObject json, Caller caller, UnknownFields unknown)
+  Command parse(JsonObject json, Caller caller)
       throws ApiException, JsonException, DeniedException {
     String topic = Requests.topic(json.text("topic"));
     caller.require(right, topic);
-    unknown.add(json.fields().keySet(), fields);
+    KnownNames.only(json, fields);
     TopicCommand command =
         switch (this) {
-          case PUT -> {
-            Requests.checkPut(json, fields);
-            yield new Command.Put(topic, Requests.messages(json, unknown));
-          }
+          case PUT -> new Command.Put(topic, Requests.messages(json));
           case TAKE -> new Command.Get(topic, LeaseFields.of(withoutWait(json)).max());
           case LEASE -> LeaseFields.of(withoutWait(json)).lease(topic);
           case ACKNOWLEDGE -> new Command.Acknowledge(topic, Requests.receipts(json));
@@ -80,7 +77,7 @@ enum BatchOperation {
                   topic,
                   Requests.receipts(json),
                   json.number("leaseMillis", 0, V1Routes.MAX_LEASE_MILLIS),
-                  LeaseFields.handling(json.text("handling", null)));
+                  LeaseFields.handling(json.has("handling") ? json.text("handling") : null));
         };
     return inSession(json, caller, command);
   }
@@ -95,7 +92,7 @@ enum BatchOperation {
 
   private static Command inSession(JsonObject json, Caller caller, TopicCommand command)
       throws JsonException {
-    if (!json.has("session") && !json.has("sequence")) {
+    if (!json.has("session") && !json.has("sequence") && !json.has("confirmed")) {
       return command;
     }
     long session = caller.sessionId(json.number("session", 1, Long.MAX_VALUE));

@@ -47,6 +47,11 @@ final class BatchRoute {
       this.index = index;
     }
 
+    void refuse(ApiException reason) {
+      command = null;
+      failure = reason;
+    }
+
     boolean failedWith(ErrorCode code) {
       return failure != null && failure.code() == code;
     }
@@ -76,27 +81,59 @@ final class BatchRoute {
 
   CompletableFuture<HttpResponse> handle(HttpRequest request) throws ApiException, JsonException {
     List<Operation> operations = new ArrayList<>();
-    List<Operation> admitted = new ArrayList<>();
-    List<Command> commands = new ArrayList<>();
-    UnknownFields unknown = new UnknownFields();
+    boolean hasOptions = false;
     for (JsonObject json : operationsOf(request)) {
       Operation operation = new Operation(operations.size());
       operations.add(operation);
       try {
         operation.kind = BatchOperation.of(json);
-        Command command = operation.kind.parse(json, request.caller(), unknown);
+        operation.command = operation.kind.parse(json, request.caller());
+        hasOptions |= PutOptions.areIn(operation.command);
+      } catch (ApiException | JsonException | DeniedException e) {
+        operation.refuse(request.explain(e));
+      }
+    }
+    return hasOptions
+        ? request.onThread(() -> checked(operations)).thenCompose(all -> start(request, all))
+        : start(request, operations);
+  }
+
+  private List<Operation> checked(List<Operation> operations) {
+    PutOptions options = new PutOptions(replica);
+    for (Operation each : operations) {
+      try {
+        if (each.command != null && PutOptions.areIn(each.command)) {
+          options.check(each.command);
+        }
+      } catch (ApiException e) {
+        // Any other failure, such as a redirect, concerns the node and so all operations.
+        if (e.code() != ErrorCode.BAD_REQUEST) {
+          throw e;
+        }
+        each.refuse(e);
+      }
+    }
+    return operations;
+  }
+
+  private CompletableFuture<HttpResponse> start(HttpRequest request, List<Operation> operations) {
+    List<Operation> admitted = new ArrayList<>();
+    List<Command> commands = new ArrayList<>();
+    for (Operation each : operations) {
+      if (each.command == null) {
+        continue;
+      }
+      try {
         // The first operation has the place of the request.
         if (!admitted.isEmpty()) {
           request.admitOneMore();
         }
-        operation.command = command;
-        admitted.add(operation);
-        commands.add(command);
-      } catch (ApiException | JsonException | DeniedException e) {
-        operation.failure = request.explain(e);
+        admitted.add(each);
+        commands.add(each.command);
+      } catch (ApiException e) {
+        each.refuse(e);
       }
     }
-    unknown.warn(request);
     return replica
         .startAll(request, commands)
         .thenCompose(
@@ -112,9 +149,8 @@ final class BatchRoute {
   }
 
   private static List<JsonObject> operationsOf(HttpRequest request) throws JsonException {
-    JsonObject json = Requests.json(request);
-    UnknownFields.checkBody(request, json, List.of("operations"));
-    List<JsonObject> operations = json.objects("operations");
+    List<JsonObject> operations =
+        Requests.json(request, List.of("operations")).objects("operations");
     if (operations.isEmpty()) {
       throw ApiException.badRequest("specify at least one operation in operations");
     }

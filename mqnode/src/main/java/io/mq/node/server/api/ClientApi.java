@@ -64,7 +64,7 @@ public final class ClientApi implements AutoCloseable {
             route.admission() == Route.Admission.EXEMPT
                 ? route
                 : forwarder.around(route, request -> V1Routes.mayWait(route, request)));
-    routes.add(OpenApi.route(routes));
+    routes.add(OpenApi.route(limits.maxBodyBytes()));
     routes.addAll(others.routes(client, polling, users));
     this.routes = List.copyOf(routes);
     this.server =

@@ -6,26 +6,10 @@ import io.mq.node.server.http.HttpRequest;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.Pipelining;
-import java.util.List;
-import java.util.Map;
 
 /** The numbers of a lease, which a request has in its query and a batch in an operation. */
 @FunctionalInterface
 interface LeaseFields {
-
-  Map<String, Object> AHEAD_BYTES =
-      Schemas.number(
-          1,
-          Pipelining.MAX_BYTES,
-          "Prefetches up to this many bytes of messages. max may then be "
-              + Pipelining.MAX_MESSAGES
-              + ".");
-  Map<String, Object> PER_GROUP =
-      Schemas.number(
-          1, Pipelining.MAX_MESSAGES, "With aheadBytes: the most messages of one group.");
-  Map<String, Object> HANDLING =
-      Schemas.choice(
-          "What has become of messages that were prefetched.", List.of("started", "failed"));
 
   /** Returns the value of a field, or {@code absent} if it is missing. */
   long number(String name, long min, long max, long absent) throws ApiException, JsonException;
@@ -50,12 +34,16 @@ interface LeaseFields {
             V1Routes.MAX_LEASE_MILLIS,
             Command.Lease.OF_TOPIC);
     int bytes = (int) number("aheadBytes", 1, Pipelining.MAX_BYTES, 0);
+    int perGroup = (int) number("perGroup", 1, Pipelining.MAX_MESSAGES, 0);
     if (bytes == 0) {
+      if (perGroup > 0) {
+        throw ApiException.badRequest("perGroup requires aheadBytes");
+      }
       return new Command.Lease(topic, max(), millis);
     }
     int max = (int) number("max", 1, Pipelining.MAX_MESSAGES, 1);
-    int perGroup = (int) number("perGroup", 1, Pipelining.MAX_MESSAGES, max);
-    return new Command.Lease(topic, max, millis).with(new Command.Ahead(bytes, perGroup));
+    return new Command.Lease(topic, max, millis)
+        .with(new Command.Ahead(bytes, perGroup == 0 ? max : perGroup));
   }
 
   /** Reads the field {@code handling} of an extension, which may be null. */

@@ -170,7 +170,10 @@ public final class ReplicaClient {
     List<Result.TopicInfo> limited;
     try {
       limited =
-          queryLocally(new Query.ListLimitedSubscribers(put.topic()), Result.Topics.class).topics();
+          queryLocally(new Query.ListReceivers(put.topic()), Result.Topics.class).topics().stream()
+              .skip(1)
+              .filter(subscriber -> subscriber.settings().limits().mayRefuse())
+              .toList();
     } catch (ApiException e) {
       return new ApiException(ErrorCode.TOPIC_FULL, ANY_IS_FULL);
     }

@@ -44,14 +44,30 @@ final class Requests {
   private static final Pattern RECEIPT =
       Pattern.compile("([1-9][0-9]{0,17})-([1-9][0-9]{0,8})(?:-([1-7][0-9a-f]{7}|[0-9a-f]{1,7}))?");
 
-  private static final List<String> PUT_FIELDS =
-      List.of("messages", "messagesBase64", Pipelining.AFTER);
+  static final List<String> PUT_FIELDS = List.of("messages", "messagesBase64", Pipelining.AFTER);
 
-  private static final List<String> MESSAGE_FIELDS =
+  static final List<String> MESSAGE_FIELDS =
       List.of("message", "messageBase64", "group", "deduplicationId", "delayMillis", "attributes");
+
+  /** What clients send when they have nothing to send. */
+  private static final Pattern NO_BODY = Pattern.compile("\\s*+(\\{\\s*+}|null)?\\s*+");
 
   private Requests() {}
 
+  /** Returns false if the body is empty, {@code {}} or {@code null}. */
+  static boolean hasBody(HttpRequest request) {
+    byte[] body = request.body();
+    return body.length > 0
+        && !NO_BODY.matcher(new String(body, StandardCharsets.ISO_8859_1)).matches();
+  }
+
+  /** Returns the body of a {@code /v1} request, which must have no other fields than these. */
+  static JsonObject json(HttpRequest request, List<String> fields)
+      throws ApiException, JsonException {
+    return KnownNames.only(json(request), fields);
+  }
+
+  /** Returns the body of an RRMQ request, which may have any fields. */
   static JsonObject json(HttpRequest request) throws ApiException, JsonException {
     return RequestJson.parse(request, MAX_JSON_VALUES);
   }
@@ -106,8 +122,8 @@ final class Requests {
       case "", "application/octet-stream", "text/plain" ->
           inSession(request, Command.Put.of(topic, List.of(Body.of(request.body()))));
       case "application/json" -> {
-        JsonObject json = json(request);
-        yield chained(inSession(request, new Command.Put(topic, batch(request, json))), json);
+        JsonObject json = json(request, PUT_FIELDS);
+        yield chained(inSession(request, new Command.Put(topic, messages(json))), json);
       }
       default ->
           throw new ApiException(
@@ -128,32 +144,16 @@ final class Requests {
     return in.following(json.number(Pipelining.AFTER, 0, in.sequence() - 1));
   }
 
-  private static List<Message> batch(HttpRequest request, JsonObject json)
-      throws ApiException, JsonException {
-    checkPut(json, PUT_FIELDS);
-    UnknownFields.checkBody(request, json, PUT_FIELDS);
-    UnknownFields unknown = new UnknownFields();
-    List<Message> messages = messages(json, unknown);
-    unknown.warn(request);
-    return messages;
-  }
-
-  /** Checks the fields of a put around its messages. */
-  static void checkPut(JsonObject json, List<String> known) throws ApiException {
+  /** Returns the messages of a put. */
+  static List<Message> messages(JsonObject json) throws ApiException, JsonException {
     if (json.has("messages") == json.has("messagesBase64")) {
       throw ApiException.badRequest("specify either messages or messagesBase64");
     }
-    requireNoIgnoredDelay(json, known);
-  }
-
-  /** Returns the messages of a put that has passed {@link #checkPut}. */
-  static List<Message> messages(JsonObject json, UnknownFields unknown)
-      throws ApiException, JsonException {
     boolean isText = json.has("messages");
     if (json.fields().get("messages") instanceof List<?> list
         && !list.isEmpty()
         && list.getFirst() instanceof Map) {
-      return withOptions(json.objects("messages"), unknown);
+      return withOptions(json.objects("messages"));
     }
     List<String> values = json.texts(isText ? "messages" : "messagesBase64");
     if (values.isEmpty()) {
@@ -167,25 +167,6 @@ final class Requests {
     return messages;
   }
 
-  /**
-   * Rejects a delay that is misspelled or misplaced. Other unknown fields are only warned of, but
-   * without this one, a message would be delivered before its time.
-   */
-  private static void requireNoIgnoredDelay(JsonObject json, List<String> known)
-      throws ApiException {
-    for (Map.Entry<String, Object> field : json.fields().entrySet()) {
-      if (field.getValue() instanceof Number delay
-          && delay.doubleValue() > 0
-          && !known.contains(field.getKey())
-          && UnknownFields.meant(field.getKey(), List.of("delayMillis")).isPresent()) {
-        throw ApiException.badRequest(
-            field.getKey()
-                + " would not delay the message; delayMillis is a field of each message:"
-                + " {\"messages\":[{\"message\":..,\"delayMillis\":..}]}");
-      }
-    }
-  }
-
   private static void checkCount(List<?> messages) throws ApiException {
     if (messages.size() > MAX_PUT_MESSAGES) {
       throw new ApiException(
@@ -194,17 +175,14 @@ final class Requests {
     }
   }
 
-  private static List<Message> withOptions(List<JsonObject> objects, UnknownFields unknown)
+  private static List<Message> withOptions(List<JsonObject> objects)
       throws ApiException, JsonException {
     checkCount(objects);
     List<Message> messages = new ArrayList<>(objects.size());
     for (JsonObject json : objects) {
-      if (!json.has("delayMillis")) {
-        requireNoIgnoredDelay(json, MESSAGE_FIELDS);
-      }
-      unknown.add(json.fields().keySet(), MESSAGE_FIELDS);
+      KnownNames.only(json, MESSAGE_FIELDS);
       if (json.has("message") && json.has("messageBase64")) {
-        unknown.addSecondBody();
+        throw ApiException.badRequest("specify either message or messageBase64");
       }
       TreeMap<String, String> attributes = new TreeMap<>();
       if (json.has("attributes")) {
@@ -224,9 +202,6 @@ final class Requests {
               json.has("messageBase64")
                   ? base64(json.text("messageBase64"))
                   : message(json.text("message"))));
-      if (json.has("group") && messages.getLast().delayMillis().orElse(0) > 0) {
-        unknown.addDelayInGroup();
-      }
     }
     return messages;
   }
@@ -246,9 +221,7 @@ final class Requests {
 
   /** Returns the receipts in {@code {"receipts":["5-1"]}}. */
   static List<Receipt> receipts(HttpRequest request) throws ApiException, JsonException {
-    JsonObject json = json(request);
-    UnknownFields.checkBody(request, json, List.of("receipts"));
-    return receipts(json);
+    return receipts(json(request, List.of("receipts")));
   }
 
   static List<Receipt> receipts(JsonObject json) throws ApiException, JsonException {

@@ -16,7 +16,6 @@ import io.mq.node.raft.RaftStatus;
 import io.mq.node.replica.ReplicaStatus;
 import io.mq.node.server.http.Access;
 import io.mq.node.server.http.ApiException;
-import io.mq.node.server.http.Description;
 import io.mq.node.server.http.ErrorResponses;
 import io.mq.node.server.http.HttpRequest;
 import io.mq.node.server.http.HttpResponse;
@@ -27,7 +26,6 @@ import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.Headers;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The RRMQ API. */
@@ -48,32 +46,11 @@ final class RrmqRoutes implements Route.Api {
     Access produce = new Access.OnTopic(Right.PRODUCE, RrmqRoutes::topicInBody);
     Access consume = new Access.OnTopic(Right.CONSUME, Requests::topic);
     return List.of(
-        route(
-            PUT,
-            "/topic",
-            manage,
-            COUNTED,
-            JAVALIN,
-            blocking(this::createTopic),
-            RrmqDescriptions.CREATE_TOPIC),
-        route(
-            GET,
-            "/topic",
-            Access.ANY_USER,
-            COUNTED,
-            JAVALIN,
-            blocking(this::listTopics),
-            RrmqDescriptions.LIST_TOPICS),
-        route(PUT, "/message", produce, COUNTED, HOT, this::put, RrmqDescriptions.PUT),
-        route(GET, "/message/{topic}", consume, COUNTED, HOT, this::take, RrmqDescriptions.TAKE),
-        route(
-            GET,
-            "/status",
-            Access.ANY_USER,
-            EXEMPT,
-            JAVALIN,
-            blocking(this::status),
-            RrmqDescriptions.STATUS));
+        route(PUT, "/topic", manage, COUNTED, JAVALIN, blocking(this::createTopic)),
+        route(GET, "/topic", Access.ANY_USER, COUNTED, JAVALIN, blocking(this::listTopics)),
+        route(PUT, "/message", produce, COUNTED, HOT, this::put),
+        route(GET, "/message/{topic}", consume, COUNTED, HOT, this::take),
+        route(GET, "/status", Access.ANY_USER, EXEMPT, JAVALIN, blocking(this::status)));
   }
 
   private Route route(
@@ -82,18 +59,8 @@ final class RrmqRoutes implements Route.Api {
       Access access,
       Route.Admission admission,
       Route.Serving serving,
-      Route.Handler handler,
-      Description description) {
-    return new Route(
-        method,
-        path,
-        this,
-        maxBytes,
-        admission,
-        serving,
-        handler,
-        Optional.of(description),
-        access);
+      Route.Handler handler) {
+    return new Route(method, path, this, maxBytes, admission, serving, handler, access);
   }
 
   @Override

@@ -6,11 +6,9 @@ import io.mq.node.queue.command.TopicSettings.DeadLetters;
 import io.mq.node.queue.command.TopicSettings.Deduplication;
 import io.mq.node.queue.command.TopicSettings.Limits;
 import io.mq.node.server.http.ApiException;
-import io.mq.node.server.http.HttpRequest;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -38,7 +36,7 @@ final class SettingsJson {
   private static final String FAITHFUL_SEED = "faithfulSeed";
   private static final String ATTRIBUTES = "attributes";
 
-  private static final List<String> NAMES =
+  static final List<String> NAMES =
       List.of(
           DELAY,
           TIME_TO_LIVE,
@@ -65,37 +63,32 @@ final class SettingsJson {
 
   private SettingsJson() {}
 
-  /**
-   * Returns the settings of a new topic from the body of a request, which may have other fields.
-   * Release 0.1 ignored the body, so one that mentions no setting need not be a JSON object.
-   */
-  static TopicSettings create(HttpRequest request) throws ApiException, JsonException {
-    JsonObject json;
-    try {
-      json = Requests.json(request);
-    } catch (JsonException e) {
-      // Without the zeros of UTF-16.
-      String text = new String(request.body(), StandardCharsets.ISO_8859_1).replace("\0", "");
-      if (NAMES.stream().anyMatch(text::contains)) {
-        throw e;
-      }
-      request.warn("ignored a body that is no JSON object", List.of());
-      return TopicSettings.DEFAULT;
-    }
-    UnknownFields.checkBody(request, json, NAMES);
-    return apply(json, TopicSettings.DEFAULT);
-  }
-
-  /** Returns {@code before} with the changes in a JSON object, which has nothing but settings. */
+  /** Returns {@code before} with the changes in a JSON object. */
   static TopicSettings read(JsonObject json, TopicSettings before)
       throws ApiException, JsonException {
-    for (String name : json.fields().keySet()) {
-      if (!NAMES.contains(name)) {
-        throw ApiException.badRequest(
-            "unknown setting " + name + "; expected one of " + String.join(", ", NAMES));
-      }
+    TopicSettings after = apply(json, before);
+    // Only what the request turns on, so that the other settings can change in any order.
+    if (json.truth(DROPS_OLDEST, false)
+        && after.limits().messages() == 0
+        && after.limits().bytes() == 0) {
+      throw ApiException.badRequest(
+          DROPS_OLDEST + " requires " + MAX_MESSAGES + " or " + MAX_BYTES);
     }
-    return apply(json, before);
+    if (json.truth(KEEP_AGE, false) && after.timeToLiveMillis() == 0) {
+      throw ApiException.badRequest(KEEP_AGE + " requires " + TIME_TO_LIVE);
+    }
+    if (json.truth(ACCEPTS_EXPIRED, false) && after.ordered()) {
+      throw ApiException.badRequest(
+          ACCEPTS_EXPIRED + " has no effect on an ordered topic; leave it out");
+    }
+    if ((json.has(SOURCE) || json.has(PUBLISHES_ONLY))
+        && after.source().isPresent()
+        && after.publishesOnly()) {
+      throw ApiException.badRequest(
+          "a topic with publishesOnly would drop the copies from its source, because copies are not"
+              + " copied again; choose one of the two settings");
+    }
+    return after;
   }
 
   private static TopicSettings apply(JsonObject json, TopicSettings before)

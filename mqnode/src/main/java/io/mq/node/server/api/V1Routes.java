@@ -1,5 +1,7 @@
 package io.mq.node.server.api;
 
+import static io.mq.node.server.api.Takes.NOTHING;
+import static io.mq.node.server.api.Takes.SESSION;
 import static io.mq.node.server.http.Access.ANY_USER;
 import static io.mq.node.server.http.Route.Handler.blocking;
 import static io.mq.node.server.http.Route.Method.DELETE;
@@ -15,9 +17,9 @@ import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.TopicSettings;
 import io.mq.node.replica.ReplicaStatus;
+import io.mq.node.server.auth.DeniedException;
 import io.mq.node.server.http.Access;
 import io.mq.node.server.http.ApiException;
-import io.mq.node.server.http.Description;
 import io.mq.node.server.http.ErrorResponses;
 import io.mq.node.server.http.HttpRequest;
 import io.mq.node.server.http.HttpResponse;
@@ -35,7 +37,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 /** The {@code /v1} API, documented in {@code docs/reference/http-api.md}. */
 final class V1Routes {
@@ -68,7 +69,7 @@ final class V1Routes {
     List<Route> routes = new ArrayList<>(sessionAndTopicRoutes());
     routes.addAll(messageRoutes());
     BatchRoute batch = new BatchRoute(replica, subscriptions, routes);
-    routes.add(route(POST, Batches.PATH, ANY_USER, HOT, batch::handle, V1Descriptions.BATCH));
+    routes.add(change(POST, Batches.PATH, ANY_USER, NOTHING.andBody(), HOT, batch::handle));
     return routes;
   }
 
@@ -77,19 +78,14 @@ final class V1Routes {
     Access manage = new Access.OnTopic(Right.MANAGE, Requests::topic);
     Access anyRight = new Access.AnyRight(Requests::topic);
     return List.of(
-        blockingRoute(
-            POST, "/v1/sessions", ANY_USER, this::openSession, V1Descriptions.OPEN_SESSION),
-        blockingRoute(
-            DELETE,
-            "/v1/sessions/{session}",
-            ANY_USER,
-            this::closeSession,
-            V1Descriptions.CLOSE_SESSION),
-        blockingRoute(GET, "/v1/topics", ANY_USER, this::listTopics, V1Descriptions.LIST_TOPICS),
-        blockingRoute(GET, topic, anyRight, this::showTopic, V1Descriptions.SHOW_TOPIC),
-        blockingRoute(PUT, topic, manage, this::createTopic, V1Descriptions.CREATE_TOPIC),
-        blockingRoute(PATCH, topic, manage, this::changeTopic, V1Descriptions.CHANGE_TOPIC),
-        blockingRoute(DELETE, topic, manage, this::deleteTopic, V1Descriptions.DELETE_TOPIC));
+        blockingChange(POST, "/v1/sessions", ANY_USER, NOTHING.andBody(), this::openSession),
+        // Closing takes effect once anyway, so the headers of a session keep their promise.
+        blockingChange(DELETE, "/v1/sessions/{session}", ANY_USER, SESSION, this::closeSession),
+        read("/v1/topics", ANY_USER, this::listTopics),
+        read(topic, anyRight, this::showTopic),
+        blockingChange(PUT, topic, manage, SESSION.andBody(), this::createTopic),
+        blockingChange(PATCH, topic, manage, SESSION.andBody(), this::changeTopic),
+        blockingChange(DELETE, topic, manage, SESSION, this::deleteTopic));
   }
 
   private List<Route> messageRoutes() {
@@ -98,38 +94,49 @@ final class V1Routes {
     Access produce = new Access.OnTopic(Right.PRODUCE, Requests::topic);
     Access consume = new Access.OnTopic(Right.CONSUME, Requests::topic);
     Access manage = new Access.OnTopic(Right.MANAGE, Requests::topic);
+    Takes subscribe = NOTHING.andQuery("max", "leaseMillis");
+    Takes take = SESSION.andQuery("max", "waitMillis");
+    Takes lease = SESSION.andQuery("max", "leaseMillis", "waitMillis", "aheadBytes", "perGroup");
+    Takes body = SESSION.andBody();
+    Takes extend = body.andQuery("leaseMillis", "handling");
+    Takes redrive = SESSION.andQuery("max", "to");
     return List.of(
-        route(
-            GET,
-            topic + "/subscribe",
-            consume,
-            HOT,
-            blocking(subscriptions::subscribe),
-            V1Descriptions.SUBSCRIBE),
-        blockingRoute(GET, messages, consume, this::peek, V1Descriptions.PEEK),
-        route(POST, messages, produce, HOT, this::put, V1Descriptions.PUT),
-        route(DELETE, messages, manage, JAVALIN, this::purge, V1Descriptions.PURGE),
-        route(POST, messages + "/take", consume, HOT, this::take, V1Descriptions.TAKE),
-        route(POST, messages + "/lease", consume, HOT, this::lease, V1Descriptions.LEASE),
-        route(
-            POST,
-            messages + "/acknowledge",
-            consume,
-            HOT,
-            this::acknowledge,
-            V1Descriptions.ACKNOWLEDGE),
-        route(POST, messages + "/return", consume, HOT, this::giveBack, V1Descriptions.RETURN),
-        route(POST, messages + "/extend", consume, HOT, this::extend, V1Descriptions.EXTEND),
-        blockingRoute(POST, messages + "/redrive", consume, this::redrive, V1Descriptions.REDRIVE));
+        change(
+            GET, topic + "/subscribe", consume, subscribe, HOT, blocking(subscriptions::subscribe)),
+        read(messages, consume, this::peek),
+        change(POST, messages, produce, body, HOT, this::put),
+        change(DELETE, messages, manage, SESSION, JAVALIN, this::purge),
+        change(POST, messages + "/take", consume, take, HOT, this::take),
+        change(POST, messages + "/lease", consume, lease, HOT, this::lease),
+        change(POST, messages + "/acknowledge", consume, body, HOT, this::acknowledge),
+        change(POST, messages + "/return", consume, body, HOT, this::giveBack),
+        change(POST, messages + "/extend", consume, extend, HOT, this::extend),
+        blockingChange(POST, messages + "/redrive", consume, redrive, this::redrive));
   }
 
-  private Route blockingRoute(
+  /** Returns a route that changes nothing, and so may ignore what it does not know. */
+  private Route read(String path, Access access, Route.BlockingHandler handler) {
+    return route(GET, path, access, JAVALIN, blocking(handler));
+  }
+
+  private Route blockingChange(
+      Route.Method method, String path, Access access, Takes takes, Route.BlockingHandler handler) {
+    return change(method, path, access, takes, JAVALIN, blocking(handler));
+  }
+
+  private Route change(
       Route.Method method,
       String path,
       Access access,
-      Route.BlockingHandler handler,
-      Description description) {
-    return route(method, path, access, JAVALIN, blocking(handler), description);
+      Takes takes,
+      Route.Serving serving,
+      Route.Handler handler) {
+    Route.Handler checked =
+        request -> {
+          takes.check(request);
+          return handler.handle(request);
+        };
+    return route(method, path, access, serving, checked);
   }
 
   private Route route(
@@ -137,9 +144,7 @@ final class V1Routes {
       String path,
       Access access,
       Route.Serving serving,
-      Route.Handler handler,
-      Description description) {
-    List<String> parameters = description.queryParameters();
+      Route.Handler handler) {
     return new Route(
         method,
         path,
@@ -147,19 +152,14 @@ final class V1Routes {
         maxBodyBytes,
         Route.Admission.COUNTED,
         serving,
-        request -> {
-          UnknownFields.checkQuery(request, parameters);
-          return handler.handle(request);
-        },
-        Optional.of(description),
+        handler,
         access);
   }
 
   private HttpResponse openSession(HttpRequest request) throws ApiException, JsonException {
     long idleMillis = DEFAULT_IDLE_MILLIS;
-    if (request.body().length > 0) {
-      JsonObject json = Requests.json(request);
-      UnknownFields.checkBody(request, json, List.of("idleMillis"));
+    if (Requests.hasBody(request)) {
+      JsonObject json = Requests.json(request, List.of("idleMillis"));
       if (json.has("idleMillis")) {
         idleMillis = json.number("idleMillis", MIN_IDLE_MILLIS, MAX_IDLE_MILLIS);
       }
@@ -225,54 +225,58 @@ final class V1Routes {
   private HttpResponse createTopic(HttpRequest request) throws ApiException, JsonException {
     String topic = Requests.topic(request);
     TopicSettings settings =
-        request.body().length == 0 ? TopicSettings.DEFAULT : SettingsJson.create(request);
-    IndirectRights.checkSettings(request.caller(), topic, TopicSettings.DEFAULT, settings);
+        Requests.hasBody(request)
+            ? SettingsJson.read(Requests.json(request, SettingsJson.NAMES), TopicSettings.DEFAULT)
+            : TopicSettings.DEFAULT;
+    checkSettings(request, topic, TopicSettings.DEFAULT, settings);
     replica.execute(request, new Command.CreateTopic(topic, settings), Result.TopicChanged.class);
-    warnOfTargets(request, topic, namedTopics(settings));
     return json(201, "topic", topic);
   }
 
   private HttpResponse changeTopic(HttpRequest request) throws ApiException, JsonException {
     String topic = Requests.topic(request);
-    JsonObject changes = Requests.json(request);
+    JsonObject changes = Requests.json(request, SettingsJson.NAMES);
     TopicSettings before =
         replica.query(new Query.ShowTopic(topic), Result.TopicInfo.class).settings();
     TopicSettings after = SettingsJson.read(changes, before);
-    IndirectRights.checkSettings(request.caller(), topic, before, after);
+    checkSettings(request, topic, before, after);
     replica.execute(
         request, new Command.ChangeSettings(topic, before, after), Result.TopicChanged.class);
-    warnOfTargets(request, topic, namedTopics(after));
     return json(200, "topic", topic);
   }
 
-  /** Returns the topics that settings refer to. */
-  private static List<String> namedTopics(TopicSettings settings) {
-    return Stream.concat(
-            settings.source().stream(),
-            settings.deadLetters().map(TopicSettings.DeadLetters::topic).stream())
-        .toList();
-  }
-
-  /**
-   * Warns of topics to or from which no message can move. That is no error, because programs may
-   * create topics in any order.
-   */
-  private void warnOfTargets(HttpRequest request, String topic, List<String> targets) {
-    for (String target : targets) {
-      if (target.equals(topic)) {
-        request.warn("no message moves from a topic to itself", List.of(target));
-      } else if (isMissing(target)) {
-        request.warn("no such topic yet", List.of(target));
-      }
+  /** Checks the settings that differ. The rights come first, because they hide what exists. */
+  private void checkSettings(
+      HttpRequest request, String topic, TopicSettings before, TopicSettings after)
+      throws ApiException, DeniedException {
+    IndirectRights.checkSettings(request.caller(), topic, before, after);
+    if (!after.source().equals(before.source())) {
+      checkOtherTopic("source", after.source(), topic);
+    }
+    Optional<String> target = after.deadLetters().map(TopicSettings.DeadLetters::topic);
+    if (!target.equals(before.deadLetters().map(TopicSettings.DeadLetters::topic))) {
+      checkOtherTopic("deadLetterTopic", target, topic);
     }
   }
 
-  private boolean isMissing(String topic) {
+  /** Rejects a name to or from which no message of {@code topic} could move. */
+  private void checkOtherTopic(String field, Optional<String> other, String topic)
+      throws ApiException {
+    if (other.isEmpty()) {
+      return;
+    }
+    if (other.get().equals(topic)) {
+      throw ApiException.badRequest(
+          field + " names the topic " + topic + " itself; name another topic");
+    }
     try {
-      replica.queryLocally(new Query.ShowTopic(topic), Result.TopicInfo.class);
-      return false;
+      replica.query(new Query.ShowTopic(other.get()), Result.TopicInfo.class);
     } catch (ApiException e) {
-      return e.code() == ErrorCode.TOPIC_UNKNOWN;
+      // To clients, TOPIC_UNKNOWN means the topic in the path.
+      throw e.code() == ErrorCode.TOPIC_UNKNOWN
+          ? ApiException.badRequest(
+              field + " names the topic " + other.get() + ", which does not exist; create it first")
+          : e;
     }
   }
 
@@ -284,7 +288,17 @@ final class V1Routes {
 
   private CompletableFuture<HttpResponse> put(HttpRequest request)
       throws ApiException, JsonException {
-    return replica.startPut(request, Requests.put(request)).thenApply(V1Routes::appended);
+    Command put = Requests.put(request);
+    CompletableFuture<Result.Appended> appended =
+        PutOptions.areIn(put)
+            ? request.onThread(() -> checked(put)).thenCompose(it -> replica.startPut(request, it))
+            : replica.startPut(request, put);
+    return appended.thenApply(V1Routes::appended);
+  }
+
+  private Command checked(Command put) throws ApiException {
+    new PutOptions(replica).check(put);
+    return put;
   }
 
   private static HttpResponse appended(Result.Appended appended) {
@@ -298,20 +312,17 @@ final class V1Routes {
   }
 
   private HttpResponse redrive(HttpRequest request) throws ApiException {
-    UnknownFields.checkNoBody(request);
     String to = request.queryParam("to");
     Optional<String> target = to == null ? Optional.empty() : Optional.of(Requests.topic(to));
     int max =
         (int) Requests.number(request, "max", 1, MAX_REDRIVEN_MESSAGES, MAX_REDRIVEN_MESSAGES);
     String topic = Requests.topic(request);
     IndirectRights.checkRedrive(request.caller(), replica, topic, target);
+    checkOtherTopic("to", target, topic);
     long moved =
         replica
             .execute(request, new Command.Redrive(topic, target, max), Result.Counted.class)
             .messages();
-    if (moved == 0) {
-      warnOfTargets(request, topic, target.stream().toList());
-    }
     return json(200, "count", moved);
   }
 
@@ -334,7 +345,7 @@ final class V1Routes {
   static boolean mayWait(Route route, HttpRequest request) {
     return route.path().endsWith("/subscribe")
         || (request.query() != null
-            && route.description().orElseThrow().queryParameters().contains("waitMillis")
+            && (route.path().endsWith("/take") || route.path().endsWith("/lease"))
             && !"0".equals(Objects.requireNonNullElse(request.queryParam("waitMillis"), "0")));
   }
 
@@ -345,7 +356,6 @@ final class V1Routes {
 
   private CompletableFuture<HttpResponse> receive(HttpRequest request, Command.TopicCommand command)
       throws ApiException {
-    UnknownFields.checkNoBody(request);
     long waitMillis = Requests.number(request, "waitMillis", 0, LongPolling.MAX_WAIT_MILLIS, 0);
     if (waitMillis == 0) {
       return replica

@@ -123,7 +123,7 @@ final class Attempts {
     if (error.isPresent() && unknown != null) {
       throw new ApiException(ErrorCode.INTERNAL, "the leader has answered " + error.get());
     }
-    return reply.relay(request);
+    return reply.relay();
   }
 
   private boolean isRepeatedAfter(ErrorCode code) {

@@ -1,7 +1,6 @@
 package io.mq.node.server.forward;
 
 import io.mq.node.server.http.ApiException;
-import io.mq.node.server.http.HttpRequest;
 import io.mq.node.server.http.HttpResponse;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Headers;
@@ -22,14 +21,10 @@ record Reply(HttpFields headers, HttpResponse response) {
                 Stream.of(ErrorCode.values()).filter(code -> code.name().equals(name)).findFirst());
   }
 
-  /** Makes it the response to a request. */
-  HttpResponse relay(HttpRequest request) {
-    HttpFields.Mutable own = request.transport().responseHeaders();
-    own.remove(HttpHeader.WARNING); // The leader repeats those of an attempt at this node.
+  /** Returns it as a response of this node. */
+  HttpResponse relay() {
     for (HttpField header : headers) {
-      if (header.getHeader() == HttpHeader.WARNING) {
-        own.add(header);
-      } else if (header.getHeader() != HttpHeader.TRANSFER_ENCODING
+      if (header.getHeader() != HttpHeader.TRANSFER_ENCODING
           && header.getHeader() != HttpHeader.CONNECTION) {
         response.header(header.getName(), header.getValue());
       }

@@ -104,13 +104,6 @@ final class Exchange {
           null, port.limits().inFlight().isStopping() ? InFlightLimit.stopped() : failure);
     }
     body = bytes;
-    if (bytes.length > 0) {
-      request
-          .contentEncoding()
-          .ifPresent(
-              label ->
-                  request.warn("used the body as sent, ignoring Content-Encoding", List.of(label)));
-    }
     if (bytes.length <= Limits.SMALL_BODY_BYTES) {
       handle();
     } else {
@@ -335,10 +328,6 @@ final class Exchange {
 
   void setResponseHeader(String name, String value) {
     transport.responseHeaders().put(name, value);
-  }
-
-  void addResponseHeader(String name, String value) {
-    transport.responseHeaders().add(name, value);
   }
 
   byte[] body() {

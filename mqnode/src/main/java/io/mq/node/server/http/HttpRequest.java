@@ -6,14 +6,13 @@ import io.mq.node.server.auth.DeniedException;
 import io.mq.node.server.auth.ReceivedRequest;
 import io.mq.node.server.tls.Certificates;
 import java.net.InetSocketAddress;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -34,9 +33,6 @@ public final class HttpRequest implements ReceivedRequest {
 
   private static final Pattern MILLIS = Pattern.compile("[0-9]{1,9}");
 
-  /** All warnings of a response must fit into the headers that servers and proxies allow. */
-  private static final int MAX_WARNING_LENGTH = 600;
-
   /**
    * A request that waits keeps a body of this size, so that it can be repeated at another leader.
    */
@@ -46,6 +42,7 @@ public final class HttpRequest implements ReceivedRequest {
   private final Transport transport;
   private final RouteTable.Match match;
   private Map<String, Optional<String>> queryFields;
+  private List<String> queryNames;
   private long waitedMillis;
 
   HttpRequest(Exchange exchange, Transport transport, RouteTable.Match match) {
@@ -139,20 +136,23 @@ public final class HttpRequest implements ReceivedRequest {
                 ApiException.badRequest("invalid percent-encoding in the query string " + query()));
   }
 
-  /** Returns the names of all parameters in the query string. */
-  public Set<String> queryNames() {
-    return queryFields().keySet();
+  /** Returns the names of the parameters in the query string, each as often as it occurs. */
+  public List<String> queryNames() {
+    queryFields();
+    return queryNames;
   }
 
   /** A value that cannot be decoded is empty. It is an error only if the route reads it. */
   private Map<String, Optional<String>> queryFields() {
     if (queryFields == null) {
       queryFields = new LinkedHashMap<>();
+      queryNames = new ArrayList<>();
       for (String pair : query() == null ? new String[0] : query().split("&", -1)) {
         String[] parts = pair.split("=", 2);
         if (!pair.isEmpty()) {
-          queryFields.putIfAbsent(
-              decode(parts[0]).orElse(parts[0]), decode(parts.length == 2 ? parts[1] : ""));
+          String name = decode(parts[0]).orElse(parts[0]);
+          queryNames.add(name);
+          queryFields.putIfAbsent(name, decode(parts.length == 2 ? parts[1] : ""));
         }
       }
     }
@@ -162,12 +162,6 @@ public final class HttpRequest implements ReceivedRequest {
   private static Optional<String> decode(String field) {
     byte[] bytes = field.getBytes(StandardCharsets.UTF_8);
     return PercentEncoding.field(bytes, 0, bytes.length);
-  }
-
-  /** Returns the {@code Content-Encoding} of the body, unless that says it has none. */
-  public Optional<String> contentEncoding() {
-    return Optional.ofNullable(header("Content-Encoding"))
-        .filter(label -> !label.isBlank() && !label.equalsIgnoreCase("identity"));
   }
 
   @Override
@@ -232,28 +226,6 @@ public final class HttpRequest implements ReceivedRequest {
   /** Sets a header that the response gets even if it is an error. */
   public void setResponseHeader(String name, String value) {
     exchange.setResponseHeader(name, value);
-  }
-
-  /**
-   * Adds a {@code Warning} header, for a request that is served although it looks like a mistake.
-   *
-   * @param text in ASCII, without quotes
-   * @param names from the request, which are percent-encoded
-   */
-  public void warn(String text, Collection<String> names) {
-    StringBuilder warning = new StringBuilder(text);
-    String separator = ": ";
-    for (String name : names) {
-      String encoded = URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
-      warning.append(separator);
-      if (warning.length() + encoded.length() > MAX_WARNING_LENGTH) {
-        warning.append("...");
-        break;
-      }
-      warning.append(encoded);
-      separator = ", ";
-    }
-    exchange.addResponseHeader("Warning", "299 - \"" + warning + "\"");
   }
 
   /**

@@ -5,6 +5,7 @@ import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonLimits;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.ErrorCode;
+import java.util.Objects;
 
 /** Parses request bodies within limits, and counts their values against the memory of transfers. */
 public final class RequestJson {
@@ -34,7 +35,7 @@ public final class RequestJson {
 
   /** Programs also put labels such as {@code utf-8} into the header, which explain no error. */
   private static void requireNoCompression(HttpRequest request) throws ApiException {
-    String label = request.contentEncoding().orElse("");
+    String label = Objects.requireNonNullElse(request.header("Content-Encoding"), "");
     if (label.matches("(?i).*\\b(gzip|deflate|compress|br|zstd|lz4|snappy)\\b.*")) {
       request.setResponseHeader("Accept-Encoding", "identity");
       throw new ApiException(

@@ -3,7 +3,6 @@ package io.mq.node.server.http;
 import io.javalin.websocket.WsConfig;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -15,8 +14,6 @@ import java.util.function.Consumer;
  * @param path with parameters in braces, such as {@code /v1/topics/{topic}}
  * @param api decides who may call the route, and writes its errors
  * @param maxBodyBytes the largest request body
- * @param description for OpenAPI; empty for routes that are not meant for programs of users, or
- *     that another specification defines
  * @param access which users may call the route
  */
 public record Route(
@@ -27,12 +24,11 @@ public record Route(
     Admission admission,
     Serving serving,
     Handler handler,
-    Optional<Description> description,
     Access access) {
   /** The path of a hot route that gets all requests outside the paths of other APIs. */
   public static final String OTHER_PATHS = "/*";
 
-  /** Creates a route that needs all rights, and that OpenAPI does not describe. */
+  /** Creates a route that needs all rights. */
   public Route(
       Method method,
       String path,
@@ -41,16 +37,7 @@ public record Route(
       Admission admission,
       Serving serving,
       Handler handler) {
-    this(
-        method,
-        path,
-        api,
-        maxBodyBytes,
-        admission,
-        serving,
-        handler,
-        Optional.empty(),
-        Access.ALL_RIGHTS);
+    this(method, path, api, maxBodyBytes, admission, serving, handler, Access.ALL_RIGHTS);
   }
 
   /** Returns such a route for a handler that may block. Its requests count as in flight. */
@@ -68,14 +55,12 @@ public record Route(
 
   /** Returns a copy that other users may call. */
   public Route allowing(Access other) {
-    return new Route(
-        method, path, api, maxBodyBytes, admission, serving, handler, description, other);
+    return new Route(method, path, api, maxBodyBytes, admission, serving, handler, other);
   }
 
   /** Returns a copy with another handler. */
   public Route with(Handler other) {
-    return new Route(
-        method, path, api, maxBodyBytes, admission, serving, other, description, access);
+    return new Route(method, path, api, maxBodyBytes, admission, serving, other, access);
   }
 
   /** The HTTP methods that routes have. */

@@ -82,17 +82,30 @@ final class BatchRouteTest {
   }
 
   @Test
-  void a_request_has_1_to_256_operations_and_few_warnings() throws Exception {
+  void a_request_has_1_to_256_operations() throws Exception {
     start(1000, 120_000);
-    String odd = "{'op':'put','topic':'a','x':1,'messages':[{'message':'m','y':1}]}";
 
     assertEquals(400, call(List.of()).statusCode());
     assertEquals(413, call(Collections.nCopies(257, PUT)).statusCode());
     assertEquals(1, node.replica.commands.size());
-    assertEquals(
-        List.of("299 - \"ignored unknown fields: x, y\""),
-        call(Collections.nCopies(256, odd)).headers().allValues("Warning"));
+    assertEquals(200, call(Collections.nCopies(256, PUT)).statusCode());
     assertEquals(257, node.replica.commands.size());
+  }
+
+  @Test
+  void an_operation_with_a_part_that_would_have_no_effect_fails_alone() throws Exception {
+    start(1000, 120_000);
+
+    List<JsonObject> results =
+        results(
+            "{'op':'take','topic':'a','leaseMillis':1000}",
+            "{'op':'take','topic':'a','confirmed':1}",
+            "{'op':'put','topic':'a','messages':[{'message':'m','deduplicationId':'1'}]}",
+            "{'op':'put','topic':'none','messages':[{'message':'m','group':'g'}]}",
+            PUT);
+
+    assertEquals(
+        "BAD_REQUEST BAD_REQUEST BAD_REQUEST TOPIC_UNKNOWN 201", String.join(" ", codes(results)));
   }
 
   @Test

@@ -324,8 +324,10 @@ public final class FakeReplica implements ReplicaPort {
               ? info(show.topic())
               : new Result.Refused(Refusal.TOPIC_UNKNOWN);
       case Query.Oldest _ -> throw new IllegalStateException("no API asks for it");
-      case Query.ListOrigins _, Query.ListLimitedSubscribers _ -> new Result.Topics(List.of());
-      case Query.ShowTime _ -> new Result.Counted(0);
+      case Query.ListOrigins _ -> new Result.Topics(List.of());
+      case Query.ListReceivers(String topic) ->
+          new Result.Topics(topics.containsKey(topic) ? List.of(info(topic)) : List.of());
+      case Query.ShowTime _, Query.FindAnswered _ -> new Result.Counted(0);
       case Query.FindDelivered ignored -> new Result.Counted(0);
       case Query.Peek peek -> {
         ArrayDeque<Message> queue = topics.get(peek.topic());

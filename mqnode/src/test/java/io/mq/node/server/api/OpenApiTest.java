@@ -6,21 +6,26 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.shared.config.NodeLimits;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
+import io.mq.shared.wire.Batches;
+import io.mq.shared.wire.ErrorCode;
+import io.mq.shared.wire.Version;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The description of the API, and the answers to mistakes of its clients. */
+/** {@code openapi.yaml} describes the routes as they are. */
 final class OpenApiTest {
   private ApiFixture node;
 
@@ -39,23 +44,133 @@ final class OpenApiTest {
     return Json.parse(node.http.call("GET", "/v1/openapi.json", null).body());
   }
 
+  private JsonObject schema(String name) throws Exception {
+    return description().object("components").object("schemas").object(name);
+  }
+
+  private JsonObject field(String schema, String name) throws Exception {
+    return schema(schema).object("properties").object(name);
+  }
+
   private Set<String> fieldsOf(String schema) throws Exception {
-    return description()
-        .object("components")
-        .object("schemas")
-        .object(schema)
-        .object("properties")
-        .fields()
-        .keySet();
+    return schema(schema).object("properties").fields().keySet();
   }
 
   @Test
-  void the_description_has_every_setting() throws Exception {
-    String refusal =
-        Json.parse(node.http.call("PATCH", "/v1/topics/a", "{\"x\":1}").body()).text("detail");
-
+  void the_description_has_exactly_the_routes_of_the_node() throws Exception {
     assertEquals(
-        Set.of(refusal.split("expected one of ", 2)[1].split(", ", -1)), fieldsOf("Settings"));
+        node.api.routes().stream()
+            .map(route -> route.method() + " " + route.path())
+            .collect(Collectors.toSet()),
+        operations().keySet());
+  }
+
+  /** Returns the operations by their methods and paths. */
+  private Map<String, JsonObject> operations() throws Exception {
+    Map<String, JsonObject> operations = new TreeMap<>();
+    JsonObject paths = description().object("paths");
+    for (String path : paths.fields().keySet()) {
+      for (String method : paths.object(path).fields().keySet()) {
+        operations.put(
+            method.toUpperCase(Locale.ROOT) + " " + path, paths.object(path).object(method));
+      }
+    }
+    return operations;
+  }
+
+  private static List<JsonObject> queryOf(JsonObject operation) throws Exception {
+    List<JsonObject> all =
+        operation.has("parameters") ? operation.objects("parameters") : List.of();
+    return all.stream().filter(each -> each.text("in", "").equals("query")).toList();
+  }
+
+  private String answer(String route, String query, String body) throws Exception {
+    String[] words = route.replace("{topic}", "a").replace("{session}", "1").split(" ", 2);
+    return node.http.answer(
+        words[0], words[1] + query, body.replace('\'', '"'), "Content-Type", "application/json");
+  }
+
+  @Test
+  void each_change_takes_exactly_the_described_parameters() throws Exception {
+    for (Map.Entry<String, JsonObject> each : operations().entrySet()) {
+      if (each.getKey().matches("(?!GET).* /v1/.*|.*/subscribe")) {
+        List<String> names =
+            queryOf(each.getValue()).stream().map(it -> it.text("name", "")).toList();
+        String expected =
+            names.isEmpty() ? "takes none" : "expected one of " + String.join(", ", names);
+
+        String refusal = answer(each.getKey(), "?unheard=1", "");
+
+        assertTrue(refusal.contains(expected + "\""), each.getKey() + ": " + refusal);
+      }
+    }
+  }
+
+  @Test
+  void each_number_in_a_query_has_the_described_range() throws Exception {
+    int checked = 0;
+    for (Map.Entry<String, JsonObject> each : operations().entrySet()) {
+      for (JsonObject parameter : queryOf(each.getValue())) {
+        JsonObject schema = parameter.object("schema");
+        if (schema.has("minimum")) {
+          String query = "?" + parameter.text("name") + "=" + (schema.number("minimum") - 1);
+          assertNamesRange(schema, answer(each.getKey(), query, ""));
+          checked++;
+        }
+      }
+    }
+    assertTrue(checked > 10, "only " + checked);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "Settings   | PATCH /v1/topics/{topic}         | {@}",
+        "NewSession | POST /v1/sessions                | {@}",
+        "NewMessage | POST /v1/topics/{topic}/messages | {'messages':[{@}]}",
+        "Put        | POST /v1/topics/{topic}/messages | {@}",
+        "Receipts   | POST /v1/topics/{topic}/messages/return | {@}",
+        "Batch      | POST /v1/batch                   | {@}"
+      })
+  void a_body_has_exactly_the_described_fields_and_ranges(String name, String route, String body)
+      throws Exception {
+    String refusal = answer(route, "", body.replace("@", "'unheard':1"));
+    String known = refusal.split("expected one of ", 2)[1].split("\"", 2)[0];
+
+    assertEquals(Set.of(known.split(", ", -1)), fieldsOf(name));
+    JsonObject fields = schema(name).object("properties");
+    for (String field : fields.fields().keySet()) {
+      if (fields.object(field).has("maximum")) {
+        assertNamesRange(
+            fields.object(field), answer(route, "", body.replace("@", "'" + field + "':-1")));
+      }
+    }
+  }
+
+  private static void assertNamesRange(JsonObject schema, String refusal) throws Exception {
+    String range =
+        schema.has("maximum")
+            ? "from " + schema.number("minimum") + " to " + schema.number("maximum")
+            : "at least " + schema.number("minimum");
+    assertTrue(refusal.contains(range + ";"), range + ": " + refusal);
+  }
+
+  @Test
+  void the_description_has_the_other_limits_and_all_error_codes() throws Exception {
+    assertEquals(Requests.MAX_PUT_MESSAGES, field("Put", "messages").number("maxItems"));
+    assertEquals(Requests.MAX_RECEIPTS, field("Receipts", "receipts").number("maxItems"));
+    assertEquals(Batches.MAX_OPERATIONS, field("Batch", "operations").number("maxItems"));
+    assertEquals(Requests.MAX_TOPIC_BYTES, field("TopicName", "topic").number("maxLength"));
+    assertEquals(BatchOperation.words(), field("Operation", "op").texts("enum"));
+    assertEquals(
+        Stream.of(ErrorCode.values()).map(ErrorCode::name).collect(Collectors.toSet()),
+        Set.copyOf(field("Problem", "code").texts("examples")));
+    assertEquals(
+        "At most " + NodeLimits.DEFAULT.maxBodyBytes() + " bytes.",
+        operations().get("POST /v1/batch").object("requestBody").text("description"));
+    assertEquals(Version.current(), description().object("info").text("version"));
   }
 
   @Test
@@ -134,76 +249,9 @@ final class OpenApiTest {
         node.http.call(
             "POST", path, "m", "Content-Encoding", "gzip", "Content-Type", "application/json");
 
-    assertEquals(
-        List.of("299 - \"used the body as sent, ignoring Content-Encoding: gzip\""),
-        raw.headers().allValues("Warning"));
+    assertEquals(201, raw.statusCode());
     assertEquals(415, json.statusCode());
     assertEquals(
         "{\"messages\":[{\"id\":1,\"message\":\"m\"}]}", node.http.call("GET", path, null).body());
-  }
-
-  private HttpResponse<String> call(String method, String path, String body) throws Exception {
-    return node.http.call(
-        method, "/v1/topics/" + path, body.replace('\'', '"'), "Content-Type", "application/json");
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      quoteCharacter = '`',
-      value = {
-        "POST  | a/messages | {'messages':['m'],'group':'g'} | ignored unknown fields: group",
-        "POST  | a/messages | {'messages':[{'message':'','messageId':1}]} | fields: messageId",
-        "POST  | a/messages | {'messages':[{'message':'','groupId':'g'}]} | did you mean: group",
-        "POST  | a/messages | {'messages':[{'message':'','messageBase64':''}]} | Base64: message",
-        "POST  | a/messages?x=%E9 | {'messages':['m']} | ignored unknown fields: x",
-        "GET   | a?Consistency=local | {}       | did you mean: consistency",
-        "PUT   | b | {'deadLetterTopic':'b'}    | to itself: b",
-        "PATCH | a | {'source':'a'}             | to itself: a",
-        "PUT   | b | {'max_messages':1}         | did you mean: maxMessages",
-        "PUT   | b | {'leaseSeconds':1}         | did you mean: leaseMillis",
-        "PUT   | b | {'soruce':'a'}             | did you mean: source",
-        "PUT   | b | null                       | no JSON object"
-      })
-  void a_request_that_looks_like_a_mistake_is_served_with_a_warning(
-      String method, String path, String body, String warning) throws Exception {
-    HttpResponse<String> response = call(method, path, body);
-
-    assertTrue(response.statusCode() < 300, response.body());
-    assertTrue(
-        response.headers().allValues("Warning").getLast().endsWith(warning + "\""),
-        response.headers().toString());
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      quoteCharacter = '`',
-      value = {
-        "POST | a/messages | {'messages':['m'],'delayMillis':9}          | would not delay",
-        "POST | a/messages | {'messages':[{'message':'','delay':9}]}     | would not delay",
-        "POST | a/messages/redrive?to=%E9 | {}                           | percent-encoding",
-        "PUT  | b          | {'maxMessages':1,}                          | JSON"
-      })
-  void a_request_that_would_get_a_wrong_result_is_refused(
-      String method, String path, String body, String detail) throws Exception {
-    HttpResponse<String> response = call(method, path, body);
-
-    assertEquals(400, response.statusCode());
-    assertTrue(response.body().contains(detail), response.body());
-  }
-
-  @Test
-  void warnings_of_many_long_names_fit_into_the_response() throws Exception {
-    String fields =
-        IntStream.range(0, 10)
-            .mapToObj(n -> "'" + n + "€".repeat(63) + "':1")
-            .collect(Collectors.joining(","));
-
-    HttpResponse<String> response =
-        call("POST", "a/messages", "{'messages':[{'message':''," + fields + "}]," + fields + "}");
-
-    assertEquals(201, response.statusCode());
-    assertTrue(response.headers().allValues("Warning").toString().length() < 2_000);
   }
 }

@@ -13,6 +13,7 @@ import io.mq.shared.client.HttpResponse;
 import io.mq.shared.json.Json;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Headers;
+import io.mq.shared.wire.Pipelining;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -89,7 +90,10 @@ public final class SocketlessApi {
                   Optional.ofNullable(request.headers().get(header))
                       .ifPresent(value -> fields.put(name, Long.valueOf(value))));
       var json = Json.parse(Json.write(fields));
-      Command command = BatchOperation.of(json).parse(json, Caller.ANYONE, new UnknownFields());
+      // Only a request of its own can follow another.
+      fields.remove(Pipelining.AFTER);
+      var operation = Json.parse(Json.write(fields));
+      Command command = BatchOperation.of(operation).parse(operation, Caller.ANYONE);
       return Requests.chained(command, json);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

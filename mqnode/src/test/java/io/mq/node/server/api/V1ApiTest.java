@@ -62,6 +62,7 @@ final class V1ApiTest {
 
   @Test
   void settings_are_given_at_creation_and_changed_one_by_one() throws Exception {
+    answer("PUT", "/v1/topics/dead", null);
     answer(
         "PUT", "/v1/topics/a", "{\"delayMillis\":5000,\"attributes\":{\"x\":\"1\",\"y\":\"2\"}}");
     assertEquals(
@@ -112,33 +113,18 @@ final class V1ApiTest {
   }
 
   @Test
-  void a_new_topic_ignores_fields_that_resemble_no_setting_and_says_so() throws Exception {
-    String body =
-        "{\"topic\":\"a\",\"leased\":0,\"resource\":1,\"a\\r\\n\\\"b\":1,\"ordered\":true}";
-
-    HttpResponse<String> created = node.http.call("PUT", "/v1/topics/a", body);
-
-    assertEquals(201, created.statusCode(), created.body());
-    assertEquals(
-        List.of("299 - \"ignored unknown fields: a%0D%0A%22b, leased, resource, topic\""),
-        created.headers().allValues("Warning"));
-    assertTrue(answer("GET", "/v1/topics/a", null).endsWith("{\"ordered\":true}}"));
-    assertEquals(400, node.http.call("PATCH", "/v1/topics/a", body).statusCode());
-  }
-
-  @Test
   void messages_may_have_options_which_their_consumers_get() throws Exception {
-    answer("PUT", "/v1/topics/a", null);
+    answer("PUT", "/v1/topics/a", "{\"ordered\":true,\"deduplication\":\"by_id\"}");
     String options =
         "\"group\":\"g\",\"deduplicationId\":\"7\",\"attributes\":{\"color\":\"blue\"}";
     answer(
         "POST",
         MESSAGES,
-        "{\"messages\":[{\"message\":\"one\",\"delayMillis\":50," + options + "}]}",
+        "{\"messages\":[{\"message\":\"one\",\"delayMillis\":0," + options + "}]}",
         JSON);
 
     Command.Put put = (Command.Put) node.replica.commands.getLast();
-    assertEquals(OptionalLong.of(50), put.messages().getFirst().delayMillis());
+    assertEquals(OptionalLong.of(0), put.messages().getFirst().delayMillis());
     assertEquals(
         "200 {\"messages\":[{\"id\":1,\"message\":\"one\"," + options + "}]}",
         answer("POST", MESSAGES + "/take", null));
@@ -146,6 +132,7 @@ final class V1ApiTest {
 
   @Test
   void dead_letters_say_where_they_come_from_and_can_be_redriven() throws Exception {
+    answer("PUT", "/v1/topics/b", null);
     answer("POST", MESSAGES + "/redrive?max=7&to=b", null);
     assertEquals(new Command.Redrive("a", Optional.of("b"), 7), node.replica.commands.getLast());
 

@@ -14,7 +14,6 @@ import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.Formats;
 import java.io.IOException;
-import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -386,21 +385,6 @@ final class LikeAwsTest {
         call("SendMessageBatch", "{'QueueUrl':'q','Entries':[{'Id':'1','MessageBody':'m'}]}")
             .fields()
             .get("Failed"));
-  }
-
-  @Test
-  void in_v1_a_missing_target_is_a_warning() throws Exception {
-    HttpResponse<String> created =
-        http.call("PUT", "/v1/topics/a", "{\"deadLetterTopic\":\"later\"}");
-    HttpResponse<String> redriven =
-        http.call("POST", "/v1/topics/a/messages/redrive?to=later", null);
-
-    for (HttpResponse<String> response : List.of(created, redriven)) {
-      assertEquals(
-          Optional.of("299 - \"no such topic yet: later\""),
-          response.headers().firstValue("Warning"));
-    }
-    assertEquals("{\"count\":0}", redriven.body());
   }
 
   @Test

@@ -1,0 +1,106 @@
+package io.mq.node.server.api;
+
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.Query;
+import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.TopicSettings;
+import io.mq.node.queue.command.TopicSettings.Deduplication;
+import io.mq.node.server.http.ApiException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Rejects the puts of one request whose {@code group} or {@code deduplicationId} neither the topic
+ * nor any of its subscribers would honour. The producer would rely on an order, or on safe retries,
+ * that it does not get. Not thread-safe.
+ */
+final class PutOptions {
+
+  private final ReplicaClient replica;
+
+  /** By topic, so that the puts of a batch share their queries. */
+  private final Map<String, List<Result.TopicInfo>> receivers = new HashMap<>();
+
+  PutOptions(ReplicaClient replica) {
+    this.replica = replica;
+  }
+
+  /** Returns true for a put with such options. Other commands need no {@link #check}. */
+  static boolean areIn(Command command) {
+    if (command.bare() instanceof Command.Put put) {
+      for (Message message : put.messages()) {
+        if (message.group().isPresent() || message.deduplicationId().isPresent()) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** Checks a put. Blocks. */
+  void check(Command command) throws ApiException {
+    Command.Put put = (Command.Put) command.bare();
+    Query query = new Query.ListReceivers(put.topic());
+    List<Result.TopicInfo> known =
+        receivers.computeIfAbsent(
+            put.topic(), _ -> replica.queryLocally(query, Result.Topics.class).topics());
+    if (objection(put, known).isEmpty()) {
+      return;
+    }
+    // This node's state may be stale, so only a linearizable query can justify a refusal.
+    List<Result.TopicInfo> current = replica.query(query, Result.Topics.class).topics();
+    receivers.put(put.topic(), current);
+    Optional<String> objection = objection(put, current);
+    // A put into a missing topic goes on to its usual refusal, which a session must remember.
+    if (objection.isPresent() && !current.isEmpty() && !isRetry(command)) {
+      throw ApiException.badRequest(objection.get());
+    }
+  }
+
+  /** A retry gets its first answer, even if the settings have changed since. */
+  private boolean isRetry(Command command) throws ApiException {
+    if (!(command instanceof Command.InSession in)) {
+      return false;
+    }
+    Query query = new Query.FindAnswered(in.session(), in.sequence());
+    return replica.query(query, Result.Counted.class).messages() > 0;
+  }
+
+  private static Optional<String> objection(Command.Put put, List<Result.TopicInfo> receivers) {
+    boolean deduplicates = false;
+    boolean orders = false;
+    boolean delaysGroups = false;
+    for (Result.TopicInfo receiver : receivers) {
+      TopicSettings settings = receiver.settings();
+      deduplicates |= settings.deduplication() != Deduplication.OFF;
+      orders |= settings.ordered();
+      delaysGroups |= settings.ordered() && settings.delayMillis() > 0;
+    }
+    for (Message message : put.messages()) {
+      if (message.deduplicationId().isPresent() && !deduplicates) {
+        return Optional.of(
+            "deduplicationId would have no effect, because the topic does not deduplicate; set its"
+                + " deduplication to by_id, or leave the id out");
+      }
+      if (message.group().isEmpty()) {
+        continue;
+      }
+      if (!orders) {
+        return Optional.of(
+            "group would have no effect, because the topic is not ordered; make it ordered, or"
+                + " leave the group out");
+      }
+      // Even a delay of 0 overtakes the messages that wait for the delay of the topic.
+      if (message.delayMillis().isPresent()
+          && (message.delayMillis().getAsLong() > 0 || delaysGroups)) {
+        return Optional.of(
+            "the delayMillis of a message would break the order of its group; set delayMillis on"
+                + " the topic instead");
+      }
+    }
+    return Optional.empty();
+  }
+}
