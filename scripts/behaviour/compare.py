@@ -1,4 +1,4 @@
-"""Compares what a checkout does with the recordings."""
+"""Compares what a checkout does with the recording of the last release."""
 
 import collections
 import json
@@ -9,10 +9,10 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from behaviour import facts, observe, recording
-from behaviour.story import Facts, Story
+from behaviour.story import RELEASES, Facts, Story
 
-CORRECTIONS = recording.RECORDINGS / "corrections.txt"
-KEYS = ("release", "story", "use", "fact", "was", "now")
+CORRECTIONS = RELEASES / "corrections.txt"
+KEYS = ("story", "use", "fact", "was", "now")
 MAX_SHOWN_FACTS = 10
 MAX_SHOWN_CHARACTERS = 1_500
 SKIPPED = 3
@@ -43,14 +43,14 @@ def matches(correction: Entry, difference: Entry) -> bool:
     return all(correction[key] == difference[key] for key in KEYS)
 
 
-def changes(release: str, story: Story, observed: list[Facts]) -> list[Changed]:
+def changes(story: Story, observed: list[Facts]) -> list[Changed]:
     found = []
     seen: collections.Counter[str] = collections.Counter()
     for use, present in zip(story.uses, observed):
         seen[use.command] += 1
         name = use.command + (f" (use {seen[use.command]})" if seen[use.command] > 1 else "")
         differences = [
-            dict(zip(KEYS, (release, story.name, name, fact, json.dumps(value), shown(present, fact))))
+            dict(zip(KEYS, (story.name, name, fact, json.dumps(value), shown(present, fact))))
             for fact, value in use.facts.items()
             if fact not in present or not facts.holds(value, present[fact])
         ]
@@ -84,22 +84,22 @@ def report(changed: list[Changed], corrections: list[Entry]) -> list[str]:
 def compare(root: Path, names: list[str]) -> int:
     """Prints the problems of the named stories, or else of all, and returns the exit code."""
     corrections = read_corrections(CORRECTIONS.read_text(encoding="utf-8"))
-    recorded = [(file.stem, story) for file in recording.RECORDINGS.glob("*.zip") for story in recording.load(file)]
-    if unknown := set(names) - {story.name for _, story in recorded}:
-        sys.exit(f"No recording has the story {', '.join(unknown)}.")
-    chosen = [(release, story) for release, story in recorded if story.name in names or not names]
-    runnable = [(release, story) for release, story in chosen if not observe.lacks(story)]
+    recorded = recording.load(recording.RECORDING)
+    if unknown := set(names) - {story.name for story in recorded}:
+        sys.exit(f"The recording has no story {', '.join(unknown)}.")
+    chosen = [story for story in recorded if story.name in names or not names]
+    runnable = [story for story in chosen if not observe.lacks(story)]
     with ThreadPoolExecutor(observe.AT_ONCE) as pool:
-        results = pool.map(lambda each: changes(each[0], each[1], observe.observe(root, each[1])), runnable)
+        results = pool.map(lambda story: changes(story, observe.observe(root, story)), runnable)
         changed = [use for result in results for use in result]
 
-    left_out = {story.name for _, story in recorded} - {story.name for _, story in runnable}
+    left_out = {story.name for story in recorded} - {story.name for story in runnable}
     problems = report(changed, [entry for entry in corrections if entry["story"] not in left_out])
     print(*problems, sep="\n", end="\n" if problems else "")
-    for _, story in chosen:
+    for story in chosen:
         if missing := observe.lacks(story):
             print(f"Skipped the story {story.name}, which needs {' and '.join(missing)}.")
-    uses = [use for _, story in runnable for use in story.uses]
+    uses = [use for story in runnable for use in story.uses]
     print(f"Compared {sum(len(use.facts) for use in uses)} facts of {len(uses)} uses; problems: {len(problems)}.")
     if problems:
         print(f"Restore what the release did. If that was wrong, copy the entry to {CORRECTIONS.name} with a reason.")

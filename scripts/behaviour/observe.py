@@ -1,7 +1,6 @@
 """Runs a story with the programs of a checkout, and returns the facts of each use."""
 
 import contextlib
-import fcntl
 import itertools
 import os
 import re
@@ -17,8 +16,7 @@ from behaviour.story import PARSE, SHELL, Facts, Story, Use
 
 AT_ONCE = 4  # Stories often wait.
 TIMEOUT_SECONDS = 480
-# A crash test is continued only at the path where it began, and with the same file times.
-FIXED_FOLDER = Path("/tmp/mq-saved-runs")
+# A crash test is continued only if its files have the same times.
 FILE_TIME = 1_700_000_000
 # What a "while read" loop has yet to read.
 REST_OF_LIST = b"the next line\n"
@@ -148,16 +146,7 @@ class Stage:
 @contextlib.contextmanager
 def stage(root: Path, story: Story) -> Iterator[Stage]:
     with contextlib.ExitStack() as cleanup:
-        if "save" in story.settings:
-            lock = FIXED_FOLDER.with_suffix(".lock")
-            if not lock.exists():
-                lock.touch()
-            fcntl.flock(cleanup.enter_context(lock.open()), fcntl.LOCK_EX)
-            top = FIXED_FOLDER
-            shutil.rmtree(top, ignore_errors=True)
-            top.mkdir()
-        else:
-            top = Path(tempfile.mkdtemp(prefix="mq-uses-")).resolve()
+        top = Path(tempfile.mkdtemp(prefix="mq-uses-")).resolve()
         cleanup.callback(shutil.rmtree, top, ignore_errors=True)
         place = Stage(root, story, top)
         cleanup.callback(place.end_processes)

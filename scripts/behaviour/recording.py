@@ -11,8 +11,7 @@ from pathlib import Path
 from behaviour import facts, manual, observe, variation
 from behaviour.story import RELEASES, Story, Use, read
 
-RECORDINGS = RELEASES / "behaviour"
-MAX_SAVED_FILE_BYTES = 100_000
+RECORDING = RELEASES / "behaviour.zip"
 
 
 def load(file: Path) -> list[Story]:
@@ -33,7 +32,7 @@ def store(file: Path, stories: list[Story]) -> None:
             archive.writestr(zipfile.ZipInfo(f"{story.name}.json"), json.dumps(saved), zipfile.ZIP_DEFLATED, 9)
 
 
-def record(root: Path, number: str, names: list[str]) -> Path:
+def record(root: Path, names: list[str]) -> Path:
     """Records the named stories again, or else all stories."""
     man_page = subprocess.check_output([root / "mqctl/bin/mqctl", "man"], text=True)
     helps = manual.helps_in(man_page)
@@ -48,15 +47,12 @@ def record(root: Path, number: str, names: list[str]) -> Path:
             variation.vary(story, variation.options_in(helps))
     with ThreadPoolExecutor(observe.AT_ONCE) as pool:
         list(pool.map(lambda story: record_story(root, story), stories))
-    file = RECORDINGS / f"{number}.zip"
-    kept = [story for story in load(file) if story.name not in names] if names and file.exists() else []
-    store(file, kept + stories)
-    return file
+    kept = [story for story in load(RECORDING) if story.name not in names] if names else []
+    store(RECORDING, kept + stories)
+    return RECORDING
 
 
 def record_story(root: Path, story: Story) -> None:
-    if "save" in story.settings:
-        add_saved_files(root, story)
     for use, first, second in zip(story.uses, observe.observe(root, story), observe.observe(root, story)):
         del first["output"]
         use.facts = facts.stable(first, second)
@@ -73,17 +69,3 @@ def record_story(root: Path, story: Story) -> None:
 def is_accepted(use: Use) -> bool:
     signs = [value for name, value in use.facts.items() if name.startswith(("mentions", "is accepted"))]
     return all(signs) if signs else use.facts.get("exit", 2) != 2
-
-
-def add_saved_files(root: Path, story: Story) -> None:
-    """Lets the release write the files that later ones must continue."""
-    with observe.stage(root, story) as place:
-        for command in story.settings["save"]:
-            status, out, err = place.run(["bash", "-c", command])
-            if status != 0:
-                sys.exit(f"{story.name}: {command} ended with exit code {status}:\n{out}{err}")
-        for file in sorted(place.work.rglob("*")):
-            is_needed = file.suffix not in (".html", ".log") and not file.is_symlink()
-            if is_needed and file.is_file() and file.stat().st_size <= MAX_SAVED_FILE_BYTES:
-                content = file.read_bytes().replace(bytes(root), b"RELEASE")
-                story.files[str(file.relative_to(place.work))] = content

@@ -11,7 +11,7 @@ ROOT = Path(__file__).resolve().parents[2]
 RELEASES = ROOT / "mqctl/src/test/releases"
 SHELL, SCRIPT, PARSE = "$", ">", "?"
 TEXT, SHAPE = "=", "~"
-SETTINGS = ("copy", "env", "keep", "mentions", "needs", "save", "vary", "volatile")
+SETTINGS = ("copy", "env", "keep", "mentions", "needs", "vary", "volatile")
 
 Facts = dict[str, Any]
 

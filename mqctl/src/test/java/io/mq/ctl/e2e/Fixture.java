@@ -14,8 +14,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
-import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -39,13 +37,9 @@ record Fixture(Tool mqctl, Path folder) {
     }
   }
 
-  /** Leaves out each release whose recorded requests and responses are those of an earlier one. */
-  static Collection<String> releasesWithOwnAnswers() throws IOException {
-    Map<String, String> byTranscript = new LinkedHashMap<>();
-    for (String release : releases()) {
-      byTranscript.putIfAbsent(Files.readString(ARCHIVES.resolve(release + ".jsonl")), release);
-    }
-    return byTranscript.values();
+  /** The files of the releases up to 0.6 include no search and no crash test. */
+  static List<String> releasesWithUnfinishedWork() throws IOException {
+    return releases().stream().filter(release -> !release.matches("0\\.[1-6]")).toList();
   }
 
   /** The release's cluster becomes the cluster {@code default}. */
@@ -72,9 +66,9 @@ record Fixture(Tool mqctl, Path folder) {
     replay(folder.resolve(transcript), mqctl.clientUrls(cluster).getFirst());
   }
 
-  /** Does the same with the requests that a release has served in a new cluster. */
-  static void replayRequests(String release, String url) throws IOException, InterruptedException {
-    replay(ARCHIVES.resolve(release + ".jsonl"), url);
+  /** Does the same with the requests that the last release has served in a new cluster. */
+  static void replayRequests(String url) throws IOException, InterruptedException {
+    replay(ARCHIVES.resolve("requests.jsonl"), url);
   }
 
   private static void replay(Path transcript, String url) throws IOException, InterruptedException {

@@ -14,12 +14,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 
 /**
- * Nothing disappears from the interface. With {@code -Dinterface.add=true}, adds what is new to the
- * list; it never removes an entry.
+ * Nothing disappears from the interface by accident. With {@code -Dinterface.add=true}, adds what
+ * is new to the list; it never removes an entry.
  */
 class InterfaceIT {
 
-  private static final Path LIST = Tool.root().resolve("docs/interface.txt");
+  private static final Path LIST = Tool.root().resolve("mqctl/src/test/releases/interface.txt");
 
   @Test
   void every_entry_of_the_list_still_exists(@TempDir Path folder) throws Exception {
@@ -39,7 +39,9 @@ class InterfaceIT {
     List<String> gone = new ArrayList<>(Files.readAllLines(LIST));
     gone.removeAll(found);
     assertEquals(
-        "", String.join("\n", gone), "programs rely on these; keep each as a deprecated alias");
+        "",
+        String.join("\n", gone),
+        "keep these, or delete them from the list and give the upgrade step in the changelog");
     if (Boolean.getBoolean("interface.add")) {
       Files.write(LIST, found);
     }

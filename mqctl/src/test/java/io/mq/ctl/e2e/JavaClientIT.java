@@ -46,7 +46,8 @@ class JavaClientIT {
   @Test
   void the_jar_has_the_whole_api_for_java_21() throws IOException {
     try (JarFile jar = new JarFile(JAR.toFile())) {
-      for (String entry : Files.readAllLines(Tool.root().resolve("docs/interface.txt"))) {
+      for (String entry :
+          Files.readAllLines(Tool.root().resolve("mqctl/src/test/releases/interface.txt"))) {
         if (entry.startsWith("java io.mq.shared.")) {
           String type = entry.substring("java ".length(), entry.indexOf(':'));
           assertNotNull(jar.getEntry(type.replace('.', '/') + ".class"), type);

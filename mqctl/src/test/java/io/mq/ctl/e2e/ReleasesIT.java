@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.RequiredProgram;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.DataLayout;
@@ -24,6 +25,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReleasesIT {
 
   private static final String RELEASES = "io.mq.ctl.e2e.Fixture#releases";
+  private static final String RELEASES_WITH_UNFINISHED_WORK =
+      "io.mq.ctl.e2e.Fixture#releasesWithUnfinishedWork";
 
   @ParameterizedTest
   @MethodSource(RELEASES)
@@ -45,13 +48,55 @@ class ReleasesIT {
     }
   }
 
-  @ParameterizedTest
-  @MethodSource("io.mq.ctl.e2e.Fixture#releasesWithOwnAnswers")
-  void the_requests_that_a_release_served_get_its_answers(String release) throws Exception {
+  @Test
+  void the_requests_that_the_last_release_served_get_its_answers() throws Exception {
     try (Tool mqctl = new Tool()) {
       mqctl.run("cluster up -n 1").done();
 
-      Fixture.replayRequests(release, mqctl.clientUrls("default").getFirst());
+      Fixture.replayRequests(mqctl.clientUrls("default").getFirst());
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(RELEASES_WITH_UNFINISHED_WORK)
+  void an_unfinished_search_goes_on_in_its_folder_and_tries_no_outage_twice(String release)
+      throws Exception {
+    RequiredProgram.find("curl");
+    RequiredProgram.find("python3");
+    try (Tool mqctl = new Tool(Map.of("GREETING", "hello"));
+        UnfinishedWork work = new UnfinishedWork(release, "search", mqctl)) {
+      String saved = work.run("ls -d runs/*search*").done();
+
+      JsonObject result = Json.parse(work.run("./search -o json --junit ../junit.xml").done());
+
+      assertEquals(saved, work.run("ls -d runs/*search*").done());
+      assertEquals(
+          List.of(List.of("n1", "kill", "OK"), List.of("n1", "pause", "OK")),
+          result.objects("cells").stream()
+              .map(
+                  cell -> Stream.of("service", "fault", "verdict").map(cell.fields()::get).toList())
+              .toList());
+      assertEquals(
+          "n1-kill\nn1-pause", work.run("ls " + saved + " | grep -o -E 'n1-[a-z]+' | sort").done());
+      assertEquals(
+          "<testcase\n<testcase",
+          work.run("grep -o -E '<(testcase|failure|error)\\b' ../junit.xml").done());
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(RELEASES_WITH_UNFINISHED_WORK)
+  void an_unfinished_crash_test_goes_on_and_a_finding_can_be_rebuilt(String release)
+      throws Exception {
+    try (Tool mqctl = new Tool();
+        UnfinishedWork work = new UnfinishedWork(release, "crash-test", mqctl)) {
+      JsonObject result = Json.parse(work.run("./crash-test --time 5m").done());
+      work.run("mqctl chaos rebuild found/*-crash 1 --into state").done();
+
+      assertTrue(result.number("passed_earlier") > 0, result.toString());
+      assertEquals("OK", result.text("verdict"));
+      assertEquals(Map.of("done", 18L, "total", 18L), result.object("states").fields());
+      assertEquals(0, Files.size(work.folder().resolve("state/f")));
     }
   }
 

@@ -129,7 +129,9 @@ class SavedDescriptionTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"0.1", "0.2", "0.3", "0.4", "0.5", "0.6", "0.7", "0.8.0", "0.9.0", "0.10.0"})
+      strings = {
+        "0.1", "0.2", "0.3", "0.4", "0.5", "0.6", "0.7", "0.8.0", "0.9.0", "0.10.0", "0.11.0"
+      })
   void the_state_of_each_release_opens_and_keeps_all_its_fields(String release) throws Exception {
     String saved;
     try (FileSystem zip =
