@@ -51,8 +51,11 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
   private TopicSettings settings;
   private TopicQueue topic;
 
-  /** The last message of each group that was appended, and not added in between. */
-  private final Map<Fingerprint, QueuedMessage> appended = new LinkedHashMap<>();
+  /** Messages that a topic keeps in one queue: a group, or one half of a {@link SplitQueue}. */
+  private record Lane(Fingerprint group, boolean isBinary) {}
+
+  /** The last message of each lane that was appended, and not added in between. */
+  private final Map<Lane, QueuedMessage> appended = new LinkedHashMap<>();
 
   /** Creates a loader. */
   public BackupLoader(Log<E> log) {
@@ -128,23 +131,24 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
     Optional<DeadLetter> deadLetter = SavedMessage.deadLetter(saved);
     QueuedMessage queued =
         new QueuedMessage(
-            saved.id(),
-            store(message, saved.putMillis()),
-            saved.attempts(),
-            settings.timeToLiveMillis() == 0 ? 0 : SavedMessage.sinceMillis(saved),
-            settings.ordered() || deadLetter.isPresent()
-                ? QueuedMessage.groupOf(message, state.format())
-                : Fingerprint.NONE,
-            deadLetter,
-            state.format() >= Formats.MESSAGE_TIMES
-                ? SavedMessage.times(saved)
-                : MessageTimes.NONE);
+                saved.id(),
+                store(message, saved.putMillis()),
+                saved.attempts(),
+                settings.timeToLiveMillis() == 0 ? 0 : SavedMessage.sinceMillis(saved),
+                settings.ordered() || deadLetter.isPresent()
+                    ? QueuedMessage.groupOf(message, state.format())
+                    : Fingerprint.NONE,
+                deadLetter,
+                state.format() >= Formats.MESSAGE_TIMES
+                    ? SavedMessage.times(saved)
+                    : MessageTimes.NONE)
+            .binary(SavedMessage.isBinary(saved));
     Optional<Long> dueMillis = SavedMessage.dueMillis(saved);
     if (dueMillis.isPresent()) {
       topic.messages().delay(new Timed(queued, dueMillis.get()));
     } else if (canAppend(queued)) {
       topic.messages().append(queued);
-      appended.put(queued.group(), queued);
+      appended.put(laneOf(queued), queued);
     } else {
       topic.messages().add(queued);
     }
@@ -155,8 +159,12 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
     topic.recent().add(new RecentIds.Recent(id.messageId(), id.high(), id.low(), id.untilMillis()));
   }
 
+  private Lane laneOf(QueuedMessage message) {
+    return new Lane(message.group(), message.isBinary() && !settings.ordered());
+  }
+
   private boolean canAppend(QueuedMessage message) {
-    QueuedMessage last = appended.get(message.group());
+    QueuedMessage last = appended.get(laneOf(message));
     return message.attempts() == 0
         && message.deadLetter().isEmpty()
         && message.times().equals(MessageTimes.NONE)

@@ -32,11 +32,13 @@ record Departures(
     boolean move(QueuedMessage message, Optional<DeadLetter> deadLetter, String target);
   }
 
-  Result get(int max) {
-    Delivery delivery = new Delivery(max);
+  Result get(Command.Get get) {
+    Delivery delivery = new Delivery(get.max());
+    messages.skipBinary(get.onlyText());
     while (hasNext() && delivery.hasRoomFor(messages.first())) {
       delivery.add(messages.take(), 0);
     }
+    messages.skipBinary(false);
     return result(delivery);
   }
 
@@ -75,6 +77,7 @@ record Departures(
     List<QueuedMessage> taken = new ArrayList<>();
     List<Fingerprint> passed = new ArrayList<>();
     int ofGroup = 0;
+    messages.skipBinary(lease.onlyText());
     while (hasNext() && delivery.hasRoomFor(messages.first())) {
       QueuedMessage next = takeForLease(delivery).leased(lease.ahead().isPresent());
       if (format >= Formats.MESSAGE_TIMES) {
@@ -90,6 +93,7 @@ record Departures(
         messages.continueWith(Optional.of(next.group()));
       }
     }
+    messages.skipBinary(false);
     messages.continueWith(Optional.empty());
     passed.forEach(messages::offerAgain);
     return taken;

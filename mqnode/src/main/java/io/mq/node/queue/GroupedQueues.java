@@ -39,8 +39,11 @@ final class GroupedQueues implements ReadyMessages {
    */
   private final TreeMap<Fingerprint, Group> groups = new TreeMap<>();
 
-  /** The groups with messages that are not held back, by the id of their first message. */
+  /** The groups that are not held back and begin with a text, by the id of that message. */
   private final TreeMap<Long, Group> ready = new TreeMap<>();
+
+  /** The groups that are not held back and begin with a binary message. */
+  private final TreeMap<Long, Group> readyBinary = new TreeMap<>();
 
   /** The groups with messages that are held back. */
   private final TreeMap<Long, Group> held = new TreeMap<>();
@@ -49,6 +52,7 @@ final class GroupedQueues implements ReadyMessages {
   private final TreeSet<QueuedMessage> delivered = new TreeSet<>(BY_ID);
 
   private Optional<Fingerprint> continued = Optional.empty();
+  private boolean skipsBinary;
   private long size;
   private long memoryBytes;
 
@@ -59,7 +63,7 @@ final class GroupedQueues implements ReadyMessages {
 
   @Override
   public long readyGroups() {
-    return ready.size();
+    return (long) ready.size() + readyBinary.size();
   }
 
   @Override
@@ -76,7 +80,7 @@ final class GroupedQueues implements ReadyMessages {
 
   @Override
   public QueuedMessage first() {
-    return ready.isEmpty() ? null : next().messages.first();
+    return offered().isEmpty() ? null : next().messages.first();
   }
 
   @Override
@@ -86,7 +90,28 @@ final class GroupedQueues implements ReadyMessages {
 
   private Group next() {
     Group same = continued.isEmpty() ? null : groups.get(continued.get());
-    return same == null ? ready.firstEntry().getValue() : same;
+    return same == null || (skipsBinary && same.messages.first().isBinary())
+        ? offered().firstEntry().getValue()
+        : same;
+  }
+
+  private NavigableMap<Long, Group> offered() {
+    return skipsBinary ? ready : older(ready, readyBinary);
+  }
+
+  private static NavigableMap<Long, Group> older(
+      NavigableMap<Long, Group> some, NavigableMap<Long, Group> others) {
+    return firstId(others) < firstId(some) ? others : some;
+  }
+
+  @Override
+  public void skipBinary(boolean skips) {
+    skipsBinary = skips;
+  }
+
+  @Override
+  public boolean offersText() {
+    return !ready.isEmpty();
   }
 
   @Override
@@ -96,7 +121,7 @@ final class GroupedQueues implements ReadyMessages {
 
   @Override
   public long oldestId() {
-    return Math.min(firstId(ready), firstId(held));
+    return firstId(older(older(ready, readyBinary), held));
   }
 
   private static long firstId(NavigableMap<Long, Group> groups) {
@@ -114,7 +139,7 @@ final class GroupedQueues implements ReadyMessages {
   }
 
   private Group oldestGroup() {
-    return (firstId(ready) < firstId(held) ? ready : held).firstEntry().getValue();
+    return older(older(ready, readyBinary), held).firstEntry().getValue();
   }
 
   private QueuedMessage takeFrom(Group group) {
@@ -194,9 +219,9 @@ final class GroupedQueues implements ReadyMessages {
         };
     int removed = 0;
     // A group that has lost its first message may come up again, with nothing left to accept.
-    for (Map.Entry<Long, Group> next = ready.firstEntry();
+    for (Map.Entry<Long, Group> next = readyAfter(0);
         next != null && removed < max;
-        next = ready.higherEntry(next.getKey())) {
+        next = readyAfter(next.getKey())) {
       if (next.getValue().messages.hasAdded()) {
         Group group = begin(next.getValue().key);
         removed += group.messages.removeAdded(max - removed, leaves);
@@ -206,9 +231,15 @@ final class GroupedQueues implements ReadyMessages {
     return removed;
   }
 
+  private Map.Entry<Long, Group> readyAfter(long id) {
+    Map.Entry<Long, Group> text = ready.higherEntry(id);
+    Map.Entry<Long, Group> binary = readyBinary.higherEntry(id);
+    return binary == null || (text != null && text.getKey() < binary.getKey()) ? text : binary;
+  }
+
   @Override
   public void forEach(int max, Predicate<QueuedMessage> test, MessageQueue.Visitor visitor) {
-    for (TreeMap<Long, Group> byFirstId : List.of(ready, held)) {
+    for (TreeMap<Long, Group> byFirstId : List.of(ready, readyBinary, held)) {
       // The first message of each group comes before all messages of the later groups.
       int left = max;
       for (Iterator<Group> later = byFirstId.values().iterator(); later.hasNext() && left > 0; ) {
@@ -240,7 +271,10 @@ final class GroupedQueues implements ReadyMessages {
   }
 
   private NavigableMap<Long, Group> placeOf(Group group) {
-    return group.holds == 0 ? ready : held;
+    if (group.holds != 0) {
+      return held;
+    }
+    return group.messages.first().isBinary() ? readyBinary : ready;
   }
 
   private void end(Group group) {

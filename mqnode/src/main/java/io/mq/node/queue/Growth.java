@@ -124,6 +124,7 @@ final class Growth {
     private final boolean remembersIds;
     private final Set<Optional<String>> groups = new LinkedHashSet<>();
     private long chunkBytes;
+    private boolean hasBinary;
     private int withId;
     private int withOwnDelay;
     private int withDelayOfTopic;
@@ -134,6 +135,7 @@ final class Growth {
       for (Message message : messages) {
         groups.add(message.group());
         chunkBytes += MessageChunks.maxFollowingBytes(message.size(), count);
+        hasBinary = hasBinary || message.body().isBinary();
         withId += message.deduplicationId().isPresent() ? 1 : 0;
         withOwnDelay += message.delayMillis().orElse(0) > 0 ? 1 : 0;
         withDelayOfTopic += message.delayMillis().isEmpty() ? 1 : 0;
@@ -151,6 +153,7 @@ final class Growth {
       long delayed = (long) withOwnDelay + (settings.delayMillis() > 0 ? withDelayOfTopic : 0);
       return bytes
           + chunkBytes
+          + (hasBinary ? MessageChunks.MAX_FIRST_BYTES + 4L * count : 0)
           + queues * (MessageChunks.MAX_FIRST_BYTES + groupBytes)
           + delayed * (HeapSizes.TIMED + groupBytes)
           + Math.min(delayed, IdMap.maxChunks(count)) * HeapSizes.ID_CHUNK;

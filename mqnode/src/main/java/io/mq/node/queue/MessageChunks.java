@@ -11,8 +11,8 @@ import java.util.List;
 /**
  * A FIFO queue of messages of one group that were never delivered. Stores two to four bytes for
  * each: how far its log entry is from that of the message before it, and its size. More only if its
- * id or position do not follow, or if it counts from a later log time. The first message is kept
- * decoded.
+ * id or position do not follow, if it counts from a later log time, or if it is binary and the one
+ * before it is not, or the reverse. The first message is kept decoded.
  *
  * <p>Bytes are only appended, so that a {@link Snapshot} shares them.
  */
@@ -34,6 +34,9 @@ final class MessageChunks {
   private static final int JUMPS = 1;
   private static final int IS_LATER = 2;
   private static final int FLAG_BITS = 2;
+
+  /** Begins a jump between text and binary messages. No two ids have this distance. */
+  private static final int OTHER_KIND = 0;
 
   private static final class Chunk {
     private byte[] bytes = new byte[MIN_CHUNK_BYTES];
@@ -110,11 +113,15 @@ final class MessageChunks {
       throw new IllegalArgumentException("message " + message + " cannot follow " + last);
     }
     int next = distance == 0 ? before.position() + 1 : 0;
-    boolean jumps = message.id() != last.id() + 1 || body.position() != next;
+    boolean isOtherKind = message.isBinary() != last.isBinary();
+    boolean jumps = isOtherKind || message.id() != last.id() + 1 || body.position() != next;
     Chunk chunk = chunkWithRoom();
     memoryBytes -= chunk.memoryBytes();
     chunk.write(distance << FLAG_BITS | (jumps ? JUMPS : 0) | (later > 0 ? IS_LATER : 0));
     chunk.write(body.size());
+    if (isOtherKind) {
+      chunk.write(OTHER_KIND);
+    }
     if (jumps) {
       chunk.write(message.id() - last.id());
       chunk.write(body.position());
@@ -178,6 +185,7 @@ final class MessageChunks {
     private int position;
     private int size;
     private long sinceMillis;
+    private boolean isBinary;
     private int offset;
 
     private Cursor(QueuedMessage at, int offset) {
@@ -187,6 +195,7 @@ final class MessageChunks {
       this.position = at.body().position();
       this.size = at.body().size();
       this.sinceMillis = at.sinceMillis();
+      this.isBinary = at.isBinary();
       this.offset = offset;
     }
 
@@ -199,6 +208,10 @@ final class MessageChunks {
         id++;
         position = distance == 0 ? position + 1 : 0;
       } else {
+        if (bytes[offset] == OTHER_KIND) {
+          isBinary = !isBinary;
+          offset++;
+        }
         id += number(bytes);
         position = (int) number(bytes);
       }
@@ -232,7 +245,8 @@ final class MessageChunks {
     }
 
     QueuedMessage message() {
-      return new QueuedMessage(id, new BodyRef(index, position, size), sinceMillis, group);
+      return new QueuedMessage(id, new BodyRef(index, position, size), sinceMillis, group)
+          .binary(isBinary);
     }
   }
 

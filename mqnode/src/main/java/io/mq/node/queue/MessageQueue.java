@@ -1,17 +1,16 @@
 package io.mq.node.queue;
 
-import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.Receipt;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Messages that are delivered in the order of their ids: all of a topic, or those of one group.
- * Messages that were never delivered take little memory; others were on lease, delayed, or come
- * from another topic.
+ * Messages that are delivered in the order of their ids: those of one group, or one half of a
+ * {@link SplitQueue}. See {@link ReadyMessages} for its methods. Messages that were never delivered
+ * take little memory; others were on lease, delayed, or come from another topic.
  */
-final class MessageQueue implements ReadyMessages {
+final class MessageQueue {
 
   /** Receives messages. */
   @FunctionalInterface
@@ -25,104 +24,65 @@ final class MessageQueue implements ReadyMessages {
   private final MessageChunks fresh = new MessageChunks();
   private final IdMap<QueuedMessage> added = new IdMap<>();
 
-  @Override
-  public long size() {
+  long size() {
     return fresh.size() + added.size();
   }
 
-  @Override
-  public long readyGroups() {
-    return Math.min(1, size());
-  }
-
-  @Override
-  public boolean isNewGroup(Fingerprint group) {
-    return size() == 0;
-  }
-
-  @Override
-  public long memoryBytes() {
+  long memoryBytes() {
     return fresh.memoryBytes() + added.memoryBytes() + added.size() * (long) HeapSizes.ADDED;
   }
 
-  @Override
-  public QueuedMessage first() {
+  QueuedMessage first() {
     if (size() == 0) {
       return null;
     }
     return isAddedFirst() ? added.get(added.firstId()) : fresh.first();
   }
 
-  @Override
-  public QueuedMessage take() {
+  QueuedMessage take() {
     return isAddedFirst() ? added.remove(added.firstId()) : fresh.take();
   }
 
-  @Override
-  public long oldestId() {
+  long oldestId() {
     return size() == 0 ? IdMap.NONE : first().id();
-  }
-
-  @Override
-  public QueuedMessage oldest() {
-    return first();
-  }
-
-  @Override
-  public QueuedMessage takeOldest() {
-    return take();
   }
 
   private boolean isAddedFirst() {
     return fresh.size() == 0 || added.firstId() < fresh.first().id();
   }
 
-  @Override
-  public QueuedMessage joined(QueuedMessage message) {
-    return message;
-  }
-
-  @Override
-  public void append(QueuedMessage message) {
+  void append(QueuedMessage message) {
     fresh.append(message);
   }
 
-  @Override
-  public void add(QueuedMessage message) {
+  void add(QueuedMessage message) {
     added.add(message.id(), message);
   }
 
-  @Override
-  public void continueWith(Optional<Fingerprint> group) {}
-
-  @Override
-  public void hold(Fingerprint group) {}
-
-  @Override
-  public void release(Fingerprint group) {}
-
-  @Override
-  public Optional<QueuedMessage> find(Receipt receipt) {
+  Optional<QueuedMessage> find(Receipt receipt) {
     return Optional.ofNullable(added.get(receipt.messageId()))
         .filter(message -> message.attempts() > 0 && message.attempts() == receipt.attempt());
   }
 
-  @Override
-  public boolean hasDelivered(long id) {
+  boolean hasDelivered(long id) {
     return added.get(id) != null && added.get(id).attempts() > 0;
+  }
+
+  /** Returns the first added message from an id on, or null. */
+  QueuedMessage addedFrom(long id) {
+    long next = added.nextId(id);
+    return next == IdMap.NONE ? null : added.get(next);
   }
 
   boolean hasAdded() {
     return added.size() > 0;
   }
 
-  @Override
-  public void remove(QueuedMessage found) {
+  void remove(QueuedMessage found) {
     added.remove(found.id());
   }
 
-  @Override
-  public int removeAdded(int max, Predicate<QueuedMessage> accepts) {
+  int removeAdded(int max, Predicate<QueuedMessage> accepts) {
     int removed = 0;
     for (long id = added.firstId(); id != IdMap.NONE && removed < max; id = added.nextId(id + 1)) {
       if (accepts.test(added.get(id))) {
@@ -133,8 +93,7 @@ final class MessageQueue implements ReadyMessages {
     return removed;
   }
 
-  @Override
-  public void forEach(int max, Predicate<QueuedMessage> test, Visitor visitor) {
+  void forEach(int max, Predicate<QueuedMessage> test, Visitor visitor) {
     int left = max;
     for (long id = added.firstId(); id != IdMap.NONE && left > 0; id = added.nextId(id + 1)) {
       QueuedMessage message = added.get(id);
@@ -157,8 +116,7 @@ final class MessageQueue implements ReadyMessages {
             });
   }
 
-  @Override
-  public List<Snapshot> snapshot() {
+  List<Snapshot> snapshot() {
     return size() == 0 ? List.of() : List.of(new Snapshot(fresh.snapshot(), added.snapshot()));
   }
 }

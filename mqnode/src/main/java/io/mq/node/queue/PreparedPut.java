@@ -5,6 +5,7 @@ import io.mq.node.queue.command.Message;
 import io.mq.node.queue.command.TopicSettings;
 import io.mq.node.queue.command.TopicSettings.Deduplication;
 import io.mq.shared.wire.Formats;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ final class PreparedPut {
   private final List<Message> messages;
   private final int format;
   private final int[] sizes;
+  private final BitSet binary = new BitSet();
   private final Fingerprint[] groups;
   private final Fingerprint[] keys;
 
@@ -33,6 +35,7 @@ final class PreparedPut {
     this.keys = new Fingerprint[sizes.length];
     for (int i = 0; i < sizes.length; i++) {
       sizes[i] = messages.get(i).size();
+      binary.set(i, format >= Formats.BINARY_MESSAGES && messages.get(i).body().isBinary());
     }
   }
 
@@ -42,6 +45,10 @@ final class PreparedPut {
 
   int size(int position) {
     return sizes[position];
+  }
+
+  boolean isBinary(int position) {
+    return binary.get(position);
   }
 
   /** Returns the delay of a message in a topic with these settings. */

@@ -184,7 +184,13 @@ public class QueueState {
    */
   public OptionalLong nextReadyMillis(String name) {
     TopicQueue topic = topics.get(name);
-    return topic == null ? OptionalLong.empty() : topic.nextReadyMillis();
+    return topic == null ? OptionalLong.empty() : topic.nextReadyMillis(false);
+  }
+
+  /** Returns true if a topic has messages to deliver, but none for a consumer of text. */
+  public boolean offersOnlyBinary(String name) {
+    TopicQueue topic = topics.get(name);
+    return topic != null && topic.messages().first() != null && !topic.messages().offersText();
   }
 
   /** Returns an upper bound for the bytes of messages in the answer to {@code command}. */
@@ -194,7 +200,7 @@ public class QueueState {
           remembered(in)
               .map(Result::deliveredBytes)
               .orElseGet(() -> maxDeliveredBytes(in.command()));
-      case Get(String name, int max) -> maxDeliveredBytes(name, max, Delivery.MAX_BYTES);
+      case Get(String name, int max, _) -> maxDeliveredBytes(name, max, Delivery.MAX_BYTES);
       case Lease lease -> maxDeliveredBytes(lease.topic(), lease.max(), Delivery.maxBytes(lease));
       case RemoveExpired _,
           ChangeFormat _,

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param sinceMillis log time from which on its time to live counts, see {@link TopicQueue}
  * @param group of the group's name; {@link Fingerprint#NONE} without one, or if the message was put
  *     to a topic that is not ordered. Dead letters keep it for their way back
+ * @param isBinary true if it is known that consumers of text cannot receive it unchanged
  */
 record QueuedMessage(
     long id,
@@ -26,7 +27,8 @@ record QueuedMessage(
     Fingerprint group,
     Optional<DeadLetter> deadLetter,
     MessageTimes times,
-    AheadLeases ahead) {
+    AheadLeases ahead,
+    boolean isBinary) {
 
   /** Creates a message that was never leased ahead. */
   QueuedMessage(
@@ -37,7 +39,7 @@ record QueuedMessage(
       Fingerprint group,
       Optional<DeadLetter> deadLetter,
       MessageTimes times) {
-    this(id, body, attempts, sinceMillis, group, deadLetter, times, AheadLeases.NONE);
+    this(id, body, attempts, sinceMillis, group, deadLetter, times, AheadLeases.NONE, false);
   }
 
   /** Creates a message that was never delivered. */
@@ -52,13 +54,22 @@ record QueuedMessage(
 
   /** Returns the message with another fingerprint of its group. */
   QueuedMessage in(Fingerprint sameGroup) {
-    return new QueuedMessage(id, body, attempts, sinceMillis, sameGroup, deadLetter, times, ahead);
+    return new QueuedMessage(
+        id, body, attempts, sinceMillis, sameGroup, deadLetter, times, ahead, isBinary);
   }
 
   /** Returns the message with one more attempt. */
   QueuedMessage leased(boolean isAhead) {
     return new QueuedMessage(
-        id, body, attempts + 1, sinceMillis, group, deadLetter, times, ahead.leased(isAhead));
+        id,
+        body,
+        attempts + 1,
+        sinceMillis,
+        group,
+        deadLetter,
+        times,
+        ahead.leased(isAhead),
+        isBinary);
   }
 
   /** Returns how many of its leases count toward the limit for dead letters. */
@@ -67,11 +78,19 @@ record QueuedMessage(
   }
 
   QueuedMessage with(AheadLeases leases) {
-    return new QueuedMessage(id, body, attempts, sinceMillis, group, deadLetter, times, leases);
+    return new QueuedMessage(
+        id, body, attempts, sinceMillis, group, deadLetter, times, leases, isBinary);
   }
 
   QueuedMessage with(MessageTimes others) {
-    return new QueuedMessage(id, body, attempts, sinceMillis, group, deadLetter, others, ahead);
+    return new QueuedMessage(
+        id, body, attempts, sinceMillis, group, deadLetter, others, ahead, isBinary);
+  }
+
+  QueuedMessage binary(boolean is) {
+    return is == isBinary
+        ? this
+        : new QueuedMessage(id, body, attempts, sinceMillis, group, deadLetter, times, ahead, is);
   }
 
   /** Returns a hash of everything that can affect a later command. */
@@ -83,7 +102,7 @@ record QueuedMessage(
           Hashes.of(
               hash, times.enqueuedMillis(), times.firstLeaseMillis(), times.lastLeaseMillis());
     }
-    hash = ahead.addTo(hash);
+    hash = ahead.addTo(isBinary ? Hashes.of(hash) : hash);
     return deadLetter.isEmpty() ? hash : Hashes.of(hash, Hashes.of(deadLetter.get()));
   }
 }

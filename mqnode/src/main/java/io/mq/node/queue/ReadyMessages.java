@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The messages of a topic that are neither on lease nor delayed. */
-sealed interface ReadyMessages permits MessageQueue, GroupedQueues {
+sealed interface ReadyMessages permits SplitQueue, GroupedQueues {
 
   /** Returns the number of messages, including those that wait for others of their group. */
   long size();
@@ -32,6 +32,15 @@ sealed interface ReadyMessages permits MessageQueue, GroupedQueues {
    * ones again. The group must not be held back.
    */
   void continueWith(Optional<Fingerprint> group);
+
+  /**
+   * Makes {@link #first} and {@link #take} pass over binary messages, or ends that. If messages are
+   * ordered by group, they pass over each group that begins with one.
+   */
+  void skipBinary(boolean skips);
+
+  /** Returns true if {@link #first} would find a message while it passes over binary ones. */
+  boolean offersText();
 
   /** Returns the id of the oldest message, or {@link IdMap#NONE}. Its group may be held back. */
   long oldestId();

@@ -1,6 +1,7 @@
 package io.mq.node.queue;
 
 import io.mq.node.queue.TimedMessages.Timed;
+import io.mq.node.queue.command.AheadLeases;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Command.Handling;
 import io.mq.node.queue.command.Receipt;
@@ -61,7 +62,9 @@ record Receipts(
   }
 
   private static QueuedMessage reported(QueuedMessage message, Handling handling) {
-    return message.ahead().isOpen() ? message.with(message.ahead().after(handling)) : message;
+    AheadLeases leases = message.ahead().after(handling);
+    QueuedMessage counted = leases.equals(message.ahead()) ? message : message.with(leases);
+    return handling == Handling.BINARY ? counted.binary(true) : counted;
   }
 
   /** Returns true if {@link #acknowledge} would honour no receipt. */

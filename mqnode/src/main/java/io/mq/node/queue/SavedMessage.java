@@ -25,6 +25,7 @@ final class SavedMessage {
   private static final String DELIVERIES = "deliveries";
   private static final String ENQUEUED = "enqueuedMillis";
   private static final String FIRST_LEASE = "firstLeaseMillis";
+  private static final String BINARY = "binary";
   private static final String ATTRIBUTE = "attribute.";
 
   private SavedMessage() {}
@@ -46,6 +47,9 @@ final class SavedMessage {
     dueMillis.ifPresent(millis -> options.put(DUE, Long.toString(millis)));
     putTime(options, ENQUEUED, queued.times().enqueuedMillis());
     putTime(options, FIRST_LEASE, queued.times().firstLeaseMillis());
+    if (queued.isBinary()) {
+      options.put(BINARY, "true");
+    }
     if (sinceMillis > stored.putMillis()) {
       options.put(SINCE, Long.toString(sinceMillis));
     }
@@ -79,6 +83,10 @@ final class SavedMessage {
             : OptionalLong.empty(),
         attributes,
         Body.of(body));
+  }
+
+  static boolean isBinary(BackupMessage saved) {
+    return saved.options().containsKey(BINARY);
   }
 
   static Optional<Long> dueMillis(BackupMessage saved) {

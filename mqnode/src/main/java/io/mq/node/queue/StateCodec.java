@@ -20,8 +20,9 @@ import java.util.SortedMap;
 /**
  * The byte form of a whole state: format, log time, state hash, topics in order of creation,
  * sessions in order of their ids, recent retriable puts, deleted topics, identity. Numbers are
- * big-endian; texts follow their length. Of messages, it has references to log entries. {@link
- * Writer} and {@link StateReader} mirror each other method by method.
+ * big-endian; texts follow their length. Of messages, it has references to log entries, and a
+ * negative id marks a binary one. {@link Writer} and {@link StateReader} mirror each other method
+ * by method.
  */
 final class StateCodec {
 
@@ -181,7 +182,7 @@ final class StateCodec {
     }
 
     private void freshMessage(QueuedMessage message) throws E {
-      putLong(message.id());
+      putLong(message.isBinary() ? -message.id() : message.id());
       body(message.body());
       putLong(message.sinceMillis());
       fingerprint(message.group());

@@ -189,7 +189,8 @@ final class StateReader<E extends Exception> {
         format >= Formats.MESSAGE_TIMES
             ? MessageTimes.of(getLong(), getLong(), getLong())
             : MessageTimes.NONE,
-        ahead());
+        ahead(),
+        fresh.isBinary());
   }
 
   private AheadLeases ahead() throws E, DamagedException {
@@ -204,7 +205,8 @@ final class StateReader<E extends Exception> {
   }
 
   private QueuedMessage freshMessage() throws E, DamagedException {
-    return new QueuedMessage(getLong(), body(), getLong(), fingerprint());
+    long id = getLong();
+    return new QueuedMessage(Math.abs(id), body(), getLong(), fingerprint()).binary(id < 0);
   }
 
   private Sessions.Snapshot session() throws E, DamagedException {

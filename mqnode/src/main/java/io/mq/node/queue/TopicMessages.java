@@ -36,6 +36,7 @@ final class TopicMessages {
   private long hash;
   private long delivered;
   private long deliveredInGroups;
+  private long binary;
   private long deadLetters;
   private long deadLetterBytes;
 
@@ -47,7 +48,7 @@ final class TopicMessages {
 
   TopicMessages(long seed, boolean ordered) {
     this.seed = seed;
-    this.ready = ordered ? new GroupedQueues() : new MessageQueue();
+    this.ready = ordered ? new GroupedQueues() : new SplitQueue();
   }
 
   long size() {
@@ -161,6 +162,21 @@ final class TopicMessages {
   /** See {@link ReadyMessages#continueWith}. */
   void continueWith(Optional<Fingerprint> group) {
     ready.continueWith(group);
+  }
+
+  /** See {@link ReadyMessages#skipBinary}. */
+  void skipBinary(boolean skips) {
+    ready.skipBinary(skips);
+  }
+
+  /** See {@link ReadyMessages#offersText}. */
+  boolean offersText() {
+    return ready.offersText();
+  }
+
+  /** Returns the number of binary messages, leased and delayed ones included. */
+  long binary() {
+    return binary;
   }
 
   /** Skips a group until {@link #offerAgain}. */
@@ -336,6 +352,7 @@ final class TopicMessages {
     }
     bytes += sign * (long) size;
     hash += sign * messageHash;
+    binary += message.isBinary() ? sign : 0;
     if (message.attempts() > 0) {
       delivered += sign;
       deliveredInGroups += message.group().equals(Fingerprint.NONE) ? 0 : sign;

@@ -157,8 +157,9 @@ final class TopicQueue {
   }
 
   /** See {@link QueueState#nextReadyMillis}. */
-  OptionalLong nextReadyMillis() {
-    long next = messages.first() == null ? messages.nextMillis() : 0;
+  OptionalLong nextReadyMillis(boolean onlyText) {
+    boolean isReady = onlyText ? messages.offersText() : messages.first() != null;
+    long next = isReady ? 0 : messages.nextMillis();
     return next == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(next);
   }
 
@@ -167,7 +168,14 @@ final class TopicQueue {
     long leased = messages.leasedAt(timeMillis);
     long delayed = messages.delayedAt(timeMillis);
     return new Result.TopicInfo(
-        name, size() - leased - delayed, leased, delayed, nextId, bytes(), settings);
+        name,
+        size() - leased - delayed,
+        leased,
+        delayed,
+        nextId,
+        bytes(),
+        settings,
+        messages.binary());
   }
 
   /** See {@link Command.ChangeSettings}. */
@@ -228,7 +236,9 @@ final class TopicQueue {
 
   private void store(PreparedPut put, BodyRef body, long timeMillis) {
     Fingerprint group = settings.ordered() ? put.group(body.position()) : Fingerprint.NONE;
-    QueuedMessage queued = new QueuedMessage(nextId, body, clock.nowMillis(), group);
+    QueuedMessage queued =
+        new QueuedMessage(nextId, body, clock.nowMillis(), group)
+            .binary(put.isBinary(body.position()));
     long delayMillis = put.delayMillis(body.position(), settings);
     if (delayMillis > 0) {
       if (settings.ordered() && put.followsDelayOfTopic(body.position())) {
@@ -346,7 +356,8 @@ final class TopicQueue {
     }
     messages.add(
         new QueuedMessage(
-            nextId, message.body(), 0, sinceMillis, message.group(), deadLetter, times));
+                nextId, message.body(), 0, sinceMillis, message.group(), deadLetter, times)
+            .binary(message.isBinary()));
     nextId++;
     dropOldest();
   }

@@ -210,7 +210,7 @@ final class Topics {
       case CreateTopic _, DeleteTopic _ -> throw new IllegalStateException("handled by the caller");
       case Put(_, List<Message> messages) ->
           put(topic, new PreparedPut(messages, format), true, index);
-      case Get(_, int max) -> departures(topic, format).get(max);
+      case Get get -> departures(topic, format).get(get);
       case Lease lease -> departures(topic, format).lease(lease, timeMillis, format);
       case Acknowledge(_, List<Receipt> receipts) -> topic.receipts(format).acknowledge(receipts);
       case Return(_, List<Receipt> receipts) -> topic.receipts(format).giveBack(receipts);
@@ -348,7 +348,7 @@ final class Topics {
               : Optional.empty();
       case Lease lease when !topic.messages().leasedBy(lease, atMillis).isEmpty() ->
           Optional.empty();
-      case Get _, Lease _ -> emptyAt(topic, atMillis);
+      case Get _, Lease _ -> emptyAt(topic, command.onlyText(), atMillis);
       case Acknowledge(_, List<Receipt> receipts) ->
           stale(topic.receipts(format).nothingToAcknowledge(receipts, atMillis), receipts);
       case Return(_, List<Receipt> receipts) ->
@@ -373,8 +373,10 @@ final class Topics {
             .anyMatch(copy -> copy.staysFullFor(put, copy.duplicates(put, duplicates), atMillis));
   }
 
-  private static Optional<Result> emptyAt(TopicQueue topic, long atMillis) {
-    return topic.nextReadyMillis().orElse(Long.MAX_VALUE) <= atMillis
+  private static Optional<Result> emptyAt(TopicQueue topic, boolean onlyText, long atMillis) {
+    // A binary message that has expired may be all that holds back the texts of its group.
+    return topic.nextReadyMillis(onlyText).orElse(Long.MAX_VALUE) <= atMillis
+            || (onlyText && topic.hasExpired(atMillis))
         ? Optional.empty()
         : refused(Refusal.QUEUE_EMPTY);
   }

@@ -193,6 +193,7 @@ final class AdmissionControl {
           new Command.RetriablePut(limits.maxRetriablePutBytes(), put);
       case Command.Once once ->
           new Command.Once(limits.maxRetriablePutBytes(), once.requestKey(), once.command());
+      case Command.Get get -> get.inFormat(queues.format());
       case Command.Lease lease -> lease.inFormat(queues.format());
       case Command _ -> command;
     };

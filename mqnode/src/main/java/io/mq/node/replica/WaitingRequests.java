@@ -327,9 +327,9 @@ final class WaitingRequests {
     long ready =
         line.requests.isEmpty()
             ? 0
-            : queues.servable(line.requests.first().topicCommand(), logTimeMillis);
+            : queues.servable(next(line, queues).topicCommand(), logTimeMillis);
     while (!line.requests.isEmpty()) {
-      Request first = line.requests.first();
+      Request first = next(line, queues);
       Optional<Result> refusal = queues.preview(first.topicCommand(), logTimeMillis);
       long offered = refusal.isPresent() ? expected : Math.max(1, ready + expected);
       if (first.isCancelled.getAsBoolean()) {
@@ -352,6 +352,19 @@ final class WaitingRequests {
       line.timer = new Timer(queues.nextReadyMillis(topic).orElse(Long.MAX_VALUE), topic);
       timers.add(line.timer);
     }
+  }
+
+  /** Returns the first request, unless it would keep others from messages that it cannot take. */
+  private static Request next(Line line, QueueState queues) {
+    Request first = line.requests.first();
+    if (first.topicCommand().onlyText() && queues.offersOnlyBinary(first.topicCommand().topic())) {
+      for (Request other : line.requests) {
+        if (!other.topicCommand().onlyText()) {
+          return other;
+        }
+      }
+    }
+    return first;
   }
 
   private void propose(Line line, Request request) {

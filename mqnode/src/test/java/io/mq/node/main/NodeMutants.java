@@ -140,7 +140,7 @@ final class NodeMutants {
   private static Command greedy(Command command) {
     return inside(
         command,
-        plain -> plain instanceof Get(String topic, int max) ? new Get(topic, max + 1) : plain);
+        plain -> plain instanceof Get(String topic, int max, _) ? new Get(topic, max + 1) : plain);
   }
 
   private static Answer firstOnly(Answer answer) {
@@ -356,7 +356,7 @@ final class NodeMutants {
 
     @Override
     public CompletableFuture<Answer> execute(Command command) {
-      if (!(innermost(command) instanceof Get(String topic, int _))) {
+      if (!(innermost(command) instanceof Get(String topic, _, _))) {
         return port.execute(command);
       }
       ConcurrentLinkedQueue<Body> ours =

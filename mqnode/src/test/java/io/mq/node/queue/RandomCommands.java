@@ -176,8 +176,8 @@ final class RandomCommands {
               1 + random.nextInt(3),
               drawsLikeAws());
       case 4, 5, 6, 7, 8 -> new Command.Put(topic, messages());
-      case 9, 10, 11 -> new Command.Get(topic, 1 + random.nextInt(3));
-      case 12, 13, 14, 15 -> lease(topic);
+      case 9, 10, 11 -> new Command.Get(topic, 1 + random.nextInt(3), drawsBinary());
+      case 12, 13, 14, 15 -> drawsBinary() ? lease(topic).forText() : lease(topic);
       case 16, 17 -> new Command.Acknowledge(topic, someReceipts());
       case 18 ->
           new Command.Extend(
@@ -195,6 +195,10 @@ final class RandomCommands {
         ? new Command.Lease(topic, max, random.nextInt(300))
             .with(new Command.Ahead(1 + random.nextInt(20), 1 + random.nextInt(2)))
         : new Command.Lease(topic, max, random.nextInt(300), requestKey());
+  }
+
+  private boolean drawsBinary() {
+    return drawsFrom(Formats.BINARY_MESSAGES);
   }
 
   private boolean drawsAhead() {
@@ -225,6 +229,9 @@ final class RandomCommands {
     for (int left = 1 + random.nextInt(3); left > 0; left--) {
       values++;
       Body body = Body.of("m" + (random.nextInt(5) == 0 ? values - 3 : values));
+      if (drawsBinary()) {
+        body = Body.of(new byte[] {-1, (byte) values});
+      }
       messages.add(arePlain ? Message.of(body) : withOptions(body));
     }
     return messages;

@@ -208,7 +208,7 @@ final class ReferenceQueues {
       }
       case Command.ChangeSettings change -> change(topic, change.expected(), change.settings());
       case Command.Put(String ignored, List<Message> messages) -> put(topic, messages);
-      case Command.Get(String ignored, int max) -> {
+      case Command.Get(String ignored, int max, _) -> {
         List<Entry> taken = take(topic, max, false);
         yield messagesOrEmpty(taken.stream().map(entry -> entry.delivered(0)).toList());
       }

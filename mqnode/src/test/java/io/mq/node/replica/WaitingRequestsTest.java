@@ -12,6 +12,7 @@ import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.TopicSettings;
 import io.mq.shared.wire.ErrorCode;
+import io.mq.shared.wire.Formats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +103,22 @@ class WaitingRequestsTest {
 
   private static TopicCommand get(int max) {
     return new Command.Get("t", max);
+  }
+
+  @Test
+  void a_request_for_text_lets_others_take_a_binary_message_and_keeps_waiting() {
+    apply(new Command.ChangeFormat(Formats.BINARY_MESSAGES));
+    await("text", new Command.Get("t", 1, true));
+    apply(Command.Put.of("t", List.of(Body.of(new byte[] {-1}))));
+    serve();
+    assertEquals(List.of(), log);
+
+    await("any", get(1));
+    applyLog();
+    put("a");
+    applyLog();
+
+    assertEquals(List.of("any: got [1]", "text: got [2]"), answers);
   }
 
   @Test

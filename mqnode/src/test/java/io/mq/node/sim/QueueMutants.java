@@ -198,13 +198,13 @@ final class QueueMutants {
   }
 
   private static TopicCommand forADay(TopicCommand command) {
-    return command instanceof Lease(String topic, int max, _, _, _)
+    return command instanceof Lease(String topic, int max, _, _, _, _)
         ? new Lease(topic, max, Long.MAX_VALUE)
         : command;
   }
 
   private static TopicCommand forHalf(TopicCommand command) {
-    return command instanceof Lease(String topic, int max, long leaseMillis, _, _)
+    return command instanceof Lease(String topic, int max, long leaseMillis, _, _, _)
         ? new Lease(topic, max, leaseMillis / 2)
         : command;
   }

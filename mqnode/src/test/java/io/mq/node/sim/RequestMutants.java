@@ -94,7 +94,7 @@ final class RequestMutants {
   }
 
   private static TopicCommand greedy(TopicCommand command) {
-    return command instanceof Get(String topic, int max) ? new Get(topic, max + 1) : command;
+    return command instanceof Get(String topic, int max, _) ? new Get(topic, max + 1) : command;
   }
 
   private static Answer firstOnly(Answer answer) {

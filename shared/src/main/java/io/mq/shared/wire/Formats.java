@@ -62,11 +62,14 @@ public record Formats(int current, int newest) {
   /** From this format on, a snapshot keeps only those messages of a put that are still needed. */
   public static final int TRIMMED_PUTS = 13;
 
+  /** From this format on, a consumer that can receive only text passes over binary messages. */
+  public static final int BINARY_MESSAGES = 14;
+
   /** Every release that can be a member of a cluster supports this format. */
   public static final int OF_ALL_RELEASES = RETRIED_LEASES;
 
   /** The newest format that this version supports. */
-  public static final int NEWEST = TRIMMED_PUTS;
+  public static final int NEWEST = BINARY_MESSAGES;
 
   private static final Pattern TEXT =
       Pattern.compile("\\(formats? ([0-9]{1,9})(?: to ([0-9]{1,9}))?\\)$");

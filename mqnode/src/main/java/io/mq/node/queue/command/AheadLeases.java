@@ -59,15 +59,13 @@ public record AheadLeases(int returned, int lost, Latest latest) {
     return isOpen() ? of(returned + 1, lost - 1, Latest.SETTLED) : this;
   }
 
-  /** Returns the record after a report on the latest lease. Repeating one changes nothing. */
+  /** Returns the record after a report on the latest lease. A consumer may repeat its reports. */
   public AheadLeases after(Command.Handling handling) {
-    if (!isOpen()) {
-      return this;
-    }
     return switch (handling) {
       case UNREPORTED -> this;
-      case STARTED -> of(returned, lost, Latest.STARTED);
-      case FAILED -> of(returned, lost - 1, Latest.SETTLED);
+      case STARTED -> isOpen() ? of(returned, lost, Latest.STARTED) : this;
+      case FAILED -> isOpen() ? of(returned, lost - 1, Latest.SETTLED) : this;
+      case UNSENT, BINARY -> isOpen() ? givenBack() : of(returned + 1, lost, latest);
     };
   }
 

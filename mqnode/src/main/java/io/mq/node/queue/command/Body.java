@@ -1,10 +1,15 @@
 package io.mq.node.queue.command;
 
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** The body of a message. Immutable as long as callers do not modify the array. */
 public final class Body {
+
+  private static final int CHUNK_CHARS = 4096;
 
   private final byte[] bytes;
 
@@ -30,6 +35,26 @@ public final class Body {
   /** Returns the number of bytes. */
   public int size() {
     return bytes.length;
+  }
+
+  /** Returns true if the bytes are not valid UTF-8. */
+  public boolean isBinary() {
+    int ascii = 0;
+    while (ascii < bytes.length && bytes[ascii] >= 0) {
+      ascii++;
+    }
+    if (ascii == bytes.length) {
+      return false;
+    }
+    CharsetDecoder strict = StandardCharsets.UTF_8.newDecoder();
+    ByteBuffer in = ByteBuffer.wrap(bytes).position(ascii);
+    CharBuffer chunk = CharBuffer.allocate(Math.min(in.remaining() + 1, CHUNK_CHARS));
+    while (in.hasRemaining()) {
+      if (strict.decode(in, chunk.clear(), true).isError()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Decodes the bytes as UTF-8. */

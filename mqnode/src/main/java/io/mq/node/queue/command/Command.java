@@ -23,6 +23,11 @@ public sealed interface Command {
     return this instanceof RetriablePut retriable ? retriable.put() : this;
   }
 
+  /** Returns true if the command takes or leases messages, and passes over binary ones. */
+  default boolean onlyText() {
+    return false;
+  }
+
   /** A command for one topic; may be wrapped in an {@link InSession}. */
   sealed interface TopicCommand extends Command {
     /** Returns the name of the topic. */
@@ -144,7 +149,17 @@ public sealed interface Command {
   }
 
   /** Removes up to {@code max} messages from the head. */
-  record Get(String topic, int max) implements TopicCommand {}
+  record Get(String topic, int max, boolean onlyText) implements TopicCommand {
+    /** Creates a command that takes messages of any kind. */
+    public Get(String topic, int max) {
+      this(topic, max, false);
+    }
+
+    /** Returns the command as a format of the cluster can store it. */
+    public Get inFormat(int format) {
+      return format >= Formats.BINARY_MESSAGES ? this : new Get(topic, max);
+    }
+  }
 
   /**
    * Leases up to {@code max} messages from the head for {@code leaseMillis} of log time. A message
@@ -157,7 +172,12 @@ public sealed interface Command {
    * @param ahead present if the messages may wait for a handler
    */
   record Lease(
-      String topic, int max, long leaseMillis, Fingerprint requestKey, Optional<Ahead> ahead)
+      String topic,
+      int max,
+      long leaseMillis,
+      Fingerprint requestKey,
+      Optional<Ahead> ahead,
+      boolean onlyText)
       implements TopicCommand {
 
     /** Selects the duration in the topic's settings. */
@@ -174,7 +194,7 @@ public sealed interface Command {
 
     /** Creates an ordinary lease, which counts as a delivery. */
     public Lease(String topic, int max, long leaseMillis, Fingerprint requestKey) {
-      this(topic, max, leaseMillis, requestKey, Optional.empty());
+      this(topic, max, leaseMillis, requestKey, Optional.empty(), false);
     }
 
     /** Creates a command that takes other messages each time. */
@@ -184,24 +204,33 @@ public sealed interface Command {
 
     /** Returns a copy whose retries are recognized by an id. */
     public Lease withRequestId(String id) {
-      return new Lease(topic, max, leaseMillis, Fingerprint.of(id, Formats.NEWEST), ahead);
+      return new Lease(
+          topic, max, leaseMillis, Fingerprint.of(id, Formats.NEWEST), ahead, onlyText);
     }
 
     /** Returns a copy that leases ahead. */
     public Lease with(Ahead how) {
-      return new Lease(topic, max, leaseMillis, requestKey, Optional.of(how));
+      return new Lease(topic, max, leaseMillis, requestKey, Optional.of(how), onlyText);
+    }
+
+    /** Returns a copy that passes over binary messages. */
+    public Lease forText() {
+      return new Lease(topic, max, leaseMillis, requestKey, ahead, true);
     }
 
     /** Returns a copy for another number of messages. */
     public Lease upTo(int messages) {
-      return new Lease(topic, messages, leaseMillis, requestKey, ahead);
+      return new Lease(topic, messages, leaseMillis, requestKey, ahead, onlyText);
     }
 
-    /** Returns the command with no more of its key than a format of the cluster can store. */
+    /** Returns the command as a format of the cluster can store it. */
     public Lease inFormat(int format) {
-      return format >= Formats.STRONG_HASHES
-          ? this
-          : new Lease(topic, max, leaseMillis, Fingerprint.ofWeak(requestKey.weak()), ahead);
+      if (format >= Formats.BINARY_MESSAGES) {
+        return this;
+      }
+      Fingerprint key =
+          format >= Formats.STRONG_HASHES ? requestKey : Fingerprint.ofWeak(requestKey.weak());
+      return new Lease(topic, max, leaseMillis, key, ahead, false);
     }
 
     @Override
@@ -223,14 +252,19 @@ public sealed interface Command {
     private static final Feature FEATURE = new Feature("leases ahead", Formats.LEASES_AHEAD);
   }
 
-  /** What a consumer reports about messages that it has leased ahead. */
+  /** What a consumer reports about messages that it has leased ahead, or a node about any. */
   enum Handling {
     UNREPORTED,
     STARTED,
-    FAILED;
+    FAILED,
+    /** The node has not sent the message to the consumer, so its lease is no delivery. */
+    UNSENT,
+    /** Like {@link #UNSENT}, and the message counts as binary from now on. */
+    BINARY;
 
     /** The log and hashes contain the positions in this list. */
-    public static final List<Handling> STORED = List.of(UNREPORTED, STARTED, FAILED);
+    public static final List<Handling> STORED =
+        List.of(UNREPORTED, STARTED, FAILED, UNSENT, BINARY);
   }
 
   /** Removes leased messages. Stale receipts are rejected individually (lesson 35). */
@@ -264,7 +298,11 @@ public sealed interface Command {
 
     @Override
     public Feature feature() {
-      return handling == Handling.UNREPORTED ? ReceiptCommand.super.feature() : Ahead.FEATURE;
+      return switch (handling) {
+        case UNREPORTED -> ReceiptCommand.super.feature();
+        case STARTED, FAILED -> Ahead.FEATURE;
+        case UNSENT, BINARY -> new Feature("unsent messages", Formats.BINARY_MESSAGES);
+      };
     }
   }
 
@@ -413,8 +451,8 @@ public sealed interface Command {
       case DeleteTopic(String topic) -> "delete " + topic;
       case Put(String topic, List<Message> messages) -> "put " + topic + " " + messages;
       case RetriablePut(_, Put put) -> put.describe() + " (retriable)";
-      case Get(String topic, int max) -> "get " + topic + " up to " + max;
-      case Lease(String topic, int max, long leaseMillis, _, Optional<Ahead> ahead) ->
+      case Get(String topic, int max, _) -> "get " + topic + " up to " + max;
+      case Lease(String topic, int max, long leaseMillis, _, Optional<Ahead> ahead, _) ->
           (ahead.isPresent() ? "lease ahead " : "lease ")
               + topic
               + " up to "

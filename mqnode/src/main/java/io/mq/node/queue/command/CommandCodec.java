@@ -66,6 +66,9 @@ public final class CommandCodec {
   /** Not a command: see {@link StoredPut}. */
   static final byte TRIMMED_PUT = 26;
 
+  /** Precedes a get or lease that passes over binary messages. */
+  private static final byte ONLY_TEXT = 27;
+
   // Which options a message has.
   private static final int GROUP = 1;
   private static final int DEDUPLICATION_ID = 2;
@@ -183,7 +186,7 @@ public final class CommandCodec {
   }
 
   private static int size(TopicCommand command) {
-    int name = 1 + 2 + utf8(command.topic()).length;
+    int name = (command.onlyText() ? 2 : 1) + 2 + utf8(command.topic()).length;
     return name
         + switch (command) {
           case CreateTopic(_, TopicSettings settings) -> size(settings.toTexts());
@@ -211,6 +214,9 @@ public final class CommandCodec {
   }
 
   private static ByteBuffer write(TopicCommand command, ByteBuffer out) {
+    if (command.onlyText()) {
+      out.put(ONLY_TEXT);
+    }
     out.put(tag(command));
     byte[] name = utf8(command.topic());
     out.putShort((short) name.length).put(name);
@@ -232,7 +238,7 @@ public final class CommandCodec {
           }
         }
       }
-      case Get(_, int max) -> out.putInt(max);
+      case Get(_, int max, _) -> out.putInt(max);
       case Lease lease -> {
         out.putInt(lease.max()).putLong(lease.leaseMillis());
         if (lease.ahead().isPresent()) {
@@ -281,6 +287,17 @@ public final class CommandCodec {
 
   private static TopicCommand read(ByteBuffer in) {
     byte tag = in.get();
+    if (tag != ONLY_TEXT) {
+      return read(tag, in);
+    }
+    return switch (read(in.get(), in)) {
+      case Get get -> new Get(get.topic(), get.max(), true);
+      case Lease lease -> lease.forText();
+      case TopicCommand _ -> throw new IllegalArgumentException("expected a get or a lease");
+    };
+  }
+
+  private static TopicCommand read(byte tag, ByteBuffer in) {
     byte[] name = take(in, in.getShort() & 0xFFFF);
     String topic = new String(name, StandardCharsets.UTF_8);
     return switch (tag) {

@@ -138,8 +138,21 @@ public sealed interface Result {
       long delayed,
       long nextMessageId,
       long bytes,
-      TopicSettings settings)
+      TopicSettings settings,
+      long binary)
       implements Result {
+
+    /** Describes a topic without binary messages. */
+    public TopicInfo(
+        String topic,
+        long ready,
+        long leased,
+        long delayed,
+        long nextMessageId,
+        long bytes,
+        TopicSettings settings) {
+      this(topic, ready, leased, delayed, nextMessageId, bytes, settings, 0);
+    }
 
     /** Returns the number of messages. */
     public long messages() {

@@ -76,6 +76,9 @@ final class Responses {
     out.writeNumberField("ready", topic.ready());
     out.writeNumberField("leased", topic.leased());
     out.writeNumberField("delayed", topic.delayed());
+    if (topic.binary() > 0) {
+      out.writeNumberField("binary", topic.binary());
+    }
     out.writeNumberField("nextMessageId", topic.nextMessageId());
     out.writeNumberField("bytes", topic.bytes());
     if (retryRoom.isPresent()) {
@@ -176,7 +179,7 @@ final class Responses {
       out.writeStringField("receipt", text(receipt));
     }
     byte[] body = message.body().bytes();
-    if (Utf8Reader.isValid(body)) {
+    if (!message.body().isBinary()) {
       out.writeFieldName("message");
       out.writeUTF8String(body, 0, body.length);
     } else {

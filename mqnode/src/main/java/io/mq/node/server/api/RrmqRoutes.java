@@ -102,19 +102,25 @@ final class RrmqRoutes implements Route.Api {
   }
 
   private CompletableFuture<HttpResponse> take(HttpRequest request) throws ApiException {
-    Command.Get get = new Command.Get(Requests.topic(request), 1);
+    Command.Get get = new Command.Get(Requests.topic(request), 1, true);
     return replica.start(request, get, Result.Messages.class).thenApply(RrmqRoutes::taken);
   }
 
   private static HttpResponse taken(Result.Messages taken) {
-    byte[] message = taken.messages().getFirst().body().bytes();
+    Body body = taken.messages().getFirst().body();
+    byte[] message = body.bytes();
     return Responses.withMessages(
         message.length,
         out -> {
           out.writeStartObject();
           out.writeBooleanField("success", true);
-          out.writeFieldName("message");
-          out.writeString(new Utf8Reader(message), -1);
+          if (body.isBinary()) {
+            // Stored in an older format, which does not mark it. This response is its last copy.
+            out.writeBinaryField("messageBase64", message);
+          } else {
+            out.writeFieldName("message");
+            out.writeString(new Utf8Reader(message), -1);
+          }
           out.writeEndObject();
         });
   }

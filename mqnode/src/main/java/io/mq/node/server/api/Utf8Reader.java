@@ -10,8 +10,6 @@ import java.nio.charset.StandardCharsets;
 /** Decodes UTF-8 in chunks, without a copy of the whole text. */
 final class Utf8Reader extends Reader {
 
-  private static final int CHUNK_CHARS = 4096;
-
   private final ByteBuffer bytes;
   private final CharsetDecoder decoder =
       StandardCharsets.UTF_8
@@ -22,18 +20,6 @@ final class Utf8Reader extends Reader {
   /** Reads {@code bytes}, with U+FFFD in place of invalid sequences. */
   Utf8Reader(byte[] bytes) {
     this.bytes = ByteBuffer.wrap(bytes);
-  }
-
-  static boolean isValid(byte[] bytes) {
-    CharsetDecoder strict = StandardCharsets.UTF_8.newDecoder();
-    ByteBuffer in = ByteBuffer.wrap(bytes);
-    CharBuffer chunk = CharBuffer.allocate(Math.min(bytes.length + 1, CHUNK_CHARS));
-    while (in.hasRemaining()) {
-      if (strict.decode(in, chunk.clear(), true).isError()) {
-        return false;
-      }
-    }
-    return true;
   }
 
   /** Never splits a surrogate pair, because Jackson could not write the halves. */

@@ -160,9 +160,9 @@ record MessageAttributes(SortedMap<String, Attribute> all) {
   private static Attribute readable(Attribute stored) {
     try {
       var _ = stored.bytes();
-      return new Attribute(XmlText.valid(stored.type), XmlText.valid(stored.value));
+      return stored;
     } catch (IllegalArgumentException e) {
-      return new Attribute(STRING, XmlText.valid(stored.value));
+      return new Attribute(STRING, stored.value);
     }
   }
 

@@ -13,12 +13,12 @@ import io.mq.node.server.api.ReplicaClient;
 import io.mq.node.server.http.ApiException;
 import io.mq.node.server.http.HttpResponse;
 import io.mq.shared.wire.ErrorCode;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +31,9 @@ final class ReceiveOperations {
   private static final long MAX_LATENCY_MILLIS = 2_000;
   private static final int MAX_VISIBILITY_SECONDS = 43_200;
   static final int MAX_WAIT_SECONDS = 20;
+
+  /** How often one receive leases again because it could send none of its messages. */
+  private static final int MAX_LEASES = 20;
 
   private final ReplicaClient replica;
   private final LongPolling polling;
@@ -58,18 +61,18 @@ final class ReceiveOperations {
     long leaseMillis =
         visibility.isEmpty() ? Command.Lease.OF_TOPIC : Math.max(1, visibility.getAsInt() * 1000L);
     Wanted wanted = Wanted.read(parameters);
-    Command.Lease plain = new Command.Lease(queue.name(), max, leaseMillis);
+    Command.Lease plain = new Command.Lease(queue.name(), max, leaseMillis).forText();
     Command.Lease lease = plain.withRequestId(attemptId(request, queue));
     // Waiting costs more than a request, so it begins only if there is nothing to receive.
     List<Delivered> received;
     try {
-      received = lease(request, lease);
+      received = lease(request, queue, lease);
     } catch (ApiException e) {
       if (e.code() != ErrorCode.NOT_UPGRADED) {
         throw e;
       }
       lease = plain;
-      received = lease(request, lease);
+      received = lease(request, queue, lease);
     }
     boolean staysVisible =
         (visibility.isEmpty() ? queue.topic().settings().leaseMillis() : visibility.getAsInt())
@@ -98,7 +101,10 @@ final class ReceiveOperations {
                 request,
                 queue,
                 wanted,
-                messages(() -> replica.result(answer, Result.Messages.class))));
+                sendable(
+                    request,
+                    queue,
+                    messages(() -> replica.result(answer, Result.Messages.class)))));
   }
 
   /** Returns what identifies all attempts of a client at one receive. */
@@ -110,8 +116,68 @@ final class ReceiveOperations {
         : request.id();
   }
 
-  private List<Delivered> lease(Request request, Command.Lease lease) throws ApiException {
-    return messages(() -> replica.execute(request.http(), lease, Result.Messages.class));
+  private List<Delivered> lease(Request request, Queue queue, Command.Lease lease)
+      throws ApiException {
+    for (int i = 0; i < MAX_LEASES; i++) {
+      List<Delivered> leased =
+          messages(() -> replica.execute(request.http(), lease, Result.Messages.class));
+      List<Delivered> sendable = sendable(request, queue, leased);
+      if (leased.isEmpty() || !sendable.isEmpty()) {
+        return sendable;
+      }
+    }
+    return List.of();
+  }
+
+  /**
+   * Returns the messages that the response can carry unchanged, and gives the others back. A lease
+   * passes over only those that were marked as binary: not those of older formats, nor texts that
+   * XML forbids.
+   */
+  private List<Delivered> sendable(Request request, Queue queue, List<Delivered> leased)
+      throws ApiException {
+    List<Delivered> sendable = new ArrayList<>();
+    List<Receipt> binary = new ArrayList<>();
+    List<Receipt> behind = new ArrayList<>();
+    Set<Optional<String>> blockedGroups = new HashSet<>();
+    for (Delivered each : leased) {
+      Message message = each.stored().message();
+      if (!canCarry(request.protocol(), message)) {
+        binary.add(each.receipt());
+        blockedGroups.add(message.group());
+      } else if (queue.topic().settings().ordered() && blockedGroups.contains(message.group())) {
+        behind.add(each.receipt());
+      } else {
+        sendable.add(each);
+      }
+    }
+    giveBack(queue, binary, Command.Handling.BINARY);
+    giveBack(queue, behind, Command.Handling.UNSENT);
+    return sendable;
+  }
+
+  private static boolean canCarry(Protocol protocol, Message message) {
+    return !message.body().isBinary()
+        && (protocol instanceof JsonProtocol
+            || (XmlText.isValid(message.body().text())
+                && XmlText.isValid(message.group().orElse(""))
+                && XmlText.isValid(message.deduplicationId().orElse(""))
+                && message.attributes().values().stream().allMatch(XmlText::isValid)));
+  }
+
+  private void giveBack(Queue queue, List<Receipt> receipts, Command.Handling why)
+      throws ApiException {
+    if (receipts.isEmpty()) {
+      return;
+    }
+    try {
+      replica.execute(new Command.Extend(queue.name(), receipts, 0, why), ReceiptsChecked.class);
+    } catch (ApiException e) {
+      // Until all nodes are upgraded, the messages stay hidden for as long as their leases last.
+      if (e.code() != ErrorCode.NOT_UPGRADED) {
+        throw e;
+      }
+    }
   }
 
   private interface Source {
@@ -153,15 +219,13 @@ final class ReceiveOperations {
   private Map<String, Object> message(
       Request request, Queue queue, Delivered delivered, Wanted wanted) throws ApiException {
     Message message = delivered.stored().message();
-    // Other APIs can put any bytes. The digest is that of the text which the client gets.
-    String body = XmlText.valid(message.body().text());
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("MessageId", messageId(queue, delivered));
     fields.put(
         "ReceiptHandle",
         queue.write(new Queue.Handle(delivered.receipt(), delivered.times().lastLeaseMillis())));
-    fields.put("MD5OfBody", MessageAttributes.md5(body.getBytes(StandardCharsets.UTF_8)));
-    fields.put("Body", body);
+    fields.put("MD5OfBody", MessageAttributes.md5(message.body().bytes()));
+    fields.put("Body", message.body().text());
     if (!wanted.system().isEmpty()) {
       Map<String, String> system = systemAttributes(request, queue, delivered);
       if (!wanted.system().contains("All")) {

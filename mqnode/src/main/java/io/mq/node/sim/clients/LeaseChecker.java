@@ -229,7 +229,7 @@ final class LeaseChecker {
 
   /** Returns the earliest log time at which a lease can have expired. */
   private static long leastEndMillis(Call delivery) {
-    return delivery.command() instanceof Lease(_, _, long millis, _, _)
+    return delivery.command() instanceof Lease(_, _, long millis, _, _, _)
         ? delivery.fromLogMillis() + millis
         : 0;
   }

@@ -743,8 +743,9 @@ components:
       type: object
       properties:
         success: {type: boolean, description: "False in errors, whose code is in the header Mq-Error."}
-        message: {type: string, description: The oldest message.}
-      required: [success, message]
+        message: {type: string, description: The oldest message that is text.}
+        messageBase64: {type: string, description: "In place of message, for a binary message that was put before cluster format 14."}
+      required: [success]
     RrmqOutcome:
       type: object
       properties:
@@ -842,6 +843,7 @@ components:
         ready: {type: integer, format: int64, minimum: 0, description: Messages that are neither leased nor delayed.}
         leased: {type: integer, format: int64, minimum: 0, description: Messages on lease.}
         delayed: {type: integer, format: int64, minimum: 0, description: Messages whose delay is not over.}
+        binary: {type: integer, format: int64, minimum: 1, description: "Messages that SQS and GET /message pass over, if any."}
         nextMessageId: {type: integer, format: int64, minimum: 0, description: The id of the next message.}
         bytes: {type: integer, format: int64, minimum: 0, description: The size of all messages.}
         retryRoom:

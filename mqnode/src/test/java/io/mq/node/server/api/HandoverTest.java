@@ -3,6 +3,8 @@ package io.mq.node.server.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.node.queue.command.Body;
+import io.mq.node.queue.command.Command;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -125,6 +127,16 @@ final class HandoverTest {
       })
   void programs_and_pages_of_the_same_origin_take_messages(String headers) throws Exception {
     assertEquals("200", status("/message/t", headers));
+  }
+
+  @Test
+  void bytes_that_an_older_format_has_not_marked_are_handed_over_unchanged() throws Exception {
+    node.http.call("GET", "/message/t", null);
+    node.replica.execute(Command.Put.of("t", List.of(Body.of(new byte[] {-1}))));
+
+    assertEquals(
+        "{\"success\":true,\"messageBase64\":\"/w==\"}",
+        node.http.call("GET", "/message/t", null).body());
   }
 
   @Test

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 final class LikeAwsTest {
   private static final String ARN = "arn:aws:sqs:eu-west-1:123456789012:";
+  private static final String[] JSON = {"Content-Type", "application/json"};
 
   private final QueueReplica replica = new QueueReplica(Formats.NEWEST);
   private SqsApi sqs;
@@ -113,6 +114,59 @@ final class LikeAwsTest {
 
     String topic = http.call("GET", "/v1/topics/q", null).body();
     assertEquals(10L, Json.parse(topic).object("settings").fields().get("maxDeliveries"));
+  }
+
+  @Test
+  void a_message_that_is_no_text_stays_and_is_no_dead_letter() throws Exception {
+    createWithDeadLetters();
+    http.call("POST", "/v1/topics/q/messages", "{\"messagesBase64\":[\"/w==\"]}", JSON);
+    send("q", "a");
+    send("q", "b");
+
+    assertEquals(
+        "{\"success\":true,\"message\":\"a\"}", http.call("GET", "/message/q", null).body());
+    assertEquals(List.of("b"), bodies("q"));
+    assertEquals(List.of(), bodies("q"));
+    assertEquals(404, http.call("GET", "/message/q", null).statusCode());
+    assertEquals(1, Json.parse(http.call("GET", "/v1/topics/q", null).body()).number("binary"));
+    assertEquals("/w==", leaseOverV1("q").text("messageBase64"));
+  }
+
+  @Test
+  void a_text_that_xml_forbids_stays_and_has_used_up_no_receive() throws Exception {
+    createWithDeadLetters();
+    http.call(
+        "POST", "/v1/topics/q/messages", "{\"messages\":[\"\\u0001\",\"\\u0002\",\"a\"]}", JSON);
+
+    JsonObject inJson = call("ReceiveMessage", "{'QueueUrl':'q'}").objects("Messages").getFirst();
+    String inXml = http.call("GET", "/?Action=ReceiveMessage&QueueUrl=q", null).body();
+
+    assertEquals("\u0001", inJson.text("Body"));
+    assertTrue(inXml.contains("<Body>a</Body>"), inXml);
+    JsonObject left = leaseOverV1("q");
+    assertEquals("\u0002", left.text("message"));
+    assertEquals(1, left.number("attempt"));
+  }
+
+  @Test
+  void in_a_fifo_queue_no_message_overtakes_one_that_xml_forbids() throws Exception {
+    done("CreateQueue", "{'QueueName':'q.fifo','Attributes':{'FifoQueue':'true'}}");
+    String messages =
+        "{'messages':[{'message':'\\u0001'},{'message':'behind'},{'message':'other','group':'g'}]}";
+    var put = http.call("POST", "/v1/topics/q.fifo/messages", messages.replace('\'', '"'), JSON);
+    assertEquals(201, put.statusCode(), put.body());
+
+    String receive = "/?Action=ReceiveMessage&QueueUrl=q.fifo&MaxNumberOfMessages=10";
+    String inXml = http.call("GET", receive, null).body();
+
+    assertTrue(inXml.contains("<Body>other</Body>") && !inXml.contains("behind"), inXml);
+    http.call("POST", "/v1/topics/q.fifo/messages/take", null);
+    assertEquals(1, leaseOverV1("q.fifo").number("attempt"));
+  }
+
+  private JsonObject leaseOverV1(String topic) throws Exception {
+    String leased = http.call("POST", "/v1/topics/" + topic + "/messages/lease", null).body();
+    return Json.parse(leased).objects("messages").getFirst();
   }
 
   @Test
