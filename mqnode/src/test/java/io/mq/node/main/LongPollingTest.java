@@ -278,20 +278,15 @@ final class LongPollingTest {
   }
 
   @Test
-  void given_a_subscriber_that_lets_its_leases_expire_then_it_gets_no_more_until_it_answers()
-      throws Exception {
+  void given_a_subscriber_that_lets_its_leases_expire_then_its_stream_ends() throws Exception {
     put("a");
     try (BufferedReader events =
         client.stream("/v1/topics/t/subscribe?leaseMillis=100", "Cache-Control", "no-cache")) {
       assertTrue(nextData(events).contains("\"attempt\":1"));
-      assertTrue(nextData(events).contains("\"attempt\":2"));
-      assertEquals("", events.readLine());
-      assertEquals(":", events.readLine(), "a keep-alive instead of a third delivery");
 
-      String late = "{\"receipts\":[\"1-1\"]}";
-      assertEquals(409, client.call("POST", MESSAGES + "/acknowledge", late).statusCode());
+      String rest = String.join("\n", events.lines().toList());
 
-      assertTrue(nextData(events).contains("\"attempt\":3"));
+      assertTrue(rest.contains("subscribe again"), rest);
     }
   }
 

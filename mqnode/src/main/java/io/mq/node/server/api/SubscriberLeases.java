@@ -1,150 +1,115 @@
 package io.mq.node.server.api;
 
+import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Receipt;
-import java.util.Collection;
+import io.mq.node.queue.command.Result;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedSet;
-import java.util.concurrent.TimeUnit;
 
 /**
- * The leases of one subscriber, which decide how many more messages it gets.
+ * The leases of one subscriber, which decide what its stream does next. Each lease takes one of the
+ * subscriber's places for as long as it lasts.
  *
  * <p>A successful write does not show that a subscriber reads, because kernels and proxies buffer
- * it. The only sign of life is a receipt that comes back, even a stale one. After a lease has
- * expired, the subscriber gets one more batch, since it may have skipped a message in order to get
- * it again. It then gets nothing until it shows a sign of life.
+ * it. The only sign of life is a receipt that comes back. If a lease expires, and none comes within
+ * half a lease's time, the stream ends: a subscriber that is alive connects again, and one that
+ * hangs does not. By then, the message may have been sent once more, but not twice.
  *
- * <p>Times are those of {@link System#nanoTime}. Not thread-safe.
+ * <p>Times are milliseconds of a monotonic clock. Not thread-safe.
  */
 final class SubscriberLeases {
 
-  /** The time that a subscriber has for a sign of life after its last batch. */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
+  /** What the stream does next. */
+  sealed interface Step {
 
-  /** A slow subscriber works through its old batches first, so their receipts must still count. */
-  private static final int REMEMBERED_BATCHES = 4;
+    /** Leases up to {@code room} messages, and waits no longer than {@code millis} for them. */
+    record Lease(int room, long millis) implements Step {}
 
-  private enum State {
-    ALIVE,
-    /** A lease has expired since the last sign of life, so the next batch is the last. */
-    SUSPECT,
-    PAUSED
+    /** Waits until a receipt comes back, but no longer than {@code millis}. */
+    record Wait(long millis) implements Step {}
+
+    record End() implements Step {}
   }
 
-  /**
-   * A place among the unacknowledged messages. An extension does not keep that place for longer,
-   * because subscribers also extend a lease to put a failed message aside.
-   */
-  private record Lease(Receipt receipt, long expiry, boolean isExtended) {}
+  private static final long NEVER = Long.MAX_VALUE;
+
+  private record Held(int attempt, long expiry, boolean isExtended) {}
 
   private final int max;
-  private final long leaseNanos;
+  private final long leaseMillis;
 
-  /** By message id. A receipt may come back without its tag, so these have none. */
-  private final Map<Long, Lease> held = new HashMap<>();
+  /** By message id. */
+  private final Map<Long, Held> held = new HashMap<>();
 
-  private final SequencedSet<Receipt> expired = new LinkedHashSet<>();
-  private State state = State.ALIVE;
-  private long lastBatch;
+  /** When the subscriber is given up, unless a receipt comes back first. */
+  private long deadline = NEVER;
 
   SubscriberLeases(int max, long leaseMillis) {
     this.max = max;
-    this.leaseNanos = TimeUnit.MILLISECONDS.toNanos(leaseMillis);
+    this.leaseMillis = leaseMillis;
   }
 
-  /** Returns how many messages the subscriber may get now. */
-  int room(long now) {
-    expireUntil(now);
-    return state == State.PAUSED ? 0 : max - held.size();
-  }
-
-  /** Returns when the next lease expires, or {@code latest} if that is earlier. */
-  long nextExpiry(long latest) {
-    long next = latest;
-    for (Lease lease : held.values()) {
-      next = lease.expiry() - next < 0 ? lease.expiry() : next;
-    }
-    return next;
-  }
-
-  /** Returns true if the subscriber has let all leases expire, and its time is up. */
-  boolean isGone(long now) {
-    expireUntil(now);
-    return state == State.PAUSED && held.isEmpty() && now - lastBatch >= PATIENCE_NANOS;
-  }
-
-  /** Notes a batch of messages that is sent to the subscriber. */
-  void delivered(List<Receipt> receipts, long now) {
-    expireUntil(now);
-    for (Receipt receipt : receipts) {
-      Lease lease = new Lease(receipt.withTag(Receipt.NO_TAG), now + leaseNanos, false);
-      Lease earlier = held.put(receipt.messageId(), lease);
-      if (earlier != null) {
-        noteExpiry(earlier); // The queue has started that lease a little before this class.
-      }
-    }
-    lastBatch = now;
-    if (state == State.SUSPECT) {
-      state = State.PAUSED;
-    }
-  }
-
-  /** Notes receipts whose leases are over. Those of other consumers are ignored. */
-  void ended(Collection<Receipt> receipts) {
-    for (Receipt receipt : receipts) {
-      if (forget(receipt)) {
-        state = State.ALIVE;
-      }
-    }
-  }
-
-  /** Notes receipts whose leases now last longer. Those of other consumers are ignored. */
-  void extended(Collection<Receipt> receipts) {
-    for (Receipt receipt : receipts) {
-      if (isHeld(receipt)) {
-        Lease lease = held.get(receipt.messageId());
-        held.put(receipt.messageId(), new Lease(lease.receipt(), lease.expiry(), true));
-        state = State.ALIVE;
-      } else if (expired.contains(receipt.withTag(Receipt.NO_TAG))) {
-        state = State.ALIVE;
-      }
-    }
-  }
-
-  private boolean isHeld(Receipt receipt) {
-    Lease lease = held.get(receipt.messageId());
-    return lease != null && lease.receipt().attempt() == receipt.attempt();
-  }
-
-  /** Returns true if the receipt was one of this subscriber. */
-  private boolean forget(Receipt receipt) {
-    if (isHeld(receipt)) {
-      held.remove(receipt.messageId());
-      return true;
-    }
-    return !expired.isEmpty() && expired.remove(receipt.withTag(Receipt.NO_TAG));
-  }
-
-  private void expireUntil(long now) {
+  /** Returns the next step, which takes no longer than {@code maxMillis}. */
+  Step next(long now, long maxMillis) {
+    long until = now + maxMillis;
+    boolean hasExtended = false;
     for (var leases = held.values().iterator(); leases.hasNext(); ) {
-      Lease lease = leases.next();
-      if (lease.expiry() - now <= 0) {
+      Held lease = leases.next();
+      if (lease.expiry() <= now) {
         leases.remove();
-        noteExpiry(lease);
+        expiredAt(lease.expiry());
+      } else {
+        until = Math.min(until, lease.expiry());
+        hasExtended |= lease.isExtended();
+      }
+    }
+    if (deadline <= now) {
+      // A new stream would not know of an extended lease, and would fill its place.
+      return hasExtended ? new Step.Wait(until - now) : new Step.End();
+    }
+    long millis = Math.min(until, deadline) - now;
+    return held.size() < max ? new Step.Lease(max - held.size(), millis) : new Step.Wait(millis);
+  }
+
+  /** Notes messages that are sent to the subscriber. */
+  void delivered(List<Result.Delivered> messages, long now) {
+    for (Result.Delivered message : messages) {
+      Receipt receipt = message.receipt();
+      Held earlier =
+          held.put(receipt.messageId(), new Held(receipt.attempt(), now + leaseMillis, false));
+      if (earlier != null) {
+        expiredAt(now); // The queue has started that lease a little before this class.
       }
     }
   }
 
-  private void noteExpiry(Lease lease) {
-    expired.add(lease.receipt());
-    if (expired.size() > REMEMBERED_BATCHES * max) {
-      expired.removeFirst();
+  /** Notes receipts that have come back. Those of other consumers are ignored. */
+  void settled(Command.TopicCommand command, Result.ReceiptsChecked checked, long now) {
+    checked.stale().forEach(this::release);
+    for (Receipt receipt : checked.honoured()) {
+      if (release(receipt)
+          && command instanceof Command.Extend extend
+          && extend.leaseMillis() > 0
+          && extend.handling() != Command.Handling.FAILED) {
+        held.put(
+            receipt.messageId(), new Held(receipt.attempt(), now + extend.leaseMillis(), true));
+      }
     }
-    if (state == State.ALIVE && !lease.isExtended()) {
-      state = State.SUSPECT;
+  }
+
+  /** Frees the place of a receipt. Returns false if it has none. */
+  private boolean release(Receipt receipt) {
+    Held lease = held.get(receipt.messageId());
+    if (lease == null || lease.attempt() != receipt.attempt()) {
+      return false;
     }
+    held.remove(receipt.messageId());
+    deadline = NEVER;
+    return true;
+  }
+
+  private void expiredAt(long time) {
+    deadline = Math.min(deadline, time + leaseMillis / 2);
   }
 }

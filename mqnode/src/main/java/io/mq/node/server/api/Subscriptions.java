@@ -6,6 +6,7 @@ import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.Result.Delivered;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.replica.Answer;
+import io.mq.node.server.api.SubscriberLeases.Step;
 import io.mq.node.server.http.ApiException;
 import io.mq.node.server.http.HttpRequest;
 import io.mq.node.server.http.HttpResponse;
@@ -21,9 +22,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * {@code GET /v1/topics/{topic}/subscribe}: streams leased messages as server-sent events. Pauses
- * while a client has too many of them that it has not acknowledged, or seems to hang; see {@link
- * SubscriberLeases}. Only the leader streams, and only the leader gets acknowledgements.
+ * {@code GET /v1/topics/{topic}/subscribe}: streams leased messages as server-sent events. {@link
+ * SubscriberLeases} decides how many, and when a stream ends. Only the leader streams, and only the
+ * leader gets acknowledgements.
  * Thread-safe.
  */
 final class Subscriptions {
@@ -35,7 +36,7 @@ final class Subscriptions {
 
   private static final byte[] COMMENT = ":\n\n".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] FAREWELL =
-      ": your leases have expired without an acknowledgement; subscribe again\n\n"
+      ": a lease has expired, and no receipt has come back since; subscribe again\n\n"
           .getBytes(StandardCharsets.US_ASCII);
   private static final byte[] DATA = "data: ".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] END = "\n\n".getBytes(StandardCharsets.US_ASCII);
@@ -112,17 +113,19 @@ final class Subscriptions {
         send(out, List.of());
         boolean isOpen = true;
         while (isOpen && !disconnected) {
-          int room = awaitRoom();
-          if (room > 0) {
-            isOpen = sendNext(out, room);
-          } else if (replica.status().raft().role() != RoleName.LEADER) {
-            isOpen = false; // The receipts that would make room now go to another node.
-          } else if (isGone()) {
-            out.write(FAREWELL);
-            isOpen = false;
-          } else {
-            send(out, List.of());
-          }
+          isOpen =
+              switch (awaitStep()) {
+                case Step.Lease step -> sendNext(out, step);
+                case Step.Wait _ -> {
+                  send(out, List.of());
+                  // If not, the receipts that would make room go to another node.
+                  yield replica.status().raft().role() == RoleName.LEADER;
+                }
+                case Step.End _ -> {
+                  out.write(FAREWELL);
+                  yield false;
+                }
+              };
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt(); // The node is stopping.
@@ -136,39 +139,34 @@ final class Subscriptions {
     }
 
     synchronized void settled(Command.TopicCommand command, Result.ReceiptsChecked checked) {
-      if (command instanceof Command.Extend) {
-        leases.extended(checked.honoured());
-      } else {
-        leases.ended(checked.honoured());
-      }
-      leases.ended(checked.stale());
+      leases.settled(command, checked, nowMillis());
       notifyAll();
     }
 
-    private synchronized boolean isGone() {
-      return leases.isGone(System.nanoTime());
+    /** Returns a wait only if it has lasted so long that a comment is due. */
+    private synchronized Step awaitStep() throws InterruptedException {
+      long end = nowMillis() + KEEP_ALIVE_MILLIS;
+      while (true) {
+        long now = nowMillis();
+        Step step = leases.next(now, KEEP_ALIVE_MILLIS);
+        if (!(step instanceof Step.Wait(long millis)) || now >= end || disconnected) {
+          return step;
+        }
+        wait(Math.min(millis, end - now));
+      }
     }
 
-    /** Returns how many messages may be sent; 0 if there is no room in time. */
-    private synchronized int awaitRoom() throws InterruptedException {
-      long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(KEEP_ALIVE_MILLIS);
-      while (true) {
-        long now = System.nanoTime();
-        int room = leases.room(now);
-        if (room > 0 || end - now <= 0 || disconnected) {
-          return room;
-        }
-        wait(TimeUnit.NANOSECONDS.toMillis(leases.nextExpiry(end) - now) + 1);
-      }
+    private static long nowMillis() {
+      return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
     /** Waits for messages and sends them. Returns false if the stream must end. */
-    private boolean sendNext(OutputStream out, int room) throws IOException {
+    private boolean sendNext(OutputStream out, Step.Lease step) throws IOException {
       if (disconnected) {
         return false;
       }
-      Command command = new Command.Lease(lease.topic(), room, lease.leaseMillis());
-      next = replica.execute(command, ReplicaClient.memory(request), KEEP_ALIVE_MILLIS);
+      Command command = new Command.Lease(lease.topic(), step.room(), lease.leaseMillis());
+      next = replica.execute(command, ReplicaClient.memory(request), step.millis());
       if (disconnected) {
         next.complete(EMPTY);
       }
@@ -186,7 +184,7 @@ final class Subscriptions {
     }
 
     private synchronized void expect(List<Delivered> messages) {
-      leases.delivered(messages.stream().map(Delivered::receipt).toList(), System.nanoTime());
+      leases.delivered(messages, nowMillis());
     }
 
     /** Sends messages, or a comment if there are none. */
