@@ -86,6 +86,34 @@ public final class StoredPut {
     }
   }
 
+  /** Receives the place of a message within its put. */
+  @FunctionalInterface
+  public interface Visitor {
+    void accept(int position, int offset, int size);
+  }
+
+  /**
+   * Visits each message, and returns the encoding that {@link #decode} needs for them.
+   *
+   * @throws IllegalArgumentException if this is no put
+   */
+  public static byte split(ByteBuffer put, Visitor visitor) {
+    try {
+      Cursor cursor = new Cursor(put);
+      while (cursor.next()) {
+        visitor.accept(cursor.position, cursor.start, cursor.end - cursor.start);
+      }
+      return cursor.tag;
+    } catch (IndexOutOfBoundsException e) {
+      throw new IllegalArgumentException("truncated command", e);
+    }
+  }
+
+  /** Returns the message in bytes that {@link #split} has found. */
+  public static Message decode(ByteBuffer message, byte encoding) {
+    return CommandCodec.readMessage(message, encoding);
+  }
+
   /** Returns false if the message at a position was trimmed away. */
   public static boolean retains(ByteBuffer put, int position) {
     return !isTrimmed(put) || new Cursor(put).seek(position);

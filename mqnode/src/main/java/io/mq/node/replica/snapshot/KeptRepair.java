@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * Fetches the entries of damaged kept files from peers, one file at a time, and answers such
  * requests. Any peer will do, even one with damage of its own: the entries are committed, so an
  * index identifies them. If the damage remains, because the peer lacks a needed message too, the
- * next peer is asked.
+ * next peer is asked, and the copies are used together.
  *
  * <p>Part of the {@link SnapshotWorker}, and used by its thread.
  */
@@ -39,6 +39,9 @@ final class KeptRepair implements Closeable {
   private static final class Attempts {
     private int count;
     private long notBeforeTick;
+
+    /** The position of the peer that was asked last. Each file goes round the peers by itself. */
+    private int peer;
 
     long waitTicks() {
       return (long) Math.min(count, MAX_WAIT_SECONDS) * SECOND_TICKS;
@@ -70,7 +73,10 @@ final class KeptRepair implements Closeable {
   private final Map<KeptFile, Attempts> attempts = new HashMap<>();
   private volatile List<NodeId> peers = List.of();
   private Optional<Fetching> fetching = Optional.empty();
-  private int peerNumber;
+
+  /** The position of the peer that has last sent a whole copy, and so is asked first. */
+  private int answeringPeer;
+
   private long tick;
 
   KeptRepair(SnapshotStore store, Links links, Consumer<SnapshotEvent> events, int pieceBytes) {
@@ -94,7 +100,6 @@ final class KeptRepair implements Closeable {
     Fetching current = fetching.get();
     current.silentTicks++;
     if (current.silentTicks >= current.attempts.waitTicks()) {
-      peerNumber++;
       end(current);
     } else if (current.silentTicks % REPEAT_TICKS == 0) {
       request(current);
@@ -108,12 +113,9 @@ final class KeptRepair implements Closeable {
     for (KeptFile file : damaged) {
       Attempts earlier = attempts.computeIfAbsent(file, _ -> new Attempts());
       if (!known.isEmpty() && tick >= earlier.notBeforeTick) {
-        if (earlier.notBeforeTick > 0) {
-          peerNumber++; // The last peer's copy was not enough.
-        }
+        earlier.peer = (earlier.count == 0 ? answeringPeer : earlier.peer + 1) % known.size();
         earlier.count++;
-        earlier.notBeforeTick = 0;
-        NodeId peer = known.get(Math.floorMod(peerNumber, known.size()));
+        NodeId peer = known.get(earlier.peer);
         fetching = Optional.of(new Fetching(file, peer, store.beginKept(), earlier));
         request(fetching.get());
         return;
@@ -147,6 +149,7 @@ final class KeptRepair implements Closeable {
     if (current.upTo < current.file.last()) {
       request(current);
     } else {
+      answeringPeer = current.attempts.peer;
       pause(current);
       end(current);
     }
@@ -163,7 +166,7 @@ final class KeptRepair implements Closeable {
       List<KeptFile> copy = current.writer.finish();
       if (!copy.isEmpty()) {
         current.writer.commit();
-        store.kept().addCopy(current.file, copy);
+        store.kept().addCopy(current.file, current.attempts.peer, copy);
         events.accept(new SnapshotEvent.Fetched());
       }
     } catch (DiskFullException e) {

@@ -15,6 +15,7 @@ import io.mq.node.storage.snapshot.KeptDamagedException;
 import io.mq.node.storage.snapshot.KeptEntries;
 import io.mq.node.storage.snapshot.KeptFile;
 import io.mq.node.storage.snapshot.KeptWriter;
+import io.mq.node.storage.snapshot.PartTables;
 import io.mq.node.storage.snapshot.SnapshotDamagedException;
 import io.mq.node.storage.snapshot.SnapshotFile;
 import io.mq.node.storage.snapshot.SnapshotReader;
@@ -37,6 +38,10 @@ public final class SnapshotFiles {
 
   /** Number of such attempts. */
   static final int MAX_READS = 100;
+
+  /** Finds the messages in the entry of a put. */
+  public static final PartTables.Splitter MESSAGES =
+      (put, visitor) -> StoredPut.split(put, visitor::accept);
 
   private static final int PIECE_BYTES = 64 << 10;
 
@@ -117,12 +122,12 @@ public final class SnapshotFiles {
   /** Reads a message. */
   public static StoredMessage readMessage(KeptEntries.View kept, BodyRef ref)
       throws KeptDamagedException {
-    return messageIn(kept.read(ref.index(), entry -> retains(entry, ref)), ref);
-  }
-
-  /** Returns false if a message was trimmed from the entry of its put. */
-  public static boolean retains(Entry entry, BodyRef ref) {
-    return StoredPut.retains(entry.payload(), ref.position());
+    Optional<PartTables.Part> part = kept.readPart(ref.index(), ref.position(), MESSAGES);
+    if (part.isPresent()) {
+      return messageIn(part.get());
+    }
+    Entry entry = kept.read(ref.index(), put -> StoredPut.retains(put.payload(), ref.position()));
+    return messageIn(entry, ref);
   }
 
   /** Reads messages. */
@@ -166,6 +171,11 @@ public final class SnapshotFiles {
     }
     kept.close();
     whenRead.accept(read);
+  }
+
+  /** Returns the message in a part that {@link #MESSAGES} has found. */
+  public static StoredMessage messageIn(PartTables.Part part) {
+    return new StoredMessage(StoredPut.decode(part.bytes(), part.encoding()), part.timeMillis());
   }
 
   /** Returns a message in the entry of its put. */

@@ -24,8 +24,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * {@code GET /v1/topics/{topic}/subscribe}: streams leased messages as server-sent events. {@link
  * SubscriberLeases} decides how many, and when a stream ends. Only the leader streams, and only the
- * leader gets acknowledgements.
- * Thread-safe.
+ * leader gets acknowledgements. Thread-safe.
  */
 final class Subscriptions {
 

@@ -18,7 +18,9 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -32,8 +34,8 @@ import java.util.function.Predicate;
  * are found.
  *
  * <p>Damage in these files costs a node nothing that Raft relies on, because their entries are
- * committed. The file stays in place, a peer's copy of its entries is stored beside it, and the
- * next snapshot writes a new file from the two.
+ * committed. The file stays in place, the peers' copies of its entries are stored beside it, and
+ * the next snapshot writes a new file from all of them.
  *
  * <p>Thread rule: safe for use by several threads, except that one thread at a time replaces files.
  */
@@ -69,6 +71,7 @@ public final class KeptEntries {
   private final Map<Long, BlockIndex> indexes = new LinkedHashMap<>();
   private final Map<BlockId, ByteBuffer> blocks = new LinkedHashMap<>();
   private long blockBytes;
+  private final PartTables<BlockId> parts = new PartTables<>();
 
   /** The current view, and earlier ones that are still in use, oldest first. */
   private final ArrayDeque<View> views = new ArrayDeque<>();
@@ -79,8 +82,8 @@ public final class KeptEntries {
   /** The files in which damage was found, until they are deleted. */
   private final Map<KeptFile, Damage> damaged = new LinkedHashMap<>();
 
-  /** For damaged files, the entries that a peer has sent. No snapshot names these files. */
-  private final Map<KeptFile, List<KeptFile>> copies = new HashMap<>();
+  /** For damaged files, the entries that each peer has sent. No snapshot names these files. */
+  private final Map<KeptFile, Map<Integer, List<KeptFile>>> copies = new HashMap<>();
 
   private long lastNumber;
 
@@ -150,19 +153,22 @@ public final class KeptEntries {
     return damaged.containsKey(file);
   }
 
-  /** Takes over files with a peer's entries for a damaged file, in place of an earlier copy. */
-  public synchronized void addCopy(KeptFile file, List<KeptFile> copy) {
-    unused.addAll(copyOf(file));
-    copies.remove(file);
-    if (isDamaged(file)) {
-      copies.put(file, copy);
-    } else {
-      unused.addAll(copy);
+  /**
+   * Takes over files with a peer's entries for a damaged file, in place of that peer's earlier
+   * copy. Those of other peers stay, because each may have entries that the others lack.
+   *
+   * @param peer the position of the peer among all peers
+   */
+  public synchronized void addCopy(KeptFile file, int peer, List<KeptFile> copy) {
+    List<KeptFile> dropped =
+        isDamaged(file) ? copies.computeIfAbsent(file, _ -> new TreeMap<>()).put(peer, copy) : copy;
+    if (dropped != null) {
+      unused.addAll(dropped);
     }
   }
 
   private synchronized List<KeptFile> copyOf(KeptFile file) {
-    return copies.getOrDefault(file, List.of());
+    return copies.getOrDefault(file, Map.of()).values().stream().flatMap(List::stream).toList();
   }
 
   /** Returns the current files, which stay readable until the view is closed. */
@@ -214,6 +220,7 @@ public final class KeptEntries {
 
   private synchronized void uncache(KeptFile file) {
     indexes.remove(file.number());
+    parts.forget(block -> block.file() == file.number());
     Iterator<Map.Entry<BlockId, ByteBuffer>> all = blocks.entrySet().iterator();
     while (all.hasNext()) {
       Map.Entry<BlockId, ByteBuffer> block = all.next();
@@ -259,12 +266,41 @@ public final class KeptEntries {
       return last;
     }
 
-    private Entry find(long index, Predicate<Entry> suffices) throws KeptDamagedException {
+    /**
+     * Reads one part of an entry, without the rest of it. Returns empty if there is damage, which
+     * only {@link #read} can report or get round.
+     */
+    public Optional<PartTables.Part> readPart(
+        long index, int position, PartTables.Splitter splitter) throws KeptDamagedException {
+      KeptFile file = fileOf(index);
+      if (isDamaged(file)) {
+        return Optional.empty();
+      }
+      BlockIndex blocks = indexOf(file);
+      int number = Math.max(0, blocks.blockWith(index));
+      BlockId id = new BlockId(file.number(), number);
+      int start = blocks.offsets[number];
+      int blockSize = blocks.offsets[number + 1] - start;
+      PartTables.Source<KeptDamagedException> source =
+          (offset, size) -> {
+            ByteBuffer block = size == blockSize ? block(file, blocks, number) : cached(id);
+            return block != null && offset + size <= block.limit()
+                ? block.slice(offset, size)
+                : KeptEntries.this.read(file, start + offset, size);
+          };
+      return parts.read(id, blockSize, source, splitter, index, position);
+    }
+
+    private KeptFile fileOf(long index) {
       int at = fileWith(index);
       if (at == files.size() || !files.get(at).covers(index)) {
         throw new IllegalStateException("entry " + index + " was not kept");
       }
-      KeptFile file = files.get(at);
+      return files.get(at);
+    }
+
+    private Entry find(long index, Predicate<Entry> suffices) throws KeptDamagedException {
+      KeptFile file = fileOf(index);
       for (KeptFile copy : copyOf(file)) {
         try {
           if (copy.covers(index)) {
@@ -274,7 +310,7 @@ public final class KeptEntries {
             }
           }
         } catch (KeptDamagedException e) {
-          // The peer lacks this entry. The file itself may still have it.
+          // The peer lacks this entry. Another peer or the file itself may still have it.
         }
       }
       return entryIn(file, index);
@@ -416,7 +452,7 @@ public final class KeptEntries {
   }
 
   /** Returns true if the length at {@code offset} is that of an entry within the block. */
-  private static boolean hasEntryAt(ByteBuffer block, int offset) {
+  static boolean hasEntryAt(ByteBuffer block, int offset) {
     int left = block.limit() - offset;
     return left >= Entry.sizeBytes(0)
         && Frame.sizeAt(block, offset) >= Entry.sizeBytes(0)
@@ -454,11 +490,9 @@ public final class KeptEntries {
   private ByteBuffer block(KeptFile file, BlockIndex index, int number)
       throws KeptDamagedException {
     BlockId id = new BlockId(file.number(), number);
-    synchronized (this) {
-      ByteBuffer known = blocks.get(id);
-      if (known != null) {
-        return known;
-      }
+    ByteBuffer known = cached(id);
+    if (known != null) {
+      return known;
     }
     int offset = index.offsets[number];
     ByteBuffer block = read(file, offset, index.offsets[number + 1] - offset);
@@ -473,6 +507,10 @@ public final class KeptEntries {
       }
     }
     return block;
+  }
+
+  private synchronized ByteBuffer cached(BlockId id) {
+    return blocks.get(id);
   }
 
   private ByteBuffer read(KeptFile file, int offset, int size) throws KeptDamagedException {

@@ -1,14 +1,15 @@
 package io.mq.node.tools.offline;
 
 import io.mq.node.queue.command.BodyRef;
+import io.mq.node.queue.command.StoredMessage;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.Frame;
 import io.mq.node.replica.snapshot.SnapshotFiles;
 import io.mq.node.storage.inspect.Remains;
+import io.mq.node.storage.snapshot.PartTables;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -25,13 +26,17 @@ final class KeptMessages {
   private static final int BLOCK_BYTES = 32 << 10;
 
   /** Intact entries that follow each other in a file. */
-  private record Block(Remains remains, String file, int offset, int length, long last) {}
+  private record Block(Remains remains, String file, int offset, int length, long last) {
+
+    ByteBuffer read(int from, int size) throws IOException {
+      return remains.read(file, offset + from, size);
+    }
+  }
 
   /** For each file, its blocks by their first index. */
   private final List<NavigableMap<Long, Block>> files = new ArrayList<>();
 
-  /** The entries of the block that was read last; the next message is often among them. */
-  private final Map<Long, Entry> recent = new HashMap<>();
+  private final PartTables<Block> parts = new PartTables<>();
 
   KeptMessages(List<StoppedNode> nodes) throws IOException {
     for (StoppedNode node : nodes) {
@@ -87,28 +92,25 @@ final class KeptMessages {
         && Frame.isValidAt(bytes, offset);
   }
 
-  /** Returns the entry of a message if any file has an intact copy with that message. */
-  Optional<Entry> entryWith(BodyRef body) throws IOException {
-    for (int i = 0; i < files.size() && recentWith(body).isEmpty(); i++) {
-      Map.Entry<Long, Block> block = files.get(i).floorEntry(body.index());
-      if (block != null && block.getValue().last() >= body.index()) {
-        load(block.getValue());
+  /** Returns a message if any file has an intact copy of it. */
+  Optional<StoredMessage> find(BodyRef body) throws IOException {
+    for (NavigableMap<Long, Block> file : files) {
+      Map.Entry<Long, Block> floor = file.floorEntry(body.index());
+      if (floor != null && floor.getValue().last() >= body.index()) {
+        Block block = floor.getValue();
+        Optional<PartTables.Part> part =
+            parts.read(
+                block,
+                block.length(),
+                block::read,
+                SnapshotFiles.MESSAGES,
+                body.index(),
+                body.position());
+        if (part.isPresent()) {
+          return part.map(SnapshotFiles::messageIn);
+        }
       }
     }
-    return recentWith(body);
-  }
-
-  private Optional<Entry> recentWith(BodyRef body) {
-    return Optional.ofNullable(recent.get(body.index()))
-        .filter(entry -> SnapshotFiles.retains(entry, body));
-  }
-
-  private void load(Block block) throws IOException {
-    recent.clear();
-    ByteBuffer bytes = block.remains().read(block.file(), block.offset(), block.length());
-    for (int offset = 0; isEntryAt(bytes, offset); offset += Frame.sizeAt(bytes, offset)) {
-      Entry entry = Entry.read(bytes, offset);
-      recent.put(entry.index().value(), entry);
-    }
+    return Optional.empty();
   }
 }

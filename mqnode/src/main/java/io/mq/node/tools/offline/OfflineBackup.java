@@ -175,13 +175,12 @@ public final class OfflineBackup {
     /** Reads the message that is passed to {@link #message} next. */
     StoredMessage read(BodyRef body) throws IOException {
       Optional<Entry> entry = log.entry(body.index());
-      if (entry.isEmpty()) {
-        entry = kept.entryWith(body);
-      }
-      isLost = entry.isEmpty();
-      return isLost
-          ? new StoredMessage(Message.of(Body.of("")), 0)
-          : SnapshotFiles.messageIn(entry.get(), body);
+      Optional<StoredMessage> message =
+          entry.isPresent()
+              ? Optional.of(SnapshotFiles.messageIn(entry.get(), body))
+              : kept.find(body);
+      isLost = message.isEmpty();
+      return message.orElseGet(() -> new StoredMessage(Message.of(Body.of("")), 0));
     }
 
     /** A lost message that its producer sends again must not count as a duplicate. */

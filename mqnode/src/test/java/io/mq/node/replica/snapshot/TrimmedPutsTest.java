@@ -226,7 +226,7 @@ class TrimmedPutsTest {
     ByteBuffer trimmed = StoredPut.trim(put.payload(), positions);
     try (KeptWriter copy = store.beginKept()) {
       copy.append(Entry.of(put.index(), put.term(), put.kind(), put.timeMillis(), trimmed));
-      store.kept().addCopy(file, copy.finish());
+      store.kept().addCopy(file, 0, copy.finish());
       copy.commit();
     }
   }

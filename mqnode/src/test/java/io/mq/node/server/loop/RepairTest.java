@@ -175,11 +175,16 @@ class RepairTest {
   }
 
   @Test
-  void given_other_damaged_messages_on_each_node_then_they_repair_each_other() throws Exception {
+  void given_messages_that_are_each_intact_on_only_one_node_then_all_nodes_are_repaired()
+      throws Exception {
     startWithKeptMessages();
     cluster.stopAll();
     for (NodeId node : cluster.ids()) {
-      flipIn(node, files(node, "kept-").getFirst(), "m-" + 10 * node.number() + "-");
+      for (NodeId other : cluster.ids()) {
+        if (!other.equals(node)) {
+          flipIn(node, files(node, "kept-").getFirst(), "m-" + 10 * other.number() + "-");
+        }
+      }
     }
 
     cluster.startAll();

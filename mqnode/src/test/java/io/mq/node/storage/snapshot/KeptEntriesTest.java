@@ -158,7 +158,7 @@ final class KeptEntriesTest {
       assertEquals(List.of(entry(1, 4)), kept.readableBetween(0, 10, 10_000));
       try (KeptWriter copy = store.beginKept()) {
         copy.append(entry(1, 3));
-        store.kept().addCopy(kept.files().getFirst(), copy.finish());
+        store.kept().addCopy(kept.files().getFirst(), 0, copy.finish());
         copy.commit();
       }
       assertEquals(entry(1, 3), kept.read(3, _ -> true));
