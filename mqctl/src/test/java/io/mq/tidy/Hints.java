@@ -1,7 +1,7 @@
 package io.mq.tidy;
 
 import io.mq.ctl.cluster.script.Words;
-import io.mq.ctl.support.Suggestions;
+import io.mq.shared.text.Suggestions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -30,6 +30,12 @@ public final class ClusterUsers {
       ClusterState before = Host.load(folder).orElseThrow();
       Host.of(before).require(Host.Ability.LOCAL_FILES, "give the nodes users");
       if (before.setup().users().isEmpty() || !file.equals(ClusterFile.OWN_USERS)) {
+        if (before.setup().users().filter(old -> !old.equals(file)).isPresent()
+            && StateHome.isRunning(folder)) {
+          throw ClusterException.usage(
+              "cluster %1$s runs with another file of users than %2$s; stop it first with mqctl cluster down %1$s."
+                  .formatted(folder.name(), file));
+        }
         ClusterState after = before.with(before.setup().withUsers(file));
         prepare(folder, after);
         folder.save(after);

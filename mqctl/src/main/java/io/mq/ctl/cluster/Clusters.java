@@ -220,6 +220,11 @@ public final class Clusters {
             backup.filter(it -> !Files.isDirectory(it)).isPresent());
   }
 
+  /** Refuses the arguments that {@link #up} would refuse for the kind, size or TLS of a cluster. */
+  public void check(String name, Optional<ClusterFile> file, Optional<Path> backup) {
+    check(name, Host.load(home.folder(name)), file, backup);
+  }
+
   private static Tls tls(ClusterFile file) {
     return switch (file.description().get(Fields.TLS)) {
       case OFF -> Tls.OFF;
@@ -228,7 +233,6 @@ public final class Clusters {
     };
   }
 
-  /** Other settings of an existing cluster are ignored, but this one would be a false promise. */
   private static void checkTls(Optional<ClusterState> existing, ClusterFile file) {
     Tls wanted = tls(file);
     if (wanted != Tls.OFF && file.program().isPresent()) {

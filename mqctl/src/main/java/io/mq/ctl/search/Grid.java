@@ -24,7 +24,7 @@ import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Selection;
 import io.mq.ctl.search.model.Service;
 import io.mq.ctl.support.ClusterException;
-import io.mq.ctl.support.Suggestions;
+import io.mq.shared.text.Suggestions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;

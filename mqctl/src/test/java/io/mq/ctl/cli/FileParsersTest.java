@@ -195,8 +195,9 @@ class FileParsersTest {
 
   @Test
   void errors_name_a_tab_or_a_no_break_space() {
-    assertRefused("line 3 has a tab", "nodes: 3\ntiming:\n\ttickMillis: 5\n");
-    assertRefused("line 1 has a no-break space", "nodes:\u00a03\n");
+    assertRefused(
+        "line 3: invalid YAML: found character '\\t(TAB)'", "nodes: 3\ntiming:\n\ttickMillis: 5\n");
+    assertRefused("with a no-break space", "nodes:\u00a03\n");
     assertRefused("line 3 has a no-break space", "nodes: 3\ntiming:\n\u00a0\u00a0tickMillis: 5\n");
     assertRefused("with a no-break space", "nodes: 3\u00a0\n");
   }
@@ -212,15 +213,20 @@ class FileParsersTest {
   }
 
   @Test
-  void a_second_document_is_refused_only_if_it_would_change_the_cluster() throws ConfigException {
-    List<String> warnings = new ArrayList<>();
-    ClusterFileReader reader = new ClusterFileReader(warnings::add);
-    for (String rest :
-        List.of("nodes: 3", "{kind: Pod, spec: {command: [a]}}", "{version: 2, by: me}")) {
-      var _ = reader.parse("nodes: 3\n---\n" + rest, false);
-    }
-    assertEquals(3, warnings.size(), warnings.toString());
-    assertThrows(ConfigException.class, () -> reader.parse("nodes: 3\n---\nnodes: 5", false));
+  void a_second_document_and_a_tag_are_refused() throws Exception {
+    assertRefused("line 3: the file has a second document", "nodes: 3\n---\nby: me");
+    assertRefused("line 2: the file has a YAML tag", "nodes: 3\ndata: !env HOME");
+    assertEquals(cluster("nodes: 3"), cluster("---\nnodes: 3\n---\n"));
+  }
+
+  @Test
+  void a_file_in_another_encoding_is_refused() throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("c.yaml"), "nodes: 1\ndata: caf\u00e9\n", StandardCharsets.ISO_8859_1);
+
+    String message = assertThrows(ConfigException.class, () -> cluster(file)).getMessage();
+    assertEquals(file + ", the text is not UTF-8; save the file in that encoding", message);
   }
 
   @Test

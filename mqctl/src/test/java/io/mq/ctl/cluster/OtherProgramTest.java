@@ -126,16 +126,15 @@ class OtherProgramTest {
   }
 
   @Test
-  void files_need_no_client_and_fields_that_do_are_reported() throws Exception {
+  void files_need_no_client() throws Exception {
     List<String> warnings = new ArrayList<>();
-    String text = "nodes: 1\ncommand: node\nfiles: {a.conf: x}\nsetup: init";
+    String text = "nodes: 1\ncommand: node\nfiles: {a.conf: x}";
 
     OtherProgram program =
         new ClusterFileReader(warnings::add).parse(text, false).program().orElseThrow();
 
     assertEquals(Map.of("a.conf", "x"), program.files());
-    assertEquals(
-        List.of("line 4, field setup: requires the field client or ready, ignored."), warnings);
+    assertEquals(List.of(), warnings);
   }
 
   @Test

@@ -62,13 +62,13 @@ class ClusterFilesIT {
       mqctl.run("cluster up --name demo -f " + file).done();
       Ended repeated = mqctl.run("cluster up --name demo -f " + file);
       assertEquals(0, repeated.status());
-      assertFalse(repeated.err().contains("ignored"), repeated.err());
       Files.writeString(file, Files.readString(file) + "fail_fast: true\n");
       Ended changed = mqctl.run("cluster up --name demo -f " + file);
-      assertTrue(changed.err().contains("are ignored: fail_fast."), changed.err());
+      assertEquals(2, changed.status());
+      assertTrue(changed.err().contains("cannot change these settings: fail_fast."), changed.err());
       Ended resized = mqctl.run("cluster up --name demo -n 7 --election-timeout 1s");
       assertEquals(2, resized.status());
-      assertFalse(resized.err().contains("ignored"), resized.err());
+      assertTrue(resized.err().contains("3 nodes, not 7"), resized.err());
       Map<String, String> state = Map.of("XDG_STATE_HOME", mqctl.state().toString());
       try (Screen logs = new Screen(state, mqctl.launcher(), "logs", "-f", "-n", "1")) {
         logs.await("Z n1 ");

@@ -136,8 +136,11 @@ class UsersIT {
       }
 
       Tool.Ended added = mqctl.run("cluster up --users");
-      assertTrue(added.err().contains("run mqctl cluster restart"), added.toString());
-      mqctl.run("restart n1").done();
+      assertEquals(0, added.status(), added.toString());
+      assertTrue(added.err().contains("Restarted n1"), added.toString());
+      assertFalse(mqctl.run("cluster up --users").err().contains("Restarted"));
+      Tool.Ended replaced = mqctl.run("cluster up --users " + file);
+      assertTrue(replaced.err().contains("runs with another file of users"), replaced.toString());
 
       assertEquals(2, mqctl.written("default").number("version"), "older releases must refuse it");
       assertEquals("401", statuses(mqctl, ""));

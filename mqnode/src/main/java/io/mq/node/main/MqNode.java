@@ -210,9 +210,7 @@ public final class MqNode implements Callable<Integer> {
     Bootstrap bootstrap = bootstrap();
     NodeConfig config;
     try {
-      config =
-          new NodeConfigReader(line -> System.err.println("mqnode: " + line))
-              .read(configFile, index);
+      config = NodeConfigReader.read(configFile, index);
     } catch (ConfigException e) {
       throw new StartFailedException(e.getMessage(), e);
     }

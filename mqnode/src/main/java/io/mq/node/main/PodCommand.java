@@ -265,7 +265,7 @@ final class PodCommand implements Callable<Integer> {
                 .mapToObj(i -> address("n" + (i + 1), self.sibling(i)))
                 .toList();
     int index = joins ? 0 : name.founders().indexOf(volume.id());
-    NodeConfig config = new NodeConfigReader(_ -> {}).parse(config(name, addresses), index);
+    NodeConfig config = NodeConfigReader.parse(config(name, addresses), index);
     Identity identity = new Identity(config.clusterId(), config.self());
     Optional<Path> backup = volume.backup();
     if (backup.isPresent()) {

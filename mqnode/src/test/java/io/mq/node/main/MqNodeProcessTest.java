@@ -38,7 +38,6 @@ final class MqNodeProcessTest {
       assertTrue(node.waitFor(DEADLINE_SECONDS, TimeUnit.SECONDS), "still there");
       List<String> lines = Files.readAllLines(folder.resolve("err"));
       assertEquals(0, node.exitValue(), lines.toString());
-      assertTrue(lines.getFirst().endsWith("colour: unknown field, ignored."), lines.toString());
       assertTrue(lines.stream().anyMatch(l -> l.matches(".* n1 leader t\\d+")), lines.toString());
       assertTrue(lines.stream().anyMatch(l -> l.contains("without a cluster secret")));
       assertTrue(lines.getLast().endsWith(" n1 stopped"), lines.toString());
@@ -77,7 +76,7 @@ final class MqNodeProcessTest {
             + address.port()
             + ",\"internal_port\":"
             + address.internalPort()
-            + "}],\"colour\":\"red\"}");
+            + "}]}");
   }
 
   private Process start(Path config, String index) throws IOException {

@@ -1,15 +1,14 @@
 package io.mq.shared.config;
 
 import io.mq.shared.json.JsonObject;
+import io.mq.shared.text.Suggestions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * A value in a YAML or JSON file, with its line number for errors.
@@ -19,6 +18,9 @@ import java.util.function.Consumer;
  * @param written the value as the file spells it, such as {@code 1.10}; empty for a map or list
  */
 public record ConfigValue(String path, int line, Object value, String written) {
+
+  /** More names than these would not help in one sentence. */
+  private static final int MAX_LISTED = 20;
 
   /**
    * Returns the text of a file in UTF-8, or in UTF-16 with a byte order mark.
@@ -30,29 +32,43 @@ public record ConfigValue(String path, int line, Object value, String written) {
   }
 
   /**
-   * Parses a file, which must contain an object.
+   * Parses a file of mq's own format, which must contain one object and nothing else.
    *
    * @param ifEmpty the advice for an empty file
    */
   public static ConfigValue parse(String text, boolean json, String ifEmpty)
       throws ConfigException {
-    return ConfigParser.parse(text, json, ifEmpty);
+    return object(ConfigParser.parse(text, json, true), ifEmpty);
+  }
+
+  /** Parses the first object of another program's YAML, which may have tags. */
+  public static ConfigValue parseForeign(String text, String ifEmpty) throws ConfigException {
+    return object(ConfigParser.parse(text, false, false), ifEmpty);
+  }
+
+  private static ConfigValue object(Optional<ConfigValue> found, String ifEmpty)
+      throws ConfigException {
+    ConfigValue root =
+        found.orElseThrow(() -> new ConfigException("line 1: the file is empty; " + ifEmpty));
+    root.fields();
+    return root;
   }
 
   /** Parses a YAML file that is one list, or has only comments. */
   public static List<ConfigValue> parseList(String text) throws ConfigException {
-    return ConfigParser.parseList(text);
+    Optional<ConfigValue> root = ConfigParser.parse(text, false, true);
+    if (root.isEmpty() || root.get().isBlank()) {
+      return List.of();
+    }
+    if (!(root.get().value instanceof List)) {
+      throw root.get().wrong("expected a list, in which each entry begins with \"- \"");
+    }
+    return root.get().elements();
   }
 
-  /**
-   * Warns of anything after the first document of a file, which {@link #parse} does not read.
-   *
-   * @throws ConfigException if it would change one of the {@code known} fields
-   */
-  public static void checkRest(
-      String text, boolean json, Collection<String> known, Consumer<String> warnings)
-      throws ConfigException {
-    ConfigParser.checkRest(text, json, known, warnings);
+  /** Returns true if no value is written here, or null. */
+  public boolean isBlank() {
+    return value == null || value.equals("");
   }
 
   /** Returns a field of this object, if present and not null. */
@@ -150,13 +166,23 @@ public record ConfigValue(String path, int line, Object value, String written) {
     return defaultValue;
   }
 
-  /** Reports all fields but {@code known}. */
-  void reportUnknown(Collection<String> known, Consumer<String> warnings) throws ConfigException {
+  /** Refuses any field of this object but the {@code known} ones, since it would have no effect. */
+  public void requireOnly(List<String> known) throws ConfigException {
     for (Map.Entry<String, ConfigValue> field : fields().entrySet()) {
       if (!known.contains(field.getKey())) {
-        warnings.accept(field.getValue().place() + "unknown field, ignored.");
+        throw new ConfigException(field.getValue().place() + unknown(field.getKey(), known));
       }
     }
+  }
+
+  private static String unknown(String name, List<String> known) {
+    List<String> near = Suggestions.of(name, known);
+    if (!near.isEmpty()) {
+      return "unknown field" + Suggestions.ending(near);
+    }
+    return known.size() > MAX_LISTED
+        ? "unknown field; remove it"
+        : "unknown field; remove it, or write one of " + String.join(", ", known);
   }
 
   /** Returns an error about this value. */

@@ -15,15 +15,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /**
  * Reads the configuration file of a node: the RRMQ form {@code {"addresses":[{"ip","port",
  * "internal_port"?}]}}, and optionally {@code cluster_id}, {@code timing}, {@code limits}, {@code
  * snapshots}, {@code host_names}, {@code shared_port}, {@code listen}, {@code forward}, {@code
  * fail_fast} and, in each address, {@code node}. Without {@code node} the addresses are those of
- * n1, n2, and so on. Unknown fields are ignored with a warning, because other implementations share
- * these files.
+ * n1, n2, and so on. Any other field is refused.
  */
 public final class NodeConfigReader {
 
@@ -49,19 +47,14 @@ public final class NodeConfigReader {
 
   private static final int MAX_PORT = 65_535;
 
-  private final Consumer<String> warnings;
-
-  /** A reader that reports unknown fields to {@code warnings}, one line each. */
-  public NodeConfigReader(Consumer<String> warnings) {
-    this.warnings = warnings;
-  }
+  private NodeConfigReader() {}
 
   /**
    * Reads a file.
    *
    * @param index of this node's address, from 0
    */
-  public NodeConfig read(Path file, int index) throws ConfigException {
+  public static NodeConfig read(Path file, int index) throws ConfigException {
     try {
       return parse(ConfigValue.read(file), index);
     } catch (NoSuchFileException e) {
@@ -74,11 +67,9 @@ public final class NodeConfigReader {
   }
 
   /** Parses the text of a file; see {@link #read}. */
-  public NodeConfig parse(String text, int index) throws ConfigException {
+  public static NodeConfig parse(String text, int index) throws ConfigException {
     ConfigValue root = ConfigValue.parse(text, true, "addresses is required");
-    root.reportUnknown(FIELDS, warnings);
-    // Never a refusal: a server must start after an upgrade.
-    ConfigValue.checkRest(text, true, List.of(), warnings);
+    root.requireOnly(FIELDS);
     List<NodeAddress> addresses = addresses(root);
     if (index < 0 || index >= addresses.size()) {
       throw new ConfigException(
@@ -99,9 +90,9 @@ public final class NodeConfigReader {
         addresses,
         addresses.get(index).node(),
         clusterId.isPresent() ? clusterId.get().text() : clusterId(addresses),
-        NodeTiming.read(object(root, "timing", Map.of()), warnings),
-        NodeLimits.read(object(root, "limits", Map.of()), warnings),
-        NodeSnapshots.read(object(root, "snapshots", Map.of()), warnings),
+        NodeTiming.read(object(root, "timing", Map.of())),
+        NodeLimits.read(object(root, "limits", Map.of())),
+        NodeSnapshots.read(object(root, "snapshots", Map.of())),
         hostNames,
         sharedPort.isPresent()
             ? OptionalInt.of(sharedPort.get().number(1, MAX_PORT))
@@ -116,7 +107,7 @@ public final class NodeConfigReader {
     return root.field(name).orElse(new ConfigValue(name, root.line(), defaultValue, ""));
   }
 
-  private List<NodeAddress> addresses(ConfigValue root) throws ConfigException {
+  private static List<NodeAddress> addresses(ConfigValue root) throws ConfigException {
     ConfigValue list = required(root, "addresses");
     if (list.elements().isEmpty()) {
       throw list.wrong("expected at least one address");
@@ -124,7 +115,7 @@ public final class NodeConfigReader {
     List<NodeAddress> addresses = new ArrayList<>();
     Set<String> used = new HashSet<>();
     for (ConfigValue entry : list.elements()) {
-      entry.reportUnknown(ADDRESS_FIELDS, warnings);
+      entry.requireOnly(ADDRESS_FIELDS);
       Optional<ConfigValue> name = entry.field("node");
       NodeId node = name.isPresent() ? node(name.get()) : new NodeId(addresses.size() + 1);
       String ip = host(required(entry, "ip"));

@@ -1,7 +1,6 @@
 package io.mq.shared.config;
 
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Limits on client requests.
@@ -18,9 +17,8 @@ public record NodeLimits(int maxBodyBytes, int maxInFlightRequests, int requestT
   /** 1 MiB, 1024 requests, 10 s. */
   public static final NodeLimits DEFAULT = new NodeLimits(1 << 20, 1024, 10_000);
 
-  static NodeLimits read(ConfigValue limits, Consumer<String> warnings) throws ConfigException {
-    limits.reportUnknown(
-        List.of("maxBodyBytes", "maxInFlightRequests", "requestTimeoutMillis"), warnings);
+  static NodeLimits read(ConfigValue limits) throws ConfigException {
+    limits.requireOnly(List.of("maxBodyBytes", "maxInFlightRequests", "requestTimeoutMillis"));
     return new NodeLimits(
         limits.number("maxBodyBytes", 1, MAX_BODY_BYTES, DEFAULT.maxBodyBytes),
         limits.number("maxInFlightRequests", 1, 1_000_000, DEFAULT.maxInFlightRequests),

@@ -3,7 +3,6 @@ package io.mq.shared.config;
 import io.mq.shared.json.Json;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /**
  * When a node takes a snapshot and compacts its log: as soon as one of the limits is reached.
@@ -40,9 +39,8 @@ public record NodeSnapshots(int everyBytes, int everyEntries, int segmentBytes) 
     return fields;
   }
 
-  public static NodeSnapshots read(ConfigValue snapshots, Consumer<String> warnings)
-      throws ConfigException {
-    snapshots.reportUnknown(List.of("everyBytes", "everyEntries", "segmentBytes"), warnings);
+  public static NodeSnapshots read(ConfigValue snapshots) throws ConfigException {
+    snapshots.requireOnly(List.of("everyBytes", "everyEntries", "segmentBytes"));
     return new NodeSnapshots(
         snapshots.number("everyBytes", 64 << 10, 1 << 30, DEFAULT.everyBytes),
         snapshots.number("everyEntries", 100, Integer.MAX_VALUE, DEFAULT.everyEntries),

@@ -3,7 +3,6 @@ package io.mq.shared.config;
 import io.mq.shared.json.Json;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /**
  * The timing of a replica, in milliseconds.
@@ -24,11 +23,9 @@ public record NodeTiming(
     return Json.fields(this);
   }
 
-  public static NodeTiming read(ConfigValue timing, Consumer<String> warnings)
-      throws ConfigException {
-    timing.reportUnknown(
-        List.of("tickMillis", "heartbeatMillis", "electionMinMillis", "electionMaxMillis"),
-        warnings);
+  public static NodeTiming read(ConfigValue timing) throws ConfigException {
+    timing.requireOnly(
+        List.of("tickMillis", "heartbeatMillis", "electionMinMillis", "electionMaxMillis"));
     int tick = timing.number("tickMillis", 1, 1_000, DEFAULT.tickMillis);
     int heartbeat = timing.number("heartbeatMillis", tick, 60_000, DEFAULT.heartbeatMillis);
     int min =

@@ -62,7 +62,7 @@ public final class UsersFile {
   private static final Pattern SAFE_PART =
       Pattern.compile(
           "line [0-9]+(: the file (?:is empty|exceeds|has more|has a second document|has a YAML"
-              + " tag).*| has a (?:tab|no-break).*)?");
+              + " tag).*| has a no-break.*)?");
 
   /** The lines of the file, which show how a value is spelled. */
   private final List<String> lines;
@@ -160,7 +160,7 @@ public final class UsersFile {
     // JSON is YAML, except for the tabs that may indent it.
     boolean isJson = text.stripLeading().matches("(?s)\\{\\s*\".*");
     try {
-      return ConfigParser.parseWhole(text, isJson, "write users: [] for no users");
+      return ConfigValue.parse(text, isJson, "write users: [] for no users");
     } catch (ConfigException e) {
       Matcher safe = SAFE_PART.matcher(e.getMessage());
       boolean hasLine = safe.lookingAt();
@@ -170,7 +170,8 @@ public final class UsersFile {
               : (hasLine ? safe.group() : "line 1")
                   + ": expected valid "
                   + (isJson ? "JSON" : "YAML")
-                  + " with the field users, no field twice, and quotes around \"*\"");
+                  + " with the field users, no field twice, no tab before a field, and quotes"
+                  + " around \"*\"");
     }
   }
 

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.shared.id.NodeId;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,12 +24,9 @@ final class NodeConfigReaderTest {
         {"ip":"localhost","port":8002}]}
       """;
 
-  private final List<String> warnings = new ArrayList<>();
-  private final NodeConfigReader reader = new NodeConfigReader(warnings::add);
-
   @Test
   void the_rrmq_form_is_complete_with_defaults() throws Exception {
-    NodeConfig config = reader.parse(THREE, 1);
+    NodeConfig config = NodeConfigReader.parse(THREE, 1);
 
     assertEquals(
         List.of(
@@ -43,22 +40,21 @@ final class NodeConfigReaderTest {
     assertEquals(NodeTiming.DEFAULT, config.timing());
     assertEquals(NodeLimits.DEFAULT, config.limits());
     assertEquals(NodeSnapshots.DEFAULT, config.snapshots());
-    assertEquals(List.of(), warnings);
   }
 
   @Test
   void a_node_listens_at_its_own_address_unless_another_is_named() throws Exception {
-    NodeConfig config = reader.parse("{\"listen\":\"0.0.0.0\"," + THREE.substring(1), 2);
+    NodeConfig config = NodeConfigReader.parse("{\"listen\":\"0.0.0.0\"," + THREE.substring(1), 2);
 
     assertEquals("0.0.0.0", config.listenIp());
     assertEquals("http://localhost:8002", config.selfAddress().clientUrl());
-    assertEquals("localhost", reader.parse(THREE, 2).listenIp());
+    assertEquals("localhost", NodeConfigReader.parse(THREE, 2).listenIp());
   }
 
   @Test
   void optional_settings_are_read() throws Exception {
     NodeConfig config =
-        reader.parse(
+        NodeConfigReader.parse(
             """
             {"addresses":[{"ip":"127.0.0.1","port":1,"internal_port":2}],
              "cluster_id":"blue","host_names":["queue.example"],"fail_fast":true,
@@ -78,26 +74,30 @@ final class NodeConfigReaderTest {
 
   @Test
   void the_default_cluster_id_depends_on_the_addresses() throws Exception {
-    String id = reader.parse(THREE, 0).clusterId();
+    String id = NodeConfigReader.parse(THREE, 0).clusterId();
 
-    assertEquals(id, reader.parse(THREE, 2).clusterId());
-    assertNotEquals(id, reader.parse(THREE.replace("8002", "8003"), 2).clusterId());
+    assertEquals(id, NodeConfigReader.parse(THREE, 2).clusterId());
+    assertNotEquals(id, NodeConfigReader.parse(THREE.replace("8002", "8003"), 2).clusterId());
   }
 
   @Test
-  void unknown_fields_are_ignored_with_a_warning() throws Exception {
-    reader.parse(
-        """
-        {"addresses":[{"ip":"h","port":1,"zone":"a"}],"colour":"red","limits":{"maxFun":1}}
-        """,
-        0);
-
-    assertEquals(
-        List.of(
-            "line 1, field colour: unknown field, ignored.",
-            "line 1, field addresses[0].zone: unknown field, ignored.",
-            "line 1, field limits.maxFun: unknown field, ignored."),
-        warnings);
+  void a_part_without_an_effect_is_refused() {
+    Map.of(
+            "{\"fail_fats\":true," + THREE.substring(1),
+            "line 1, field fail_fats: unknown field; did you mean fail_fast?",
+            "{\"limits\":{\"maxBodyByte\":1}," + THREE.substring(1),
+            "line 1, field limits.maxBodyByte: unknown field; did you mean maxBodyBytes?",
+            THREE.replace("8002", "8002,\"zone\":1"),
+            "line 4, field addresses[2].zone: unknown field; remove it, or write one of node, ip,"
+                + " port, internal_port",
+            THREE + "{\"forward\":true}",
+            "line 5: the file has a second document; move its content into the first")
+        .forEach(
+            (text, error) ->
+                assertEquals(
+                    error,
+                    assertThrows(ConfigException.class, () -> NodeConfigReader.parse(text, 0))
+                        .getMessage()));
   }
 
   @ParameterizedTest
@@ -137,7 +137,7 @@ final class NodeConfigReaderTest {
             + " | line 1, field cluster_id: expected a name; got \" \"",
       })
   void errors_name_the_field(String text, String expected) {
-    ConfigException e = assertThrows(ConfigException.class, () -> reader.parse(text, 0));
+    ConfigException e = assertThrows(ConfigException.class, () -> NodeConfigReader.parse(text, 0));
 
     assertEquals(expected, e.getMessage());
   }
@@ -145,7 +145,8 @@ final class NodeConfigReaderTest {
   @Test
   void syntax_errors_name_the_line() {
     ConfigException e =
-        assertThrows(ConfigException.class, () -> reader.parse("{\n\"addresses\":[\n,]}", 0));
+        assertThrows(
+            ConfigException.class, () -> NodeConfigReader.parse("{\n\"addresses\":[\n,]}", 0));
 
     assertTrue(e.getMessage().startsWith("line 3: invalid JSON: "), e.getMessage());
   }
@@ -153,7 +154,8 @@ final class NodeConfigReaderTest {
   @ParameterizedTest
   @CsvSource({"-1", "3"})
   void an_invalid_index_is_rejected_with_the_range(int index) {
-    ConfigException e = assertThrows(ConfigException.class, () -> reader.parse(THREE, index));
+    ConfigException e =
+        assertThrows(ConfigException.class, () -> NodeConfigReader.parse(THREE, index));
 
     assertEquals("INDEX must be from 0 to 2; got " + index, e.getMessage());
   }
@@ -162,7 +164,8 @@ final class NodeConfigReaderTest {
   void a_missing_file_is_named(@TempDir Path folder) {
     Path missing = folder.resolve("none.json");
 
-    ConfigException e = assertThrows(ConfigException.class, () -> reader.read(missing, 0));
+    ConfigException e =
+        assertThrows(ConfigException.class, () -> NodeConfigReader.read(missing, 0));
 
     assertEquals("config " + missing + " does not exist", e.getMessage());
   }

@@ -115,13 +115,17 @@ public record FaultKind(
     return impacts.contains(impact);
   }
 
+  public List<String> settingNames() {
+    return settings.stream().map(Setting::name).toList();
+  }
+
   /** Returns its setting of that name. */
   public Optional<Setting<?>> setting(String field) {
     return settings.stream().filter(each -> each.name().equals(field)).findFirst();
   }
 
   /**
-   * Reads its settings. {@link UnknownFields} checks the names that a user has given.
+   * Reads its settings. The caller refuses other names than {@link #settingNames}.
    *
    * @throws IllegalArgumentException if they are invalid
    */

@@ -2,7 +2,7 @@ package io.mq.ctl.chaos.faults;
 
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.system.Need;
-import io.mq.ctl.support.Suggestions;
+import io.mq.shared.text.Suggestions;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;

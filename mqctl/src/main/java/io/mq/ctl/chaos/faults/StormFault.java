@@ -61,6 +61,11 @@ public final class StormFault {
         .map(it -> it.settings().get(SITUATION));
   }
 
+  static boolean isToldToStopNodes(PlannedFault fault) {
+    return fault.settings().has(STEPS)
+        && fault.settings().get(STEPS).stream().anyMatch(it -> it.outage().stopsNodes());
+  }
+
   static boolean needs(PlannedFault fault, Need need) {
     return of(fault).stream()
         .flatMap(

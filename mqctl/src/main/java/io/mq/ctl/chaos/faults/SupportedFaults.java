@@ -5,8 +5,8 @@ import io.mq.ctl.chaos.system.Need;
 import io.mq.ctl.chaos.system.Offers;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.support.ClusterException;
-import io.mq.ctl.support.Suggestions;
 import io.mq.shared.fault.MessageType;
+import io.mq.shared.text.Suggestions;
 import java.util.List;
 import java.util.Optional;
 
@@ -75,6 +75,11 @@ public record SupportedFaults(Traits traits) {
       Optional<String> misfit = StormFault.of(fault).flatMap(it -> StormFault.misfit(it, traits));
       if (misfit.isPresent()) {
         throw ClusterException.usage(misfit.get());
+      }
+      if (!traits.keepsData() && StormFault.isToldToStopNodes(fault)) {
+        throw ClusterException.usage(
+            "the steps kill and power-loss of a storm need keeps_data: true in the cluster file;"
+                + " add that, or remove them.");
       }
       fault.cue().aim().ifPresent(aim -> requirePoint(fault, aim));
       if (Effects.needsSandbox(fault) && traits.offers().lacking().containsKey(Need.SANDBOX)) {

@@ -99,6 +99,12 @@ public record RunFolder(Path path) {
     return folder;
   }
 
+  /** Returns true for the schedule that a run has saved in its folder. */
+  public static boolean isSchedule(Path file) {
+    RunFolder folder = new RunFolder(file.toAbsolutePath().resolveSibling(""));
+    return folder.schedule().equals(file.toAbsolutePath()) && Files.exists(folder.history());
+  }
+
   public Path history() {
     return path.resolve("history.jsonl");
   }

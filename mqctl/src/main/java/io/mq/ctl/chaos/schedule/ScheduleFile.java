@@ -6,8 +6,8 @@ import io.mq.ctl.chaos.faults.FaultNames;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.PlannedFault.Trigger;
 import io.mq.ctl.chaos.faults.Settings;
+import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.chaos.faults.SupportedFaults;
-import io.mq.ctl.chaos.faults.UnknownFields;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.os.point.Point;
 import io.mq.ctl.os.point.PointPattern;
@@ -50,11 +50,12 @@ import java.util.stream.Stream;
  * </pre>
  *
  * {@code at} and {@code for} default to 0s; {@code nodes} takes the same selectors as commands. All
- * other fields are those of a {@link Cue}, or settings of the kind.
+ * other fields are those of a {@link Cue}, or settings of the kind. A field that would have no
+ * effect is refused, except in the schedule of a saved run.
  */
 public final class ScheduleFile {
 
-  private static final Set<String> KNOWN = Set.of("seed", "duration", "linger", "faults");
+  private static final List<String> KNOWN = List.of("seed", "duration", "linger", "faults");
 
   private static final String REPEATED = "repeated";
   private static final int MAX_TIMES = 1_000_000;
@@ -75,8 +76,8 @@ public final class ScheduleFile {
   }
 
   /** Reads the schedule of a saved run, without the fields that the run has ignored. */
-  public static Schedule readSaved(Path file) throws ConfigException {
-    return read(file, true, () -> SupportedFaults.ALL, _ -> {});
+  public static Schedule readSaved(Path file, Consumer<String> warnings) throws ConfigException {
+    return read(file, true, () -> SupportedFaults.ALL, warnings);
   }
 
   private static Schedule read(
@@ -110,16 +111,7 @@ public final class ScheduleFile {
       String text, boolean isSaved, Supplier<SupportedFaults> system, Consumer<String> warnings)
       throws ConfigException {
     ConfigValue root = ConfigValue.parse(text, false, "the field duration is required");
-    ConfigValue.checkRest(
-        text,
-        false,
-        Stream.concat(KNOWN.stream(), PlannedFault.FIELDS.stream()).toList(),
-        warnings);
-    for (Map.Entry<String, ConfigValue> field : root.fields().entrySet()) {
-      if (!KNOWN.contains(field.getKey())) {
-        throw field.getValue().wrong("unknown field; expected seed, duration, linger or faults");
-      }
-    }
+    root.requireOnly(KNOWN);
     Optional<ConfigValue> seed = root.field("seed");
     if (seed.isPresent() && seed.get().wholeNumber().isEmpty()) {
       throw seed.get().wrong("expected a whole number");
@@ -160,26 +152,18 @@ public final class ScheduleFile {
     Optional<ConfigValue> when = fault.field("when");
     FaultNames.Meaning meaning = FaultNames.meaning(name.text());
     Map<String, String> settings = new LinkedHashMap<>(meaning.settings());
-    Set<String> common = new HashSet<>();
-    if (meaning.forMillis() > 0) {
-      common.add("for");
-    }
-    for (Map.Entry<String, ConfigValue> field : fault.fields().entrySet()) {
-      String key = field.getKey();
-      // Without a point, times is one more field that the fault does not have.
-      boolean isCommon =
-          PlannedFault.FIELDS.contains(key)
-              && (!key.equals("times") || fault.field("before").isPresent());
-      if (field.getValue().value() == null) {
-        warnings.accept(field.getValue().place() + "no value, ignored.");
-      } else if (isCommon) {
-        common.add(key);
-      } else if (!isSaved || kind.setting(key).isPresent()) {
-        settings.put(key, text(field.getValue()));
+    try {
+      requireEffects(fault, kind);
+    } catch (ConfigException e) {
+      if (!isSaved) {
+        throw e;
       }
+      warnings.accept(e.getMessage().split(";")[0] + ", which has no effect, as in the saved run.");
     }
-    if (!isSaved) {
-      rejectStrays(fault, kind, common);
+    for (String key : fault.fields().keySet()) {
+      if (kind.setting(key).isPresent() && fault.field(key).isPresent()) {
+        settings.put(key, text(fault.fields().get(key)));
+      }
     }
     return new PlannedFault(
         millis(fault, "at"),
@@ -187,39 +171,38 @@ public final class ScheduleFile {
         kind,
         meaning.name(),
         nodes.isPresent() ? selectors(nodes.get()) : anyNode(fault),
-        settings(fault, kind, settings, common, warnings),
+        settings(fault, kind, settings),
         optionalMillis(fault, "for").orElse(meaning.forMillis()),
         cue(fault));
   }
 
-  /**
-   * Within braces, YAML reads {@code nodes: n1, n2} and {@code for:1s} as fields without a value.
-   */
-  private static void rejectStrays(ConfigValue fault, FaultKind kind, Set<String> common)
-      throws ConfigException {
-    Map.Entry<String, ConfigValue> last = null;
-    for (Map.Entry<String, ConfigValue> field : fault.fields().entrySet()) {
-      ConfigValue value = field.getValue();
-      if (!"".equals(value.value()) || PlannedFault.FIELDS.contains(field.getKey())) {
-        last = value.value() == null ? null : field;
-      } else if (lacksSpace(field.getKey(), kind, common)) {
-        throw new ConfigException(value.place() + "a space must follow the colon");
-      } else if (last != null
-          && last.getValue().line() == value.line()
-          && UnknownFields.continues(kind, last.getKey(), text(last.getValue()), field.getKey())) {
+  private static void requireEffects(ConfigValue fault, FaultKind kind) throws ConfigException {
+    for (ConfigValue field : fault.fields().values()) {
+      if (field.isBlank()) {
+        // Within braces, YAML reads "nodes: n1, n2" and "for:1s" as fields without a value.
         throw new ConfigException(
-            value.place()
-                + "this is a field without a value; give it one, or write a list in brackets, as in"
-                + " [n1, n2]");
+            field.place()
+                + "a field without a value; put a space after each colon, and a list in brackets");
       }
     }
-  }
-
-  /** A remark may have a colon too, as in a time of day or a URL. */
-  private static boolean lacksSpace(String stray, FaultKind kind, Set<String> common) {
-    String name = stray.substring(0, Math.max(0, stray.indexOf(':')));
-    return kind.setting(name).isPresent()
-        || (PlannedFault.FIELDS.contains(name) && !common.contains(name));
+    fault.requireOnly(
+        Stream.concat(PlannedFault.FIELDS.stream(), kind.settingNames().stream()).toList());
+    Optional<ConfigValue> times = fault.field("times");
+    if (times.isPresent() && fault.field("before").isEmpty()) {
+      throw new ConfigException(times.get().place() + "requires the field before");
+    }
+    if (kind.equals(StormFault.KIND)) {
+      Optional<ConfigValue> nodes = fault.field("nodes");
+      // Saved schedules name the nodes of every fault, and those of a storm with these words.
+      if (nodes.isPresent() && !List.of("all", "random").contains(selectors(nodes.get()))) {
+        throw new ConfigException(nodes.get().place() + "a storm chooses its own nodes; remove it");
+      }
+      Optional<ConfigValue> steps = fault.field(StormFault.STEPS.name());
+      Optional<ConfigValue> situation = fault.field(StormFault.SITUATION.name());
+      if (steps.isPresent() && !situation.map(ConfigValue::written).orElse("").equals("random")) {
+        throw new ConfigException(steps.get().place() + "requires situation: random");
+      }
+    }
   }
 
   /** A list names nodes, and a list of lists the groups of a partition. */
@@ -323,17 +306,10 @@ public final class ScheduleFile {
     return kind.get();
   }
 
-  private static Settings settings(
-      ConfigValue fault,
-      FaultKind kind,
-      Map<String, String> written,
-      Set<String> common,
-      Consumer<String> warnings)
+  private static Settings settings(ConfigValue fault, FaultKind kind, Map<String, String> written)
       throws ConfigException {
     try {
-      return kind.read(
-          UnknownFields.check(
-              kind, written, common, warning -> warnings.accept(fault.place() + warning)));
+      return kind.read(written);
     } catch (IllegalArgumentException e) {
       throw new ConfigException(fault.place() + e.getMessage());
     }

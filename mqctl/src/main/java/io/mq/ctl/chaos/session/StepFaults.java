@@ -10,7 +10,6 @@ import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.Settings;
 import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.faults.Target;
-import io.mq.ctl.chaos.faults.UnknownFields;
 import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.cluster.fault.Link;
@@ -23,6 +22,7 @@ import io.mq.shared.fault.Effect.Block;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
+import io.mq.shared.text.Suggestions;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -175,16 +175,21 @@ final class StepFaults {
                     nodes.select(word.group()).stream()
                         .map(NodeId::toString)
                         .collect(Collectors.joining(" ")));
+    for (String field : settings.keySet()) {
+      if (kind.setting(field).isEmpty()) {
+        throw ClusterException.usage(
+            name
+                + " has no setting "
+                + field
+                + Suggestions.ending(Suggestions.of(field, kind.settingNames())));
+      }
+    }
     FaultNames.Meaning meaning = FaultNames.meaning(name);
     Map<String, String> all = new LinkedHashMap<>(meaning.settings());
     all.putAll(settings);
     PlannedFault fault;
     try {
-      Set<String> common = Set.of("nodes", "for");
-      Settings values =
-          kind.read(
-              UnknownFields.check(
-                  kind, all, common, warning -> System.err.println("mqctl: " + warning)));
+      Settings values = kind.read(all);
       fault = new PlannedFault(0, Optional.empty(), kind, meaning.name(), resolved, values, 0, cue);
     } catch (IllegalArgumentException e) {
       throw ClusterException.usage(name + ": " + e.getMessage() + ".");

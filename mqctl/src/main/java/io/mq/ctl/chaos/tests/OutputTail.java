@@ -1,8 +1,8 @@
 package io.mq.ctl.chaos.tests;
 
+import io.mq.shared.text.UserText;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -56,7 +56,7 @@ final class OutputTail {
     byte[] bytes = new byte[size];
     System.arraycopy(ring, start, bytes, 0, size - start);
     System.arraycopy(ring, 0, bytes, size - start, start);
-    return new String(bytes, StandardCharsets.UTF_8);
+    return UserText.decodeLeniently(bytes);
   }
 
   /** Returns printable lines of a limited length. */
@@ -65,11 +65,7 @@ final class OutputTail {
     if (isCut()) {
       lines.add("[" + (total - MAX_BYTES) + " earlier bytes were dropped]");
     }
-    raw()
-        .replaceFirst("^\\x{FEFF}", "")
-        .stripTrailing()
-        .lines()
-        .forEach(line -> lines.add(line(line)));
+    raw().stripTrailing().lines().forEach(line -> lines.add(line(line)));
     return lines;
   }
 

@@ -1,8 +1,10 @@
 package io.mq.ctl.chaos.tests;
 
+import io.mq.shared.text.UserText;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -147,15 +149,10 @@ final class Reports {
 
   /** Opens a report as text. The runners of .NET begin it with a byte order mark. */
   static BufferedReader open(Path file) throws IOException {
-    BufferedReader in =
-        new BufferedReader(
-            new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8));
+    InputStream in = Files.newInputStream(file);
     try {
-      in.mark(1);
-      if (in.read() != '\uFEFF') {
-        in.reset();
-      }
-      return in;
+      return new BufferedReader(
+          new InputStreamReader(UserText.unmarked(in), StandardCharsets.UTF_8));
     } catch (IOException e) {
       in.close();
       throw e;

@@ -9,6 +9,7 @@ import io.mq.shared.history.HistoryFormatException;
 import io.mq.shared.history.HistoryReader;
 import io.mq.shared.history.JsonEntries;
 import io.mq.shared.history.Operation;
+import io.mq.shared.text.UserText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,7 +29,6 @@ import java.util.regex.Pattern;
 public final class HistoryFile {
 
   private static final int HEAD_BYTES = 64 << 10;
-  private static final String BYTE_ORDER_MARK = "\uFEFF";
 
   /** An array of objects, or a line with a type but without the fields of our own format. */
   private static final Pattern JSON =
@@ -60,23 +60,17 @@ public final class HistoryFile {
   public static History read(Path file, Optional<String> workload, Map<String, String> options)
       throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
-      return new HistoryFile(file, workload, options).read(in);
+      return new HistoryFile(file, workload, options).read(UserText.unmarked(in));
     }
   }
 
   private History read(InputStream rest) throws IOException {
     byte[] bytes = rest.readNBytes(HEAD_BYTES);
     String head = new String(bytes, StandardCharsets.UTF_8);
-    int skipped = 0;
-    if (head.startsWith(BYTE_ORDER_MARK)) {
-      head = head.substring(1);
-      skipped = BYTE_ORDER_MARK.getBytes(StandardCharsets.UTF_8).length;
-    }
     if (head.isBlank() && bytes.length < HEAD_BYTES) {
       throw new HistoryFormatException(file + ": the file is empty");
     }
-    InputStream in =
-        new SequenceInputStream(new ByteArrayInputStream(bytes, skipped, bytes.length), rest);
+    InputStream in = new SequenceInputStream(new ByteArrayInputStream(bytes), rest);
     if (JSON.matcher(head).lookingAt()) {
       return translate(new JsonEntries(in));
     }

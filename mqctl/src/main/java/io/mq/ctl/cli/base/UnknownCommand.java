@@ -2,7 +2,7 @@ package io.mq.ctl.cli.base;
 
 import io.mq.ctl.chaos.faults.FaultWords;
 import io.mq.ctl.cluster.script.Keywords;
-import io.mq.ctl.support.Suggestions;
+import io.mq.shared.text.Suggestions;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package io.mq.ctl.cli.base;
 
-import io.mq.ctl.support.Suggestions;
+import io.mq.shared.text.Suggestions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

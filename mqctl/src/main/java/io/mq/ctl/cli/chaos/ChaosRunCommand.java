@@ -5,6 +5,7 @@ import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultNames;
 import io.mq.ctl.chaos.faults.SupportedFaults;
+import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.launch.ChaosLauncher;
 import io.mq.ctl.chaos.launch.Choices;
 import io.mq.ctl.chaos.load.Connector;
@@ -194,7 +195,10 @@ final class ChaosRunCommand extends JudgingCommand {
     if (schedule != null) {
       choices.schedule =
           Optional.of(
-              ScheduleFile.read(schedule, () -> new SupportedFaults(traits(choices)), this::warn));
+              RunFolder.isSchedule(schedule)
+                  ? ScheduleFile.readSaved(schedule, this::warn)
+                  : ScheduleFile.read(
+                      schedule, () -> new SupportedFaults(traits(choices)), this::warn));
     }
   }
 

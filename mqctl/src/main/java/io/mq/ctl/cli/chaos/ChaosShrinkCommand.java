@@ -103,7 +103,7 @@ final class ChaosShrinkCommand extends BaseCommand {
             .filter(_ -> spec.tests().isPresent())
             .map(violation -> violation.text("topic", ""))
             .findFirst();
-    Schedule failing = ScheduleFile.readSaved(folder.schedule());
+    Schedule failing = ScheduleFile.readSaved(folder.schedule(), _ -> {});
     Trial trial = repeat(spec, failing, Files.createDirectories(folder.path().resolve("shrink")));
     ChaosLauncher launcher = ChaosCommand.launcher(this, trial);
     ScheduleShrinker shrinker =

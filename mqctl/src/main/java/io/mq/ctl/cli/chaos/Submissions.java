@@ -2,9 +2,9 @@ package io.mq.ctl.cli.chaos;
 
 import io.mq.ctl.cluster.compose.ComposeFile;
 import io.mq.ctl.cluster.config.Fields;
-import io.mq.ctl.support.Suggestions;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.ConfigValue;
+import io.mq.shared.text.Suggestions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +61,7 @@ record Submissions(List<Path> files, List<Path> skipped) {
   static Optional<String> typo(Path file) {
     String command = Fields.COMMAND.name();
     try {
-      Set<String> keys = ConfigValue.parse(text(file), false, "").fields().keySet();
+      Set<String> keys = ConfigValue.parseForeign(ConfigValue.read(file), "").fields().keySet();
       return keys.stream()
           .filter(it -> keys.contains("nodes") && !keys.contains(command))
           .filter(it -> Math.abs(it.length() - command.length()) <= 1)
@@ -72,17 +72,13 @@ record Submissions(List<Path> files, List<Path> skipped) {
     }
   }
 
-  private static String text(Path file) throws IOException, ConfigException {
-    return ConfigValue.read(file).replace("\uFEFF", "");
-  }
-
   private static List<Path> withKey(List<Path> files, String... keys) {
     return files.stream().filter(file -> hasKey(file, keys)).toList();
   }
 
   private static boolean hasKey(Path file, String... keys) {
     try {
-      return ComposeFile.hasKey(text(file), keys);
+      return ComposeFile.hasKey(ConfigValue.read(file), keys);
     } catch (IOException | ConfigException e) {
       return false;
     }

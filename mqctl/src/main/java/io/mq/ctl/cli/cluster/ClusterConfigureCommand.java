@@ -57,8 +57,7 @@ final class ClusterConfigureCommand extends BaseCommand {
 
   @Override
   protected ExitCode run() throws ConfigException {
-    ServersFile servers =
-        ServersFile.read(requireFile(file), new ServerNames(folder, this::note), this::warn);
+    ServersFile servers = ServersFile.read(requireFile(file), new ServerNames(folder, this::note));
     ServerFiles files = new ServerFiles(folder, servers);
     if (backup != null) {
       var _ = Backup.verify(requireFile(backup));

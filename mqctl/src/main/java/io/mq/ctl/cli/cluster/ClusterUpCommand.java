@@ -8,10 +8,10 @@ import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cli.observe.StatusCommand;
 import io.mq.ctl.cli.output.Table;
+import io.mq.ctl.cluster.ChangedSettings;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.ClusterUsers;
 import io.mq.ctl.cluster.Clusters;
-import io.mq.ctl.cluster.IgnoredSettings;
 import io.mq.ctl.cluster.StateHome;
 import io.mq.ctl.cluster.UpPlan;
 import io.mq.ctl.cluster.admin.AccessFindings;
@@ -19,6 +19,7 @@ import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.backup.Backup;
 import io.mq.ctl.cluster.change.HelmInstall;
 import io.mq.ctl.cluster.change.PodRestore;
+import io.mq.ctl.cluster.change.RollingRestart;
 import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.cluster.config.Fields;
@@ -36,6 +37,7 @@ import io.mq.shared.backup.BackupSummary;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.NodeTiming;
 import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.AdminState;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,8 +56,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Start a cluster and wait until its leader has committed",
       "",
-      "Leaves running nodes alone, so the command can be repeated. Without options, it",
-      "starts the default cluster, or the only one."
+      "Leaves running nodes alone, unless they must get users, so the command can be",
+      "repeated. Without options, it starts the default cluster, or the only one."
     },
     footer = {
       "  mqctl cluster up -n 5",
@@ -154,6 +156,9 @@ final class ClusterUpCommand extends BaseCommand {
     if (tls) {
       settings = Optional.of(settings.orElseGet(() -> ClusterFile.ofSize(size(cluster))).withTls());
     }
+    if (!temporary) {
+      requireSameSettings(cluster, settings);
+    }
     settings = withUsers(cluster, settings);
     if (temporary) {
       settings =
@@ -194,6 +199,11 @@ final class ClusterUpCommand extends BaseCommand {
                 .flatMap(given -> given.description().find(Fields.START_TIMEOUT))
                 .orElse(timeoutMillis("60s") + firstElection);
     Cluster started = up(cluster, settings, millis);
+    boolean wantsUsers =
+        users != null || settings.flatMap(it -> it.description().get(Fields.USERS)).isPresent();
+    if (wasRunning && wantsUsers) {
+      closeToStrangers(started, millis);
+    }
     ClusterHealth health = started.health();
     printer().rows(StatusCommand.table(started, health, isTable()));
     AccessFindings.of(started.state(), health).forEach(finding -> warn(finding.sentence()));
@@ -204,9 +214,6 @@ final class ClusterUpCommand extends BaseCommand {
             url -> note("Clients and AWS SDKs for SQS reach any running node at " + url + "."));
     started.state().credentials().ca().ifPresent(ca -> note("Clients must trust " + ca + "."));
     restored.ifPresent(this::noteRestored);
-    if (existed) {
-      noteIgnoredSettings(cluster, settings);
-    }
     if (!wasRunning && !temporary) {
       noteNextCluster(cluster);
     }
@@ -221,21 +228,34 @@ final class ClusterUpCommand extends BaseCommand {
   }
 
   /** Without this, a user who has changed the file would take the old cluster for the new one. */
-  private void noteIgnoredSettings(String cluster, Optional<ClusterFile> settings) {
+  private void requireSameSettings(String cluster, Optional<ClusterFile> settings) {
     ClusterFolder folder = context().clusters().home().folder(cluster);
-    ClusterState state = context().clusters().open(folder).layout();
-    List<String> ignored = List.of();
-    if (files.source().isPresent()) {
-      ignored = IgnoredSettings.of(settings.orElseThrow(), state, folder);
-    } else if (electionTimeout != null && IgnoredSettings.hasOtherTiming(state, timing())) {
-      ignored = List.of("--election-timeout");
+    if (!folder.exists()) {
+      return;
     }
-    if (!ignored.isEmpty()) {
-      noteWrapped(
-          ("Cluster %1$s exists, so these changed settings are ignored: %2$s. To use them, choose"
-                  + " another name, or first delete the cluster and its data with mqctl cluster"
-                  + " down %1$s --purge.")
-              .formatted(cluster, String.join(", ", ignored)));
+    context().clusters().check(cluster, settings, Optional.ofNullable(backup));
+    ClusterState state = context().clusters().open(folder).layout();
+    List<String> changed = List.of();
+    if (files.source().isPresent()) {
+      changed = ChangedSettings.of(settings.orElseThrow(), state, folder);
+    } else if (electionTimeout != null && ChangedSettings.hasOtherTiming(state, timing())) {
+      changed = List.of("--election-timeout");
+    }
+    if (!changed.isEmpty()) {
+      throw ClusterException.usage(
+          ("cluster %1$s exists, and cannot change these settings: %2$s. To start it as it is, run"
+                  + " mqctl cluster up --name %1$s; to use them, choose another --name, or first"
+                  + " delete the cluster and its data with mqctl cluster down %1$s --purge.")
+              .formatted(cluster, String.join(", ", changed)));
+    }
+  }
+
+  /** A node reads its option for users only when it starts. */
+  private void closeToStrangers(Cluster cluster, long millis) {
+    if (cluster.health().nodes().stream()
+        .anyMatch(node -> node.state().flatMap(AdminState::users).isEmpty())) {
+      List<NodeId> restarted = RollingRestart.run(cluster, STOP_MILLIS, millis, progress());
+      note("Restarted " + names(restarted) + ", one at a time, so that they serve only users.");
     }
   }
 
@@ -474,9 +494,6 @@ final class ClusterUpCommand extends BaseCommand {
             + " would be started.");
     if (plan.trouble().isPresent()) {
       throw plan.trouble().get();
-    }
-    if (!plan.isNew()) {
-      noteIgnoredSettings(cluster, settings);
     }
     return ExitCode.OK;
   }

@@ -1,8 +1,8 @@
 package io.mq.ctl.cluster.compose;
 
+import io.mq.shared.text.UserText;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -48,8 +48,7 @@ final class BuildContext {
             .filter(Files::isRegularFile)
             .findFirst();
     if (own.isPresent()) {
-      new String(Files.readAllBytes(own.get()), StandardCharsets.UTF_8)
-          .replaceFirst("^\\x{FEFF}", "")
+      UserText.decodeLeniently(Files.readAllBytes(own.get()))
           .lines()
           .filter(line -> !line.startsWith("#") && !line.isBlank())
           .forEach(lines::add);

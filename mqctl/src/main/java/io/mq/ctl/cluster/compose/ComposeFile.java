@@ -38,7 +38,7 @@ public final class ComposeFile {
       return Files.isDirectory(file) && hasDefaultFile(file); // A pipe can be read only once.
     }
     try {
-      String text = ConfigValue.read(file).replace("\uFEFF", "");
+      String text = ConfigValue.read(file);
       return hasKey(text, "services", "include") && !hasKey(text, "nodes", "addresses");
     } catch (IOException | ConfigException e) {
       return false; // The reader of cluster files says why.
@@ -56,7 +56,7 @@ public final class ComposeFile {
   /** Returns true if a file has one of these keys at its top level. */
   public static boolean hasKey(String text, String... keys) {
     try {
-      return Stream.of(keys).anyMatch(ConfigValue.parse(text, false, "").fields()::containsKey);
+      return Stream.of(keys).anyMatch(ConfigValue.parseForeign(text, "").fields()::containsKey);
     } catch (ConfigException e) {
       // A compose file may have anchors and tags that our parser refuses, or a mistake.
       Matcher first = FIRST_LINE.matcher(text);
@@ -99,7 +99,7 @@ public final class ComposeFile {
     Path absolute = file.toAbsolutePath().normalize();
     try {
       ConfigValue project =
-          Values.unescaped(ConfigValue.parse(resolved, false, "services is required"));
+          Values.unescaped(ConfigValue.parseForeign(resolved, "services is required"));
       return new Translation(
               project,
               source.without(),

@@ -2,7 +2,6 @@ package io.mq.ctl.cluster.config;
 
 import io.mq.ctl.cluster.config.ClusterFile.Node;
 import io.mq.ctl.cluster.config.ClusterFile.NodeOverrides;
-import io.mq.ctl.support.Suggestions;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.ConfigValue;
 import io.mq.shared.config.InitialState;
@@ -24,7 +23,7 @@ import java.util.stream.Stream;
 
 /**
  * Reads cluster files in YAML or, if the file name ends in {@code .json}, in JSON. Also accepts the
- * configuration files of nodes, with {@code addresses}.
+ * {@code addresses} of RRMQ. A file is refused if a part of it would have no effect.
  */
 public final class ClusterFileReader {
 
@@ -38,21 +37,21 @@ public final class ClusterFileReader {
       List.of(
           "ip", "port", "internal_port", "timing", "heap", "jvm_options", "data", "term", "log");
 
-  /** Fields of node configuration files that do not apply to a cluster. */
-  private static final Set<String> NODE_CONFIG_FIELDS = Set.of("cluster_id", "limits", "node");
+  /** How the addresses in a sandbox begin. A file may state the one that a node gets anyway. */
+  private static final String SANDBOX_NETWORK = "10.77.0.";
 
   private final Consumer<String> warnings;
-  private final Set<String> readByCaller;
+  private final List<String> fieldsOfNode;
 
-  /** A reader that reports ignored fields to {@code warnings}, one sentence each. */
+  /** A reader that tells {@code warnings} how it has understood ambiguous relative paths. */
   public ClusterFileReader(Consumer<String> warnings) {
-    this(warnings, Set.of());
+    this(warnings, List.of());
   }
 
-  /** A reader that does not report fields that its caller reads. */
-  ClusterFileReader(Consumer<String> warnings, Set<String> readByCaller) {
+  /** A reader whose caller reads further fields of each node. */
+  ClusterFileReader(Consumer<String> warnings, List<String> readByCaller) {
     this.warnings = warnings;
-    this.readByCaller = readByCaller;
+    fieldsOfNode = Stream.concat(FIELDS_OF_NODE.stream(), readByCaller.stream()).toList();
   }
 
   /** Makes something of a parsed file. */
@@ -91,16 +90,14 @@ public final class ClusterFileReader {
     return parse(json, true).at(folder, warnings);
   }
 
-  private ConfigValue root(String text, boolean json) throws ConfigException {
-    ConfigValue root = ConfigValue.parse(text, json, "nodes is required");
-    ConfigValue.checkRest(text, json, FIELDS, warnings);
-    return root;
+  private static ConfigValue root(String text, boolean json) throws ConfigException {
+    return ConfigValue.parse(text, json, "nodes is required");
   }
 
   private ClusterFile cluster(ConfigValue root) throws ConfigException {
-    warnOfUnknown(root, FIELDS);
+    root.requireOnly(FIELDS);
     List<Node> nodes = nodes(root);
-    ClusterFile file = new ClusterFile(Description.read(root, warnings), nodes);
+    ClusterFile file = new ClusterFile(Description.read(root), nodes);
     Optional<Integer> shared = file.description().find(Fields.SHARED_PORT);
     if (shared.isPresent()
         && nodes.stream()
@@ -181,16 +178,27 @@ public final class ClusterFileReader {
     }
     List<Node> read = new ArrayList<>();
     Set<String> taken = new HashSet<>();
-    boolean isSandboxed = Fields.SANDBOX.read(root, warnings).orElseThrow();
+    boolean isSandboxed = Fields.SANDBOX.read(root).orElseThrow();
     for (ConfigValue element : list.elements()) {
       read.add(node(element, addresses.isPresent(), isSandboxed ? new HashSet<>() : taken));
+      String own = SANDBOX_NETWORK + read.size();
+      if (isSandboxed && !List.of(Node.ANY.ip(), own).contains(read.getLast().ip())) {
+        throw new ConfigException(
+            element.fields().get("ip").place() + "a sandbox gives the node " + own + "; remove it");
+      }
+      for (Field<?> field : List.of(Fields.TIMING, Fields.HEAP, Fields.JVM_OPTIONS)) {
+        Optional<ConfigValue> found = element.field(field.name());
+        if (found.isPresent() && root.field(Fields.COMMAND.name()).isPresent()) {
+          throw new ConfigException(found.get().place() + Description.ONLY_MQNODE);
+        }
+      }
     }
     return read;
   }
 
   private Node node(ConfigValue element, boolean isAddress, Set<String> taken)
       throws ConfigException {
-    warnOfUnknown(element, FIELDS_OF_NODE);
+    element.requireOnly(fieldsOfNode);
     Optional<ConfigValue> ip = element.field("ip");
     String host = ip.isPresent() ? NodeConfigReader.host(ip.get()) : Node.ANY.ip();
     Optional<Integer> port = port(element, "port", host, taken);
@@ -203,10 +211,10 @@ public final class ClusterFileReader {
     }
     NodeOverrides overrides =
         new NodeOverrides(
-            Fields.TIMING.read(element, warnings),
-            Fields.HEAP.read(element, warnings),
-            Fields.JVM_OPTIONS.read(element, warnings).orElseThrow(),
-            Fields.DATA.read(element, warnings));
+            Fields.TIMING.read(element),
+            Fields.HEAP.read(element),
+            Fields.JVM_OPTIONS.read(element).orElseThrow(),
+            Fields.DATA.read(element));
     return new Node(host, port, internal, overrides, InitialState.read(element));
   }
 
@@ -216,23 +224,10 @@ public final class ClusterFileReader {
     if (found.isEmpty()) {
       return Optional.empty();
     }
-    int port = Syntaxes.PORT.read(found.get(), warnings);
+    int port = Syntaxes.PORT.read(found.get());
     if (!taken.add(host + ":" + port)) {
       throw found.get().wrong("another node uses the same port");
     }
     return Optional.of(port);
-  }
-
-  private void warnOfUnknown(ConfigValue value, List<String> known) throws ConfigException {
-    for (Map.Entry<String, ConfigValue> field : value.fields().entrySet()) {
-      if (!known.contains(field.getKey()) && !readByCaller.contains(field.getKey())) {
-        boolean forNodes = NODE_CONFIG_FIELDS.contains(field.getKey());
-        warnings.accept(
-            field.getValue().place()
-                + (forNodes ? "applies to node configuration files only" : "unknown field")
-                + ", ignored"
-                + Suggestions.ending(forNodes ? List.of() : Suggestions.of(field.getKey(), known)));
-      }
-    }
   }
 }

@@ -36,7 +36,7 @@ public record Container(
 
   /** The field {@code containers}, which only mqctl writes. */
   static final Field.Syntax<List<Container>> SYNTAX =
-      Syntaxes.written((value, _) -> read(value), all -> all.stream().map(Json::fields).toList());
+      Syntaxes.written(Container::read, all -> all.stream().map(Json::fields).toList());
 
   /** What a service is there for. Nodes are numbered in this order. */
   public enum Role {

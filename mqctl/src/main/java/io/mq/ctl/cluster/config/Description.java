@@ -11,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -24,6 +23,8 @@ public final class Description {
   /** All fields have their defaults. */
   public static final Description DEFAULT = new Description(Map.of(), Set.of());
 
+  static final String ONLY_MQNODE = "applies to mqnode only, but the file has command; remove it";
+
   /** Holds no default values, so that descriptions with the same meaning are equal. */
   private final Map<Field<?>, Object> values;
 
@@ -35,34 +36,45 @@ public final class Description {
     this.values = values;
   }
 
-  /** Reads the fields that apply, and ignores unknown ones. */
-  public static Description read(ConfigValue root, Consumer<String> warnings)
-      throws ConfigException {
+  /** Reads the fields of a file, and refuses those that would have no effect on its cluster. */
+  static Description read(ConfigValue root) throws ConfigException {
+    return read(root, false);
+  }
+
+  /** Reads the fields of a saved cluster, without those that never had an effect on it. */
+  public static Description readSaved(ConfigValue root) throws ConfigException {
+    return read(root, true);
+  }
+
+  private static Description read(ConfigValue root, boolean isSaved) throws ConfigException {
     boolean hasCommand = root.field(Fields.COMMAND.name()).isPresent();
     boolean isReady = root.field(Fields.READY.name()).isPresent();
     boolean isSystem = isReady || root.field(Fields.CLIENT.name()).isPresent();
-    boolean isSandboxed = Fields.SANDBOX.read(root, warnings).orElseThrow();
+    boolean isSandboxed = Fields.SANDBOX.read(root).orElseThrow();
     Description read = DEFAULT;
     for (Field<?> field : Fields.all()) {
       Optional<ConfigValue> found = root.field(field.name());
       if (found.isEmpty() || (field.equals(Fields.SANDBOX) && !isSandboxed)) {
         continue;
       }
+      String misfit = "";
       if (isSandboxed && !hasCommand) {
-        read = read.withValueIn(root, field, warnings);
-        read.requireFitsSandboxedMqnode(field, found.get());
+        read.withValueIn(root, field).requireFitsSandboxedMqnode(field, found.get());
       } else if (field.scope() == Scope.SANDBOX && !isSandboxed) {
-        warnings.accept(found.get().place() + "requires sandbox: true, ignored.");
+        misfit = "requires sandbox: true";
       } else if (field.scope().needsCommand() && !hasCommand) {
-        throw new ConfigException(found.get().place() + "requires the field command");
-      } else if (field.scope() == Scope.MQNODE && hasCommand) {
-        warnings.accept(found.get().place() + "applies to mqnode only, ignored.");
+        misfit = "requires the field command";
+      } else if (field.scope().needsMqnode() && hasCommand) {
+        misfit = ONLY_MQNODE;
       } else if (field.equals(Fields.LEADER) && !isReady) {
-        warnings.accept(found.get().place() + "requires the field ready, ignored.");
+        misfit = "requires the field ready";
       } else if (field.scope() == Scope.CLIENT && !isSystem) {
-        warnings.accept(found.get().place() + "requires the field client or ready, ignored.");
-      } else {
-        read = read.withValueIn(root, field, warnings);
+        misfit = "requires the field client or ready";
+      }
+      if (misfit.isEmpty()) {
+        read = read.withValueIn(root, field);
+      } else if (!isSaved) {
+        throw new ConfigException(found.get().place() + misfit);
       }
     }
     return read;
@@ -79,9 +91,8 @@ public final class Description {
     }
   }
 
-  private <T> Description withValueIn(ConfigValue root, Field<T> field, Consumer<String> warnings)
-      throws ConfigException {
-    return withOptional(field, field.read(root, warnings));
+  private <T> Description withValueIn(ConfigValue root, Field<T> field) throws ConfigException {
+    return withOptional(field, field.read(root));
   }
 
   /** Returns the value of a field, or else its default, if it has one. */
@@ -150,7 +161,9 @@ public final class Description {
   public Map<String, Object> fields() {
     Map<String, Object> fields = new LinkedHashMap<>();
     for (Field<?> field : Fields.all()) {
-      if (values.containsKey(field) || (field.is(Trait.ALWAYS_WRITTEN) && applies(field))) {
+      // A saved cluster of another program may have a heap, which a file must not have.
+      boolean isSet = values.containsKey(field) && (!field.scope().needsMqnode() || applies(field));
+      if (isSet || (field.is(Trait.ALWAYS_WRITTEN) && applies(field))) {
         fields.put(field.name(), written(field));
       }
     }
@@ -165,7 +178,7 @@ public final class Description {
   private boolean applies(Field<?> field) {
     return switch (field.scope()) {
       case ANY -> true;
-      case MQNODE -> !values.containsKey(Fields.COMMAND);
+      case MQNODE, ANY_MQNODE -> !values.containsKey(Fields.COMMAND);
       case PROGRAM -> values.containsKey(Fields.COMMAND);
       case CLIENT -> isSystem();
       case SANDBOX -> get(Fields.SANDBOX);

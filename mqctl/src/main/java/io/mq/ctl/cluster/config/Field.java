@@ -5,7 +5,6 @@ import io.mq.shared.config.ConfigValue;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * A field of a cluster file; {@link Fields} has all of them. This one definition decides how the
@@ -15,20 +14,25 @@ import java.util.function.Consumer;
  */
 public final class Field<T> {
 
-  /** The clusters to which a field applies. */
+  /**
+   * The clusters to which a field applies. The file of any other is refused if it has the field.
+   */
   public enum Scope {
     ANY,
-    /** Files with {@code command} ignore the field, with a warning. */
+    /** Those of mqnode, with or without a sandbox. */
+    ANY_MQNODE,
+    /** Those of mqnode without a sandbox. */
     MQNODE,
-    /** Files without {@code command} are refused. */
+    /** Those with {@code command}. */
     PROGRAM,
-    /**
-     * As {@link #PROGRAM}, and files with neither {@code client} nor {@code ready} ignore the
-     * field, with a warning.
-     */
+    /** Those with {@code command}, and with {@code client} or {@code ready}. */
     CLIENT,
-    /** As {@link #PROGRAM}, and files without a sandbox ignore the field, with a warning. */
+    /** Those with {@code command} and a sandbox. */
     SANDBOX;
+
+    boolean needsMqnode() {
+      return this == ANY_MQNODE || this == MQNODE;
+    }
 
     /** Returns true if the field describes another program than mqnode. */
     public boolean needsCommand() {
@@ -50,7 +54,7 @@ public final class Field<T> {
 
   /** How values of one type stand in a file. */
   interface Syntax<T> {
-    T read(ConfigValue value, Consumer<String> warnings) throws ConfigException;
+    T read(ConfigValue value) throws ConfigException;
 
     /** Returns the maps, lists and scalars that {@link #read} turns into this value. */
     default Object write(T value) {
@@ -98,9 +102,9 @@ public final class Field<T> {
   }
 
   /** Returns the value of this field in an object, or else its default. */
-  Optional<T> read(ConfigValue object, Consumer<String> warnings) throws ConfigException {
+  Optional<T> read(ConfigValue object) throws ConfigException {
     Optional<ConfigValue> found = object.field(name);
-    return found.isPresent() ? Optional.of(syntax.read(found.get(), warnings)) : defaultValue;
+    return found.isPresent() ? Optional.of(syntax.read(found.get())) : defaultValue;
   }
 
   @Override

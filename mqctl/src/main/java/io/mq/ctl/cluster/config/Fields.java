@@ -1,6 +1,7 @@
 package io.mq.ctl.cluster.config;
 
 import static io.mq.ctl.cluster.config.Field.Scope.ANY;
+import static io.mq.ctl.cluster.config.Field.Scope.ANY_MQNODE;
 import static io.mq.ctl.cluster.config.Field.Scope.MQNODE;
 import static io.mq.ctl.cluster.config.Field.Scope.PROGRAM;
 import static io.mq.ctl.cluster.config.Field.Trait.ALWAYS_WRITTEN;
@@ -33,13 +34,13 @@ public final class Fields {
   private static final List<Field<?>> ALL = new ArrayList<>();
 
   public static final Field<String> NAME = optional("name", ANY, Syntaxes.CLUSTER_NAME);
-  public static final Field<NodeTiming> TIMING = optional("timing", ANY, Syntaxes.TIMING);
+  public static final Field<NodeTiming> TIMING = optional("timing", ANY_MQNODE, Syntaxes.TIMING);
   public static final Field<NodeSnapshots> SNAPSHOTS =
-      optional("snapshots", ANY, Syntaxes.SNAPSHOTS);
-  public static final Field<String> HEAP = optional("heap", ANY, Syntaxes.HEAP_SIZE);
-  public static final Field<String> TUNING = optional("tuning", ANY, Syntaxes.TUNING);
+      optional("snapshots", ANY_MQNODE, Syntaxes.SNAPSHOTS);
+  public static final Field<String> HEAP = optional("heap", ANY_MQNODE, Syntaxes.HEAP_SIZE);
+  public static final Field<String> TUNING = optional("tuning", ANY_MQNODE, Syntaxes.TUNING);
   public static final Field<List<String>> JVM_OPTIONS =
-      field("jvm_options", ANY, Syntaxes.JVM_FLAGS, List.of());
+      field("jvm_options", ANY_MQNODE, Syntaxes.JVM_FLAGS, List.of());
   public static final Field<String> DATA = optional("data", ANY, Syntaxes.DATA_FOLDER, EXCLUSIVE);
 
   public static final Field<Integer> SHARED_PORT =

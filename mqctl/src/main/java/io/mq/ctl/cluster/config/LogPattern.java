@@ -32,7 +32,7 @@ public final class LogPattern {
    */
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(20);
 
-  static final Syntax<List<String>> SYNTAX = (value, _) -> read(value);
+  static final Syntax<List<String>> SYNTAX = LogPattern::read;
 
   /** The pattern needs too much work for a line, so it is not known whether the line matches. */
   public static final class TooSlowException extends RuntimeException {

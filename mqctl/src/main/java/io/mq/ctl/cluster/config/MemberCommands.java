@@ -6,8 +6,6 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -27,22 +25,16 @@ public record MemberCommands(List<String> remove, List<String> add, boolean star
       Syntaxes.resolved(
           Syntaxes.written(MemberCommands::read, MemberCommands::fields), MemberCommands::at);
 
-  private static MemberCommands read(ConfigValue value, Consumer<String> warnings)
-      throws ConfigException {
+  private static MemberCommands read(ConfigValue value) throws ConfigException {
+    value.requireOnly(List.of(REMOVE, ADD, START_FIRST));
     Map<String, ConfigValue> fields = value.fields();
     if (!fields.containsKey(REMOVE) || !fields.containsKey(ADD)) {
       throw new ConfigException(value.place() + "expected the commands remove and add");
     }
-    fields.forEach(
-        (name, each) -> {
-          if (!Set.of(REMOVE, ADD, START_FIRST).contains(name)) {
-            warnings.accept(each.place() + "unknown field, ignored.");
-          }
-        });
     return new MemberCommands(
-        Syntaxes.COMMAND.read(fields.get(REMOVE), warnings),
-        Syntaxes.COMMAND.read(fields.get(ADD), warnings),
-        fields.containsKey(START_FIRST) && Syntaxes.FLAG.read(fields.get(START_FIRST), warnings));
+        Syntaxes.COMMAND.read(fields.get(REMOVE)),
+        Syntaxes.COMMAND.read(fields.get(ADD)),
+        fields.containsKey(START_FIRST) && Syntaxes.FLAG.read(fields.get(START_FIRST)));
   }
 
   private Map<String, Object> fields() {

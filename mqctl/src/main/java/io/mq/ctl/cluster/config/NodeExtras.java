@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /**
  * What the field {@code per_node} says about one node of a sandbox.
@@ -34,8 +33,7 @@ public record NodeExtras(List<String> names, List<String> command) {
   static final Syntax<Map<NodeId, NodeExtras>> SYNTAX =
       Syntaxes.resolved(Syntaxes.written(NodeExtras::read, NodeExtras::write), NodeExtras::at);
 
-  private static Map<NodeId, NodeExtras> read(ConfigValue value, Consumer<String> warnings)
-      throws ConfigException {
+  private static Map<NodeId, NodeExtras> read(ConfigValue value) throws ConfigException {
     Map<NodeId, NodeExtras> nodes = new TreeMap<>();
     for (Map.Entry<String, ConfigValue> each : value.fields().entrySet()) {
       ConfigValue node = each.getValue();
@@ -47,16 +45,14 @@ public record NodeExtras(List<String> names, List<String> command) {
       nodes.put(
           id.get(),
           new NodeExtras(
-              words(node.field("names"), NAMES, warnings),
-              words(node.field("command"), Syntaxes.COMMAND, warnings)));
+              words(node.field("names"), NAMES), words(node.field("command"), Syntaxes.COMMAND)));
     }
     return Collections.unmodifiableMap(nodes);
   }
 
-  private static List<String> words(
-      Optional<ConfigValue> value, Syntax<List<String>> syntax, Consumer<String> warnings)
+  private static List<String> words(Optional<ConfigValue> value, Syntax<List<String>> syntax)
       throws ConfigException {
-    return value.isPresent() ? syntax.read(value.get(), warnings) : List.of();
+    return value.isPresent() ? syntax.read(value.get()) : List.of();
   }
 
   private static Object write(Map<NodeId, NodeExtras> nodes) {

@@ -27,11 +27,11 @@ public record PublishedPort(
 
   static final Syntax<List<PublishedPort>> SYNTAX =
       Syntaxes.written(
-          (value, warnings) -> {
+          value -> {
             if (value.elements().size() > MAX_ENTRIES) {
               throw value.wrong("expected at most " + MAX_ENTRIES + " ports");
             }
-            return Syntaxes.listOf((each, _) -> read(each)).read(value, warnings);
+            return Syntaxes.listOf(PublishedPort::read).read(value);
           },
           ports -> ports.stream().map(PublishedPort::toString).toList());
 

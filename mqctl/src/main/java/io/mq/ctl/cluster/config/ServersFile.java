@@ -10,7 +10,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -42,14 +41,13 @@ public record ServersFile(
   public record Server(NodeAddress address, boolean isNamed, String data) {}
 
   /**
-   * Reads a file, and reports ignored fields to {@code warnings}.
+   * Reads a file.
    *
    * @param naming returns the names of all servers; it gets those without one named by position
    */
-  public static ServersFile read(
-      Path file, Function<List<Server>, List<NodeId>> naming, Consumer<String> warnings)
+  public static ServersFile read(Path file, Function<List<Server>, List<NodeId>> naming)
       throws ConfigException {
-    return new ClusterFileReader(warnings, Set.of("node"))
+    return new ClusterFileReader(_ -> {}, List.of("node"))
         .read(file, (cluster, root) -> of(cluster, root, naming));
   }
 
@@ -59,6 +57,12 @@ public record ServersFile(
     if (cluster.program().isPresent()
         || cluster.nodes().stream().anyMatch(node -> node.initial().isPresent())) {
       throw new ConfigException("command, term and log apply to clusters on this machine only");
+    }
+    Optional<ConfigValue> topics = root.field(Fields.TOPICS.name());
+    if (topics.isPresent()) {
+      throw new ConfigException(
+          topics.get().place()
+              + "applies to clusters on this machine only; remove it, and run mqctl topic create");
     }
     ConfigValue list =
         root.field(root.field("nodes").isPresent() ? "nodes" : "addresses").orElseThrow();

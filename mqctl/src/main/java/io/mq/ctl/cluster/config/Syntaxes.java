@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -27,13 +26,13 @@ final class Syntaxes {
   private static final int MAX_PORT = 65_535;
   private static final int MAX_GLOB_CHARS = 1_000;
 
-  static final Syntax<String> TEXT = (value, _) -> value.text();
-  static final Syntax<Integer> PORT = (value, _) -> value.number(1, MAX_PORT);
-  static final Syntax<Boolean> FLAG = (value, _) -> value.flag();
-  static final Syntax<String> GLOB = (value, _) -> glob(value);
-  static final Syntax<String> CLUSTER_NAME = (value, _) -> clusterName(value);
-  static final Syntax<String> KEY_PAIR = (value, _) -> keyPair(value);
-  static final Syntax<String> TIME_TO_CONVERGE = (value, _) -> timeToConverge(value);
+  static final Syntax<String> TEXT = ConfigValue::text;
+  static final Syntax<Integer> PORT = value -> value.number(1, MAX_PORT);
+  static final Syntax<Boolean> FLAG = ConfigValue::flag;
+  static final Syntax<String> GLOB = Syntaxes::glob;
+  static final Syntax<String> CLUSTER_NAME = Syntaxes::clusterName;
+  static final Syntax<String> KEY_PAIR = Syntaxes::keyPair;
+  static final Syntax<String> TIME_TO_CONVERGE = Syntaxes::timeToConverge;
 
   static final Syntax<String> HEAP_SIZE =
       matching("[1-9][0-9]*[kmgKMG]", "expected a size such as 512m or 2g");
@@ -47,34 +46,32 @@ final class Syntaxes {
       matching(
           "(?!/(proc|sys|dev)(/|$))(?!.*/\\.\\.?(/|$))(/[^/\\x00]{1,255}){1,32}/?",
           "expected an absolute path outside /proc, /sys and /dev, such as /var/lib/redis");
-  static final Syntax<List<String>> JVM_FLAGS = listOf((value, _) -> jvmFlag(value));
+  static final Syntax<List<String>> JVM_FLAGS = listOf(Syntaxes::jvmFlag);
   static final Syntax<List<String>> HOST_NAMES =
       listOf(matching("[A-Za-z0-9_.-]{1,253}", "expected a host name without scheme and port"));
 
   static final Syntax<NodeTiming> TIMING = written(NodeTiming::read, NodeTiming::fields);
   static final Syntax<NodeSnapshots> SNAPSHOTS =
       written(NodeSnapshots::read, NodeSnapshots::fields);
-  static final Syntax<PeerPort> PEER_PORT = written((value, _) -> peerPort(value), PeerPort::word);
+  static final Syntax<PeerPort> PEER_PORT = written(Syntaxes::peerPort, PeerPort::word);
   static final Syntax<Tls> TLS =
-      written((value, _) -> tls(value), tls -> tls == Tls.MUTUAL ? "mutual" : tls == Tls.ON);
-  static final Syntax<Mode> DISK_MODE = written((value, _) -> diskMode(value), Syntaxes::written);
+      written(Syntaxes::tls, tls -> tls == Tls.MUTUAL ? "mutual" : tls == Tls.ON);
+  static final Syntax<Mode> DISK_MODE = written(Syntaxes::diskMode, Syntaxes::written);
 
   static final Syntax<Long> START_MILLIS =
-      written((value, _) -> Durations.parseMillis(timeToConverge(value)), millis -> millis + "ms");
+      written(value -> Durations.parseMillis(timeToConverge(value)), millis -> millis + "ms");
 
   /** A path relative to the file. */
   static final Syntax<String> PATH = resolved(TEXT, Syntaxes::absolute);
 
-  static final Syntax<String> DATA_FOLDER =
-      resolved((value, _) -> dataFolder(value), Syntaxes::absolute);
+  static final Syntax<String> DATA_FOLDER = resolved(Syntaxes::dataFolder, Syntaxes::absolute);
   static final Syntax<Optional<String>> USERS =
       resolved(
-          written((value, _) -> users(value), Syntaxes::writeUsers),
+          written(Syntaxes::users, Syntaxes::writeUsers),
           (users, folder) -> users.map(file -> ClusterFile.usersAt(file, folder)));
 
   /** Texts by name. Both may contain {@code {folder}}. */
-  static final Syntax<Map<String, String>> TEXTS =
-      resolved((value, _) -> texts(value), Syntaxes::textsAt);
+  static final Syntax<Map<String, String>> TEXTS = resolved(Syntaxes::texts, Syntaxes::textsAt);
 
   /** Paths relative to the file. */
   static final Syntax<List<String>> PATHS =
@@ -83,27 +80,24 @@ final class Syntaxes {
           Syntaxes::pathsAt);
 
   /** Paths relative to the file, by name. */
-  static final Syntax<Map<String, String>> SOURCES =
-      resolved((value, _) -> texts(value), Syntaxes::sourcesAt);
+  static final Syntax<Map<String, String>> SOURCES = resolved(Syntaxes::texts, Syntaxes::sourcesAt);
 
   /** A program and its arguments, as a list or as one line. See also {@link RelativeWords}. */
-  static final Syntax<List<String>> COMMAND =
-      resolved((value, _) -> words(value), Syntaxes::commandAt);
+  static final Syntax<List<String>> COMMAND = resolved(Syntaxes::words, Syntaxes::commandAt);
 
   static final Syntax<List<String>> VERSION_COMMAND =
       resolved(Syntaxes::versionCommand, Syntaxes::commandAt);
 
   /** A port, a URL or a command. The first two are a single word. */
-  static final Syntax<List<String>> PROBE =
-      resolved((value, _) -> probe(value), Syntaxes::commandAt);
+  static final Syntax<List<String>> PROBE = resolved(Syntaxes::probe, Syntaxes::commandAt);
 
   private record Composed<T>(
       Syntax<T> reader, Function<T, Object> writer, BiFunction<T, Path, T> resolver)
       implements Syntax<T> {
 
     @Override
-    public T read(ConfigValue value, Consumer<String> warnings) throws ConfigException {
-      return reader.read(value, warnings);
+    public T read(ConfigValue value) throws ConfigException {
+      return reader.read(value);
     }
 
     @Override
@@ -130,7 +124,7 @@ final class Syntaxes {
   }
 
   static Syntax<String> matching(String pattern, String expected) {
-    return (value, _) -> {
+    return value -> {
       if (!value.text().matches(pattern)) {
         throw value.wrong(expected);
       }
@@ -140,10 +134,10 @@ final class Syntaxes {
 
   /** Returns the syntax of lists whose elements are written as they are, and are no paths. */
   static <T> Syntax<List<T>> listOf(Syntax<T> element) {
-    return (value, warnings) -> {
+    return value -> {
       List<T> list = new ArrayList<>();
       for (ConfigValue each : value.elements()) {
-        list.add(element.read(each, warnings));
+        list.add(element.read(each));
       }
       return List.copyOf(list);
     };
@@ -285,12 +279,10 @@ final class Syntaxes {
     };
   }
 
-  /** A number, such as the version of the file, has always been ignored. */
-  private static List<String> versionCommand(ConfigValue value, Consumer<String> warnings)
-      throws ConfigException {
+  /** A number, such as the version of the file, would be run as a command. */
+  private static List<String> versionCommand(ConfigValue value) throws ConfigException {
     if (value.value().toString().matches("v?[0-9][\\w.+-]*")) {
-      warnings.accept(value.place() + "expected a command that prints the version, ignored.");
-      return List.of();
+      throw value.wrong("expected a command that prints the version of the system");
     }
     return words(value);
   }

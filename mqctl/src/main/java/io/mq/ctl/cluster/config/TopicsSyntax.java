@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Reads {@code topics}: a list of names, or an object with the settings for each name. */
@@ -15,8 +14,7 @@ final class TopicsSyntax implements Field.Syntax<Map<String, Map<String, Object>
   private static final int MAX_TOPICS = 1_000;
 
   @Override
-  public Map<String, Map<String, Object>> read(ConfigValue field, Consumer<String> warnings)
-      throws ConfigException {
+  public Map<String, Map<String, Object>> read(ConfigValue field) throws ConfigException {
     Map<String, Map<String, Object>> topics = new LinkedHashMap<>();
     if (field.value() instanceof List) {
       for (ConfigValue name : field.elements()) {

@@ -1,6 +1,7 @@
 package io.mq.ctl.cluster.script;
 
 import io.mq.ctl.cluster.script.LineReader.Line;
+import io.mq.shared.text.UserText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
@@ -8,9 +9,6 @@ import java.util.function.Consumer;
 
 /** Reads lines from a file or pipe. A line that ends in a backslash continues on the next. */
 public final class TextLines implements LineReader {
-
-  /** Some editors on Windows begin a file with it. */
-  private static final String BYTE_ORDER_MARK = "\uFEFF";
 
   /** Each costs a scan of its line. */
   private static final int MAX_QUOTED_RETURNS = 100;
@@ -31,9 +29,9 @@ public final class TextLines implements LineReader {
    *
    * @param name the file's name, for the places of the lines; empty for none
    */
-  public TextLines(InputStream in, String name, Consumer<String> warnings) {
+  public TextLines(InputStream in, String name, Consumer<String> warnings) throws IOException {
     this.warnings = warnings;
-    this.in = new Utf8Lines(in, name.isEmpty() ? "stdin" : name);
+    this.in = new Utf8Lines(UserText.unmarked(in), name.isEmpty() ? "stdin" : name);
     this.name = name;
   }
 
@@ -70,7 +68,7 @@ public final class TextLines implements LineReader {
         return read;
       }
       block = read.get();
-      position = number == 0 && block.startsWith(BYTE_ORDER_MARK) ? 1 : 0;
+      position = 0;
       endsAtReturns = in.isAtEnd();
     }
     number++;

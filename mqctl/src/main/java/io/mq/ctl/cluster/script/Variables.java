@@ -1,7 +1,7 @@
 package io.mq.ctl.cluster.script;
 
 import io.mq.ctl.cluster.script.Words.Word;
-import io.mq.ctl.support.Suggestions;
+import io.mq.shared.text.Suggestions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

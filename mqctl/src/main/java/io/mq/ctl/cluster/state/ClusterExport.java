@@ -49,7 +49,7 @@ public final class ClusterExport {
             .map(
                 node ->
                     new ClusterFile.Node(
-                        node.ip(),
+                        state.isSandboxed() ? ClusterFile.Node.ANY.ip() : node.ip(),
                         Optional.of(node.port()),
                         Optional.of(node.internalPort()),
                         node.overrides(),

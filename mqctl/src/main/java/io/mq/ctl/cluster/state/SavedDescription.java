@@ -93,7 +93,7 @@ final class SavedDescription {
 
   private static Description parse(JsonObject json) throws IOException {
     try {
-      return Description.read(ConfigValue.parse(Json.write(json.fields()), true, ""), _ -> {});
+      return Description.readSaved(ConfigValue.parse(Json.write(json.fields()), true, ""));
     } catch (ConfigException e) {
       throw new IOException(e.getMessage(), e);
     }

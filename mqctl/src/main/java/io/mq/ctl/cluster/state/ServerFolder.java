@@ -51,7 +51,7 @@ public final class ServerFolder {
     Path any = path.resolve(saved.addresses().keySet().iterator().next());
     try {
       List<NodeAddress> addresses =
-          new NodeConfigReader(_ -> {}).read(any.resolve("config.json"), 0).addresses();
+          NodeConfigReader.read(any.resolve("config.json"), 0).addresses();
       ClusterAccess access =
           Files.readString(any.resolve("mqnode.env")).contains("--tls-cert")
               ? new ClusterAccess(

@@ -1,10 +1,10 @@
 package io.mq.ctl.support.finding;
 
 import io.mq.ctl.support.Excerpt;
-import io.mq.ctl.support.Suggestions;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.ConfigValue;
 import io.mq.shared.json.Json;
+import io.mq.shared.text.Suggestions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

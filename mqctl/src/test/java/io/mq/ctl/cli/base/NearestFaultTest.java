@@ -18,7 +18,7 @@ import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.cli.CommandTree;
 import io.mq.ctl.cli.output.Terminals;
 import io.mq.ctl.support.ClusterException;
-import io.mq.ctl.support.Suggestions;
+import io.mq.shared.text.Suggestions;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.Writer;

@@ -8,6 +8,7 @@ import io.mq.ctl.cluster.config.ClusterFile.Node;
 import io.mq.ctl.cluster.config.ClusterFile.NodeOverrides;
 import io.mq.ctl.cluster.config.OtherProgram.PeerPort;
 import io.mq.shared.config.ConfigException;
+import io.mq.shared.config.ConfigValue;
 import io.mq.shared.config.InitialState;
 import io.mq.shared.config.NodeSnapshots;
 import io.mq.shared.config.NodeTiming;
@@ -20,6 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterFileReaderTest {
 
@@ -245,23 +248,37 @@ class ClusterFileReaderTest {
         error("nodes: 3", "command: []"));
   }
 
-  @Test
-  void unknown_fields_are_ignored_with_a_warning() throws ConfigException {
-    yaml("nodes: 3", "colour: red");
-
-    assertEquals(List.of("line 2, field colour: unknown field, ignored."), warnings);
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          nodes: 1/tsl: true                   | tsl: unknown field; did you mean tls?
+          nodes: 1/usres: true                 | usres: unknown field; did you mean users?
+          nodes: 1/cluster_id: x               | cluster_id: unknown field; remove it
+          nodes: 1/timing: {tickMilis: 5}      | timing.tickMilis: unknown field; did you mean tickMillis?
+          nodes:/- {prot: 4001}                | nodes[0].prot: unknown field; did you mean port?
+          nodes: 1/users: true/command: x      | users: applies to mqnode only
+          nodes: 1/heap: 1g/command: x         | heap: applies to mqnode only
+          nodes:/- {heap: 1g}/command: x       | nodes[0].heap: applies to mqnode only
+          nodes:/- {ip: 10.0.0.5}/sandbox: true | nodes[0].ip: a sandbox gives the node 10.77.0.1
+          nodes: 1/leader: x/command: x        | leader: requires the field ready
+          nodes: 1/setup: x/command: x         | setup: requires the field client or ready
+          nodes: 1/version: 2/command: x/ready: 80 | version: expected a command
+          nodes: 1/members: {ad: x}/command: x/ready: 80 | members.ad: unknown field; did you mean add?
+          """)
+  void a_field_without_an_effect_is_refused(String lines, String error) {
+    String message = error(lines.split("/"));
+    assertTrue(message.startsWith("line 2, field " + error), message);
   }
 
   @Test
-  void node_settings_are_ignored_with_a_warning() throws ConfigException {
-    yaml("cluster_id: x", "limits: {maxBodyBytes: 10}", "nodes:", "  - {node: n7, port: 4001}");
+  void a_saved_cluster_opens_with_fields_that_never_had_an_effect() throws ConfigException {
+    String saved = "{command: [x], tuning: startup, setup: [y], port: 0, colour: red}";
 
     assertEquals(
-        List.of(
-            "line 1, field cluster_id: applies to node configuration files only, ignored.",
-            "line 2, field limits: applies to node configuration files only, ignored.",
-            "line 4, field nodes[0].node: applies to node configuration files only, ignored."),
-        warnings);
+        yaml("nodes: 1", "command: x").description(),
+        Description.readSaved(ConfigValue.parse(saved, false, "")));
   }
 
   @Test

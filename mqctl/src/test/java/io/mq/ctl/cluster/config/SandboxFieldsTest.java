@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.os.sandbox.net.Addresses;
 import io.mq.shared.config.ConfigException;
+import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -96,8 +98,14 @@ class SandboxFieldsTest {
   }
 
   @Test
-  void without_a_sandbox_its_fields_are_ignored_with_a_warning() throws ConfigException {
-    assertEquals(parse(SYSTEM), parse(SYSTEM + "sandbox: false\nport: 80"));
-    assertTrue(warnings.getFirst().contains("requires sandbox: true"), warnings.toString());
+  void without_a_sandbox_its_fields_are_refused() {
+    assertRefused(SYSTEM + "sandbox: false\nport: 80", "requires sandbox: true");
+  }
+
+  @Test
+  void a_file_may_state_the_address_that_a_node_gets() throws ConfigException {
+    String ip = Addresses.of(new NodeId(2));
+
+    assertEquals(ip, parse("sandbox: true\nnodes: [{}, {ip: " + ip + "}]").nodes().getLast().ip());
   }
 }

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,7 +55,7 @@ class ServerFilesTest {
     assertFalse(read("n2/ca.pem").contains("PRIVATE KEY"));
     assertEquals(
         new NodeAddress(new NodeId(2), "b", 4001, 5001),
-        new NodeConfigReader(Assertions::fail).parse(read("n2/config.json"), 1).selfAddress());
+        NodeConfigReader.parse(read("n2/config.json"), 1).selfAddress());
     assertEquals(
         "rwx------",
         PosixFilePermissions.toString(Files.getPosixFilePermissions(home.resolve("out"))));
@@ -259,8 +258,7 @@ class ServerFilesTest {
   private ServerFiles files(String text) throws IOException, ConfigException {
     Path file = Files.writeString(home.resolve("prod.yaml"), text);
     Path out = home.resolve("out");
-    return new ServerFiles(
-        out, ServersFile.read(file, new ServerNames(out, notes::add), Assertions::fail));
+    return new ServerFiles(out, ServersFile.read(file, new ServerNames(out, notes::add)));
   }
 
   private String variable(String name) throws IOException {

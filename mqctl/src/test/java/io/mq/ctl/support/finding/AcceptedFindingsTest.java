@@ -198,7 +198,8 @@ class AcceptedFindingsTest {
         "line 12: the file has a second document; move its content into the first",
         FILE + "---\n" + FILE);
     assertRefused(
-        "line 4 has a tab, which YAML does not allow there; use spaces",
+        "line 4: invalid YAML: found character '\\t(TAB)' that cannot start any token. (Do not use"
+            + " \\t(TAB) for indentation)",
         FILE.replace("  reason: R", "\treason: R"));
   }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class IgnoredSettingsTest {
+class ChangedSettingsTest {
 
   @TempDir private Path temporary;
 
@@ -23,12 +23,12 @@ class IgnoredSettingsTest {
     return new ClusterFileReader(_ -> {}).read(file);
   }
 
-  private List<String> ignored(ClusterFile first, ClusterFile second) {
+  private List<String> changed(ClusterFile first, ClusterFile second) {
     StateHome home = StateHome.from(Map.of("XDG_STATE_HOME", temporary.toString()));
     ClusterFolder folder = home.folder("demo");
     folder.writeInitial(first);
     folder.save(new NewCluster(home).create("demo", first));
-    return IgnoredSettings.of(second, folder.read().orElseThrow(), folder);
+    return ChangedSettings.of(second, folder.read().orElseThrow(), folder);
   }
 
   private ClusterFile file(String fields) throws Exception {
@@ -44,13 +44,16 @@ class IgnoredSettingsTest {
           nodes: 1, fail_fast: true; nodes: 1;                                fail_fast
           nodes: 1;                  nodes: 1, forward: false, topics: {t: {}}; ''
           nodes: 1;                  nodes: 1, sqs_credentials: "key:secret"; sqs_credentials
+          nodes: 1, users: true;     nodes: 1, users: false;                  users
+          nodes: 1, users: true;     nodes: 1;                                ''
+          nodes: 1;                  nodes: 1, users: true;                   ''
           nodes: 2;                  nodes: [{}, {port: 7, heap: 1g}];        port of n2, heap of n2
           nodes: 2, data: a;         nodes: 2, data: b;                       data of n1 n2
           nodes: 2, data: a;         nodes: 2, data: a;                       ''
           """)
   void only_the_settings_that_differ_are_named(String first, String second, String names)
       throws Exception {
-    assertEquals(names, String.join(", ", ignored(file(first), file(second))));
+    assertEquals(names, String.join(", ", changed(file(first), file(second))));
   }
 
   @Test
@@ -62,7 +65,7 @@ class IgnoredSettingsTest {
               Stream.of("orders", "registers")
                   .map(name -> Path.of("../examples", name, "cluster.yaml")));
       for (Path file : files.filter(it -> it.toString().endsWith(".yaml")).toList()) {
-        assertEquals(List.of(), ignored(read(file), read(file)), file.toString());
+        assertEquals(List.of(), changed(read(file), read(file)), file.toString());
       }
     }
   }

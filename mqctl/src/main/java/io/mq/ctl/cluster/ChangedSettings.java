@@ -24,13 +24,13 @@ import java.util.Optional;
 /**
  * Finds the settings of a cluster file that an existing cluster does not have, and will not get.
  */
-public final class IgnoredSettings {
+public final class ChangedSettings {
 
   /** {@code cluster up} applies the first three, and the data folder is compared for each node. */
   private static final List<Field<?>> NOT_COMPARED =
-      List.of(Fields.NAME, Fields.TOPICS, Fields.USERS, Fields.DATA);
+      List.of(Fields.NAME, Fields.TOPICS, Fields.START_TIMEOUT, Fields.DATA);
 
-  private IgnoredSettings() {}
+  private ChangedSettings() {}
 
   /** Returns their names, such as {@code heap} or {@code port of n2}, and never their values. */
   public static List<String> of(ClusterFile file, ClusterState state, ClusterFolder folder) {
@@ -57,7 +57,13 @@ public final class IgnoredSettings {
   }
 
   private static boolean differs(Field<?> field, Description wanted, ClusterState state) {
-    if (field.equals(Fields.TIMING)) {
+    if (field.equals(Fields.USERS)) {
+      // A cluster can get users, but cannot lose them.
+      return wanted.isGiven(field)
+          && wanted.get(Fields.USERS).isEmpty()
+          && state.setup().users().isPresent();
+    }
+    if (field.equals(Fields.TIMING) && state.runsMqnode()) {
       return hasOtherTiming(state, wanted.find(Fields.TIMING).orElse(NodeTiming.DEFAULT));
     }
     // A file that leaves out one of the next three agrees with whatever mqctl has chosen.
@@ -96,9 +102,11 @@ public final class IgnoredSettings {
     same.put("port", wanted.port().orElse(node.port()) == node.port());
     same.put(
         "internal_port", wanted.internalPort().orElse(node.internalPort()) == node.internalPort());
-    same.put("timing", own.timing().equals(node.overrides().timing()));
-    same.put("heap", own.heap().equals(node.overrides().heap()));
-    same.put("jvm_options", own.jvmOptions().equals(node.overrides().jvmOptions()));
+    if (state.runsMqnode()) {
+      same.put("timing", own.timing().equals(node.overrides().timing()));
+      same.put("heap", own.heap().equals(node.overrides().heap()));
+      same.put("jvm_options", own.jvmOptions().equals(node.overrides().jvmOptions()));
+    }
     same.put("data", data.equals(node.overrides().data()));
     same.put(
         "log", wanted.initial().map(it -> began(it, folder.initialFile(node.id()))).orElse(true));

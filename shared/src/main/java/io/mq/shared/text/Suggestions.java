@@ -1,4 +1,4 @@
-package io.mq.ctl.support;
+package io.mq.shared.text;
 
 import java.util.Collection;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.mq.ctl.support;
+package io.mq.shared.text;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
