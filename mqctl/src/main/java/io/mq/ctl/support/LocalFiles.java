@@ -29,13 +29,15 @@ public final class LocalFiles {
   }
 
   /**
-   * Writes a file of results. A symbolic link in its place is replaced and not followed, because
-   * the folder may have come from another user.
+   * Writes a file of results that only its owner can read, because it may quote what programs
+   * printed. A symbolic link in its place is replaced and not followed, because the folder may have
+   * come from another user.
    */
   public static void writeResult(Path file, CharSequence text) throws IOException {
-    if (Files.isSymbolicLink(file)) {
-      Files.delete(file);
+    if (!Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
+      Files.deleteIfExists(file);
     }
+    createPrivately(file);
     Files.writeString(file, text);
   }
 

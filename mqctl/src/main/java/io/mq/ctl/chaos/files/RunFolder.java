@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.files;
 
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.LocalFiles;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
@@ -15,7 +16,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The files of one run:
+ * The files of one run, which only their owner can read:
  *
  * <pre>
  * history.jsonl   requests and responses of the clients, and the faults
@@ -58,7 +59,7 @@ public record RunFolder(Path path) {
   /** Asks and creates in one step, because another run may want the same name. */
   private static boolean createIfAbsent(Path path) throws IOException {
     try {
-      Files.createDirectory(path);
+      LocalFiles.createPrivateFolder(path); // Programs may print secrets.
       return true;
     } catch (FileAlreadyExistsException e) {
       return false;

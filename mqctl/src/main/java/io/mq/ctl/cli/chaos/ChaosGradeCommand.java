@@ -307,11 +307,11 @@ final class ChaosGradeCommand extends BaseCommand {
     grade.put("report", report);
     grade.put(INPUTS, inputs);
     synchronized (this) {
-      Files.writeString(
-          runs.resolve(FINISHED),
-          Json.write(grade) + "\n",
-          StandardOpenOption.CREATE,
-          StandardOpenOption.APPEND);
+      Path finished = runs.resolve(FINISHED);
+      if (!Files.exists(finished)) {
+        LocalFiles.createPrivately(finished);
+      }
+      Files.writeString(finished, Json.write(grade) + "\n", StandardOpenOption.APPEND);
       note(file + " " + inWords(result) + (finding.isEmpty() ? "" : ": " + finding));
     }
     junit.add(asCase(grade));
