@@ -76,6 +76,7 @@ public final class PeekCommand extends ClientCommand {
   private List<PeekedMessage> next(MqSession session, long id, int shown) {
     Outcome<List<PeekedMessage>> answer =
         session.peekAfter(topic, id, Math.min(count - shown, PAGE));
+    // That is how nodes of release 0.11.0 end the pages.
     if (answer instanceof Outcome.Refused<?> refused && refused.code() == ErrorCode.QUEUE_EMPTY) {
       return List.of();
     }

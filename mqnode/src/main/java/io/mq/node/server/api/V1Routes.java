@@ -329,7 +329,15 @@ final class V1Routes {
   private HttpResponse peek(HttpRequest request) throws ApiException {
     long after = Requests.number(request, "after", 0, Long.MAX_VALUE, 0);
     Query.Peek peek = new Query.Peek(Requests.topic(request), Requests.max(request), after);
-    return Responses.peeked(request, replica.query(request, peek, Result.Messages.class));
+    try {
+      return Responses.peeked(request, replica.query(request, peek, Result.Messages.class));
+    } catch (ApiException e) {
+      if (after > 0 && e.code() == ErrorCode.QUEUE_EMPTY) {
+        // The end of the pages does not mean that the topic is empty.
+        return Responses.peeked(request, new Result.Messages(List.of()));
+      }
+      throw e;
+    }
   }
 
   private CompletableFuture<HttpResponse> take(HttpRequest request) throws ApiException {

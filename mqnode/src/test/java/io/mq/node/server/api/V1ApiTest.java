@@ -258,6 +258,13 @@ final class V1ApiTest {
   }
 
   @Test
+  void the_page_behind_the_last_message_does_not_call_the_topic_empty() throws Exception {
+    node.replica.answerWith(new Result.Refused(Result.Refusal.QUEUE_EMPTY));
+
+    assertEquals("200 {\"messages\":[]}", answer("GET", MESSAGES + "?after=4", null));
+  }
+
+  @Test
   void a_peeked_message_that_was_leased_before_has_no_receipt() throws Exception {
     node.replica.answerWith(
         new Result.Messages(
