@@ -259,6 +259,14 @@ public final class Cluster {
     locked(progress, each -> each.start(records(nodes), timeoutMillis));
   }
 
+  /** Starts all nodes that are down, and waits until there is a leader. */
+  public void startAll(long timeoutMillis, Progress progress) {
+    host().require(Ability.PROCESSES, "start nodes");
+    try (ClusterLock _ = ClusterLock.take(folder)) {
+      new NodeProcesses(this, progress).startCluster(state().nodes(), true, timeoutMillis);
+    }
+  }
+
   /**
    * Starts nodes that are down, without waiting until they answer.
    *

@@ -197,6 +197,11 @@ public final class StateHome {
         .or(() -> Optional.of(candidates()).filter(all -> all.size() == 1).map(List::getFirst));
   }
 
+  /** Returns true if a command that names no cluster may destroy the data of this one. */
+  public boolean isSelectedOrDefault(String name) {
+    return name.equals(current().map(ClusterFolder::name).orElse(DEFAULT_NAME));
+  }
+
   /** Returns the clusters that run, or all if none does. */
   private List<ClusterFolder> candidates() {
     List<ClusterFolder> all = lasting();

@@ -70,11 +70,15 @@ public final class Threads {
     finish(cleanUp, Long.MAX_VALUE);
   }
 
-  /** Like {@link #finish(Runnable)}, but gives up {@code graceMillis} after an interrupt. */
+  /**
+   * Like {@link #finish(Runnable)}, but passes an interrupt on after {@code graceMillis}, and gives
+   * up after twice that time.
+   */
   public static void finish(Runnable work, long graceMillis) {
     FutureTask<Boolean> task = new FutureTask<>(work, true);
     Thread thread = Thread.ofPlatform().daemon().name("clean-up").start(task);
     boolean interrupted = false;
+    boolean passedOn = false;
     try {
       while (true) {
         try {
@@ -82,10 +86,14 @@ public final class Threads {
           return;
         } catch (InterruptedException e) {
           interrupted = true;
+        } catch (TimeoutException e) {
+          if (passedOn) {
+            return;
+          }
+          thread.interrupt();
+          passedOn = true;
         }
       }
-    } catch (TimeoutException e) {
-      thread.interrupt();
     } catch (ExecutionException e) {
       throw e.getCause() instanceof RuntimeException trouble
           ? trouble

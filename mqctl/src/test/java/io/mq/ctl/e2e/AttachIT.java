@@ -108,7 +108,7 @@ class AttachIT {
   }
 
   @Test
-  void faults_need_consent_unless_the_cluster_is_one_for_testing() throws Exception {
+  void faults_and_deletions_need_consent_unless_the_cluster_is_one_for_testing() throws Exception {
     attach("");
     Path script = Files.writeString(mqctl.state().resolve("script.mq"), "isolate followers\n");
 
@@ -122,6 +122,13 @@ class AttachIT {
             "elect n1",
             "power-loss n1",
             "chaos run",
+            "topic purge orders",
+            "topic delete orders",
+            "topic set orders --ttl 1s",
+            "bench get --topic orders",
+            "cluster remove n3",
+            "cluster scale 1",
+            "node rejoin n3",
             "run " + script)) {
       Tool.Ended refused = mqctl.run(command);
       assertNotEquals(0, refused.status(), command);
@@ -212,6 +219,7 @@ class AttachIT {
 
   private void attach(String options) {
     mqctl.run("cluster attach prod " + node(1).peerUrl() + options).done();
+    mqctl.run("cluster use prod").done();
   }
 
   private static RealNode node(int number) {

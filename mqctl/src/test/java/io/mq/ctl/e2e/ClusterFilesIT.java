@@ -75,7 +75,7 @@ class ClusterFilesIT {
         mqctl.run("cluster add").done();
         logs.await("Z n4 ");
       }
-      mqctl.run("cluster remove n3").done();
+      mqctl.run("cluster remove n3 --cluster demo").done();
       final List<String> urls = mqctl.clientUrls("demo");
       assertTrue(sharesItsCache(mqctl, "demo"));
 
@@ -83,7 +83,7 @@ class ClusterFilesIT {
       assertTrue(exported.contains("number their nodes from n1"), exported);
       assertTrue(exported.contains("data: " + disk), exported);
       Files.writeString(file, exported + "tuning: throughput\n");
-      mqctl.run("cluster down --purge").done();
+      mqctl.run("cluster down demo --purge").done();
       assertFalse(Files.exists(disk));
       mqctl.run("cluster up --name again -f " + file).done();
 
@@ -122,7 +122,7 @@ class ClusterFilesIT {
         possible.removeAll(taken);
       }
       assertTrue(mqctl.run("cluster backup " + file).err().contains("exists"));
-      mqctl.run("cluster down --purge").done();
+      mqctl.run("cluster down old --purge").done();
 
       mqctl.run("cluster up -n 3 --name new --from " + file).done();
       List<String> restored = mqctl.run("get orders -n 100000").done().lines().toList();

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -62,7 +63,7 @@ class ClusterOnKubernetes {
     assertFalse(PLACE.isBlank(), "name a place for the tests: -Dkube=CONTEXT/NAMESPACE");
     release = HelmRelease.parse(PLACE, name);
     kubectl = new Kubectl(release);
-    tool = new Tool();
+    tool = new Tool(Map.of("MQ_CLUSTER", name));
   }
 
   @AfterAll

@@ -80,6 +80,55 @@ class ConsumeIT {
   }
 
   @Test
+  void given_a_reader_that_dies_then_what_it_has_not_read_stays() throws Exception {
+    mqctl.run(lines(300), "put", "t", "-").done();
+
+    // The shell's read takes no byte beyond its line. The last reader takes a part of a document.
+    Ended pipes =
+        mqctl.shell(
+            folder,
+            """
+            mqctl consume t | { for i in 1 2 3 4; do read line; echo $line; done; sleep 0.2; }
+            mqctl get t -n 200 | { read line; echo $line; sleep 0.2; }
+            mqctl get t -n 200 -o json | { dd bs=1 count=20 > /dev/null 2>&1; sleep 0.2; }
+            """);
+
+    assertEquals(lines(5), pipes.out());
+    assertEquals(
+        "mqctl: stdout was closed; the messages that were not read from it stay in the topic.\n"
+            .repeat(3),
+        pipes.err());
+    assertEquals(lines(300), lines(5) + mqctl.shell(folder, "mqctl get t -n 300 | cat").out());
+    assertEquals(1, mqctl.run("get t").status());
+  }
+
+  @Test
+  void given_a_reader_slower_than_the_lease_then_no_other_gets_its_message() throws Exception {
+    String largerThanThePipe = "x".repeat(200_000);
+    mqctl.run(largerThanThePipe, "put", "t", "-").done();
+
+    Ended pipe =
+        mqctl.shell(
+            folder,
+            """
+            mqctl consume t -n 1 --lease 2s | {
+              dd bs=1 count=1 2> /dev/null; mqctl get t --wait 4s >&2; cat
+            }
+            """);
+
+    assertEquals("mqctl: topic t is empty.\n", pipe.err());
+    assertEquals(largerThanThePipe, pipe.done());
+    assertEquals(1, mqctl.run("get t").status());
+  }
+
+  @Test
+  void given_a_restart_of_the_cluster_then_it_ends_when_there_is_a_leader() {
+    mqctl.run("cluster restart").done();
+
+    mqctl.run("status").done();
+  }
+
+  @Test
   void given_a_line_that_is_refused_then_put_stops_there_and_says_how_far_it_came() {
     String tooLarge = "x".repeat(2 << 20) + "\n";
 

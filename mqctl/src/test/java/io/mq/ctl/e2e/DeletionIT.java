@@ -61,7 +61,7 @@ class DeletionIT {
     mqctl.run("cluster up --name real").done();
     assertEquals("precious", mqctl.run("get t").done());
     Files.writeString(mine.resolve("refused"), "as a refused node leaves it");
-    Ended purged = mqctl.run("cluster down --purge");
+    Ended purged = mqctl.run("cluster down real --purge");
     assertEquals(List.of("after.log", "link"), names(mine));
     assertTrue(purged.err().contains("Removed from " + mine + ": "), purged.toString());
     assertTrue(purged.err().contains("Kept in " + mine + ": after.log"), purged.toString());
@@ -109,13 +109,13 @@ class DeletionIT {
     }
 
     Files.writeString(state, saved.replace("\"pid\"", "\"lost\""));
-    Ended refused = mqctl.run("cluster down --purge");
+    Ended refused = mqctl.run("cluster down demo --purge");
     assertEquals(1, refused.status(), refused.toString());
     assertTrue(refused.err().contains("is locked by a running process"), refused.err());
     assertTrue(names(mqctl.folder("demo").resolve("n1/data")).contains("identity"));
 
     Files.writeString(state, saved);
-    mqctl.run("cluster down --purge").done();
+    mqctl.run("cluster down demo --purge").done();
     assertFalse(Files.exists(mqctl.folder("demo")));
   }
 
@@ -127,8 +127,9 @@ class DeletionIT {
 
     mqctl.run("node rejoin n1").done();
 
-    assertEquals(List.of("n3", "notes"), names(mine));
+    assertEquals(List.of("n3", "notes", "replaced-n1"), names(mine));
+    assertTrue(names(mine.resolve("replaced-n1")).contains("identity"));
     mqctl.run("cluster down --purge").done();
-    assertEquals(List.of("notes"), names(mine));
+    assertEquals(List.of("notes", "replaced-n1"), names(mine));
   }
 }

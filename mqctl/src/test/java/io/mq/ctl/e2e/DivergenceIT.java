@@ -35,16 +35,21 @@ class DivergenceIT {
       mqctl.run("start n3");
       awaitStatus(mqctl, "mqctl node rejoin n3");
       mqctl.run("stop n3").done();
-      Path backup = folder.resolve("n3.backup");
-      String data = mqctl.folder("default").resolve("n3/data").toString();
-      Tool.Ended saved =
-          mqctl.runProgram(
-              Tool.root().resolve("mqnode/bin/mqnode"), "backup", backup.toString(), data);
-      assertTrue(Files.exists(backup), saved.toString());
-      assertTrue(Files.readString(backup, ISO_8859_1).contains("odd-one-out"));
 
       mqctl.run("start n1 n2").done();
-      mqctl.run("node rejoin n3").done();
+      Path aside = mqctl.folder("default").resolve("n3/replaced-n3");
+      Tool.Ended rejoined = mqctl.run("node rejoin n3");
+      assertEquals(0, rejoined.status(), rejoined.toString());
+      assertTrue(rejoined.err().contains("Moved the data of n3 to " + aside), rejoined.err());
+      Path backup = folder.resolve("n3.backup");
+      Tool.Ended saved =
+          mqctl.runProgram(
+              Tool.root().resolve("mqnode/bin/mqnode"),
+              "backup",
+              backup.toString(),
+              aside.toString());
+      assertTrue(Files.exists(backup), saved.toString());
+      assertTrue(Files.readString(backup, ISO_8859_1).contains("odd-one-out"));
       assertEquals(3, mqctl.voters());
       assertFalse(mqctl.run("status").toString().contains("diverged"));
       assertEquals("common", mqctl.run("get t").done());

@@ -50,7 +50,7 @@ class ExampleIsolationIT {
       waitFor("n3 hears n1 again")
           .atMost(PATIENCE)
           .until(() -> probe(mqctl, system).equals(everything));
-      mqctl.run("--no-input cluster down --purge").done();
+      mqctl.run("--no-input cluster down " + system + " --purge").done();
     }
   }
 

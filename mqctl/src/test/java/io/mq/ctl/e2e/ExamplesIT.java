@@ -58,7 +58,7 @@ class ExamplesIT {
       mqctl.run("topic create t").done();
       mqctl.run("put t hello").done();
       assertEquals("hello", mqctl.run("get t").done());
-      mqctl.run("cluster down --purge").done();
+      mqctl.run("cluster down demo --purge").done();
     }
   }
 

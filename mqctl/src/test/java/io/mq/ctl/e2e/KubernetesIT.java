@@ -295,7 +295,8 @@ class KubernetesIT {
     Set<String> others = everything();
     others.removeIf(name -> !name.matches(".*(q-mq-mq.*|v1\\.q-mq\\.v1|-own)"));
 
-    interrupted("cluster down --purge", () -> assertTrue(everything().containsAll(others))).done();
+    interrupted("cluster down q --purge", () -> assertTrue(everything().containsAll(others)))
+        .done();
 
     assertEquals(others, everything());
     assertFalse(Files.exists(tool.folder("q")));
@@ -313,7 +314,7 @@ class KubernetesIT {
 
     assertEquals(UNREACHABLE, ended.status(), ended.toString());
     assertInstalled();
-    mqctl("cluster down --purge").done();
+    mqctl("cluster down q --purge").done();
     assertEquals(Set.of(), everything());
   }
 
@@ -326,7 +327,7 @@ class KubernetesIT {
       interruptInstallation();
       kubectl("delete " + missing);
 
-      mqctl("cluster down --purge").done();
+      mqctl("cluster down q --purge").done();
 
       waitFor("an empty namespace").until(this::everything, Set::isEmpty);
     }
@@ -366,13 +367,13 @@ class KubernetesIT {
       assertEquals(old, kubectl("get secret own -o=jsonpath={.data.session-key}"));
       assertFalse(kubectl("get secret own -o=jsonpath={.data}").contains("next-"));
 
-      interrupted("cluster scale 2", keepsFirst).done();
+      interrupted("--yes --cluster q cluster scale 2", keepsFirst).done();
       helm("rollback q 1");
       assertEquals("2", replicas());
       assertEquals("2", kubectl("get configmap q-mq -o=jsonpath={.data.nodes}"));
 
       String second = claims().get("data-q-mq-1");
-      interrupted("node rejoin n2", keepsFirst).done();
+      interrupted("--yes --cluster q node rejoin n2", keepsFirst).done();
       assertNotEquals(second, claims().get("data-q-mq-1"));
       assertEquals(List.of("n1", "n3"), tool.nodes("q"));
 
@@ -389,14 +390,16 @@ class KubernetesIT {
       assertEquals(List.of("n1", "n2"), tool.nodes("q"));
 
       String restored = claims().get("data-q-mq-0");
-      interrupted("cluster scale 1", () -> assertEquals(restored, claims().get("data-q-mq-0")))
+      interrupted(
+              "--yes --cluster q cluster scale 1",
+              () -> assertEquals(restored, claims().get("data-q-mq-0")))
           .done();
       assertEquals(List.of("n1"), tool.nodes("q"));
       helm("rollback q 1");
       assertEquals("1", replicas());
       assertEquals("0" + message, mqctl("get jobs").done());
 
-      mqctl("cluster down --purge").done();
+      mqctl("cluster down q --purge").done();
       assertEquals(Set.of("secrets/own"), everything());
     }
   }

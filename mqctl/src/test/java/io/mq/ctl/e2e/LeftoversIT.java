@@ -98,7 +98,7 @@ class LeftoversIT {
     assertTrue(up.err().contains("All nodes are already running."), up.toString());
     assertEquals(0, mqctl.run("doctor").status());
 
-    mqctl.run("cluster down --purge").done();
+    mqctl.run("cluster down demo --purge").done();
     assertTrue(pids.stream().noneMatch(LeftoversIT::isAlive));
   }
 

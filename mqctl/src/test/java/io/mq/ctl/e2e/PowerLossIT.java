@@ -149,6 +149,8 @@ class PowerLossIT {
     mqctl
         .run("cluster up -f " + clusterFile(3, "yes", "disk_faults: posix\nfiles: {old.log: text}"))
         .done();
+    assertSays(2, "no cluster is named", mqctl.run("power-loss n1"));
+    mqctl.run("cluster use set").done();
 
     assertSays(0, "n1 had not synced the directory of `set.log`", mqctl.run("power-loss n1"));
     assertSays(1, "n1 was not running", mqctl.run("power-loss n1"));
@@ -170,6 +172,7 @@ class PowerLossIT {
   @Test
   void a_cluster_that_has_not_asked_for_the_supervisor_says_how_to_get_it() throws IOException {
     mqctl.run("cluster up -f " + clusterFile(1, "yes", "")).done();
+    mqctl.run("cluster use set").done();
 
     assertSays(1, "created with disk_faults: true", mqctl.run("power-loss n1"));
     assertSays(1, "created with disk_faults: true", mqctl.run("fault add fail-force n1"));

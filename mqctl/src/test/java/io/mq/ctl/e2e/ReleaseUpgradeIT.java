@@ -155,7 +155,7 @@ class ReleaseUpgradeIT {
       mqctl.run("start n2").done();
       String status = mqctl.run("status").done();
       assertTrue(status.contains("leader") && !status.contains("-1"), status);
-      mqctl.run("--yes cluster down --purge").done();
+      mqctl.run("--yes cluster down naive --purge").done();
 
       assertFalse(SidecarProcess.isRunning(program));
       assertFalse(Files.exists(folder.path()));

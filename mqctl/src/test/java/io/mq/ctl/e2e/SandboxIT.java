@@ -174,7 +174,7 @@ class SandboxIT {
     awaitKey("n1", "kept");
 
     exec("a", "n2", "redis-cli -p 80 set key unsynced").done();
-    mqctl.run("power-loss n2").done();
+    mqctl.run("power-loss n2 --cluster a").done();
     mqctl.run("start n2").done();
     awaitKey("n2", "");
 

@@ -67,7 +67,7 @@ class ServersIT {
     kill("n1");
     configure(node("n4", "127.0.0.1", 0), node("n2", "localhost", 3), node("n3", "127.0.0.1", 2));
     start("n4");
-    waitFor("n4").until(() -> mqctl.run("node rejoin n1").status() == 0);
+    waitFor("n4").until(() -> mqctl.run("node rejoin n1 --cluster prod --yes").status() == 0);
     awaitVoters("n2", "n3", "n4");
 
     assertTrue(

@@ -129,7 +129,7 @@ class SystemsIT {
           self.equals("root") ? "nobody" : self,
           Files.getOwner(data.resolve("etc/mine")).getName());
 
-      mqctl.run("--no-input cluster down --purge").done();
+      mqctl.run("--no-input cluster down once --purge").done();
       assertFalse(Files.exists(data));
     }
   }

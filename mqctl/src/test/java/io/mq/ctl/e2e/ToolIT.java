@@ -72,7 +72,7 @@ class ToolIT {
       assertNotEquals(pids, mqctl.pids("demo"));
       assertEquals(lines.strip(), mqctl.run("get t -n 100").done());
 
-      mqctl.run("cluster down --purge").done();
+      mqctl.run("cluster down demo --purge").done();
       assertFalse(Files.exists(mqctl.folder("demo")));
       assertTrue(pids.stream().noneMatch(ToolIT::isAlive));
     }

@@ -195,9 +195,14 @@ public abstract class BaseCommand implements Callable<Integer> {
 
   protected Printer printer() {
     if (printer == null) {
-      printer = root().output.printer(out(), style());
+      printer = printer(out());
     }
     return printer;
+  }
+
+  /** Returns a printer of what is meant for stdout, which prints to another writer. */
+  protected final Printer printer(PrintWriter writer) {
+    return root().output.printer(writer, style());
   }
 
   protected boolean isTable() {
@@ -262,7 +267,8 @@ public abstract class BaseCommand implements Callable<Integer> {
 
   /**
    * Asks the user before a cluster that may be in production is disturbed, once for each run of
-   * this command. {@link #cluster} does so by itself before it signals nodes.
+   * this command. {@link #cluster} does so by itself before it signals nodes, and for a {@link
+   * Destructive} command.
    *
    * @throws ClusterException if the user declines, or cannot be asked
    */
@@ -274,14 +280,20 @@ public abstract class BaseCommand implements Callable<Integer> {
   }
 
   private void askToDisturb(Cluster cluster) {
-    String name = cluster.folder().name();
-    if (root().noInput || !context().canAsk()) {
-      boolean isRelease = cluster.state().attachment().flatMap(Attachment::release).isPresent();
+    boolean isRelease = cluster.state().attachment().flatMap(Attachment::release).isPresent();
+    requireConsent(
+        cluster.folder().name() + " is attached and",
+        isRelease ? "" : ", or attach it with --testing");
+  }
+
+  /** Unlike {@link #confirm}, refuses to go on if the user cannot be asked. */
+  protected final void requireConsent(String cluster, String otherWay) {
+    if (!context().consents() && (root().noInput || !context().canAsk())) {
       throw ClusterException.usage(
-          "cluster %s is attached and may be in production, so nothing was done; confirm with --yes%s."
-              .formatted(name, isRelease ? "" : ", or attach it with --testing"));
+          "cluster %s may be in production, so nothing was done; confirm with --yes%s."
+              .formatted(cluster, otherWay));
     }
-    confirm("Cluster " + name + " is attached and may be in production. Disturb it on purpose?");
+    confirm("Cluster " + cluster + " may be in production. Do this to it on purpose?");
   }
 
   /** Prints a message on stderr, unless {@code --quiet} is given. */
@@ -377,11 +389,26 @@ public abstract class BaseCommand implements Callable<Integer> {
     }
     clusterName().ifPresent(this::rejectMistypedCluster);
     Cluster cluster = context().clusters().open(context().clusters().home().choose(clusterName()));
+    if (this instanceof Destructive command && command.destroys(cluster)) {
+      command.requirePossible(cluster);
+      requireChosen(cluster.folder().name());
+      confirmFaults(cluster);
+    }
     cluster.confirmSignalsWith(this::confirmFaults);
     cluster.showElectionsWith(() -> beginWait(cluster, "a leader"), this::endWait);
     opened = Optional.of(cluster.folder());
     nodeNames = Containers.names(cluster.folder());
     return cluster;
+  }
+
+  /** The only cluster may be one that the user has forgotten, as when a clean-up runs twice. */
+  private void requireChosen(String name) {
+    if (clusterName().isEmpty() && !context().clusters().home().isSelectedOrDefault(name)) {
+      throw ClusterException.usage(
+          ("this command destroys data and no cluster is named, so nothing was done; if you mean"
+                  + " %1$s, add --cluster %1$s, or select it with mqctl cluster use %1$s.")
+              .formatted(name));
+    }
   }
 
   /** Rejects the name of a cluster that does not exist, if it resembles one that does. */

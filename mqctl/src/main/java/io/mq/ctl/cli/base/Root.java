@@ -53,7 +53,7 @@ public final class Root {
   @Option(
       names = {"-y", "--yes"},
       scope = ScopeType.INHERIT,
-      description = "Answer yes to all questions, even about faults in an attached cluster")
+      description = "Answer yes to all questions, even about harm to an attached cluster")
   boolean yes;
 
   @Option(

@@ -16,9 +16,11 @@ import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.checker.workload.Workload;
 import io.mq.ctl.cli.base.CurrentCluster;
+import io.mq.ctl.cli.base.Destructive;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.FileOptions;
 import io.mq.ctl.cli.base.TimeSpan;
+import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.finding.Finding;
 import io.mq.shared.config.ConfigException;
@@ -49,7 +51,7 @@ import picocli.CommandLine.Option;
       "  mqctl chaos run -n 5 --schedule runs/latest/schedule.yaml",
       "  mqctl chaos run -f cluster.yaml -- pytest tests/"
     })
-final class ChaosRunCommand extends JudgingCommand {
+final class ChaosRunCommand extends JudgingCommand implements Destructive {
 
   private static final long MIN_INTERVAL_MILLIS = 100;
 
@@ -130,6 +132,12 @@ final class ChaosRunCommand extends JudgingCommand {
     Kinds() {
       super(FaultCatalog.scheduled().stream().map(FaultKind::name).toList());
     }
+  }
+
+  /** Faults may cost another program its data. On mqnode, a run uses topics of its own. */
+  @Override
+  public boolean destroys(Cluster cluster) {
+    return !cluster.state().runsMqnode();
   }
 
   @Override

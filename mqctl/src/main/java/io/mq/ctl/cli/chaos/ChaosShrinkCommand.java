@@ -13,9 +13,11 @@ import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.chaos.verdict.HistoryVerdict;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.Destructive;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
+import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.host.SharedImages;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.LocalFiles;
@@ -52,7 +54,7 @@ import picocli.CommandLine.Parameters;
       "schedule-small.yaml into the folder of the run."
     },
     footer = "  mqctl chaos shrink runs/latest --time 5m")
-final class ChaosShrinkCommand extends BaseCommand {
+final class ChaosShrinkCommand extends BaseCommand implements Destructive {
 
   /** The first test starts a moment after the schedule. */
   private static final long SLACK_MILLIS = 1_000;
@@ -77,6 +79,12 @@ final class ChaosShrinkCommand extends BaseCommand {
       paramLabel = "TIME",
       description = "Time limit of the search (default: 10m)")
   TimeSpan time = TimeSpan.parse("10m");
+
+  /** Faults may cost another program its data. On mqnode, a run uses topics of its own. */
+  @Override
+  public boolean destroys(Cluster cluster) {
+    return !cluster.state().runsMqnode();
+  }
 
   @Override
   protected ExitCode run() throws Exception {

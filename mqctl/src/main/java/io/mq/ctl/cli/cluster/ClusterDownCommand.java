@@ -1,6 +1,7 @@
 package io.mq.ctl.cli.cluster;
 
 import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.Destructive;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.host.Host.Ability;
@@ -22,7 +23,7 @@ import picocli.CommandLine.Parameters;
       "  mqctl cluster down demo --purge",
       "  mqctl cluster down demo --purge --if-exists"
     })
-final class ClusterDownCommand extends BaseCommand {
+final class ClusterDownCommand extends BaseCommand implements Destructive {
 
   @Option(names = "--purge", description = "Also remove the cluster with all its data")
   boolean purge;
@@ -32,6 +33,25 @@ final class ClusterDownCommand extends BaseCommand {
 
   @Parameters(arity = "0..1", paramLabel = "CLUSTER", description = "Name of the cluster")
   String argument;
+
+  @Override
+  public boolean destroys(Cluster cluster) {
+    return purge;
+  }
+
+  @Override
+  public void requirePossible(Cluster cluster) {
+    String name = cluster.folder().name();
+    if (!cluster.host().can(Ability.PROCESSES)) {
+      throw ClusterException.usage(
+          ("cluster %s is attached, so mqctl neither stops its nodes nor deletes their data; mqctl"
+                  + " cluster detach %s forgets it.")
+              .formatted(name, name));
+    }
+    if (purge) {
+      cluster.host().require(Ability.DELETE_DATA, "purge the cluster");
+    }
+  }
 
   @Override
   protected Optional<String> clusterName() {
@@ -46,14 +66,8 @@ final class ClusterDownCommand extends BaseCommand {
     }
     Cluster cluster = cluster();
     String name = cluster.folder().name();
-    if (!cluster.host().can(Ability.PROCESSES)) {
-      throw ClusterException.usage(
-          ("cluster %s is attached, so mqctl neither stops its nodes nor deletes their data; mqctl"
-                  + " cluster detach %s forgets it.")
-              .formatted(name, name));
-    }
+    requirePossible(cluster);
     if (purge) {
-      cluster.host().require(Ability.DELETE_DATA, "purge the cluster");
       List<String> elsewhere =
           cluster.folder().dataElsewhere(cluster.state()).stream().map(Path::toString).toList();
       confirm(
@@ -75,9 +89,7 @@ final class ClusterDownCommand extends BaseCommand {
     return ExitCode.OK;
   }
 
-  /**
-   * Needs a name, because the same command would otherwise remove the next cluster when repeated.
-   */
+  /** Needs a name, because the same command would otherwise mean the next cluster when repeated. */
   private boolean isMissing() {
     String name =
         clusterName()

@@ -1,5 +1,6 @@
 package io.mq.ctl.cli.cluster;
 
+import io.mq.ctl.cli.base.Destructive;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cli.base.TimeSpan;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Option;
       "The nodes of an attached cluster keep running, and keep their data."
     },
     footer = "  mqctl cluster remove n4 n5")
-final class ClusterRemoveCommand extends NodesCommand {
+final class ClusterRemoveCommand extends NodesCommand implements Destructive {
 
   @Option(names = "--timeout", paramLabel = "TIME", description = "Timeout (default: 60s)")
   TimeSpan timeout = TimeSpan.parse("60s");

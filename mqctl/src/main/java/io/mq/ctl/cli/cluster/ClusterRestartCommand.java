@@ -36,7 +36,7 @@ final class ClusterRestartCommand extends BaseCommand {
     } else {
       List<NodeId> all = cluster.state().nodeIds();
       cluster.stop(all, STOP_MILLIS, progress());
-      cluster.start(all, timeout.millis(), progress());
+      cluster.startAll(timeout.millis(), progress());
       note("Restarted " + names(all) + ".");
     }
     return ExitCode.OK;

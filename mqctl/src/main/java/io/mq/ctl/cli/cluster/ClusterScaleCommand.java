@@ -1,6 +1,7 @@
 package io.mq.ctl.cli.cluster;
 
 import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.Destructive;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.Cluster;
@@ -20,13 +21,18 @@ import picocli.CommandLine.Parameters;
       "Kubernetes, it removes those of the last pods."
     },
     footer = "  mqctl cluster scale 7")
-final class ClusterScaleCommand extends BaseCommand {
+final class ClusterScaleCommand extends BaseCommand implements Destructive {
 
   @Parameters(paramLabel = "N", description = "Number of nodes")
   int wanted;
 
   @Option(names = "--timeout", paramLabel = "TIME", description = "Timeout (default: 10m)")
   TimeSpan timeout = TimeSpan.parse("10m");
+
+  @Override
+  public boolean destroys(Cluster cluster) {
+    return wanted < cluster.currentState().nodes().size();
+  }
 
   @Override
   protected ExitCode run() {

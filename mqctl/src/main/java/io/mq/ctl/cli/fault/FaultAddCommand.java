@@ -8,6 +8,7 @@ import io.mq.ctl.chaos.faults.Setting;
 import io.mq.ctl.chaos.faults.Setting.Unit;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.CommandGroup;
+import io.mq.ctl.cli.base.Destructive;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cluster.Cluster;
@@ -170,13 +171,18 @@ final class FaultAddCommand extends CommandGroup {
 
   /** A fault of a node's disk or clock. */
   @Command
-  private static final class OnNodes extends Add {
+  private static final class OnNodes extends Add implements Destructive {
 
     @Parameters(arity = "1..*", paramLabel = "NODE", description = NodesCommand.SELECTORS)
     List<String> nodes;
 
     OnNodes(FaultKind kind) {
       super(kind);
+    }
+
+    @Override
+    public boolean destroys(Cluster cluster) {
+      return kind.damage().isPresent();
     }
 
     @Override
@@ -203,7 +209,7 @@ final class FaultAddCommand extends CommandGroup {
         "For other programs than mqnode. The field damage of the cluster file says",
         "which files it may choose."
       })
-  private static final class OnFiles extends NodesCommand {
+  private static final class OnFiles extends NodesCommand implements Destructive {
 
     private final FileDamage damage;
 

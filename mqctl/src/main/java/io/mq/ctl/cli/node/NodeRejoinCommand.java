@@ -1,6 +1,7 @@
 package io.mq.ctl.cli.node;
 
 import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.Destructive;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.Cluster;
@@ -19,11 +20,12 @@ import picocli.CommandLine.Parameters;
       "Replace a node that has lost its data",
       "",
       "Removes the node and adds it again on the same ports, with an empty disk and a",
-      "new id, because its votes are lost with its data. A node of another program",
-      "keeps its name; this needs the field members in the cluster file."
+      "new id, because its votes are lost with its data. Data that a local mqnode still",
+      "has is moved aside. A node of another program is erased and keeps its name; this",
+      "needs the field members in the cluster file."
     },
     footer = "  mqctl node rejoin n3")
-final class NodeRejoinCommand extends BaseCommand {
+final class NodeRejoinCommand extends BaseCommand implements Destructive {
 
   @Parameters(paramLabel = "NODE", description = "Node to replace, such as n3")
   String node;

@@ -1,5 +1,6 @@
 package io.mq.ctl.cli.node;
 
+import io.mq.ctl.cli.base.Destructive;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cluster.Cluster;
@@ -24,13 +25,19 @@ import picocli.CommandLine.Option;
       "After kill, by contrast, the operating system still writes that data."
     },
     footer = {"  mqctl power-loss n2", "  mqctl power-loss all"})
-public final class PowerLossCommand extends NodesCommand implements ActsOn {
+public final class PowerLossCommand extends NodesCommand implements ActsOn, Destructive {
 
   @Option(
       names = "--seed",
       paramLabel = "NUMBER",
       description = "Discard only a random part, for other programs than mqnode")
   Long seed;
+
+  /** mqnode acknowledges only what it has synced. */
+  @Override
+  public boolean destroys(Cluster cluster) {
+    return !cluster.state().runsMqnode();
+  }
 
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {

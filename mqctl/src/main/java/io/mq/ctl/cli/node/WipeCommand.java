@@ -1,5 +1,6 @@
 package io.mq.ctl.cli.node;
 
+import io.mq.ctl.cli.base.Destructive;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cluster.Cluster;
@@ -19,11 +20,14 @@ import picocli.CommandLine.Command;
       "them with mqctl node rejoin."
     },
     footer = "  mqctl wipe n3")
-public final class WipeCommand extends NodesCommand {
+public final class WipeCommand extends NodesCommand implements Destructive {
+  @Override
+  public void requirePossible(Cluster cluster) {
+    cluster.host().require(Ability.DELETE_DATA, "wipe nodes");
+  }
+
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
-    cluster.host().require(Ability.DELETE_DATA, "wipe nodes");
-    confirmFaults(cluster);
     confirm("Delete all data of " + names(selected) + "?");
     ProgramMembership.of(cluster)
         .ifPresentOrElse(

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -92,14 +91,12 @@ public final class StandardStream extends PrintWriter {
     super.write(codes, 0, codes.length());
   }
 
-  /** Writes messages as they are, each followed by a line feed. Not for terminals. */
-  public void printLines(List<byte[]> lines) {
+  /** Writes bytes as they are. Not for terminals. */
+  public void writeBytes(byte[] data, int offset, int length) {
     flush();
     try {
-      for (byte[] line : lines) {
-        bytes.write(line);
-        bytes.write('\n');
-      }
+      bytes.write(data, offset, length);
+      bytes.flush();
     } catch (IOException e) {
       setError();
     }

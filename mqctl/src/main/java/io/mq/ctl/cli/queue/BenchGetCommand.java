@@ -1,6 +1,8 @@
 package io.mq.ctl.cli.queue;
 
+import io.mq.ctl.cli.base.Destructive;
 import io.mq.ctl.cli.base.RequestException;
+import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.bench.BenchPlan;
 import io.mq.shared.client.MqSession;
 import java.util.Collections;
@@ -13,7 +15,7 @@ import picocli.CommandLine.Option;
     name = "get",
     description = "Take messages as fast as possible until none is left",
     footer = "  mqctl bench get -c 8 --prefill 200000")
-final class BenchGetCommand extends BenchmarkCommand {
+final class BenchGetCommand extends BenchmarkCommand implements Destructive {
 
   private static final int MAX_PREFILL = 100_000_000;
 
@@ -28,6 +30,12 @@ final class BenchGetCommand extends BenchmarkCommand {
 
   BenchGetCommand() {
     super(BenchPlan.Operation.GET);
+  }
+
+  /** A topic that the user names may have messages, or get some during the measurement. */
+  @Override
+  public boolean destroys(Cluster cluster) {
+    return isTopicNamed();
   }
 
   @Override

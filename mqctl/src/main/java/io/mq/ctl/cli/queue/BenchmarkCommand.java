@@ -2,6 +2,7 @@ package io.mq.ctl.cli.queue;
 
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.Context;
+import io.mq.ctl.cli.base.Destructive;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.FailureCause;
 import io.mq.ctl.cli.base.RequestException;
@@ -93,6 +94,7 @@ abstract class BenchmarkCommand extends BaseCommand {
   private final BenchPlan.Operation operation;
   private Optional<ClusterState> cluster = Optional.empty();
   private boolean mayHaveTopic;
+  private boolean temporaryTopic;
 
   BenchmarkCommand(BenchPlan.Operation operation) {
     this.operation = operation;
@@ -103,13 +105,16 @@ abstract class BenchmarkCommand extends BaseCommand {
 
   @Override
   protected final ExitCode run() throws InterruptedException {
-    boolean temporaryTopic = topic == null;
+    temporaryTopic = topic == null;
     if (temporaryTopic) {
       topic = "bench-" + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
     }
     BenchPlan plan = plan();
     if (urls == null && (ca != null || certificate != null || key != null)) {
       throw ClusterException.usage("--ca, --cert and --key only apply to --url.");
+    }
+    if (urls != null && this instanceof Destructive && isTopicNamed()) {
+      requireConsent(urls.getFirst(), ", or leave out --topic");
     }
     mayHaveTopic = false;
     cluster = urls != null ? Optional.empty() : Optional.of(cluster().state());
@@ -146,6 +151,10 @@ abstract class BenchmarkCommand extends BaseCommand {
               + " that got no answer; see mqctl explain.");
     }
     return result.operations() == 0 ? ExitCode.FAILED : ExitCode.OK;
+  }
+
+  final boolean isTopicNamed() {
+    return !temporaryTopic;
   }
 
   private void noteRise(Trend.Rise rise) {

@@ -44,8 +44,6 @@ public final class ConsumeCommand extends ReceiveCommand {
   /** Keeps a message that always fails from using all of a processor. */
   private static final long PAUSE_AFTER_FAILURE_MILLIS = 1_000;
 
-  private static final int EXTENSIONS_PER_LEASE = 3;
-
   /** A terminal sends Ctrl-C to the command, too. Only mqctl must react to it. */
   private static final String IGNORE_INTERRUPT = "trap '' INT\n";
 
@@ -70,7 +68,12 @@ public final class ConsumeCommand extends ReceiveCommand {
   private int remaining;
 
   @Override
-  ExitCode run(MqSession session) throws InterruptedException {
+  long leaseMillis() {
+    return lease.millis();
+  }
+
+  @Override
+  ExitCode receiveAll(MqSession session) throws InterruptedException {
     requireRange("-n", count, 1, Integer.MAX_VALUE);
     if (lease.millis() < 100 || lease.millis() > MAX_LEASE_MILLIS) {
       throw ClusterException.usage("--lease must be 100ms to 12h; got " + lease + ".");
@@ -86,14 +89,16 @@ public final class ConsumeCommand extends ReceiveCommand {
   private void consume(MqSession session) throws InterruptedException {
     try (ShutdownGuard _ = new ShutdownGuard()) {
       while (remaining > 0 && !Thread.currentThread().isInterrupted()) {
-        int max = command == null ? Math.min(BATCH, remaining) : 1;
+        int max = command == null ? Math.min(batchSize(), remaining) : 1;
         List<LeasedBytes> messages = receive(session, max);
         if (Thread.currentThread().isInterrupted()) {
           Threads.finish(() -> giveBack(session, messages));
         } else if (!messages.isEmpty()) {
           endWait();
           boolean[] succeeded = {true};
-          Threads.finish(() -> succeeded[0] = process(session, messages));
+          Threads.finish(
+              () -> succeeded[0] = process(session, messages),
+              command == null ? GRACE_MILLIS : Long.MAX_VALUE);
           if (succeeded[0]) {
             remaining -= messages.size();
           } else {
@@ -131,7 +136,6 @@ public final class ConsumeCommand extends ReceiveCommand {
   private boolean process(MqSession session, List<LeasedBytes> messages) {
     if (command == null) {
       print(session, messages);
-      out().flush();
       return true;
     }
     int status = execute(session, messages.getFirst());
@@ -156,7 +160,7 @@ public final class ConsumeCommand extends ReceiveCommand {
       Thread output = Thread.ofPlatform().daemon().name("stdout").start(() -> copyOutput(process));
       while (!process.waitFor(periodMillis, TimeUnit.MILLISECONDS)
           || !output.join(Duration.ofMillis(periodMillis))) {
-        extend(session, List.of(message), lease.millis());
+        extend(session, List.of(message));
       }
       return process.exitValue();
     } catch (IOException e) {

@@ -28,9 +28,6 @@ public final class GetCommand extends ReceiveCommand {
   /** Messages that were not printed return to the topic after this time at the latest. */
   private static final long LEASE_MILLIS = 60_000;
 
-  /** Time to print the messages in flight after Ctrl-C. */
-  private static final long GRACE_MILLIS = 2_000;
-
   @Option(
       names = {"-n", "--count"},
       paramLabel = "N",
@@ -48,7 +45,12 @@ public final class GetCommand extends ReceiveCommand {
   private boolean isComplete;
 
   @Override
-  ExitCode run(MqSession session) throws InterruptedException {
+  long leaseMillis() {
+    return LEASE_MILLIS;
+  }
+
+  @Override
+  ExitCode receiveAll(MqSession session) throws InterruptedException {
     requireRange("-n", count, 1, Integer.MAX_VALUE);
     leased.clear();
     remaining = count;
@@ -96,7 +98,9 @@ public final class GetCommand extends ReceiveCommand {
   }
 
   private Outcome<List<LeasedBytes>> lease(MqSession session, long waitMillis) {
-    return session.leaseBytes(topic, Math.min(BATCH, remaining), LEASE_MILLIS, waitMillis);
+    // A document is printed at the end, so it says nothing about its reader's pace before.
+    int max = isTable() ? batchSize() : BATCH;
+    return session.leaseBytes(topic, Math.min(max, remaining), LEASE_MILLIS, waitMillis);
   }
 
   private void received(MqSession session, Outcome<List<LeasedBytes>> outcome) {
@@ -121,8 +125,9 @@ public final class GetCommand extends ReceiveCommand {
 
   private void printAll(MqSession session) {
     if (!leased.isEmpty()) {
-      print(session, leased);
+      List<LeasedBytes> messages = List.copyOf(leased);
       leased.clear();
+      print(session, messages);
     }
   }
 }

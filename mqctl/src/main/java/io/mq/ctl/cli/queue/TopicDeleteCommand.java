@@ -1,5 +1,6 @@
 package io.mq.ctl.cli.queue;
 
+import io.mq.ctl.cli.base.Destructive;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.RequestException;
 import io.mq.shared.client.MqSession;
@@ -12,7 +13,7 @@ import picocli.CommandLine.Parameters;
     name = "delete",
     description = "Delete topics with all their messages",
     footer = "  mqctl topic delete orders")
-final class TopicDeleteCommand extends ClientCommand {
+final class TopicDeleteCommand extends ClientCommand implements Destructive {
 
   @Parameters(arity = "1..*", paramLabel = "TOPIC", description = "Topics to delete")
   List<String> topics;

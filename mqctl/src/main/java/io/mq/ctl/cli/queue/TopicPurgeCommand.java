@@ -1,5 +1,6 @@
 package io.mq.ctl.cli.queue;
 
+import io.mq.ctl.cli.base.Destructive;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.RequestException;
 import io.mq.shared.client.MqSession;
@@ -12,7 +13,7 @@ import picocli.CommandLine.Parameters;
     name = "purge",
     description = "Remove all messages of topics",
     footer = "  mqctl topic purge orders")
-final class TopicPurgeCommand extends ClientCommand {
+final class TopicPurgeCommand extends ClientCommand implements Destructive {
 
   @Parameters(arity = "1..*", paramLabel = "TOPIC", description = "Topics to empty")
   List<String> topics;

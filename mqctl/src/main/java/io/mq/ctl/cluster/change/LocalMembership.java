@@ -53,7 +53,10 @@ final class LocalMembership extends NodeByNodeMembership {
   public NodeId rejoin(NodeId node) {
     NodeRecord record = cluster.state().node(node);
     change().removeMembers(List.of(node));
-    discard(List.of(node));
+    new NodeProcesses(cluster, progress).stop(List.of(node), graceMillis);
+    // A diverged node may hold the only copy of some messages, and may not know that it differs.
+    cluster.folder().moveDataAside(cluster.state(), node, progress);
+    cluster.deleteData(List.of(node), progress);
     NodeId replacement = planReplacement(record);
     resume();
     return replacement;

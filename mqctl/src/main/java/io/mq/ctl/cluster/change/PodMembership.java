@@ -154,6 +154,13 @@ final class PodMembership implements MemberChanges {
   @Override
   public NodeId rejoin(NodeId node) {
     NodeRecord record = cluster.state().node(node);
+    if (cluster.health().nodes().stream()
+        .anyMatch(it -> it.id().equals(node) && it.hasDiverged())) {
+      throw ClusterException.failed(
+          ("%s has diverged and may hold the only copy of some messages; save its volume, delete"
+                  + " the volume claim %s and the pod, and try again.")
+              .formatted(node, pods.claim(Pods.ordinal(record))));
+    }
     var _ = resize(size(), List.of(node));
     return cluster.state().nodes().stream()
         .filter(each -> each.ip().equals(record.ip()))

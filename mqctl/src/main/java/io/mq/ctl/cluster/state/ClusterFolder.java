@@ -42,6 +42,7 @@ import java.util.Optional;
  * n1/data/         its data directory, or a link to it; other programs run there
  * n1/data-origin   whether the target of that link was created, empty or shared
  * n1/data-before   the files that a shared target held
+ * n1/replaced-n1/  its data directory, after node rejoin has replaced it
  * n1/log           its output, of all starts
  * n1/pid           its pid, written by the shell that starts it
  * n1/machine.json  what its machine in a sandbox sees
@@ -330,6 +331,16 @@ public final class ClusterFolder {
       }
     } catch (IOException e) {
       throw ClusterException.failed("cannot delete " + e.getMessage() + ".");
+    }
+  }
+
+  /** Keeps the data of a stopped mqnode where no node uses it, and no replacement deletes it. */
+  public void moveDataAside(ClusterState state, NodeId node, Progress progress) {
+    DataFolder data = new DataFolder(this, state, node);
+    try (Closeable _ = data.lock()) {
+      data.moveAside(progress::deleted);
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot move " + e.getMessage() + ".");
     }
   }
 

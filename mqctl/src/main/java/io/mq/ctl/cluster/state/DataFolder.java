@@ -13,6 +13,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -191,6 +192,30 @@ public final class DataFolder {
               .formatted(elsewhere().orElse(path)));
     }
     return channel;
+  }
+
+  /**
+   * Moves the files of an mqnode to a folder of their own, and reports where. In a folder of the
+   * user they stay on their disk, which may be mounted there.
+   */
+  void moveAside(Consumer<String> report) throws IOException {
+    List<Path> own =
+        Files.isDirectory(path) && !belongsToAnotherCluster() ? mqnodeFiles(path) : List.of();
+    if (own.stream().allMatch(file -> file.endsWith(LOCK))) {
+      return;
+    }
+    Optional<Path> elsewhere = elsewhere();
+    Path aside = elsewhere.orElse(path.getParent()).resolve("replaced-" + node.id());
+    if (elsewhere.isEmpty()) {
+      Files.move(path, aside);
+    } else {
+      Files.createDirectories(
+          aside, PosixFilePermissions.asFileAttribute(LocalFiles.PRIVATE_FOLDER));
+      for (Path file : own) {
+        Files.move(file, aside.resolve(file.getFileName()));
+      }
+    }
+    report.accept("Moved the data of " + node.id() + " to " + aside + ".");
   }
 
   /** Deletes the node's data, and reports what it deletes and keeps in a folder of the user. */
