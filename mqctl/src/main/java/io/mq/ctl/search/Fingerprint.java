@@ -2,23 +2,18 @@ package io.mq.ctl.search;
 
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.support.Escape;
-import io.mq.shared.json.Json;
-import io.mq.shared.json.JsonObject;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
@@ -98,7 +93,7 @@ final class Fingerprint {
     return bySalt.computeIfAbsent(
         salt,
         _ -> {
-          Inputs plain = withAssignments.apply(assignments(variables));
+          Inputs plain = plain(_ -> false);
           return new Inputs(
               hash(plain.command(), salt),
               hash(plain.files(), salt),
@@ -106,60 +101,15 @@ final class Fingerprint {
         });
   }
 
-  /** Returns a digest of the command and its options, whatever the variables and files are. */
-  String settings() {
-    return Inputs.digest(list.settings());
-  }
-
-  /**
-   * Returns the inputs as releases up to 0.7 saved them. Those left out some values, and their
-   * trials say which.
-   */
-  Inputs unsalted(Path search) {
-    Map<String, String> recorded = recorded(search);
+  /** Returns the plain digests as they are if the values of some variables do not count. */
+  Inputs plain(Predicate<String> isLeftOut) {
     Map<String, String> counted = new LinkedHashMap<>(variables);
-    counted.replaceAll(
-        (name, value) -> recorded.containsKey(name) && recorded.get(name) == null ? null : value);
+    counted.replaceAll((name, value) -> isLeftOut.test(name) ? null : value);
     return withAssignments.apply(assignments(counted));
   }
 
-  /** Removes the values that a release up to 0.7 has put into the commands of a saved state. */
-  static String removeValues(String json, Path search) {
-    Map<String, String> recorded = recorded(search);
-    return json.replace(escaped(assignments(recorded) + "mqctl "), "mqctl ");
-  }
-
-  private static String escaped(String text) {
-    String quoted = Json.write(text);
-    return quoted.substring(1, quoted.length() - 1);
-  }
-
-  /** Returns the variables of the first trial that has a verdict. A value may be null. */
-  private static Map<String, String> recorded(Path search) {
-    List<Path> verdicts;
-    try (Stream<Path> trials = Files.list(search)) {
-      verdicts = trials.sorted().map(each -> new RunFolder(each).verdict()).toList();
-    } catch (IOException e) {
-      return Map.of();
-    }
-    return verdicts.stream().flatMap(each -> read(each).stream()).findFirst().orElse(Map.of());
-  }
-
-  private static Optional<Map<String, String>> read(Path verdict) {
-    try {
-      Map<String, String> recorded = new LinkedHashMap<>();
-      JsonObject run = Json.parse(Files.readString(verdict)).object("run");
-      for (JsonObject variable : run.objects("environment")) {
-        recorded.put(variable.text("name"), variable.text("value", null));
-      }
-      return Optional.of(recorded);
-    } catch (IOException e) {
-      return Optional.empty(); // It is no trial, or was interrupted.
-    }
-  }
-
-  /** Returns the text with which a command of release 0.7 began. */
-  private static String assignments(Map<String, String> variables) {
+  /** Returns the variables as the start of a command. Saved digests depend on this text. */
+  static String assignments(Map<String, String> variables) {
     return variables.entrySet().stream()
         .map(
             each ->

@@ -36,9 +36,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Reads a search that release 0.5 has saved. Its cells, points and results are kept. A finding
- * keeps its runs and its verdict; one that was not yet a violation needs a run without faults
- * again.
+ * Reads, for {@link OldSearch}, a search that release 0.5 has saved. Its cells, points and results
+ * are kept. A finding keeps its runs and its verdict; one that was not yet a violation needs a run
+ * without faults again.
  */
 final class FirstFormat {
 
@@ -121,7 +121,7 @@ final class FirstFormat {
         Map.of(),
         Optional.empty(),
         List.of(),
-        Optional.empty());
+        Saved.START.observations());
   }
 
   private Baseline.Saved baseline(JsonObject rest) throws JsonException {

@@ -48,7 +48,7 @@ public record InputList(
     LocalFiles.writeResult(search.resolve(FILE), Json.write(Json.fields(this)));
   }
 
-  /** Returns that of a search; empty if it is damaged, or of a release up to 0.7. */
+  /** Returns that of a search; empty if it is damaged or missing. */
   static Optional<InputList> read(Path search) {
     try {
       return Optional.of(Json.parse(Files.readString(search.resolve(FILE))).as(InputList.class));

@@ -119,7 +119,7 @@ public record Inputs(String command, String files, Optional<String> contents) {
   private static void addCluster(
       Subject.FromFile from, Sources sources, List<Path> roots, List<Setting> settings) {
     String cluster = from.file().description().fields().toString();
-    // Without the fields that release 0.6 lacked, its searches are still continued.
+    // Saved digests depend on this text, which leaves these fields out.
     sources.times.add(
         cluster.replaceAll(", (stopMillis|changesHostName|isOptional|context)=[^,}]*", ""));
     List<Container> containers = from.file().description().get(Fields.CONTAINERS);

@@ -38,7 +38,7 @@ final class Reach {
             .filter(
                 node ->
                     talks
-                        .flatMap(Course.Talks::http)
+                        .map(Course.Talks::http)
                         .filter(it -> it.stream().noneMatch(talk -> talk.to().equals(node)))
                         .isPresent())
             .toList(),

@@ -459,13 +459,12 @@ final class Reading {
             victims,
             leads(),
             Optional.empty(),
-            Optional.of(
-                new Outcome.Notes(
-                    isGood ? List.of() : details(commands, true),
-                    slowWait,
-                    !warnings().isEmpty(),
-                    verdict.errors().lasting(),
-                    facts.evidence().all(Cued.Stormed.class))));
+            new Outcome.Notes(
+                isGood ? List.of() : details(commands, true),
+                slowWait,
+                !warnings().isEmpty(),
+                verdict.errors().lasting(),
+                facts.evidence().all(Cued.Stormed.class)));
     return new Outcome(kind, verdict.symptom(), text, reason, run, failures(), backMillis);
   }
 

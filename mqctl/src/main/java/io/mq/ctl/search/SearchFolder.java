@@ -63,23 +63,16 @@ final class SearchFolder implements Closeable {
   /** A search gets its results back if its inputs return to one of so many earlier states. */
   private static final int MAX_UNDONE = 16;
 
-  /** The files of format 1 have no number, and no release has written format 2. */
-  private static final int FORMAT = 3;
+  /** The form of today's state. {@link OldSearch} converts the lower ones. */
+  private static final int FORMAT = 4;
 
   /**
    * The contents of {@link #STATE}.
    *
-   * @param salt of the inputs; absent up to release 0.7
-   * @param settings see {@link Fingerprint#settings}; absent up to release 0.7
-   * @param end present once nothing is left, but never up to release 0.7
+   * @param salt of the inputs
+   * @param end present once nothing is left
    */
-  public record State(
-      int format,
-      Inputs inputs,
-      Optional<String> salt,
-      Optional<String> settings,
-      Optional<End> end,
-      Saved search) {}
+  public record State(int format, Inputs inputs, String salt, Optional<End> end, Saved search) {}
 
   /**
    * How a search has ended. Its saved form does not tell, because it depends on what was accepted.
@@ -90,12 +83,7 @@ final class SearchFolder implements Closeable {
   public record End(String accepted, boolean hasOpenFindings) {}
 
   /** What says whether a search can be continued. */
-  private record Head(
-      Path path,
-      Inputs inputs,
-      Optional<String> salt,
-      Optional<String> settings,
-      Optional<End> end) {}
+  private record Head(Path path, Inputs inputs, Optional<String> salt, Optional<End> end) {}
 
   private final FileChannel lock;
   private final Head head;
@@ -122,7 +110,7 @@ final class SearchFolder implements Closeable {
     private Inputs inputs(Head like) {
       return like.salt()
           .map(fingerprint::salted)
-          .orElseGet(() -> fingerprint.unsalted(like.path()));
+          .orElseGet(() -> OldSearch.inputs(fingerprint, like.path()));
     }
 
     private boolean hasInputsOf(Head other) {
@@ -144,12 +132,7 @@ final class SearchFolder implements Closeable {
     }
 
     private Head head(Path path, String salt) {
-      return new Head(
-          path,
-          fingerprint.salted(salt),
-          Optional.of(salt),
-          Optional.of(fingerprint.settings()),
-          Optional.empty());
+      return new Head(path, fingerprint.salted(salt), Optional.of(salt), Optional.empty());
     }
 
     /** A team that has just accepted a finding need not wait for the whole search again. */
@@ -273,10 +256,9 @@ final class SearchFolder implements Closeable {
   private static Optional<Saved> saved(Head head, Layout layout) {
     try {
       String text = Files.readString(head.path().resolve(STATE));
-      JsonObject json =
-          Json.parse(head.salt().isPresent() ? text : Fingerprint.removeValues(text, head.path()));
-      if (!json.has("format")) {
-        return Optional.of(FirstFormat.read(json, layout));
+      JsonObject json = Json.parse(text);
+      if (json.number("format", 1) < FORMAT) {
+        return Optional.of(OldSearch.read(text, head.path(), layout));
       }
       return json.number("format") == FORMAT
           ? Optional.of(json.as(State.class).search())
@@ -305,7 +287,6 @@ final class SearchFolder implements Closeable {
               folder,
               json.object("inputs").as(Inputs.class),
               Optional.ofNullable(json.text("salt", null)),
-              Optional.ofNullable(json.text("settings", null)),
               json.has("end") ? Optional.of(json.object("end").as(End.class)) : Optional.empty()));
     } catch (IOException e) {
       return Optional.empty(); // It is damaged or from a later release, and stays as it is.
@@ -344,7 +325,7 @@ final class SearchFolder implements Closeable {
   }
 
   void save(Saved search, Optional<End> end) throws IOException {
-    State state = new State(FORMAT, head.inputs(), head.salt(), head.settings(), end, search);
+    State state = new State(FORMAT, head.inputs(), head.salt().orElseThrow(), end, search);
     try (AtomicFile file = AtomicFile.replacing(path().resolve(STATE))) {
       Files.writeString(file.draft(), Json.write(Json.fields(state)));
       file.commitWithoutSync();

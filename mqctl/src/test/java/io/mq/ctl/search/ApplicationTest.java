@@ -253,8 +253,7 @@ class ApplicationTest {
     String reason = "The system was back. But n1 forgot its term in a restart: it led term 7.";
     Outcome.Notes notes = new Outcome.Notes(List.of(), "", true, List.of(), List.of());
     Outcome.Run run =
-        new Outcome.Run(
-            "", "", List.of(), List.of(), List.of(), Optional.empty(), Optional.of(notes));
+        new Outcome.Run("", "", List.of(), List.of(), List.of(), Optional.empty(), notes);
     Outcome back = new Outcome(Outcome.Kind.BACK, Optional.empty(), "back", reason, run, 0, 0);
 
     SimulatedSearch search =

@@ -116,7 +116,7 @@ public final class Course {
 
   /** Why a question about the tests was not checked. Each says more than those before it. */
   public enum Unchecked {
-    /** No trial has ended, or an earlier release has not recorded the reason. */
+    /** No trial has ended, or none has recorded a reason. */
     UNKNOWN,
     /** No test gave up polling for work. */
     NO_WAIT,
@@ -200,10 +200,9 @@ public final class Course {
    *
    * @param connections the pairs of hosts that have connected since the cluster started
    * @param data the pairs of hosts that have sent data in this run
-   * @param http those that have sent a request in plain HTTP/1 since the cluster started; earlier
-   *     releases did not note that
+   * @param http those that have sent a request in plain HTTP/1 since the cluster started
    */
-  public record Talks(long time, List<Talk> connections, List<Talk> data, Optional<List<Talk>> http)
+  public record Talks(long time, List<Talk> connections, List<Talk> data, List<Talk> http)
       implements Observation {
 
     /** Returns some nodes, and all to which data has flowed from them, also by way of others. */

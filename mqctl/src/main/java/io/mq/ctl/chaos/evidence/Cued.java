@@ -79,12 +79,12 @@ public final class Cued {
    * @param round the number of its try, from 1
    * @param text such as {@code partition of n2 (the leader), after reads alone}
    */
-  public record StormStep(long time, int round, String text, Optional<Sentence> sentence)
+  public record StormStep(long time, int round, String text, Sentence sentence)
       implements Observation {
 
-    /** Keeps the sentence in parts too, which the folders of earlier releases lack. */
+    /** Keeps the plain text too, for those who read the file. */
     public StormStep(long time, int round, Sentence sentence) {
-      this(time, round, sentence.toString(), Optional.of(sentence));
+      this(time, round, sentence.toString(), sentence);
     }
 
     public String describe() {

@@ -24,13 +24,11 @@ public final class Evidence {
   static final String HEADER = "evidence";
   static final String TYPE = "type";
 
-  static final long FIRST_VERSION = 1;
+  /** The form of today's lines. {@link OldEvidence} converts those of lower versions. */
+  static final long VERSION = 3;
 
-  /**
-   * The latest version, which only runs with {@code fail_on_log} have. Earlier releases would skip
-   * the lines that have matched, and could call such a run OK.
-   */
-  static final long BUG_LINES_VERSION = 2;
+  /** The evidence of a run that has saved none. */
+  public static final Evidence NONE = new Evidence(Path.of(""));
 
   private final Path file;
   private final Map<String, List<JsonObject>> byType = new HashMap<>();
@@ -48,14 +46,18 @@ public final class Evidence {
     Evidence evidence = new Evidence(folder.evidence());
     String text = new String(Files.readAllBytes(folder.evidence()), UTF_8);
     List<String> lines = text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
+    long version = VERSION;
     for (int i = 0; i < lines.size(); i++) {
       try {
         JsonObject line = Json.parse(lines.get(i));
-        if (i > 0) {
+        if (i == 0) {
+          version = line.number(HEADER);
+          if (version > VERSION) {
+            throw ClusterException.usage(
+                evidence.file + " was written by a later release; check it with that one.");
+          }
+        } else if (version == VERSION || OldEvidence.convert(line)) {
           evidence.byType.computeIfAbsent(line.text(TYPE), _ -> new ArrayList<>()).add(line);
-        } else if (line.number(HEADER) > BUG_LINES_VERSION) {
-          throw ClusterException.usage(
-              evidence.file + " was written by a later release; check it with that one.");
         }
       } catch (JsonException e) {
         throw evidence.damaged("line " + (i + 1) + ": " + e.getMessage());

@@ -22,18 +22,12 @@ public final class EvidenceLog implements Closeable {
 
   /** Opens the file of a run, or creates it. */
   public EvidenceLog(RunFolder folder) throws IOException {
-    this(folder, false);
-  }
-
-  /** Does the same for a run that may have a {@link BugWatch} with patterns. */
-  public EvidenceLog(RunFolder folder, boolean watchesBugs) throws IOException {
     boolean isNew = !Files.exists(folder.evidence());
     out =
         Files.newBufferedWriter(
             folder.evidence(), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     if (isNew) {
-      long version = watchesBugs ? Evidence.BUG_LINES_VERSION : Evidence.FIRST_VERSION;
-      write(Json.object(Evidence.HEADER, version));
+      write(Json.object(Evidence.HEADER, Evidence.VERSION));
     }
   }
 

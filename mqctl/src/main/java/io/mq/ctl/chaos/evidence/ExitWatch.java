@@ -45,7 +45,7 @@ public final class ExitWatch {
    * @param isRestarted whether its restart policy has started it again
    * @param holdsTests whether it is the container in which the user's tests run
    * @param lastLines what it printed last, or around its error
-   * @param cause the line that says why it has ended. Earlier releases did not save it
+   * @param cause the line that says why it has ended
    */
   public record Exit(
       long time,

@@ -3,7 +3,7 @@ package io.mq.ctl.chaos.evidence;
 import io.mq.ctl.chaos.faults.FaultDetails;
 
 /**
- * What a fault has done. Up to release 0.10.0, only the words in the history say that.
+ * What a fault has done.
  *
  * @param time when it began, as in the history
  * @param point the name of the point before which it struck, or empty

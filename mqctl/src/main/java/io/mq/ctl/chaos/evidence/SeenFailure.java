@@ -149,7 +149,7 @@ public record SeenFailure(
 
   /** Returns the question that only the user can answer. */
   public String question() {
-    // Earlier releases have saved frames as quotes, and a frame would excuse unrelated failures.
+    // A frame would excuse unrelated failures.
     String allowed =
         quote.isEmpty() || FailureMessage.isFrame(quote) ? "REGEX" : Escape.shell(pattern());
     return "%s failed %s: %s. This may be a bug. If it is acceptable during an outage, add --tolerate %s."

@@ -5,7 +5,6 @@ import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.cluster.fault.Machines;
 import io.mq.ctl.os.sidecar.Conversation;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Reports which nodes of a sandbox have talked to which. */
@@ -24,7 +23,7 @@ final class TalkWitness implements Witness {
                         clock.nanos(),
                         talks(all, it -> it.openedMillis() > 0),
                         talks(all, it -> it.dataMillis() >= startMillis),
-                        Optional.of(talks(all, Conversation::asksInHttp)))));
+                        talks(all, Conversation::asksInHttp))));
   }
 
   private static List<Course.Talk> talks(List<Conversation> all, Predicate<Conversation> test) {

@@ -30,7 +30,7 @@ public final class TimedLogs {
 
   private TimedLogs() {}
 
-  /** Returns the lines of each node. Runs of releases up to 0.9 have no times, and so no lines. */
+  /** Returns the lines of each node. A run without saved times has no lines. */
   public static Map<String, List<Line>> read(RunFolder folder) throws IOException {
     Map<String, NavigableMap<Long, Long>> marks = new TreeMap<>();
     if (Files.exists(folder.logTimes())) {

@@ -22,7 +22,7 @@ import java.util.Locale;
  * history.jsonl   requests and responses of the clients, and the faults
  * schedule.yaml   planned faults; repeat them with --schedule
  * events.jsonl    events and states of the nodes
- * evidence.jsonl  what else the verdict rests on; absent in runs of earlier releases
+ * evidence.jsonl  what else the verdict rests on
  * logs/n1.log     output of each node
  * log-times.tsv   when mqctl saw each part of that output
  * finding.log     the output of all nodes during a finding, merged with its events
@@ -141,6 +141,12 @@ public record RunFolder(Path path) {
 
   public Path verdict() {
     return path.resolve("verdict.json");
+  }
+
+  /** Reads the verdict in today's form. It has no fields if the run did not finish. */
+  public JsonObject readVerdict() throws IOException {
+    return OldVerdict.convert(
+        Json.parse(Files.exists(verdict()) ? Files.readString(verdict()) : "{}"));
   }
 
   /** Returns the file with the states of Raft, which exists if the nodes have reported any. */

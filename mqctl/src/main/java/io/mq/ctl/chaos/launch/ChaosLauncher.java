@@ -33,7 +33,6 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.id.NodeId;
-import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,8 +93,7 @@ public final class ChaosLauncher {
         evidence.add(TestVerdict.asEvidence(control.verdict(), result.verdict().facts()));
         control.verdict().facts().evidence().all(LogWatch.CalmErrors.class).forEach(evidence::add);
       }
-      return Testbed.conclude(
-          folder, Json.parse(Files.readString(folder.verdict())).object("run").fields());
+      return Testbed.conclude(folder, folder.readVerdict().object("run").fields());
     } catch (ClusterException e) {
       log.accept("The run without faults failed: " + e.getMessage());
       return result;

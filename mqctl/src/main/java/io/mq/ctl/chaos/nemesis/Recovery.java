@@ -24,17 +24,12 @@ import java.util.function.Supplier;
  *
  * @param millis how long it took, or how long it was awaited
  * @param isServing whether an operation was acknowledged at all
- * @param problem why the system has not recovered; empty if it has
+ * @param obstacle why the system has not recovered; empty if it has
  * @param isExcused whether the system may not be to blame: mqctl itself ran too little, or could
  *     not bring a member back
- * @param obstacle the problem in fields; empty without a problem, and up to 0.10.0
  */
 public record Recovery(
-    long millis,
-    boolean isServing,
-    String problem,
-    boolean isExcused,
-    Optional<Obstacle> obstacle) {
+    long millis, boolean isServing, Optional<Obstacle> obstacle, boolean isExcused) {
 
   /** The evidence that all faults were cleared at that time, and of what followed. */
   public record Healed(long time, Recovery recovery) implements Observation {}
@@ -48,11 +43,9 @@ public record Recovery(
   /** Time in which mqctl did not run extends the timeout, up to so many times its length. */
   private static final int MAX_TIMEOUTS = 3;
 
-  /** Returns the end of a wait, which has succeeded if there is no obstacle. */
-  public static Recovery of(
-      long millis, boolean isServing, Optional<Obstacle> obstacle, boolean isExcused) {
-    String problem = obstacle.map(it -> it.sentence().toString()).orElse("");
-    return new Recovery(millis, isServing, problem, isExcused, obstacle);
+  /** Returns the obstacle in plain text; empty if there is none. */
+  public String problem() {
+    return obstacle.map(it -> it.sentence().toString()).orElse("");
   }
 
   /** Returns true if the system acknowledged nothing, although mqctl kept asking. */
@@ -61,14 +54,14 @@ public record Recovery(
   }
 
   public boolean succeeded() {
-    return problem.isEmpty();
+    return obstacle.isEmpty();
   }
 
   /** Returns a text such as {@code recovered in 40 ms after all faults were cleared}. */
   public String describe() {
     return succeeded()
         ? "recovered in " + millis + " ms after all faults were cleared"
-        : "did not recover within " + millis + " ms after all faults were cleared: " + problem;
+        : "did not recover within " + millis + " ms after all faults were cleared: " + problem();
   }
 
   /**
@@ -159,7 +152,7 @@ public record Recovery(
           || ((isServing || millis >= stallMillis || (down.isPresent() && areAllDown(system)))
               && isHopeless.getAsBoolean())
           || (askedAll && !isServing && upMillis >= stallMillis)) {
-        return Recovery.of(millis, isServing, problem, false);
+        return new Recovery(millis, isServing, problem, false);
       }
       if (askedAll
           && (millis - lostMillis >= timeoutMillis || millis >= MAX_TIMEOUTS * timeoutMillis)) {
@@ -168,7 +161,7 @@ public record Recovery(
             ", but mqctl itself did not get to run for "
                 + lostMillis
                 + " ms of that time; try again when the machine is less busy";
-        return Recovery.of(
+        return new Recovery(
             millis,
             isServing,
             isStarved ? problem.map(it -> it.plus(excuse)) : problem,

@@ -27,7 +27,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -49,26 +48,17 @@ record ReportData(String journal, String run) {
 
   static ReportData read(RunFolder folder) throws IOException {
     History history = HistoryReader.read(folder.history());
-    JsonObject verdict =
-        Files.exists(folder.verdict())
-            ? Json.parse(Files.readString(folder.verdict()))
-            : new JsonObject(Map.of());
+    JsonObject verdict = folder.readVerdict();
     List<JsonObject> events = folder.readEvents();
-    // Earlier releases wrote no evidence.
-    Optional<Evidence> evidence =
-        Files.exists(folder.evidence()) ? Optional.of(Evidence.read(folder)) : Optional.empty();
-    NodeNames names =
-        Course.Name.all(evidence.map(it -> it.all(Course.Name.class)).orElse(List.of()));
-    List<ExitWatch.Exit> exits = evidence.map(it -> it.all(ExitWatch.Exit.class)).orElse(List.of());
+    Evidence evidence = Files.exists(folder.evidence()) ? Evidence.read(folder) : Evidence.NONE;
+    NodeNames names = Course.Name.all(evidence.all(Course.Name.class));
+    List<ExitWatch.Exit> exits = evidence.all(ExitWatch.Exit.class);
     Wording wording = new Wording(history, names, SentMessages.started(events));
     List<Highlight> findings = Highlight.read(verdict, history, wording);
     SentMessages messages =
         SentMessages.read(
             folder, SentMessages.started(events), moments(findings, history.faults()));
-    List<FaultSpan> spans =
-        evidence
-            .map(it -> FaultSpan.of(history.faults(), List.of(), it))
-            .orElseGet(() -> FaultSpan.of(history.faults()));
+    List<FaultSpan> spans = FaultSpan.of(history.faults(), List.of(), evidence);
     String journal =
         RunJournal.write(
             withExits(events, exits), exits, history.faults(), spans, findings, messages, wording);
@@ -103,16 +93,11 @@ record ReportData(String journal, String run) {
 
   private static void addVerdict(Map<String, Object> run, JsonObject verdict) throws IOException {
     run.put("verdict", verdict.text("verdict", ""));
-    // Earlier releases wrote only the reason.
     run.put(
         "headline",
         verdict.has("headline")
             ? verdict.object("headline").fields()
-            : Json.object(
-                "title",
-                verdict.text("verdict", "The run did not finish."),
-                "detail",
-                verdict.text("reason", "")));
+            : Json.object("title", "The run did not finish.", "detail", ""));
     run.put("command", verdict.has("run") ? command(verdict) : "");
     run.put(
         "dataCommand", verdict.has("run") ? verdict.object("run").text("data_command", "") : "");

@@ -144,7 +144,7 @@ public final class ChaosRun {
     Course.Plan plan = plan(trial, schedule, seed, system.version());
     RunClock clock = RunClock.startNow();
     // Closed last, so that its end shows that all other files are complete.
-    try (EvidenceLog evidence = new EvidenceLog(folder, !system.bugPatterns().isEmpty())) {
+    try (EvidenceLog evidence = new EvidenceLog(folder)) {
       evidence.add(plan);
       if (system.traits().storesTerms()) {
         evidence.add(new Course.StoredTerms(0));

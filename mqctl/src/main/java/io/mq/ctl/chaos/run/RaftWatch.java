@@ -144,8 +144,7 @@ final class RaftWatch implements AutoCloseable {
   }
 
   /**
-   * Saves the last states, and adds to the evidence what they show. An earlier release does not
-   * read the states, and must not call the run OK for that reason.
+   * Saves the last states, and adds to the evidence what they show.
    *
    * @param hasTerms whether any node was seen to lead a term
    */

@@ -138,18 +138,12 @@ public record RunSpec(
     if (isOfJunit) {
       map.put("junit", true);
     }
-    // Releases up to 0.7 recorded some values, and their users still look for the field.
     map.put(
         "environment",
         variables.stream()
-            .map(name -> Json.object("name", name, "value", null, "needed", needed.contains(name)))
+            .map(name -> Json.object("name", name, "needed", needed.contains(name)))
             .toList());
     map.put("workload", Json.fields(workload));
-    // Release 0.1 had these outside of the workload, where its users still look for them.
-    map.put("clients", workload.clients());
-    map.put("rate", workload.ratePerSecond());
-    map.put("topics", workload.topics());
-    map.put("sessions", workload.sessions().name());
     map.put("command", command(schedule));
     return map;
   }
@@ -164,7 +158,7 @@ public record RunSpec(
     if (!Files.exists(folder.verdict())) {
       throw ClusterException.usage(folder.path() + " has no verdict.json: the run did not finish.");
     }
-    JsonObject run = Json.parse(Files.readString(folder.verdict())).object("run");
+    JsonObject run = folder.readVerdict().object("run");
     if (run.has("junit")) {
       // Its arguments name no cluster, so repeating them would inject faults into the selected one.
       throw ClusterException.usage(
@@ -183,7 +177,7 @@ public record RunSpec(
         run.has("nodes") ? Optional.of((int) run.number("nodes")) : Optional.empty(),
         ClusterSource.read(run),
         Optional.ofNullable(run.text("maelstrom", null)),
-        workload(run),
+        run.object("workload").as(WorkloadPlan.class),
         run.has("tests") ? Optional.of(TestPlan.read(run.object("tests"))) : Optional.empty(),
         false,
         variables,
@@ -196,22 +190,5 @@ public record RunSpec(
         .filter(it -> !Boolean.TRUE.equals(it.fields().get("needed")))
         .map(it -> it.text("name", ""))
         .toList();
-  }
-
-  private static WorkloadPlan workload(JsonObject run) throws IOException {
-    if (run.has("workload")) {
-      return run.object("workload").as(WorkloadPlan.class);
-    }
-    // Release 0.1 had only queues, and kept these fields beside the others.
-    try {
-      return new WorkloadPlan(
-          (int) run.number("clients"),
-          (int) run.number("rate"),
-          (int) run.number("topics"),
-          WorkloadPlan.Sessions.valueOf(run.text("sessions")),
-          WorkloadPlan.DEFAULT.timeoutMillis());
-    } catch (IllegalArgumentException e) {
-      throw run.wrong("sessions", "ALL, HALF or NONE");
-    }
   }
 }

@@ -37,23 +37,10 @@ public record FaultSpan(
     Map<Long, FaultInjected> recorded = new HashMap<>();
     evidence.all(FaultInjected.class).forEach(it -> recorded.put(it.time(), it));
     List<Cued.FaultBegun> cued = evidence.all(Cued.FaultBegun.class);
-    return of(
-        events,
-        results,
+    Function<FaultEvent, FaultInjected> begin =
         event ->
             Optional.ofNullable(recorded.get(event.timeNanos()))
-                .orElseGet(() -> OldFaultWords.read(event, cued)));
-  }
-
-  /** Does the same for a history without the folder of its run. */
-  public static List<FaultSpan> of(List<FaultEvent> events) {
-    return of(events, List.of(), event -> OldFaultWords.read(event, List.of()));
-  }
-
-  private static List<FaultSpan> of(
-      List<FaultEvent> events,
-      List<FaultOutcome> results,
-      Function<FaultEvent, FaultInjected> begin) {
+                .orElseGet(() -> OldFaultWords.read(event, cued));
     Map<Long, FaultSpan> spans = new LinkedHashMap<>();
     for (FaultEvent event : events) {
       spans.compute(
@@ -63,6 +50,11 @@ public record FaultSpan(
     }
     results.stream().filter(result -> !result.hasActed()).forEach(idle -> spans.remove(idle.op()));
     return List.copyOf(spans.values());
+  }
+
+  /** Does the same for a history without the folder of its run. */
+  public static List<FaultSpan> of(List<FaultEvent> events) {
+    return of(events, List.of(), Evidence.NONE);
   }
 
   private static FaultSpan begun(FaultEvent event, FaultInjected fault) {

@@ -9,7 +9,6 @@ import io.mq.ctl.chaos.story.Headline.Occasion;
 import io.mq.ctl.chaos.story.Headline.Remark;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.os.disk.PowerLoss;
-import io.mq.ctl.support.ErrorLine;
 import io.mq.ctl.support.Excerpt;
 import io.mq.shared.history.Operation;
 import java.util.Optional;
@@ -139,7 +138,7 @@ public record HeadlineText(Wording wording) {
 
   /** Returns the line that says why a node has ended, in quotes. */
   public static Optional<String> lastWords(Exit exit) {
-    return exit.cause().or(() -> ErrorLine.of(exit.lastLines())).map(Wording::quoted);
+    return exit.cause().map(Wording::quoted);
   }
 
   private static String test(Operation test) {

@@ -77,7 +77,7 @@ final class BreachRules {
     Sentence problem =
         facts.areAllUp()
             ? Sentence.EMPTY
-            : Sentence.of("; %s", Facts.obstacle(healed.get().recovery()).sentence());
+            : Sentence.of("; %s", healed.get().recovery().obstacle().orElseThrow().sentence());
     Optional<String> partial = facts.partialService();
     Sentence stall =
         partial
@@ -121,7 +121,7 @@ final class BreachRules {
         .map(
             breach ->
                 Answer.violation(
-                        ComebackRule.accusation(facts, breach.told()),
+                        ComebackRule.accusation(facts, breach.sentence()),
                         leaders(facts, breach),
                         List.of(breach))
                     .hinting(disks.lastLosses(), List.of()));
@@ -139,7 +139,7 @@ final class BreachRules {
             first.kind().name(),
             first.describe(),
             first.time());
-    Headline headline = new Headline(occasion, new Failure.Broken(first.told()), List.of());
+    Headline headline = new Headline(occasion, new Failure.Broken(first.sentence()), List.of());
     return Answer.violation(new Answer.Accusation(headline, symptom), evidence, breaches);
   }
 

@@ -32,7 +32,7 @@ final class ComebackRule {
         .map(
             recovery ->
                 Answer.violation(
-                        accusation(facts, Facts.obstacle(recovery).sentence()),
+                        accusation(facts, recovery.obstacle().orElseThrow().sentence()),
                         List.of(),
                         List.of())
                     .about(ExitRules.first(facts)));

@@ -121,14 +121,9 @@ public record Facts(
                     .filter(_ -> known.hasStalled() && areAllUp())
                     .map(
                         words ->
-                            Recovery.of(
+                            new Recovery(
                                 known.millis(), false, Optional.of(Obstacle.of(words)), false))
                     .orElse(known));
-  }
-
-  /** Returns why a recovery has failed. */
-  static Obstacle obstacle(Recovery failed) {
-    return failed.obstacle().orElseGet(() -> OldSentences.obstacle(failed.problem()));
   }
 
   /**

@@ -103,7 +103,7 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
     return LostWrites.isShownBy(violation, history);
   }
 
-  /** Programs know a lost write as a stale read, as in earlier releases. People get its name. */
+  /** Programs know a lost write as a stale read. People get its name. */
   String kindForPeople(Violation violation) {
     return isLostWrite(violation) ? "LOST_WRITE" : violation.kind().name();
   }

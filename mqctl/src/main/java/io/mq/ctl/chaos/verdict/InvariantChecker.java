@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Checks invariants of Raft by comparing what nodes report about themselves: a term has at most one
@@ -22,24 +21,15 @@ import java.util.Optional;
  */
 public final class InvariantChecker {
 
-  /**
-   * An invariant that did not hold at that time of the run.
-   *
-   * @param sentence the explanation in parts; empty up to 0.10.0
-   */
-  public record Breach(Kind kind, String explanation, long time, Optional<Sentence> sentence)
-      implements Observation {
+  /** An invariant that did not hold at that time of the run. */
+  public record Breach(Kind kind, Sentence sentence, long time) implements Observation {
 
-    public Breach(Kind kind, Sentence sentence, long time) {
-      this(kind, sentence.toString(), time, Optional.of(sentence));
-    }
-
-    Sentence told() {
-      return sentence.orElseGet(() -> OldSentences.parse(explanation));
+    public String explanation() {
+      return sentence.toString();
     }
 
     String describe() {
-      return kind + " at " + Operation.millis(time) + ": " + explanation;
+      return kind + " at " + Operation.millis(time) + ": " + sentence;
     }
   }
 

@@ -123,7 +123,8 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
             .forEach(it -> events.add(new Story.Leads(it.fromNanos(), it.node(), it.term())));
       }
       events.add(
-          new Story.Observed(breach.time(), Sentence.of("%s: %s", breach.kind(), breach.told())));
+          new Story.Observed(
+              breach.time(), Sentence.of("%s: %s", breach.kind(), breach.sentence())));
     }
     return events;
   }
@@ -163,7 +164,7 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
                     new Story.GaveUp(
                         healedNanos() + TimeUnit.MILLISECONDS.toNanos(it.millis()),
                         it.millis(),
-                        Facts.obstacle(it).sentence())));
+                        it.obstacle().orElseThrow().sentence())));
     return events;
   }
 
@@ -185,7 +186,7 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
                       .filter(
                           node ->
                               !it.isServing()
-                                  || Facts.obstacle(it).node().equals(Optional.of(node)))
+                                  || it.obstacle().orElseThrow().node().equals(Optional.of(node)))
                       .forEach(nodes::add));
     }
     return List.copyOf(nodes);

@@ -332,7 +332,7 @@ public record RunVerdict(
     }
     return facts
         .recoveryMillis()
-        .map(millis -> Recovery.of(millis, true, Optional.empty(), false).describe())
+        .map(millis -> new Recovery(millis, true, Optional.empty(), false).describe())
         .orElse("the nodes were ready " + nodes.millis() + " ms after all faults were cleared");
   }
 

@@ -247,7 +247,7 @@ public final class Stories {
     List<Sentence> notes = new ArrayList<>(facts.history().reasoning());
     facts.raft().breaches().stream()
         .filter(it -> !it.kind().name().equals(verdict.code()))
-        .forEach(it -> notes.add(Sentence.of("Also, %s.", it.told())));
+        .forEach(it -> notes.add(Sentence.of("Also, %s.", it.sentence())));
     if (occasion() == Occasion.Plain.NO_FAULT
         && !faults.isEmpty()
         && facts.evidence().last(Course.Control.class).isEmpty()) {
@@ -288,7 +288,7 @@ public final class Stories {
     List<Sentence> lines = new ArrayList<>();
     steps.stream()
         .filter(it -> it.round() == steps.getLast().round())
-        .map(it -> it.sentence().orElseGet(() -> OldSentences.parse(it.text())))
+        .map(Cued.StormStep::sentence)
         .forEach(it -> lines.add(Sentence.of("  %s", it)));
     if (!lines.isEmpty()) {
       lines.addFirst(Sentence.of("The last steps of the random storm were:"));

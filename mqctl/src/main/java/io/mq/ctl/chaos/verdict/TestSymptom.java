@@ -8,7 +8,6 @@ import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.support.ErrorLine;
-import io.mq.ctl.support.FailureMessage;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.Operation;
 import java.util.Map;
@@ -92,7 +91,6 @@ record TestSymptom(Failure failure, Symptom symptom) {
     return facts.evidence().all(Course.TestQuote.class).stream()
         .filter(it -> it.op() == test.op())
         .map(Course.TestQuote::quote)
-        .filter(quote -> !FailureMessage.isFrame(quote)) // Earlier releases have saved some.
         .findFirst()
         .or(() -> ErrorLine.ofTest(String.valueOf(test.error()).lines().skip(1).toList()));
   }

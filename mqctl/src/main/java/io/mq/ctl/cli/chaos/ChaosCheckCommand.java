@@ -15,7 +15,6 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.history.History;
 import io.mq.shared.history.Values;
-import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -160,17 +159,14 @@ final class ChaosCheckCommand extends JudgingCommand {
    */
   private ExitCode checkWithoutEvidence(RunFolder folder) throws IOException {
     ExitCode ofHistory = check(folder.history(), Optional.empty(), Map.of());
-    JsonObject saved =
-        Files.exists(folder.verdict())
-            ? Json.parse(Files.readString(folder.verdict()))
-            : new JsonObject(Map.of("reason", "the run did not finish"));
+    JsonObject saved = folder.readVerdict();
     String status = saved.text("verdict", "");
     Outcome then = status.matches("OK|VIOLATION") ? Outcome.valueOf(status) : Outcome.UNDECIDED;
     note(folder.path() + " has no evidence.jsonl, so only its history was checked again.");
     if (then == Outcome.OK || ofHistory.name().equals(then.name())) {
       return ofHistory;
     }
-    String reason = saved.text("reason", "");
+    String reason = saved.text("reason", "the run did not finish");
     warn("the verdict of the whole run was " + then + ": " + style().text(reason));
     junit.add(new Case(folder.path().toString(), then, reason, List.of(), Duration.ZERO));
     return ExitCode.valueOf(then.name());

@@ -27,7 +27,6 @@ import io.mq.shared.config.ConfigException;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.Operation;
-import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -92,7 +91,7 @@ final class ChaosShrinkCommand extends BaseCommand implements Destructive {
     requireRange("--repeat", repeat, 1, Integer.MAX_VALUE);
     RunFolder folder = RunFolder.open(run.toRealPath());
     RunSpec spec = RunSpec.read(folder);
-    JsonObject verdict = Json.parse(Files.readString(folder.verdict()));
+    JsonObject verdict = folder.readVerdict();
     List<String> kinds = verdict.texts("kinds");
     if (kinds.isEmpty()) {
       throw ClusterException.usage(run + " has no violation; there is nothing to shrink.");

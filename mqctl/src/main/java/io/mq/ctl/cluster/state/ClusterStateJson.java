@@ -17,18 +17,14 @@ import java.util.Optional;
 /** Reads and writes {@link ClusterState} as JSON. */
 final class ClusterStateJson {
 
-  private static final long VERSION = 1;
-
-  /** Earlier releases would start nodes without their TLS or users, and attached ones here. */
-  private static final long SECURED_VERSION = 2;
+  /** A file of version 1 has the same form, but neither TLS, users nor attached nodes. */
+  private static final long VERSION = 2;
 
   private ClusterStateJson() {}
 
   static String write(ClusterState state) {
     Map<String, Object> json = new LinkedHashMap<>();
-    boolean isSecured =
-        state.access().tls() != ClusterAccess.Tls.OFF || state.setup().users().isPresent();
-    json.put("version", isSecured || state.attachment().isPresent() ? SECURED_VERSION : VERSION);
+    json.put("version", VERSION);
     json.put("name", state.name());
     json.put("clusterId", state.clusterId());
     json.put("secret", state.secret());
@@ -51,7 +47,7 @@ final class ClusterStateJson {
   static ClusterState parse(String text) throws IOException {
     JsonObject json = Json.parse(text);
     long version = json.number("version");
-    if (version != VERSION && version != SECURED_VERSION) {
+    if (version < 1 || version > VERSION) {
       throw new IOException("expected version 1 or 2, got " + version);
     }
     NodeSetup setup = SavedDescription.read(json, json.has("program") ? "program" : "description");

@@ -48,7 +48,7 @@ public final class DataFolder {
   private enum Origin {
     CREATED,
     EMPTY,
-    /** It held other files, or an earlier release linked it and kept no record. */
+    /** It held other files, or there is no record of what it held. */
     SHARED
   }
 

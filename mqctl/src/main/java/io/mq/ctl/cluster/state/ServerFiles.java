@@ -372,7 +372,6 @@ public final class ServerFiles {
     variables.put(
         "MQ_DATA", file.servers().get(index).data() + (isBeside ? "-" + saved.clusterId() : ""));
     variables.put("MQ_WAIT_FOR_INIT", "true");
-    variables.put("MQ_BOOTSTRAP", "all"); // For release 0.4, which does not wait.
     variables.putAll(state.jvmVariables(node));
     variables.putAll(saved.secrets().variables());
     state.setup().sqsCredentials().ifPresent(pair -> variables.put(NodeSetup.SQS_VARIABLE, pair));

@@ -77,7 +77,7 @@ public record Checkpoint(String test, long start, long recording, Set<Long> pass
             new TreeSet<>(plan.fileSystems()),
             plan.isPosixBinding(),
             NamedFiles.stamps(plan, read));
-    // Where these play no part, the tests of earlier releases are still continued.
+    // Saved digests depend on this text, to which these add nothing where they play no part.
     String more =
         String.join("\0", plan.ignored().globs())
             + (rule instanceof OldOrNew files && files.followsData() ? "follows data" : "");

@@ -323,8 +323,6 @@ public final class CrashText {
             result.verdict().name(),
             "reason",
             result.reason(),
-            "data",
-            plan.places().data().getFirst().toString(),
             "folders",
             texts(plan.places().data()),
             "writable",

@@ -77,7 +77,7 @@ public record SavedStates(Path path) {
     return finding(number).resolve("said");
   }
 
-  /** Runs of earlier releases do not say whether the command had ended. */
+  /** Returns the exit code of the command, if one was saved with the finding. */
   private OptionalInt exit(int number) throws IOException {
     Path file = finding(number).resolve("said.exit");
     String text = Files.isRegularFile(file) ? Files.readString(file) : "";
@@ -90,6 +90,7 @@ public record SavedStates(Path path) {
       throw ClusterException.usage(path + " is not the folder of a run of mqctl chaos crash.");
     }
     JsonObject saved = Json.parse(Files.readString(verdict()));
+    // The first crash tests had one folder, and saved it as data.
     List<String> folders =
         saved.has("folders") ? saved.texts("folders") : List.of(saved.text("data"));
     return new Places(folders.stream().map(Path::of).toList(), List.of(Path.of("/")));

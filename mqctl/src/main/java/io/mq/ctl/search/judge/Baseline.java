@@ -302,7 +302,7 @@ public final class Baseline {
             : Optional.of(
                 Outcome.without(
                     Outcome.Kind.DOUBT, "unclear", always + supervisorProblem + advice));
-    // Entries that were accepted with earlier releases have this line for both.
+    // Accepted entries quote this line for both.
     return doubt.map(it -> it.signed(List.of("unclear: NO_SUPERVISOR")));
   }
 }

@@ -52,7 +52,7 @@ public final class Journal {
     return List.copyOf(entries);
   }
 
-  /** Returns the runs of a finding in their order. A search of release 0.10.0 has recorded none. */
+  /** Returns the runs of a finding in their order. The first ones may be missing. */
   public List<Entry> of(int finding) {
     return entries.stream().filter(it -> it.finding().equals(Optional.of(finding))).toList();
   }

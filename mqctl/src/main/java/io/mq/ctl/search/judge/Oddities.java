@@ -33,29 +33,20 @@ public final class Oddities {
     /** It is not judged. */
     SHOWN,
     /** It is a question. */
-    UNEXPLAINED,
-    /** Releases up to 0.8.0 wrote this and the next. Both are not judged. */
-    EXPLAINED,
-    IN_DOUBT
+    UNEXPLAINED
   }
 
   /**
    * The failures that are alike.
    *
    * @param place of the first trial that showed one; empty for a run without faults
-   * @param outcome of that trial, as a doubt; kept only if it may become one
-   * @param doubts the same for each trial that showed one; none up to release 0.8.0
+   * @param doubts each trial that showed one, as a doubt; kept only if it may become one
    */
-  public record Seen(
-      SeenFailure failure,
-      Standing standing,
-      String place,
-      Optional<Outcome> outcome,
-      List<Doubt> doubts) {
+  public record Seen(SeenFailure failure, Standing standing, String place, List<Doubt> doubts) {
 
     private Seen plus(Seen other) {
       Map<Optional<Site>, Outcome> all = new LinkedHashMap<>();
-      Stream.concat(placed().stream(), other.doubts.stream())
+      Stream.concat(doubts.stream(), other.doubts.stream())
           .forEach(
               it ->
                   all.merge(
@@ -71,53 +62,30 @@ public final class Oddities {
           failure.plus(other.failure),
           standing,
           place,
-          outcome,
           all.keySet().stream().map(it -> new Doubt(it, all.get(it))).toList());
-    }
-
-    private List<Doubt> placed() {
-      return doubts.isEmpty()
-          ? outcome.stream().map(it -> new Doubt(Optional.empty(), it)).toList()
-          : doubts;
     }
   }
 
   /** A question, and where it came, if that is known. */
   public record Doubt(Optional<Site> site, Outcome outcome) {}
 
-  /**
-   * A question in a saved search of release 0.7.
-   *
-   * @param cause the same for all that differ only in numbers and ids
-   * @param outcome of the first trial that showed it
-   */
-  public record Oddity(String cause, Outcome outcome) {}
-
-  /**
-   * The saved form.
-   *
-   * @param usual the causes that releases up to 0.7 took for those of plain outages
-   * @param odd the failures that those releases could not explain
-   */
-  public record Saved(
-      List<String> usual, List<Oddity> odd, List<Seen> seen, Optional<Course.Asked> asked) {}
+  /** The saved form. */
+  public record Saved(List<Seen> seen, Course.Asked asked) {}
 
   /** A failure, and the first trial that showed it. */
   public record Shown(SeenFailure failure, String place, boolean isQuestion) {}
 
-  private final Saved earlier;
   private final Map<String, List<Seen>> byShape = new LinkedHashMap<>();
 
   private Course.Asked asked;
 
   Oddities(Saved saved) {
-    asked = saved.asked().orElse(Course.Asked.NONE);
-    earlier = saved;
+    asked = saved.asked();
     saved.seen().forEach(this::add);
   }
 
   public Saved saved() {
-    return new Saved(earlier.usual(), earlier.odd(), seen().toList(), Optional.of(asked));
+    return new Saved(seen().toList(), asked);
   }
 
   public Course.Asked asked() {
@@ -132,7 +100,7 @@ public final class Oddities {
   void calm(Result result, boolean wasAlone) {
     for (SeenFailure it : result.tests().failures()) {
       boolean isFlaky = wasAlone && !it.sign().isExcuse();
-      add(new Seen(it, isFlaky ? Standing.FLAKY : Standing.SHOWN, "", Optional.empty(), List.of()));
+      add(new Seen(it, isFlaky ? Standing.FLAKY : Standing.SHOWN, "", List.of()));
     }
   }
 
@@ -141,22 +109,16 @@ public final class Oddities {
     asked = asked.plus(result.tests().asked());
     Optional<Site> site = Optional.of(new Site(last.key(), last.point(), last.outage()));
     for (SeenFailure it : result.tests().failures()) {
-      Optional<Outcome> doubt =
-          Optional.of(it)
-              .filter(isQuestion)
-              .map(
-                  _ ->
-                      result
-                          .outcome()
-                          .doubted("In the trial " + last.place() + ", " + it.question())
-                          .signed(lines("doubt", it)));
-      add(
-          new Seen(
-              it,
-              doubt.isPresent() ? Standing.UNEXPLAINED : Standing.SHOWN,
-              last.place(),
-              doubt,
-              doubt.stream().map(run -> new Doubt(site, run)).toList()));
+      if (isQuestion.test(it)) {
+        Outcome doubt =
+            result
+                .outcome()
+                .doubted("In the trial " + last.place() + ", " + it.question())
+                .signed(lines("doubt", it));
+        add(new Seen(it, Standing.UNEXPLAINED, last.place(), List.of(new Doubt(site, doubt))));
+      } else {
+        add(new Seen(it, Standing.SHOWN, last.place(), List.of()));
+      }
     }
   }
 
@@ -170,7 +132,7 @@ public final class Oddities {
     if (byShape.size() >= MAX_SHAPES && !byShape.containsKey(shape) && !shape.isEmpty()) {
       SeenFailure rest =
           new SeenFailure(0, failure.cases(), "", failure.sign(), Absence.NONE, failure.count());
-      add(new Seen(rest, seen.standing(), seen.place(), seen.outcome(), seen.doubts()));
+      add(new Seen(rest, seen.standing(), seen.place(), seen.doubts()));
       return;
     }
     List<Seen> rows = byShape.computeIfAbsent(shape, _ -> new ArrayList<>());
@@ -217,10 +179,7 @@ public final class Oddities {
 
   /** Returns the questions, once for each place. */
   public List<Doubt> doubts() {
-    List<Doubt> all = new ArrayList<>();
-    earlier.odd().forEach(it -> all.add(new Doubt(Optional.empty(), it.outcome())));
-    seen().filter(this::isQuestion).forEach(it -> all.addAll(it.placed()));
-    return all;
+    return seen().filter(this::isQuestion).flatMap(it -> it.doubts().stream()).toList();
   }
 
   /** Returns the first trial of each of those failures. */

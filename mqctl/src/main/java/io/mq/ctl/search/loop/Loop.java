@@ -62,7 +62,7 @@ public final class Loop {
     judge = new Judge(known, plan);
     lanes = new Lanes(mustRunAlone() ? new Lanes.Capacity(1, true) : capacity);
     order = new Order(known, plan, lanes, saved.spentMillis(), heuristics);
-    observations = saved.observations().orElse(Observations.NONE).forNextCall();
+    observations = saved.observations().forNextCall();
     hasSupervised = known.baseline.pace().isPresent() && known.baseline.prefersSupervisors();
   }
 
@@ -90,7 +90,7 @@ public final class Loop {
         order.spentMillis(),
         Optional.of(known.outdated).filter(_ -> known.hasChanged),
         known.journal.all(),
-        Optional.of(observations));
+        observations);
   }
 
   /** See {@link Order#next}. */

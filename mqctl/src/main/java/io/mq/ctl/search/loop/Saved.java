@@ -1,5 +1,6 @@
 package io.mq.ctl.search.loop;
 
+import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.search.judge.Baseline;
 import io.mq.ctl.search.judge.Findings;
 import io.mq.ctl.search.judge.Journal;
@@ -37,8 +38,6 @@ import java.util.stream.Stream;
  * @param slowestMillis the longest time that the system has needed to come back
  * @param spentMillis by the names of the shares
  * @param outdated absent unless the inputs of the search have changed
- * @param journal empty up to release 0.10.0
- * @param observations absent up to release 0.10.0
  */
 public record Saved(
     Baseline.Saved calm,
@@ -53,7 +52,7 @@ public record Saved(
     Map<String, Long> spentMillis,
     Optional<Outdated> outdated,
     List<Journal.Entry> journal,
-    Optional<Observations> observations)
+    Observations observations)
     implements Knowledge.Saved {
 
   /** A search that has not begun. */
@@ -76,14 +75,14 @@ public record Saved(
         new PointCatalog.Saved(points, List.of(), Map.of(), false),
         List.of(),
         new Trust.Saved(Map.of(), List.of(), false),
-        new Oddities.Saved(List.of(), List.of(), List.of(), Optional.empty()),
+        new Oddities.Saved(List.of(), Course.Asked.NONE),
         List.of(),
         List.of(),
         0,
         Map.of(),
         outdated,
         List.of(),
-        Optional.empty());
+        Observations.NONE);
   }
 
   /**

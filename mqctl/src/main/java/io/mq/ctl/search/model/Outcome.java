@@ -65,8 +65,7 @@ public record Outcome(
    * @param details the last lines of the logs and of the tests
    * @param victims the ids of the nodes that its faults have hit
    * @param leads for the last of those faults
-   * @param signature see {@link Outcome#signature}; absent up to release 0.7
-   * @param notes absent up to release 0.8.0
+   * @param signature see {@link Outcome#signature}; empty until the outcome is signed
    */
   public record Run(
       String folder,
@@ -75,7 +74,7 @@ public record Outcome(
       List<String> victims,
       List<Lead> leads,
       Optional<List<String>> signature,
-      Optional<Notes> notes) {
+      Notes notes) {
 
     public Run(
         String folder,
@@ -83,7 +82,14 @@ public record Outcome(
         List<String> details,
         List<String> victims,
         List<Lead> leads) {
-      this(folder, command, details, victims, leads, Optional.empty(), Optional.empty());
+      this(
+          folder,
+          command,
+          details,
+          victims,
+          leads,
+          Optional.empty(),
+          new Notes(details, "", false, List.of(), List.of()));
     }
   }
 
@@ -104,7 +110,7 @@ public record Outcome(
       List<Cued.Stormed> storms) {}
 
   public Notes notes() {
-    return run.notes().orElse(new Notes(run.details(), "", false, List.of(), List.of()));
+    return run.notes();
   }
 
   /** Returns true if both have failed in one way, and with some words in common. */

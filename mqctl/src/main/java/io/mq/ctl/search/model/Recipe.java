@@ -26,7 +26,7 @@ public record Recipe(List<Attempt> steps, long lingerMillis, Optional<List<Strin
     return moves().stream().anyMatch(Move::needsDisk);
   }
 
-  /** Returns true if it has one attempt. Release 0.7 listed that several times, for a count. */
+  /** Returns true if all its steps are the same attempt. */
   public boolean hasOneAttempt() {
     return steps.stream().allMatch(steps.getFirst()::equals);
   }

@@ -109,7 +109,7 @@ record StormReport(List<Row> rows, long storms) {
         : Standing.NOT_POSSIBLE;
   }
 
-  /** Releases up to 0.10.0 kept no journal, but one run for each attempt and each finding. */
+  /** The journal may lack runs, but each attempt and each finding keeps one of its own. */
   private static List<Cued.Stormed> played(Progress progress) {
     List<Cued.Stormed> played = new ArrayList<>();
     Set<String> folders = new HashSet<>();

@@ -29,7 +29,7 @@ record Tries(
   static Tries of(Suspicion finding, Journal journal) {
     List<Journal.Entry> runs = journal.of(finding.id());
     if (runs.isEmpty() || runs.getFirst().purpose() != Journal.Purpose.TRIAL) {
-      // An earlier release has begun it, and has kept only these two numbers.
+      // The journal lacks its first trial, so only these two numbers are known.
       Proof proof = finding.proof();
       return new Tries(
           proof.tries() + 1, proof.repeats() + 1, proof.repeats(), List.of(), 0, false);

@@ -143,19 +143,6 @@ class ChaosRunTest {
   }
 
   @Test
-  void only_a_run_with_fail_on_log_has_evidence_that_earlier_releases_refuse() throws Exception {
-    FakeSystem watched = new FakeSystem(true);
-    watched.bugPatterns = List.of("panic: ");
-
-    assertEquals("{\"evidence\":1}", header(run(new FakeSystem(true), 30, KILL)));
-    assertEquals("{\"evidence\":2}", header(run(watched, 30, KILL)));
-  }
-
-  private static String header(RunResult result) throws Exception {
-    return Files.readAllLines(result.folder().evidence()).getFirst();
-  }
-
-  @Test
   void a_sound_system_is_ok_and_left_undisturbed() throws Exception {
     FakeSystem system = new FakeSystem(true);
 

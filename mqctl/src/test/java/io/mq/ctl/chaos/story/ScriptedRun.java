@@ -201,7 +201,7 @@ public final class ScriptedRun {
     evidence.add(
         new Recovery.Healed(
             now,
-            Recovery.of(
+            new Recovery(
                 60_000, true, Optional.of(Obstacle.ofNode(node, "does not answer")), false)));
     now += 600 * STEP;
     return sees(time -> new NodeWitness.MissingNode(time, node, false, false, false, ""));

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RunVerdictTest {
 
   private static final FaultOutcome KILLED = outcome("kill", Optional.empty(), List.of());
-  private static final Recovery RECOVERED = Recovery.of(40, true, Optional.empty(), false);
+  private static final Recovery RECOVERED = new Recovery(40, true, Optional.empty(), false);
 
   @TempDir Path path;
   private RunFolder folder;
@@ -358,7 +358,7 @@ class RunVerdictTest {
     add(
         new Recovery.Healed(
             1_000,
-            Recovery.of(60_000, true, Optional.of(Obstacle.ofNode("n3", "is down")), false)));
+            new Recovery(60_000, true, Optional.of(Obstacle.ofNode("n3", "is down")), false)));
 
     RunVerdict verdict = judge();
 
@@ -459,7 +459,7 @@ class RunVerdictTest {
     String evidence = Files.readString(folder.evidence());
     for (String wrong :
         List.of(
-            evidence.replace("\"evidence\":1", "\"evidence\":3"),
+            evidence.replace("\"evidence\":3", "\"evidence\":4"),
             evidence.replace("\"escape\"", "\"other\""),
             evidence.replace("\"drain\",", "\"drain\""),
             "")) {
@@ -481,7 +481,7 @@ class RunVerdictTest {
     finished(
         1,
         outcome("power-loss", Optional.empty(), List.of()),
-        Recovery.of(
+        new Recovery(
             7,
             true,
             Optional.of(Obstacle.ofNode("n1", "does not answer; its last log line: main.go:28")),

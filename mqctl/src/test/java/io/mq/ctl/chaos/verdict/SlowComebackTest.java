@@ -76,7 +76,7 @@ class SlowComebackTest {
       more.accept(log);
       log.add(
           new Recovery.Healed(
-              CLEARED, Recovery.of(readySeconds * 1_000L, true, Optional.empty(), false)));
+              CLEARED, new Recovery(readySeconds * 1_000L, true, Optional.empty(), false)));
       log.add(new Course.End(at(backSeconds + 1), 0));
     }
     RunVerdict verdict = RunVerdict.judge(folder, Rules.ALL);

@@ -74,7 +74,7 @@ class SymptomTest {
           new FaultOutcome(
               3_000_000, "kill", 1, List.of("n1"), "", Optional.empty(), List.of(), ""));
       more.accept(log);
-      log.add(new Recovery.Healed(6_000_000, Recovery.of(1, true, Optional.empty(), false)));
+      log.add(new Recovery.Healed(6_000_000, new Recovery(1, true, Optional.empty(), false)));
       log.add(new Course.End(9_000_000, 0));
     }
     return RunVerdict.judge(folder, Rules.ALL);
@@ -98,7 +98,7 @@ class SymptomTest {
         log -> {
           log.add(new SeenFailure(0, List.of(), "got 2", sign, SeenFailure.Absence.PARTLY, 1));
           log.add(new Course.TestReach(0, List.of("n2"), List.of(), false));
-          log.add(new Course.Talks(0, List.of(calls), List.of(calls), Optional.empty()));
+          log.add(new Course.Talks(0, List.of(calls), List.of(calls), List.of()));
         });
   }
 
@@ -153,7 +153,13 @@ class SymptomTest {
     String wrong = fails("failed: exit code 1");
     Exit exit =
         new Exit(
-            4_500_000, "n2", 1, false, false, List.of("Error: connection lost"), Optional.empty());
+            4_500_000,
+            "n2",
+            1,
+            false,
+            false,
+            List.of("Error: connection lost"),
+            Optional.of("Error: connection lost"));
 
     Symptom symptom = symptom(LIMIT, wrong, wrong, Optional.of(exit)).orElseThrow();
 
@@ -171,7 +177,7 @@ class SymptomTest {
             wrong,
             wrong,
             log -> {
-              log.add(new Course.Talks(0, calls, calls, Optional.empty()));
+              log.add(new Course.Talks(0, calls, calls, List.of()));
               List.of(errors).forEach(log::add);
             })
         .reason();

@@ -205,7 +205,6 @@ class ServerFilesTest {
     assertFalse(read("n4/mqnode.env").contains("--restore"));
     assertTrue(data.startsWith("/var/lib/mqnode/n1-mq-"), data);
     assertEquals(data, variable("MQ_DATA"));
-    assertEquals("all", variable("MQ_BOOTSTRAP"));
     assertThrows(ClusterException.class, () -> files(THREE).write(Optional.empty(), backup));
   }
 

@@ -263,7 +263,7 @@ public final class ShopTrial {
       begun.stream().limit(outcomes.size()).forEach(log::add);
       missed.forEach(log::add);
       outcomes.forEach(log::add);
-      log.add(new Recovery.Healed(nanos, Recovery.of(0, true, Optional.empty(), false)));
+      log.add(new Recovery.Healed(nanos, new Recovery(0, true, Optional.empty(), false)));
       log.add(new Course.Drain(nanos, 0, ""));
       judged.report(nanos, log);
       log.add(new Course.End(nanos, 0));
