@@ -117,6 +117,16 @@ final class ForwardedRequestsTest {
   }
 
   @Test
+  void the_leader_takes_nothing_for_a_client_that_has_left_its_follower() throws Exception {
+    put(one, List.of("a"));
+    String[] left = {"Mq-Forward", "true", "Mq-Client-Left", "true"};
+
+    assertEquals(400, one.call("POST", messages + "/take", null, left).statusCode());
+    assertEquals(400, one.call("POST", messages + "/take?waitMillis=100", null, left).statusCode());
+    assertEquals(1, ready());
+  }
+
+  @Test
   void a_follower_redirects_unless_it_is_asked_to_forward_and_keeps_local_reads_to_itself()
       throws Exception {
     assertEquals(307, one.call("POST", messages, "a").statusCode());

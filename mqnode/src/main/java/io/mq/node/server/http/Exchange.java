@@ -314,7 +314,8 @@ final class Exchange {
   }
 
   boolean hasClientLeft() {
-    return watch == null ? transport.hasClientLeft() : watch.isDone();
+    return request.header(Transport.CLIENT_LEFT) != null
+        || (watch == null ? transport.hasClientLeft() : watch.isDone());
   }
 
   void whenEnded(Runnable task) {

@@ -50,7 +50,7 @@ public interface Transport extends Content.Sink {
    * body was read, and not after {@link #watch}.
    */
   default boolean hasClientLeft() {
-    return headers().contains(CLIENT_LEFT);
+    return false;
   }
 
   /** Returns whether the metrics of this node count a response. Its error code may be null. */

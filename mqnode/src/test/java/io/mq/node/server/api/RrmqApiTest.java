@@ -330,7 +330,7 @@ final class RrmqApiTest {
     assertEquals(
         List.of(
             new Command.InSession(42, 1, new Command.CreateTopic("a")),
-            new Command.InSession(42, 2, new Command.Get("a", 1))),
+            new Command.InSession(42, 2, new Command.Get("a", 1, true))),
         node.replica.commands);
   }
 
