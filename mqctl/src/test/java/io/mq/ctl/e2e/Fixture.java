@@ -30,7 +30,7 @@ record Fixture(Tool mqctl, Path folder) {
     try (Stream<Path> files = Files.list(ARCHIVES)) {
       return files
           .map(file -> file.getFileName().toString())
-          .filter(name -> name.endsWith(".zip"))
+          .filter(name -> name.matches("[0-9.]+\\.zip"))
           .map(name -> name.replace(".zip", ""))
           .sorted()
           .toList();
