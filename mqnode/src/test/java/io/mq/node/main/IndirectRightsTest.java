@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class IndirectRightsTest {
 
-  private static final String OWN = "produce: ann-, consume: ann-, manage: ann-";
+  private static final String OWN = "produce: ann-*, consume: ann-*, manage: ann-*";
   private static final Credentials ANN = token("ann");
   private static final Credentials BOB = token("bob");
 
@@ -114,7 +114,7 @@ final class IndirectRightsTest {
     assertAnnLacks("consume on topic bob-q", http("PATCH /v1/topics/ann-q", "{'source':'bob-q'}"));
     assertAnnLacks("consume on topic later", http("PUT /v1/topics/ann-copy", "{'source':'later'}"));
 
-    giveAnn("manage: ann-, consume: bob-");
+    giveAnn("manage: ann-*, consume: bob-*");
     cluster.ok(ANN, copy);
 
     giveAnn(OWN);
@@ -140,10 +140,10 @@ final class IndirectRightsTest {
     for (Call call : List.of(calls.get(0), calls.get(1), calls.get(2), onOld)) {
       assertAnnLacks("produce on topic bob-q", call);
     }
-    giveAnn("manage: ann-, produce: bob-");
+    giveAnn("manage: ann-*, produce: bob-*");
     assertAnnLacks("consume on topic ann-old", onOld);
 
-    giveAnn("manage: ann-, consume: ann-, produce: bob-");
+    giveAnn("manage: ann-*, consume: ann-*, produce: bob-*");
     for (Call call : calls) {
       cluster.ok(ANN, call);
     }
@@ -166,7 +166,7 @@ final class IndirectRightsTest {
     cluster.ok(BOB, http("PUT /v1/topics/bob-q"));
     assertAnnLacks("produce on topic bob-q", back);
 
-    giveAnn("consume: ann-, produce: bob-");
+    giveAnn("consume: ann-*, produce: bob-*");
     assertEquals(1, cluster.ok(ANN, back).number("count"));
     giveAnn(OWN);
     assertEquals(0, cluster.ok(ANN, back).number("count"));
@@ -231,7 +231,7 @@ final class IndirectRightsTest {
 
   @Test
   void a_session_serves_only_the_user_who_opened_it() throws Exception {
-    giveAnn("consume: bob-");
+    giveAnn("consume: bob-*");
     put("bob-q", 2);
     String session = Long.toString(cluster.ok(BOB, http("POST /v1/sessions")).number("session"));
     Call take = http("POST /v1/topics/bob-q/messages/take").with("Mq-Sequence", "1");
@@ -272,7 +272,7 @@ final class IndirectRightsTest {
           startWait(cluster.leader, BOB, http("POST /v1/topics/bob-q" + wait));
 
       // The nodes take at least half a second to notice this, in which the waits begin.
-      cluster.writeUsers(Map.of("bob", "consume: bob-"));
+      cluster.writeUsers(Map.of("bob", "consume: bob-*"));
 
       assertAnswer(401, "UNAUTHORIZED", take.get());
       assertAnswer(403, "AccessDenied", direct.get());
@@ -293,7 +293,7 @@ final class IndirectRightsTest {
         cluster.leader.stream(subscribe.target(), headers(ANN, subscribe))) {
       assertTrue(events.lines().anyMatch(line -> line.startsWith("data")));
 
-      giveAnn("produce: ann-");
+      giveAnn("produce: ann-*");
 
       assertFalse(events.lines().anyMatch(line -> line.startsWith("data")));
     }

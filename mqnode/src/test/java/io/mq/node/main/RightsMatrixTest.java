@@ -47,12 +47,12 @@ final class RightsMatrixTest {
   private static final Map<String, String> USERS =
       Map.of(
           "nobody", "",
-          "producer", "produce: app-",
-          "consumer", "consume: app-",
-          "manager", "manage: app-",
-          "watcher", "monitor: app-",
-          "mover", "produce: app-, consume: app-",
-          "neighbor", "produce: web-, consume: web-, manage: web-, monitor: web-");
+          "producer", "produce: app-*",
+          "consumer", "consume: app-*",
+          "manager", "manage: app-*",
+          "watcher", "monitor: app-*",
+          "mover", "produce: app-*, consume: app-*",
+          "neighbor", "produce: web-*, consume: web-*, manage: web-*, monitor: web-*");
 
   private static final Map<String, Credentials> STRANGERS =
       Map.of(

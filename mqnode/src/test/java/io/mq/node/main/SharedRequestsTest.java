@@ -177,7 +177,7 @@ final class SharedRequestsTest {
   @Test
   void rights_sessions_and_metrics_are_those_of_each_operation() throws Exception {
     try (ClusterWithUsers nodes =
-        new ClusterWithUsers(folder, Map.of("producer", "produce: app-", "other", ""))) {
+        new ClusterWithUsers(folder, Map.of("producer", "produce: app-*", "other", ""))) {
       nodes.ok(ClusterWithUsers.ADMIN, Call.http("PUT /v1/topics/app-q"));
       Call open = Call.http("POST /v1/sessions");
       long own = nodes.ok(ClusterWithUsers.token("producer"), open).number("session");

@@ -1,5 +1,6 @@
 package io.mq.shared.config;
 
+import java.util.function.UnaryOperator;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.Yaml;
 import java.io.IOException;
@@ -37,18 +38,21 @@ public final class UsersFile {
   /** What {@link #isSecret} accepts. */
   public static final String SECRET_RULE = "16 to 256 visible ASCII characters";
 
-  /** What {@link #prefix} accepts. */
-  public static final String PREFIX_RULE =
-      "the beginning of topic names, of 1 to 249 bytes, or \"*\" for all topics";
+  /** What {@link #topics} accepts. */
+  public static final String TOPICS_RULE =
+      "the name of a topic, of 1 to 249 bytes, the beginning of names and a *, or \"*\" for all topics";
 
-  /** Marks a prefix that is meant exactly as it is written, whatever it looks like. */
+  /** Marks a name that is meant as it is written, whatever it looks like. */
   private static final String LITERAL = "literal:";
 
   private static final String LITERAL_ADVICE =
-      ". If topic names really begin like this, put " + LITERAL + " in front";
+      ". If a topic is really named like this, put " + LITERAL + " in front";
+
+  /** Also tells what {@link #write} returns from the files that {@link #migrated} converts. */
+  private static final String HEADING = "# A right names one topic, unless it ends with *.\n";
 
   private static final int MAX_USERS = 10_000;
-  private static final int MAX_PREFIX_BYTES = 249;
+  private static final int MAX_TOPIC_BYTES = 249;
   private static final int NEW_SECRET_BYTES = 24;
   private static final String SECRET = "secret";
   private static final String PREVIOUS_SECRET = "previous_secret";
@@ -86,9 +90,9 @@ public final class UsersFile {
     return UsersFileMistakes.ofSecret(secret);
   }
 
-  /** Like {@link #mistakeInSecret}, for a text that {@link #prefix} accepts. */
-  public static Optional<String> mistakeInPrefix(String text) {
-    return unlessLiteral(text, UsersFileMistakes.ofPrefix(text));
+  /** Like {@link #mistakeInSecret}, for a text that {@link #topics} accepts. */
+  public static Optional<String> mistakeInTopics(String text) {
+    return unlessLiteral(text, UsersFileMistakes.ofTopics(text));
   }
 
   private static Optional<String> unlessLiteral(String text, Optional<String> mistake) {
@@ -103,29 +107,23 @@ public final class UsersFile {
   }
 
   /**
-   * Returns the prefix that a text stands for, if it is valid. A star at its end is optional. An
-   * empty text is invalid, so that an unset variable in a script grants nothing.
+   * Returns the entry of {@link User#topics} that a text stands for, if it is valid. An empty text
+   * is invalid, so that an unset variable in a script grants nothing.
    */
-  public static Optional<String> prefix(String text) {
-    String prefix =
-        text.startsWith(LITERAL)
-            ? text.substring(LITERAL.length())
-            : text.substring(0, text.length() - (text.endsWith("*") ? 1 : 0));
-    return (prefix.isEmpty() && !text.equals("*"))
-            || prefix.getBytes(StandardCharsets.UTF_8).length > MAX_PREFIX_BYTES
-            || prefix.chars().anyMatch(Character::isISOControl)
+  public static Optional<String> topics(String text) {
+    String topics = text.startsWith(LITERAL) ? text.substring(LITERAL.length()) : text;
+    String name = topics.substring(0, topics.length() - (topics.endsWith("*") ? 1 : 0));
+    return (name.isEmpty() && !text.equals("*"))
+            || name.getBytes(StandardCharsets.UTF_8).length > MAX_TOPIC_BYTES
+            || name.chars().anyMatch(Character::isISOControl)
         ? Optional.empty()
-        : Optional.of(prefix);
+        : Optional.of(topics);
   }
 
-  /** Returns the text that {@link #prefix} reads as this prefix. */
-  public static String spell(String prefix) {
-    if (prefix.isEmpty()) {
-      return "*";
-    }
-    boolean isPlain =
-        !prefix.endsWith("*") && !prefix.startsWith(LITERAL) && mistakeInPrefix(prefix).isEmpty();
-    return isPlain ? prefix : LITERAL + prefix;
+  /** Reverses {@link #topics}. */
+  private static String spell(String topics) {
+    boolean isPlain = !topics.startsWith(LITERAL) && mistakeInTopics(topics).isEmpty();
+    return isPlain ? topics : LITERAL + topics;
   }
 
   /** Reads the users of a file. */
@@ -150,10 +148,30 @@ public final class UsersFile {
   /** Parses the text of a file, which errors name. */
   public static List<User> parse(Path file, String text) throws ConfigException {
     try {
-      return new UsersFile(text).users(document(text));
+      return migrated(text, new UsersFile(text).users(document(text)));
     } catch (ConfigException e) {
       throw new ConfigException("users file " + file + ", " + e.getMessage());
     }
+  }
+
+  /**
+   * Up to release 0.11, every name was the beginning of names, and mqctl stored it without a star.
+   * Those files have no version, and nodes of 0.11 would refuse one. So a file counts as one of
+   * them only if it is, byte for byte, what that mqctl wrote for its users.
+   */
+  private static List<User> migrated(String text, List<User> users) {
+    UnaryOperator<String> oldSpelling =
+        name -> name.endsWith("*") && !name.equals("*") ? LITERAL + name : spell(name);
+    return text.equals(yaml(users, oldSpelling))
+        ? users.stream().map(UsersFile::withStars).toList()
+        : users;
+  }
+
+  private static User withStars(User user) {
+    Map<Right, List<String>> topics = new EnumMap<>(user.topics());
+    topics.replaceAll(
+        (_, names) -> names.stream().map(name -> name.equals("*") ? name : name + "*").toList());
+    return new User(user.name(), user.secret(), user.previousSecret(), topics);
   }
 
   private static ConfigValue document(String text) throws ConfigException {
@@ -206,15 +224,15 @@ public final class UsersFile {
     if (!isName(name.written())) {
       throw error(name, "a user needs a name of " + NAME_RULE);
     }
-    Map<Right, List<String>> prefixes = new EnumMap<>(Right.class);
+    Map<Right, List<String>> topics = new EnumMap<>(Right.class);
     for (Right right : Right.values()) {
       Optional<ConfigValue> field = entry.field(right.word());
       if (field.isPresent()) {
-        prefixes.put(right, prefixes(right, field.get()));
+        topics.put(right, entries(right, field.get()));
       }
     }
     return new User(
-        name.written(), secret(entry, SECRET), secret(entry, PREVIOUS_SECRET), prefixes);
+        name.written(), secret(entry, SECRET), secret(entry, PREVIOUS_SECRET), topics);
   }
 
   private static Optional<String> secret(ConfigValue user, String field) throws ConfigException {
@@ -234,21 +252,21 @@ public final class UsersFile {
     return Optional.of(secret);
   }
 
-  private List<String> prefixes(Right right, ConfigValue field) throws ConfigException {
-    List<String> prefixes = new ArrayList<>();
+  private List<String> entries(Right right, ConfigValue field) throws ConfigException {
+    List<String> topics = new ArrayList<>();
     boolean isList = field.value() instanceof List;
     for (ConfigValue each : isList ? field.elements() : List.of(field)) {
-      prefixes.add(
-          prefix(each.value() == null ? "" : each.written())
+      topics.add(
+          topics(each.value() == null ? "" : each.written())
               .orElseThrow(
-                  () -> error(each, "each entry of " + right.word() + " must be " + PREFIX_RULE)));
+                  () -> error(each, "each entry of " + right.word() + " must be " + TOPICS_RULE)));
       Optional<String> mistake =
           unlessLiteral(each.written(), UsersFileMistakes.ofEntry(each, isList, lineOf(each)));
       if (mistake.isPresent()) {
         throw error(each, "an entry of " + right.word() + " " + mistake.get());
       }
     }
-    return prefixes;
+    return topics;
   }
 
   /** YAML also counts rare characters as the end of a line. */
@@ -276,18 +294,22 @@ public final class UsersFile {
 
   /** Returns the text of a file with these users. */
   public static String write(List<User> users) {
-    return Yaml.write(Map.of("users", users.stream().map(UsersFile::fields).toList()));
+    return HEADING + yaml(users, UsersFile::spell);
   }
 
-  private static Map<String, Object> fields(User user) {
+  private static String yaml(List<User> users, UnaryOperator<String> spelling) {
+    return Yaml.write(Map.of("users", users.stream().map(user -> fields(user, spelling)).toList()));
+  }
+
+  private static Map<String, Object> fields(User user, UnaryOperator<String> spelling) {
     Map<String, Object> fields = Json.object("name", user.name());
     user.secret().ifPresent(secret -> fields.put(SECRET, secret));
     user.previousSecret().ifPresent(secret -> fields.put(PREVIOUS_SECRET, secret));
-    user.prefixes()
+    user.topics()
         .forEach(
-            (right, prefixes) -> {
-              if (!prefixes.isEmpty()) {
-                fields.put(right.word(), prefixes.stream().map(UsersFile::spell).toList());
+            (right, topics) -> {
+              if (!topics.isEmpty()) {
+                fields.put(right.word(), topics.stream().map(spelling).toList());
               }
             });
     return fields;

@@ -23,13 +23,13 @@ final class UsersFileMistakes {
       "\\$\\{[A-Za-z_][\\w.]*([:?=-][^}]*)?}|\\$\\([A-Za-z_]\\w*\\)|\\{\\{[\\w. -]+}}"
           + "|^\\$[A-Z][A-Z0-9]*_[A-Z0-9_]+$|^%[A-Za-z_]+%$|^<[A-Za-z_-]+>$";
 
-  private static final List<Mistake> OF_PREFIXES =
+  private static final List<Mistake> OF_TOPICS =
       List.of(
           new Mistake(VARIABLE, "has a variable, which is not expanded; write its value"),
-          new Mistake("[,;|]| - ", "looks like several prefixes; give each one separately"),
+          new Mistake("[,;|]| - ", "looks like several topics; give each one separately"),
           new Mistake(
               "\\*.|\\?|^[!^]|^\\.\\*$|(^|[./])[#>]$|\\[\\w-\\w]",
-              "looks like a pattern, but only the beginning of a name is compared"),
+              "looks like a pattern, but the only wildcard is a * at the end"),
           new Mistake("^(arn:aws|https?://)", "is an ARN or URL; write the name of the queue"),
           new Mistake(
               "^\\s|\\s$|[\\u00A0\\u2007\\u202F\\uFEFF\\u200B]|^[\\u2018\\u201C\\u201E'\"]",
@@ -52,9 +52,9 @@ final class UsersFileMistakes {
 
   private UsersFileMistakes() {}
 
-  /** Returns what seems wrong with a prefix. */
-  static Optional<String> ofPrefix(String text) {
-    return find(OF_PREFIXES, text);
+  /** Returns what seems wrong with the topics of a right. */
+  static Optional<String> ofTopics(String text) {
+    return find(OF_TOPICS, text);
   }
 
   /** Returns what seems wrong with a secret, without quoting it. */
@@ -63,25 +63,25 @@ final class UsersFileMistakes {
   }
 
   /**
-   * Like {@link #ofPrefix}, and also judges how the file spells it.
+   * Like {@link #ofTopics}, and also judges how the file spells it.
    *
-   * @param isInList false if the prefix is the whole value of a right
-   * @param line of the file, in which the prefix begins
+   * @param isInList false if the entry is the whole value of a right
+   * @param line of the file, in which the entry begins
    */
   static Optional<String> ofEntry(ConfigValue entry, boolean isInList, String line) {
     String text = entry.written();
     if (entry.value() instanceof Boolean || (!isInList && SWITCH.matcher(text).matches())) {
-      return Optional.of("is not a prefix; write [\"*\"] for all topics, or [] for none");
+      return Optional.of("is not a topic; write [\"*\"] for all topics, or [] for none");
     }
     // Quotes or an item of its own show that a space belongs to the name.
     if (text.contains(" ")
         && !line.contains("\"")
         && !line.contains("'")
         && !(isInList && line.strip().startsWith("- " + text))) {
-      return ofPrefix(text)
-          .or(() -> Optional.of("has a space; put commas between the prefixes of a list"));
+      return ofTopics(text)
+          .or(() -> Optional.of("has a space; put commas between the topics of a list"));
     }
-    return ofPrefix(text);
+    return ofTopics(text);
   }
 
   private static Optional<String> find(List<Mistake> mistakes, String text) {

@@ -24,16 +24,56 @@ final class UsersFileTest {
   }
 
   @Test
-  void rights_apply_to_prefixes_and_do_not_imply_each_other() throws Exception {
+  void rights_name_one_topic_unless_they_end_with_a_star_and_do_not_imply_each_other() throws Exception {
     User user =
         parse("users: [{name: shop, produce: orders, manage: [tmp-*, 2024], monitor: ['*']}]")
             .getFirst();
 
-    assertTrue(user.has(Right.PRODUCE, "orders") && user.has(Right.PRODUCE, "orders-eu"));
+    assertTrue(user.has(Right.PRODUCE, "orders"));
+    assertFalse(user.has(Right.PRODUCE, "orders-payroll") || user.has(Right.MANAGE, "tmp"));
     assertFalse(user.has(Right.PRODUCE, "order") || user.has(Right.PRODUCE, "Orders"));
-    assertTrue(user.has(Right.MANAGE, "tmp-1") && user.has(Right.MANAGE, "2024-12"));
+    assertTrue(user.has(Right.MANAGE, "tmp-1") && user.has(Right.MANAGE, "2024"));
     assertFalse(user.has(Right.CONSUME, "tmp-1") || user.has(Right.PRODUCE, "tmp-1"));
     assertTrue(user.sees("anything"));
+  }
+
+  private static final String STORED_BY_0_11 =
+      """
+      users:
+      - name: shop
+        secret: 5f0c1d9e8b7a6f5e4d3c2b1a0f9e8d7c6b5a4f3e2d1c0b9a
+        produce:
+        - orders
+        - "literal:a,b"
+        consume:
+        - replies-
+        monitor:
+        - '*'
+      """;
+
+  @Test
+  void users_that_an_earlier_mqctl_has_stored_keep_their_rights_also_when_stored_again()
+      throws Exception {
+    List<User> users = parse(STORED_BY_0_11);
+
+    assertEquals(List.of("orders*", "a,b*"), users.getFirst().topics().get(Right.PRODUCE));
+    assertEquals(List.of("*"), users.getFirst().topics().get(Right.MONITOR));
+    assertTrue(users.getFirst().has(Right.CONSUME, "replies-dead"));
+    assertEquals(users, parse(UsersFile.write(users)));
+    // A node of that release reads a final star alike, and knows no further field.
+    assertTrue(UsersFile.write(users).contains("  consume:\n  - replies-*\n"));
+  }
+
+  @Test
+  void a_name_is_exact_in_a_file_that_someone_has_changed_or_that_is_stored_today()
+      throws Exception {
+    for (String text :
+        List.of("# ours\n" + STORED_BY_0_11, STORED_BY_0_11.replace("replies-", "replies-*"))) {
+      List<User> users = parse(text);
+
+      assertFalse(users.getFirst().has(Right.PRODUCE, "orders-payroll"));
+      assertEquals(users, parse(UsersFile.write(users)));
+    }
   }
 
   @Test
@@ -55,9 +95,9 @@ final class UsersFileTest {
     User user = parse(text).getFirst();
 
     assertEquals(
-        List.of("all", "my topic", "orders.", "$SYS/", "[eu]", "a,b*"),
-        user.prefixes().get(Right.PRODUCE));
-    assertEquals(List.of("my topic"), user.prefixes().get(Right.CONSUME));
+        List.of("all", "my topic", "orders.*", "$SYS/", "[eu]", "a,b*"),
+        user.topics().get(Right.PRODUCE));
+    assertEquals(List.of("my topic"), user.topics().get(Right.CONSUME));
   }
 
   @ParameterizedTest
@@ -103,7 +143,7 @@ final class UsersFileTest {
                 "123",
                 Optional.of(secret),
                 Optional.of("1e345678901234567890"),
-                Map.of(Right.CONSUME, List.of(text, ""))));
+                Map.of(Right.CONSUME, List.of(text, text + "*", "*"))));
 
     assertEquals(users, parse(UsersFile.write(users)));
   }
@@ -138,8 +178,8 @@ final class UsersFileTest {
         "users: [{name: a, produce: [*]}]                    | quotes around",
         "users: [{name: a, produce: ['']}]                   | each entry of produce",
         "users: [{name: a, produce: [null]}]                 | each entry of produce",
-        "users: [{name: a, produce: 'orders,replies'}]       | several prefixes",
-        "users: [{name: a, produce: ['a*;b*']}]              | several prefixes",
+        "users: [{name: a, produce: 'orders,replies'}]       | several topics",
+        "users: [{name: a, produce: ['a*;b*']}]              | several topics",
         "users: [{name: a, produce: [orders replies]}]       | put commas",
         "users: [{name: a, produce: ['*.fifo']}]             | a pattern",
         "users: [{name: a, produce: ['.*']}]                 | a pattern",

@@ -14,31 +14,31 @@ final class RightsOptions {
 
   @Option(
       names = "--produce",
-      paramLabel = "PREFIX",
-      description = "Put into topics that begin with PREFIX; '*' for all")
+      paramLabel = "TOPIC",
+      description = "Put into TOPIC; 'shop-*' for all that begin so, '*' for all")
   List<String> produce;
 
   @Option(
       names = "--consume",
-      paramLabel = "PREFIX",
-      description = "Read, take and acknowledge their messages")
+      paramLabel = "TOPIC",
+      description = "Read, take and acknowledge its messages")
   List<String> consume;
 
   @Option(
       names = "--manage",
-      paramLabel = "PREFIX",
-      description = "Create, change, purge and delete them")
+      paramLabel = "TOPIC",
+      description = "Create, change, purge and delete it")
   List<String> manage;
 
   @Option(
       names = "--monitor",
-      paramLabel = "PREFIX",
-      description = "Only see them, in listings and metrics")
+      paramLabel = "TOPIC",
+      description = "Only see it, in listings and metrics")
   List<String> monitor;
 
-  /** Returns the prefixes of the rights that were given. */
-  Map<Right, List<String>> prefixes() {
-    Map<Right, List<String>> prefixes = new EnumMap<>(Right.class);
+  /** Returns the topics of the rights that were given. */
+  Map<Right, List<String>> topics() {
+    Map<Right, List<String>> topics = new EnumMap<>(Right.class);
     for (Right right : Right.values()) {
       List<String> given =
           switch (right) {
@@ -48,31 +48,31 @@ final class RightsOptions {
             case MONITOR -> monitor;
           };
       if (given != null) {
-        prefixes.put(right, given.stream().map(text -> prefix(right, text)).toList());
+        topics.put(right, given.stream().map(text -> entry(right, text)).toList());
       }
     }
-    return prefixes;
+    return topics;
   }
 
-  /** Like {@link #prefixes}, for commands that need at least one. */
+  /** Like {@link #topics}, for commands that need at least one. */
   Map<Right, List<String>> required() {
-    Map<Right, List<String>> prefixes = prefixes();
-    if (prefixes.isEmpty()) {
+    Map<Right, List<String>> topics = topics();
+    if (topics.isEmpty()) {
       throw ClusterException.usage("name a right: --produce, --consume, --manage or --monitor.");
     }
-    return prefixes;
+    return topics;
   }
 
-  private static String prefix(Right right, String text) {
-    Optional<String> mistake = UsersFile.mistakeInPrefix(text);
+  private static String entry(Right right, String text) {
+    Optional<String> mistake = UsersFile.mistakeInTopics(text);
     if (mistake.isPresent()) {
       throw ClusterException.usage("--%s \"%s\" %s.".formatted(right.word(), text, mistake.get()));
     }
-    return UsersFile.prefix(text)
+    return UsersFile.topics(text)
         .orElseThrow(
             () ->
                 ClusterException.usage(
                     "--%s must be %s; got \"%s\"."
-                        .formatted(right.word(), UsersFile.PREFIX_RULE, text)));
+                        .formatted(right.word(), UsersFile.TOPICS_RULE, text)));
   }
 }

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
       "and the secret is the secret key. Creates the file if it does not exist."
     },
     footer = {
-      "  mqctl user add shop --produce orders --consume replies-",
+      "  mqctl user add shop --produce orders --consume 'replies-*'",
       "  mqctl user add ops --manage '*' --file users.yaml",
       "  mqctl user add billing --consume orders --no-secret"
     })
@@ -48,7 +48,7 @@ final class UserAddCommand extends UsersFileCommand {
     }
     Optional<String> secret =
         noSecret ? Optional.empty() : Optional.of(source.newSecret(context().in()));
-    User added = new User(name, secret, Optional.empty(), rights.prefixes());
+    User added = new User(name, secret, Optional.empty(), rights.topics());
     edit(
         true,
         users -> {
@@ -59,7 +59,7 @@ final class UserAddCommand extends UsersFileCommand {
           secret.ifPresent(text -> SecretOption.requireUnused(users, text));
           users.add(added);
         });
-    note("Added user " + name + (rights.prefixes().isEmpty() ? ", without rights." : "."));
+    note("Added user " + name + (rights.topics().isEmpty() ? ", without rights." : "."));
     secret.filter(_ -> !source.fromStdin).ifPresent(text -> printSecret(name, text));
     return ExitCode.OK;
   }

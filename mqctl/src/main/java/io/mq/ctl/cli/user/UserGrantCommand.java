@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "grant",
     description = "Give a user more rights",
-    footer = "  mqctl user grant shop --consume orders --manage shop-")
+    footer = "  mqctl user grant shop --consume orders --manage 'shop-*'")
 final class UserGrantCommand extends UsersFileCommand {
 
   @Parameters(paramLabel = "USER", description = "Name of the user")
@@ -30,7 +30,7 @@ final class UserGrantCommand extends UsersFileCommand {
     editUser(
         name,
         user -> {
-          Map<Right, List<String>> all = new EnumMap<>(user.prefixes());
+          Map<Right, List<String>> all = new EnumMap<>(user.topics());
           granted.forEach(
               (right, more) ->
                   all.put(right, Stream.concat(all.get(right).stream(), more.stream()).toList()));

@@ -30,9 +30,8 @@ final class UserListCommand extends UsersFileCommand {
                 .toArray(String[]::new));
     for (User user : users()) {
       List<Object> row = new ArrayList<>(List.of(user.name(), (long) user.secrets().size()));
-      for (List<String> prefixes : user.prefixes().values()) {
-        List<String> patterns = prefixes.stream().map(prefix -> prefix + "*").toList();
-        row.add(!isTable() ? patterns : patterns.isEmpty() ? null : String.join(" ", patterns));
+      for (List<String> topics : user.topics().values()) {
+        row.add(!isTable() ? topics : topics.isEmpty() ? null : String.join(" ", topics));
       }
       table.add(row.toArray());
     }

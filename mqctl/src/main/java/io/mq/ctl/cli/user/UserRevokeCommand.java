@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Take rights from a user",
       "",
-      "Name each prefix as it was granted. Waits and subscriptions that need it end."
+      "Name each topic as user list does. Waits and subscriptions that need it end."
     },
     footer = "  mqctl user revoke shop --consume orders")
 final class UserRevokeCommand extends UsersFileCommand {
@@ -37,20 +37,20 @@ final class UserRevokeCommand extends UsersFileCommand {
   }
 
   private User without(User user, Map<Right, List<String>> revoked) {
-    Map<Right, List<String>> left = new EnumMap<>(user.prefixes());
+    Map<Right, List<String>> left = new EnumMap<>(user.topics());
     revoked.forEach(
-        (right, prefixes) -> {
-          List<String> held = user.prefixes().get(right);
-          List<String> kept = held.stream().filter(each -> !prefixes.contains(each)).toList();
-          for (String prefix : prefixes) {
-            if (!held.contains(prefix)) {
+        (right, topics) -> {
+          List<String> held = user.topics().get(right);
+          List<String> kept = held.stream().filter(each -> !topics.contains(each)).toList();
+          for (String topic : topics) {
+            if (!held.contains(topic)) {
               throw ClusterException.failed(
-                  "user %s was not granted %s on %s*; mqctl user list shows its prefixes."
-                      .formatted(name, right.word(), prefix));
+                  "user %s was not granted %s on %s; mqctl user list shows its rights."
+                      .formatted(name, right.word(), topic));
             }
             kept.stream()
-                .filter(other -> prefix.startsWith(other) || other.startsWith(prefix))
-                .forEach(other -> warn(name + " keeps " + right.word() + " on " + other + "*."));
+                .filter(other -> User.covers(other, topic) || User.covers(topic, other))
+                .forEach(other -> warn(name + " keeps " + right.word() + " on " + other + "."));
           }
           left.put(right, kept);
         });

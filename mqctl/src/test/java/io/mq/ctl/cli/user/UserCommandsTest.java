@@ -68,16 +68,16 @@ final class UserCommandsTest {
   @Test
   void rights_are_granted_revoked_and_listed_without_secrets() {
     String secret = done("add ops --manage * --manage tmp-");
-    assertTrue(run("grant shop --consume a,b").err().contains("several prefixes"));
+    assertTrue(run("grant shop --consume a,b").err().contains("several topics"));
     done("grant shop --consume literal:a,b --consume c* --produce orders");
-    done("revoke shop --consume c");
+    done("revoke shop --consume c*");
     assertTrue(run("revoke ops --manage tmp-").err().contains("ops keeps manage on *"));
 
     assertEquals(secret, done("secret ops"));
     assertEquals(
         """
         NAME  SECRETS  PRODUCE  CONSUME  MANAGE  MONITOR
-        shop        1  orders*  a,b*     -       -
+        shop        1  orders   a,b      -       -
         ops         1  -        -        *       -\
         """,
         done("list"));

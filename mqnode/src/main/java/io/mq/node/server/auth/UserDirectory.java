@@ -75,7 +75,7 @@ public final class UserDirectory implements AutoCloseable {
 
   /**
    * Reloads the file when it is the same for the second time. The first half of a file that is
-   * being written may be valid, but lack users or end in a shorter prefix.
+   * being written may be valid, but lack users or end in the name of another topic.
    */
   synchronized void poll() {
     Content content = read();
