@@ -344,7 +344,7 @@ components:
         divergence: {type: [string, "null"], description: "Set if the queues differ from those of other nodes."}
         tls: {oneOf: [{$ref: "#/components/schemas/Tls"}, {type: "null"}]}
         users: {oneOf: [{$ref: "#/components/schemas/Users"}, {type: "null"}]}
-        openToAll: {type: boolean, description: "The node has no users, and other machines can reach it."}
+        openToAll: {type: boolean, description: "The node's clients need no credentials, and other machines can reach it."}
         founding: {oneOf: [{$ref: "#/components/schemas/Founding"}, {type: "null"}]}
     Follower:
       type: object

@@ -7,7 +7,7 @@ needs:
 files:
   cluster.json: '{"addresses": [{peers}]}'
 peer: '{"ip": "{ip}", "port": 4001, "internal_port": 5001}'
-env: {MQ_CLUSTER_SECRET: the-secret-of-an-example-in-a-sandbox}
+env: {MQ_CLUSTER_SECRET: the-secret-of-an-example-in-a-sandbox, MQ_OPEN: "true"}
 command: [../../../mqnode/bin/mqnode, "{data}/cluster.json", "{index}", --data, queues]
 port: 4001
 client: [python3, client.py]

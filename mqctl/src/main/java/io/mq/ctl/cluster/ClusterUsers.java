@@ -8,6 +8,7 @@ import io.mq.ctl.cluster.state.ClusterLock;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;
+import io.mq.shared.config.OpenAccess;
 import io.mq.shared.config.UsersFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +40,16 @@ public final class ClusterUsers {
         ClusterState after = before.with(before.setup().withUsers(file));
         prepare(folder, after);
         folder.save(after);
+      }
+    }
+  }
+
+  /** Makes an existing cluster remember that it may be open, as a new one does by itself. */
+  public static void allowOpen(ClusterFolder folder) {
+    try (ClusterLock _ = ClusterLock.take(folder)) {
+      ClusterState state = Host.load(folder).orElseThrow();
+      if (state.kind().isMqnode() && state.access().attachment().isEmpty()) {
+        folder.save(state.with(state.setup().withVariable(OpenAccess.VARIABLE, "true")));
       }
     }
   }

@@ -2,8 +2,12 @@ package io.mq.ctl.cluster;
 
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.host.NodeProgram;
+import io.mq.ctl.cluster.state.ClusterAccess;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeSetup;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.ExternalCommand;
+import io.mq.shared.config.OpenAccess;
 import io.mq.shared.wire.Formats;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,6 +76,7 @@ public final class MqnodeCommands {
     List<String> command = new ArrayList<>(List.of(program.toString()));
     command.addAll(arguments);
     ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().put(OpenAccess.VARIABLE, Boolean.toString(isOpen(cluster.state())));
     cluster
         .state()
         .description()
@@ -86,6 +91,14 @@ public final class MqnodeCommands {
     } catch (IOException e) {
       throw ClusterException.failed("cannot run " + program + ": " + e.getMessage() + ".");
     }
+  }
+
+  /** An offline backup records this, which the data directories do not know. */
+  private static boolean isOpen(ClusterState state) {
+    return state.setup().users().isEmpty()
+        && state.setup().sqsCredentials().isEmpty()
+        && !state.setup().environment().containsKey(NodeSetup.SQS_VARIABLE)
+        && state.access().tls() != ClusterAccess.Tls.MUTUAL;
   }
 
   /** These commands read the logs of all nodes, so a node's small heap may not be enough. */

@@ -32,7 +32,8 @@ class ReleasesIT {
   @MethodSource(RELEASES)
   void a_stopped_cluster_comes_up_with_its_messages_leases_and_sessions(String release)
       throws Exception {
-    try (Tool mqctl = new Tool()) {
+    // The backups of these releases do not say that their clusters had no users.
+    try (Tool mqctl = new Tool(Map.of("MQ_OPEN", "true"))) {
       Fixture fixture = Fixture.unpack(release, mqctl);
 
       mqctl.run("cluster up").done();

@@ -69,6 +69,13 @@ class SqsSetupIT {
     return mqctl.runProgram(Path.of("/bin/sh"), "-ec", script).done();
   }
 
+  /** The key for SQS closes the other routes too, so there curl sends the admin token. */
+  private static String shellAsAdmin(String script) throws Exception {
+    String curl =
+        "curl() { command curl -H 'Authorization: Bearer %s' \"$@\" --location-trusted; }\n";
+    return shell(curl.formatted(mqctl.written("default").text("adminToken")) + script);
+  }
+
   @Test
   void a_restarted_node_has_the_topics_names_and_credentials_of_the_file() throws Exception {
     mqctl.run("kill n1").done();
@@ -87,7 +94,9 @@ class SqsSetupIT {
             "curl -s -H 'Host: sqs.example.com' "
                 + mqctl.clientUrls("default").getFirst()
                 + "/?Action=ListQueues");
-    assertTrue(unsigned.contains("The request is not signed."), unsigned);
+    assertTrue(unsigned.contains("AccessDenied"), unsigned);
+    String other = shell("curl -s " + mqctl.clientUrls("default").getFirst() + "/v1/topics");
+    assertTrue(other.contains("UNAUTHORIZED"), other);
   }
 
   @Test
@@ -114,7 +123,7 @@ class SqsSetupIT {
       assertEquals(
           url + "/000000000000/q", signed.createQueue(create -> create.queueName("q")).queueUrl());
     }
-    String status = shell("curl -si " + url + "/status");
+    String status = shell("curl -si --aws-sigv4 aws:amz:any:sqs -u any:secret " + url + "/status");
     assertTrue(status.contains("Mq-Leader: " + url), status);
     mqctl.run("--cluster open cluster down").done();
   }
@@ -132,7 +141,7 @@ class SqsSetupIT {
     int start = page.indexOf("```sh") + "```sh".length();
 
     String out =
-        shell(
+        shellAsAdmin(
             page.substring(start, page.indexOf("```", start))
                 .replace("http://127.0.0.1:4566", endpoint));
 
@@ -203,7 +212,7 @@ class SqsSetupIT {
             + endpoint
             + "/v1/topics/declared/messages";
     while (System.nanoTime() - end < 0) {
-      String answer = shell(put + "; sleep 0.2");
+      String answer = shellAsAdmin(put + "; sleep 0.2");
       assertTrue(!answer.contains("QUEUES_FULL") && answer.matches(".*(201|50[34])"), answer);
     }
 

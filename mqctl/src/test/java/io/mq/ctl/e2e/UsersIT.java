@@ -124,12 +124,13 @@ class UsersIT {
   }
 
   @Test
-  void a_cluster_that_is_open_to_all_says_so_until_it_has_users() throws Exception {
+  void a_cluster_is_open_to_all_only_on_request_and_says_so_until_it_has_users() throws Exception {
     try (Tool mqctl = new Tool()) {
-      Path file =
-          Files.writeString(
-              mqctl.state().resolve("open.yaml"), "nodes: [{ip: 0.0.0.0}]\nsqs_credentials: a:b\n");
-      mqctl.run("cluster up -f " + file).done();
+      Path file = Files.writeString(mqctl.state().resolve("open.yaml"), "nodes: [{ip: 0.0.0.0}]\n");
+      Tool.Ended refused = mqctl.run("cluster up -f " + file);
+      assertTrue(refused.status() != 0 && refused.err().contains("MQ_OPEN"), refused.toString());
+      shell(mqctl, "MQ_OPEN=true mqctl cluster up -f " + file);
+      mqctl.run("restart n1").done();
       for (String command : List.of("status", "doctor", "logs n1")) {
         String said = mqctl.run(command).toString();
         assertTrue(said.contains("is open to all: "), said);
@@ -144,8 +145,14 @@ class UsersIT {
 
       assertEquals(2, mqctl.written("default").number("version"), "older releases must refuse it");
       assertEquals("401", statuses(mqctl, ""));
-      assertEquals("200", statuses(mqctl, "--aws-sigv4 aws:amz:any:sqs -u a:b"));
       assertEquals("", mqctl.run("cluster up").err().replaceFirst("Clients and AWS.*\n", ""));
+
+      Path backup = mqctl.state().resolve("saved.backup");
+      mqctl.run("cluster backup " + backup).done();
+      mqctl.run("cluster up -n 1 --name restored --from " + backup).done();
+      String restored = mqctl.clientUrls("restored").getFirst();
+      assertEquals(
+          "401", shell(mqctl, "curl -s -o /dev/null -w '%{http_code}' " + restored + "/v1/topics"));
     }
   }
 

@@ -128,19 +128,24 @@ final class InitialData {
   static Optional<BackupSummary> restore(
       Path directory, Identity identity, Configuration members, Path file, long maxQueueBytes)
       throws StartFailedException {
-    return restore(directory, identity, members, file, maxQueueBytes, Bootstrap.NEW);
+    return restore(directory, identity, members, file, maxQueueBytes, Bootstrap.NEW, false);
   }
 
-  /** Restores a backup into a directory that may replace a lost one. */
+  /**
+   * Restores a backup into a directory that may replace a lost one.
+   *
+   * @param mustBeOpen refuse a backup unless its cluster served anyone, as this node will
+   */
   static Optional<BackupSummary> restore(
       Path directory,
       Identity identity,
       Configuration members,
       Path file,
       long maxQueueBytes,
-      Bootstrap bootstrap)
+      Bootstrap bootstrap,
+      boolean mustBeOpen)
       throws StartFailedException {
-    BackupFile backup = new BackupFile(file, maxQueueBytes);
+    BackupFile backup = new BackupFile(file, maxQueueBytes, mustBeOpen);
     try (FileDisk disk = FileDisk.open(directory)) {
       DataDirectory.restore(disk, setup(identity, members, bootstrap), backup, new SecureRandom());
       return backup.summary;
@@ -161,9 +166,11 @@ final class InitialData {
   private static final class BackupFile implements DataDirectory.Backup {
     private final Path file;
     private final long maxQueueBytes;
+    private final boolean mustBeOpen;
     private Optional<BackupSummary> summary = Optional.empty();
 
-    BackupFile(Path file, long maxQueueBytes) {
+    BackupFile(Path file, long maxQueueBytes, boolean mustBeOpen) {
+      this.mustBeOpen = mustBeOpen;
       this.file = file;
       this.maxQueueBytes = maxQueueBytes;
     }
@@ -173,6 +180,11 @@ final class InitialData {
       try (DigestInputStream in =
           new DigestInputStream(Files.newInputStream(file), MessageDigest.getInstance("SHA-256"))) {
         summary = Optional.of(BackupReader.read(in, loader));
+        if (mustBeOpen && !summary.get().isOpen()) {
+          throw new IOException(
+              "its cluster may have had users, but this node would serve anyone; "
+                  + NodeUsers.ADVICE);
+        }
         return ByteBuffer.wrap(in.getMessageDigest().digest()).getLong();
       } catch (NoSuchFileException e) {
         // Operators delete the backup after a restore, while the option stays in the node's files.

@@ -12,6 +12,7 @@ import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.NodeAddress;
 import io.mq.shared.config.NodeConfig;
 import io.mq.shared.config.NodeConfigReader;
+import io.mq.shared.config.OpenAccess;
 import io.mq.shared.wire.Formats;
 import java.io.IOException;
 import java.net.ProxySelector;
@@ -220,9 +221,6 @@ public final class MqNode implements Callable<Integer> {
     if (initial != null && !existing) {
       writeInitialLog(config, directory, joins, initial, log);
     }
-    if (backup != null && !existing) {
-      restore(config, directory, joins, backup, bootstrap, log);
-    }
     Node.Options options =
         new Node.Options(
             config,
@@ -235,7 +233,11 @@ public final class MqNode implements Callable<Integer> {
             tls,
             NodeUsage.monitor(given),
             Optional.ofNullable(given.matchedOptionValue(NodeUsage.USERS, null)),
+            isSet(OpenAccess.VARIABLE),
             bootstrap);
+    if (backup != null && !existing) {
+      restore(options, backup, log);
+    }
     Node node = Node.start(options, log, parts, mark);
     String serves = "serves " + address.clientUrl() + ", peers at " + address.peerUrl();
     log.accept(tls.isPresent() ? serves.replace("http:", "https:") : serves);
@@ -250,10 +252,14 @@ public final class MqNode implements Callable<Integer> {
           case "new" -> Bootstrap.NEW;
           default -> throw invalid(BOOTSTRAP_VARIABLE, "majority, all or new");
         };
-    return switch (word(WAIT_VARIABLE, "false")) {
-      case "true" -> Bootstrap.ORDERED;
-      case "false" -> given;
-      default -> throw invalid(WAIT_VARIABLE, "true or false");
+    return isSet(WAIT_VARIABLE) ? Bootstrap.ORDERED : given;
+  }
+
+  private boolean isSet(String variable) throws StartFailedException {
+    return switch (word(variable, "false")) {
+      case "true" -> true;
+      case "false" -> false;
+      default -> throw invalid(variable, "true or false");
     };
   }
 
@@ -290,27 +296,23 @@ public final class MqNode implements Callable<Integer> {
         .ifPresent(entries -> log.accept("starts with an initial log of " + entries + " entries"));
   }
 
-  private static void restore(
-      NodeConfig config,
-      Path directory,
-      boolean joins,
-      Path backup,
-      Bootstrap bootstrap,
-      Consumer<String> log)
+  private static void restore(Node.Options options, Path backup, Consumer<String> log)
       throws StartFailedException {
-    if (joins) {
+    NodeConfig config = options.config();
+    if (options.joins()) {
       throw new StartFailedException(
           "--restore cannot be combined with --join; a joining node gets its data from the leader");
     }
     MemoryBudget memory = MemoryBudget.of(config);
     Identity identity = new Identity(config.clusterId(), config.self());
     InitialData.restore(
-            directory,
+            options.data(),
             identity,
-            Node.members(config, joins),
+            Node.members(config, false),
             backup,
             memory.queueBytes() + memory.uncommittedBytes(),
-            bootstrap)
+            options.bootstrap(),
+            options.isOpen() && !options.mayBeOpen())
         .ifPresent(
             restored ->
                 log.accept(

@@ -65,8 +65,9 @@ final class Node {
    * @param joins if the node has no data, join an existing cluster
    * @param bootstrap how the node comes to count if it has no data
    * @param allowFaults allow fault injection through the admin API
-   * @param sqsCredentials see {@link SqsApi}
-   * @param users the file of users; without one, clients need no credentials
+   * @param sqsCredentials {@code ACCESS_KEY:SECRET_KEY} of a key with all rights
+   * @param users the file of users
+   * @param mayBeOpen see {@link io.mq.shared.config.OpenAccess}
    */
   record Options(
       NodeConfig config,
@@ -79,7 +80,15 @@ final class Node {
       Optional<TlsSettings> tls,
       MonitorOptions monitor,
       Optional<Path> users,
+      boolean mayBeOpen,
       Bootstrap bootstrap) {
+
+    /** Returns true if clients need neither credentials nor a certificate. */
+    boolean isOpen() {
+      return users.isEmpty()
+          && sqsCredentials.isEmpty()
+          && tls.map(TlsSettings::mode).orElse(null) != TlsSettings.Mode.MUTUAL;
+    }
 
     /** Omits the secrets. */
     @Override
@@ -133,7 +142,7 @@ final class Node {
     this.events = events;
     this.faults = faults;
     this.forwarder = forwarder(book);
-    this.sqs = new SqsApi(forwarder, options.sqsCredentials(), ports.clients().isLoopback());
+    this.sqs = new SqsApi(forwarder);
     this.monitor = new NodeMonitor(options, data, memory);
     this.loop = loop(data, parts);
     this.tls = ports.tls();
@@ -506,6 +515,7 @@ final class Node {
         lost,
         options.allowFaults(),
         users.directory(),
+        options.isOpen(),
         users.isOpenToAll());
   }
 

@@ -5,6 +5,7 @@ import io.mq.node.server.auth.NodeSecrets;
 import io.mq.node.server.auth.Signature;
 import io.mq.node.server.auth.UserDirectory;
 import io.mq.shared.config.ConfigException;
+import io.mq.shared.config.OpenAccess;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -12,26 +13,39 @@ import java.util.function.Consumer;
  * Who may use the client port of a node.
  *
  * @param directory empty if the node has no users
- * @param isOpenToAll true if it has none, and other machines can reach it
+ * @param isOpenToAll true if clients need no credentials, and other machines can reach it
  */
 record NodeUsers(
     Authenticator authenticator, Optional<UserDirectory> directory, boolean isOpenToAll) {
 
-  /** Reads the users, if the node has any, and logs who gets in without being one of them. */
+  /** The end of a sentence that refuses to be open. */
+  static final String ADVICE =
+      "start all nodes with --users FILE, or set " + OpenAccess.VARIABLE + "=true to allow that";
+
+  /**
+   * Reads the users, if the node has any, and logs who gets in without being one of them.
+   *
+   * @throws StartFailedException if the node would be open to other machines without being told
+   */
   static NodeUsers load(Node.Options options, boolean isLoopback, Consumer<String> log)
       throws StartFailedException {
-    if (options.users().isEmpty()) {
-      if (!isLoopback) {
-        log.accept(
-            "is open to all: anyone who reaches "
-                + options.config().selfAddress().clientUrl()
-                + " can read, purge and delete every topic"
-                + (options.sqsCredentials().isPresent()
-                    ? ", because " + MqNode.SQS_VARIABLE + " protects only the SQS API"
-                    : "")
-                + "; start all nodes with --users FILE");
+    Optional<Signature> sqsKey = options.sqsCredentials().map(Signature::ofPair);
+    if (options.users().isEmpty() && sqsKey.isEmpty()) {
+      boolean isOpenToAll = options.isOpen() && !isLoopback;
+      if (isOpenToAll) {
+        String danger =
+            "open to all: anyone who reaches %s:%d can read, purge and delete every topic"
+                .formatted(options.config().listenIp(), options.config().selfAddress().port());
+        if (!options.mayBeOpen()) {
+          throw new StartFailedException("this node would be " + danger + "; " + ADVICE);
+        }
+        log.accept("is " + danger);
       }
-      return new NodeUsers(Authenticator.OPEN, Optional.empty(), !isLoopback);
+      return new NodeUsers(Authenticator.OPEN, Optional.empty(), isOpenToAll);
+    }
+    Authenticator authenticator = new Authenticator(options.secrets(), sqsKey);
+    if (options.users().isEmpty()) {
+      return new NodeUsers(authenticator, Optional.empty(), false);
     }
     if (options.secrets().cluster().isEmpty()) {
       throw new StartFailedException(
@@ -40,8 +54,6 @@ record NodeUsers(
               + ", or any process on this machine could act as a node; set it to the same random"
               + " text on all nodes");
     }
-    Optional<Signature> sqsKey = options.sqsCredentials().map(Signature::ofPair);
-    Authenticator authenticator = new Authenticator(options.secrets(), sqsKey);
     try {
       UserDirectory directory =
           new UserDirectory(options.users().get(), authenticator::setUsers, log);

@@ -359,7 +359,7 @@ final class IndirectRightsTest {
 
   @Test
   void no_user_gets_into_the_admin_api() throws Exception {
-    giveAnn(OWN.replace("ann-", "'*'"));
+    giveAnn(OWN.replace("ann-*", "'*'"));
     try (HttpCaller peerPort = cluster.nodes.admin(1)) {
       assertEquals(
           "HTTP/1.1 401", raw(peerPort, "GET /admin/backup", secret("ann"), "Accept: */*"));

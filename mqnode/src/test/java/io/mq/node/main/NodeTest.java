@@ -222,6 +222,7 @@ final class NodeTest {
                   two.tls(),
                   two.monitor(),
                   two.users(),
+                  false,
                   Bootstrap.NEW));
 
       assertTrue(otherCluster.contains("n1 of cluster test"), otherCluster);

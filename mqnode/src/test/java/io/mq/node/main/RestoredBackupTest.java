@@ -47,10 +47,14 @@ final class RestoredBackupTest {
 
   @BeforeEach
   void write() throws IOException {
+    write(false);
+  }
+
+  private void write(boolean isOpen) throws IOException {
     backup = folder.resolve("backup");
     data = folder.resolve("data");
     try (OutputStream out = Files.newOutputStream(backup)) {
-      BackupWriter writer = new BackupWriter(out, Instant.EPOCH);
+      BackupWriter writer = new BackupWriter(out, Instant.EPOCH, isOpen);
       writer.topic("a", 1, Collections.emptySortedMap());
       writer.topic("b", 6, Collections.emptySortedMap());
       writer.message(message(2), new byte[] {1});
@@ -129,5 +133,20 @@ final class RestoredBackupTest {
     Files.delete(backup);
     String message = assertThrows(StartFailedException.class, () -> restore(MUCH)).getMessage();
     assertTrue(message.contains("mount its disk or replace it"), message);
+  }
+
+  private Optional<BackupSummary> restoreForAnyone() throws StartFailedException {
+    return InitialData.restore(data, N1, MEMBERS, backup, MUCH, Bootstrap.NEW, true);
+  }
+
+  @Test
+  void an_open_node_restores_only_the_backup_of_an_open_cluster() throws Exception {
+    String refusal = assertThrows(StartFailedException.class, this::restoreForAnyone).getMessage();
+    assertTrue(refusal.contains("may have had users") && refusal.contains("MQ_OPEN"), refusal);
+
+    write(true);
+
+    assertEquals(
+        new BackupSummary("1970-01-01T00:00:00Z", 2, 2, 2, true), restoreForAnyone().orElseThrow());
   }
 }

@@ -126,6 +126,7 @@ final class TestCluster implements AutoCloseable {
             plain.tls(),
             plain.monitor(),
             plain.users(),
+            false,
             Bootstrap.NEW);
     running.put(
         number,
@@ -159,6 +160,7 @@ final class TestCluster implements AutoCloseable {
         Optional.ofNullable(tls.get(number)),
         monitor,
         users,
+        false,
         bootstrap);
   }
 

@@ -130,7 +130,7 @@ class RetriesTest {
     old.put("t", withId("after", "b"), plain("c"));
     old.apply(new Command.Get("t", 2));
     ByteArrayOutputStream file = new ByteArrayOutputStream();
-    BackupWriter writer = new BackupWriter(file, Instant.EPOCH);
+    BackupWriter writer = new BackupWriter(file, Instant.EPOCH, false);
     old.state().freeze().writeTo(writer, old.bodies()::read);
     writer.finish();
 

@@ -23,6 +23,7 @@ public final class BackupReader {
 
   static final String MAGIC = "mq-backup";
   static final int VERSION = 3;
+  static final String OPEN = " open";
   static final String NAME = "name";
   static final String NEXT_MESSAGE_ID = "nextMessageId";
   static final String SETTINGS = "settings";
@@ -81,14 +82,16 @@ public final class BackupReader {
   }
 
   private <E extends Exception> BackupSummary read(BackupContent<E> content) throws IOException, E {
-    String createdAt = header();
+    String header = header();
+    boolean isOpen = header.endsWith(OPEN);
+    String createdAt = header.substring(0, header.length() - (isOpen ? OPEN.length() : 0));
     content.version(version);
     while (true) {
       int length = readLine();
       String[] words = new String(line, 0, length, StandardCharsets.UTF_8).split(" ", 6);
       if (words[0].equals("end")) {
         end(words);
-        return new BackupSummary(createdAt, names.size(), messages, messageBytes);
+        return new BackupSummary(createdAt, names.size(), messages, messageBytes, isOpen);
       }
       sum(length);
       if (words[0].equals("time") && words.length == 2 && names.isEmpty()) {

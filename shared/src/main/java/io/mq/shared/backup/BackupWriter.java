@@ -27,11 +27,21 @@ public final class BackupWriter implements BackupContent<IOException> {
   private long topics;
   private long messages;
 
-  /** Writes the header. The caller closes {@code target}. */
-  public BackupWriter(OutputStream target, Instant createdAt) throws IOException {
+  /**
+   * Writes the header. The caller closes {@code target}.
+   *
+   * @param isOpen see {@link BackupSummary#isOpen}
+   */
+  public BackupWriter(OutputStream target, Instant createdAt, boolean isOpen) throws IOException {
     this.target = target;
     this.out = new BufferedOutputStream(new CheckedOutputStream(target, checksum), BUFFER_BYTES);
-    line(BackupReader.MAGIC + " " + VERSION + " " + createdAt.truncatedTo(ChronoUnit.SECONDS));
+    line(
+        BackupReader.MAGIC
+            + " "
+            + VERSION
+            + " "
+            + createdAt.truncatedTo(ChronoUnit.SECONDS)
+            + (isOpen ? BackupReader.OPEN : ""));
   }
 
   @Override

@@ -21,7 +21,8 @@
  * }</pre>
  *
  * <ul>
- *   <li>{@code mq-backup VERSION TIME}: creation time in UTC.
+ *   <li>{@code mq-backup VERSION TIME}: creation time in UTC. The word {@code open} follows if the
+ *       cluster served anyone, without credentials.
  *   <li>{@code time MILLIS}: the log time, which counts from the start of the first cluster and to
  *       which all other times relate.
  *   <li>{@code topic JSON}: topics in order of creation. Readers reject unknown fields. Settings

@@ -1,6 +1,5 @@
 package io.mq.shared.config;
 
-import java.util.function.UnaryOperator;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.Yaml;
 import java.io.IOException;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -40,7 +40,8 @@ public final class UsersFile {
 
   /** What {@link #topics} accepts. */
   public static final String TOPICS_RULE =
-      "the name of a topic, of 1 to 249 bytes, the beginning of names and a *, or \"*\" for all topics";
+      "the name of a topic, of 1 to 249 bytes, the beginning of names and a *, or \"*\" for all"
+          + " topics";
 
   /** Marks a name that is meant as it is written, whatever it looks like. */
   private static final String LITERAL = "literal:";
@@ -231,8 +232,7 @@ public final class UsersFile {
         topics.put(right, entries(right, field.get()));
       }
     }
-    return new User(
-        name.written(), secret(entry, SECRET), secret(entry, PREVIOUS_SECRET), topics);
+    return new User(name.written(), secret(entry, SECRET), secret(entry, PREVIOUS_SECRET), topics);
   }
 
   private static Optional<String> secret(ConfigValue user, String field) throws ConfigException {

@@ -29,7 +29,7 @@ import java.util.Optional;
  * @param divergence why the node does not serve, if its queues differ from those of other nodes
  * @param tls empty if the node runs in plain text
  * @param users empty if the node has no file of users
- * @param openToAll true if the node has no users, and other machines can reach it
+ * @param openToAll true if the node's clients need no credentials, and other machines can reach it
  * @param founding empty if the node runs an earlier release
  */
 public record AdminState(

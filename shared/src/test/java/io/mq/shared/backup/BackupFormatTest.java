@@ -65,7 +65,7 @@ final class BackupFormatTest {
 
   private static String written() throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    BackupWriter writer = new BackupWriter(out, Instant.parse("2026-12-17T08:01:02.345Z"));
+    BackupWriter writer = new BackupWriter(out, Instant.parse("2026-12-17T08:01:02.345Z"), false);
     writer.time(85_000);
     writer.topic("orders", 8, new TreeMap<>(Map.of("delayMillis", "5000")));
     writer.message(
@@ -92,7 +92,7 @@ final class BackupFormatTest {
     String text = written();
     assertEquals(VERSION_3, text);
     assertEquals(
-        new BackupSummary("2026-12-17T08:01:02Z", 1, 2, 23),
+        new BackupSummary("2026-12-17T08:01:02Z", 1, 2, 23, false),
         verify(text.getBytes(StandardCharsets.UTF_8)));
   }
 
@@ -104,7 +104,7 @@ final class BackupFormatTest {
   @Test
   void backups_of_version_1_can_still_be_read() throws IOException {
     assertEquals(
-        new BackupSummary("2026-12-17T08:01:02Z", 1, 2, 23),
+        new BackupSummary("2026-12-17T08:01:02Z", 1, 2, 23, false),
         verify(VERSION_1.getBytes(StandardCharsets.UTF_8)));
   }
 
@@ -115,7 +115,7 @@ final class BackupFormatTest {
       all[i] = (byte) i;
     }
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    BackupWriter writer = new BackupWriter(out, Instant.EPOCH);
+    BackupWriter writer = new BackupWriter(out, Instant.EPOCH, false);
     List<String> expected = new ArrayList<>();
     writer.topic("empty \"é\n", 5, Collections.emptySortedMap());
     expected.add("empty \"é\n 5 {}");

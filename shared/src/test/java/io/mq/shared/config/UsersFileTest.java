@@ -24,7 +24,8 @@ final class UsersFileTest {
   }
 
   @Test
-  void rights_name_one_topic_unless_they_end_with_a_star_and_do_not_imply_each_other() throws Exception {
+  void rights_name_one_topic_unless_they_end_with_a_star_and_do_not_imply_each_other()
+      throws Exception {
     User user =
         parse("users: [{name: shop, produce: orders, manage: [tmp-*, 2024], monitor: ['*']}]")
             .getFirst();

@@ -21,6 +21,7 @@ import io.mq.ctl.cluster.change.HelmInstall;
 import io.mq.ctl.cluster.change.PodRestore;
 import io.mq.ctl.cluster.change.RollingRestart;
 import io.mq.ctl.cluster.config.ClusterFile;
+import io.mq.ctl.cluster.config.Description;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.host.Containers;
@@ -36,6 +37,7 @@ import io.mq.ctl.support.Threads;
 import io.mq.shared.backup.BackupSummary;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.NodeTiming;
+import io.mq.shared.config.OpenAccess;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
 import java.nio.file.Files;
@@ -159,14 +161,20 @@ final class ClusterUpCommand extends BaseCommand {
     if (!temporary) {
       requireSameSettings(cluster, settings);
     }
+    Optional<Path> from = Optional.ofNullable(backup);
+    Optional<BackupSummary> restored =
+        from.filter(it -> !Files.isDirectory(it)).map(Backup::verify);
+    if (restored.isPresent() && wouldOpen(restored.get(), settings)) {
+      users = ClusterFile.OWN_USERS;
+      noteWrapped(
+          "The backup's cluster may have had users, so the new one serves only mqctl and those whom"
+              + " mqctl user adds. To serve anyone, restore it with MQ_OPEN=true.");
+    }
     settings = withUsers(cluster, settings);
     if (temporary) {
       settings =
           Optional.of(settings.orElseGet(() -> ClusterFile.ofSize(size(cluster))).temporary());
     }
-    Optional<Path> from = Optional.ofNullable(backup);
-    Optional<BackupSummary> restored =
-        from.filter(it -> !Files.isDirectory(it)).map(Backup::verify);
     if (dryRun) {
       return showPlan(cluster, settings);
     }
@@ -181,10 +189,27 @@ final class ClusterUpCommand extends BaseCommand {
     return ExitCode.OK;
   }
 
+  /** Returns true if anyone could read messages that may have needed credentials before. */
+  private boolean wouldOpen(BackupSummary restored, Optional<ClusterFile> settings) {
+    Description wanted = settings.map(ClusterFile::description).orElse(Description.DEFAULT);
+    return !restored.isOpen()
+        && users == null
+        && wanted.get(Fields.USERS).isEmpty()
+        && wanted.get(Fields.TLS) != ClusterFile.Tls.MUTUAL
+        && !mayBeOpen();
+  }
+
+  private boolean mayBeOpen() {
+    return OpenAccess.isAllowed(context().environment().get(OpenAccess.VARIABLE));
+  }
+
   private void start(
       String cluster, Optional<ClusterFile> settings, Optional<BackupSummary> restored) {
     ClusterFolder folder = context().clusters().home().folder(cluster);
     boolean existed = folder.exists();
+    if (existed && mayBeOpen()) {
+      ClusterUsers.allowOpen(folder);
+    }
     boolean wasRunning = existed && StateHome.isRunning(folder);
     long firstElection = electionTimeout == null ? 0 : timing().electionMaxMillis();
     if (firstElection > LONG_ELECTION_MILLIS && !existed && !noWait) {

@@ -43,7 +43,7 @@ final class UserRotateCommand extends UsersFileCommand {
       if (now || source.fromStdin) {
         throw ClusterException.usage("--finish excludes --now and --secret-stdin.");
       }
-      editUser(name, user -> new User(name, user.secret(), Optional.empty(), user.prefixes()));
+      editUser(name, user -> new User(name, user.secret(), Optional.empty(), user.topics()));
       note("Only the current secret of " + name + " is valid.");
       return ExitCode.OK;
     }
@@ -71,6 +71,6 @@ final class UserRotateCommand extends UsersFileCommand {
           "user %s still has a previous secret; end that rotation with --finish, or use --now."
               .formatted(name));
     }
-    return new User(name, Optional.of(secret), user.secret().filter(_ -> !now), user.prefixes());
+    return new User(name, Optional.of(secret), user.secret().filter(_ -> !now), user.topics());
   }
 }

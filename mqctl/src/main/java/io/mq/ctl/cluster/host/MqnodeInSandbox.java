@@ -4,6 +4,7 @@ import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.os.process.ProcessIdentity;
+import io.mq.shared.config.OpenAccess;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,6 +33,7 @@ record MqnodeInSandbox(NodeProgram.Mqnode mqnode, NodeProgram.Other machine)
   @Override
   public Map<String, String> environment(ClusterState state, NodeRecord node) {
     Map<String, String> variables = new LinkedHashMap<>(mqnode.environment(state, node));
+    variables.put(OpenAccess.VARIABLE, "true"); // Only this machine reaches the sandbox's network.
     variables.putAll(machine.environment(state, node));
     return variables;
   }

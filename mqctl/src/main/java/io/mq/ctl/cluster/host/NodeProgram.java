@@ -17,6 +17,7 @@ import io.mq.ctl.os.process.ProcessIdentity;
 import io.mq.ctl.os.sidecar.SidecarConfig;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.LocalFiles;
+import io.mq.shared.config.OpenAccess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -180,7 +181,8 @@ public interface NodeProgram {
 
     @Override
     public List<String> inherited() {
-      return List.of("MQ_JAVA_HOME", "JAVA_HOME", "MQ_HEAP", "MQ_TUNING", "MQ_JAVA_OPTS");
+      return List.of(
+          "MQ_JAVA_HOME", "JAVA_HOME", "MQ_HEAP", "MQ_TUNING", "MQ_JAVA_OPTS", OpenAccess.VARIABLE);
     }
   }
 

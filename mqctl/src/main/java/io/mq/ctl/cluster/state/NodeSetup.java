@@ -5,6 +5,7 @@ import io.mq.ctl.cluster.config.Description;
 import io.mq.ctl.cluster.config.Field;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.config.OtherProgram;
+import io.mq.shared.config.OpenAccess;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +23,7 @@ public record NodeSetup(Description description, Map<String, String> environment
 
   public static final String SQS_VARIABLE = "MQ_SQS_CREDENTIALS";
   private static final List<String> REMEMBERED =
-      List.of("MQ_HEAP", "MQ_TUNING", "MQ_JAVA_OPTS", SQS_VARIABLE);
+      List.of("MQ_HEAP", "MQ_TUNING", "MQ_JAVA_OPTS", SQS_VARIABLE, OpenAccess.VARIABLE);
 
   /**
    * The fields that only matter while a cluster is created. Its name and TLS are saved elsewhere,
@@ -61,6 +62,12 @@ public record NodeSetup(Description description, Map<String, String> environment
 
   public NodeSetup withUsers(String file) {
     return new NodeSetup(description.with(Fields.USERS, Optional.of(file)), environment);
+  }
+
+  public NodeSetup withVariable(String name, String value) {
+    Map<String, String> more = new TreeMap<>(environment);
+    more.put(name, value);
+    return new NodeSetup(description, more);
   }
 
   /** Returns a remembered variable, unless the running command has a value of its own. */

@@ -9,6 +9,7 @@ import io.mq.ctl.support.LocalFiles;
 import io.mq.shared.client.Credentials;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.NodeAddress;
+import io.mq.shared.config.OpenAccess;
 import io.mq.shared.config.UsersFile;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
@@ -372,6 +373,9 @@ public final class ServerFiles {
     variables.put(
         "MQ_DATA", file.servers().get(index).data() + (isBeside ? "-" + saved.clusterId() : ""));
     variables.put("MQ_WAIT_FOR_INIT", "true");
+    if (file.users().isEmpty()) {
+      variables.put(OpenAccess.VARIABLE, "true"); // The cluster file says users: false.
+    }
     variables.putAll(state.jvmVariables(node));
     variables.putAll(saved.secrets().variables());
     state.setup().sqsCredentials().ifPresent(pair -> variables.put(NodeSetup.SQS_VARIABLE, pair));

@@ -203,6 +203,7 @@ class ServerFilesTest {
     assertEquals("queues", read("n3/restore.backup"));
     assertTrue(read("n3/mqnode.env").contains("--restore restore.backup"));
     assertFalse(read("n4/mqnode.env").contains("--restore"));
+    assertFalse(read("n4/mqnode.env").contains("MQ_OPEN"));
     assertTrue(data.startsWith("/var/lib/mqnode/n1-mq-"), data);
     assertEquals(data, variable("MQ_DATA"));
     assertThrows(ClusterException.class, () -> files(THREE).write(Optional.empty(), backup));
@@ -213,6 +214,7 @@ class ServerFilesTest {
     write("tls: false\nusers: false\n" + THREE);
 
     assertTrue(read("n1/mqnode.env").startsWith("MQ_ARGUMENTS=\"config.json 0\"\n"));
+    assertTrue(read("n1/mqnode.env").contains("MQ_OPEN=\"true\"\n"));
   }
 
   @Test

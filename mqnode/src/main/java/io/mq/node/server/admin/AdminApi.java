@@ -70,7 +70,8 @@ public final class AdminApi {
    * @param lost the data found missing from the disk at the start, if any
    * @param allowsFaults whether faults can be injected
    * @param users empty if the node has none
-   * @param isOpenToAll true if it has none, and other machines can reach it
+   * @param isOpen true if its clients need neither credentials nor a certificate
+   * @param isOpenToAll true if it is open, and other machines can reach it
    */
   public record NodeInfo(
       NodeId node,
@@ -82,6 +83,7 @@ public final class AdminApi {
       Optional<String> lost,
       boolean allowsFaults,
       Optional<UserDirectory> users,
+      boolean isOpen,
       boolean isOpenToAll) {}
 
   /** The state of the connections to the other nodes. Thread-safe. */
@@ -104,6 +106,7 @@ public final class AdminApi {
   }
 
   private final boolean allowsFaults;
+  private final boolean isOpen;
   private final Optional<UserDirectory> users;
   private final AddressBook addresses;
   private final ReplicaPort replica;
@@ -136,6 +139,7 @@ public final class AdminApi {
       List<String> tokens) {
     this.allowsFaults = info.allowsFaults();
     this.users = info.users();
+    this.isOpen = info.isOpen();
     this.addresses = addresses;
     this.replica = replica;
     this.founding = founding;
@@ -338,7 +342,7 @@ public final class AdminApi {
           backups.release();
           var _ = pending.thenAccept(AdminApi::close); // Also if it comes too late.
         });
-    return BackupStream.of(request, await(pending, TIMEOUT_MILLIS));
+    return BackupStream.of(request, await(pending, TIMEOUT_MILLIS), isOpen);
   }
 
   private static void close(AdminOutcome<Backup> outcome) {

@@ -26,7 +26,7 @@ final class BackupStream extends OutputStream {
   }
 
   /** Returns a backup. If it cannot be read, the client gets an error or a broken connection. */
-  static HttpResponse of(HttpRequest request, Backup state) throws ApiException {
+  static HttpResponse of(HttpRequest request, Backup state, boolean isOpen) throws ApiException {
     // A client that cannot read the backup must not find that out only when it needs it.
     String readable = request.queryParam("version");
     if (readable != null
@@ -35,12 +35,12 @@ final class BackupStream extends OutputStream {
           "this node writes only backups of version %d; got version=%s; leave the parameter out"
               .formatted(BackupWriter.VERSION, readable));
     }
-    return HttpResponse.stream("application/octet-stream", 0, out -> write(state, out));
+    return HttpResponse.stream("application/octet-stream", 0, out -> write(state, isOpen, out));
   }
 
-  private static void write(Backup state, OutputStream out) throws ApiException {
+  private static void write(Backup state, boolean isOpen, OutputStream out) throws ApiException {
     try {
-      BackupWriter backup = new BackupWriter(new BackupStream(out), Instant.now());
+      BackupWriter backup = new BackupWriter(new BackupStream(out), Instant.now(), isOpen);
       state.writeTo(
           backup,
           () -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(SnapshotFiles.REREAD_MILLIS)));

@@ -48,7 +48,13 @@ final class Accounts {
    * @param sqsKey has all rights, unless a listed user has its name
    */
   Accounts(List<User> listed, NodeSecrets secrets, Optional<Signature> sqsKey) {
-    byte[] sessionKey = secrets.sessionKey().orElse("").getBytes(StandardCharsets.UTF_8);
+    // Nodes without users need no cluster secret, but they share the key for SQS.
+    byte[] sessionKey =
+        secrets
+            .sessionKey()
+            .or(() -> sqsKey.map(Signature::secretKey))
+            .orElse("")
+            .getBytes(StandardCharsets.UTF_8);
     for (User user : listed) {
       Account account = add(user, sessionKey);
       byProof.put(new Certificate(user.name()), account);

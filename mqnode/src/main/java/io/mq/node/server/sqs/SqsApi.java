@@ -7,7 +7,6 @@ import io.mq.node.server.api.LongPolling;
 import io.mq.node.server.api.ReplicaClient;
 import io.mq.node.server.auth.Authenticator;
 import io.mq.node.server.auth.DeniedException;
-import io.mq.node.server.auth.Signature;
 import io.mq.node.server.forward.Forwarder;
 import io.mq.node.server.http.Access;
 import io.mq.node.server.http.ApiException;
@@ -20,10 +19,8 @@ import io.mq.shared.config.NodeLimits;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Headers;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -33,22 +30,12 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class SqsApi implements Route.Api, AutoCloseable {
 
-  private final Optional<Signature> credentials;
-  private final boolean isLoopback;
   private final Forwarder forwarder;
   private final MoveTaskRunner moveTasks = new MoveTaskRunner();
 
-  /**
-   * Creates the API.
-   *
-   * @param credentials {@code ACCESS_KEY:SECRET_KEY} that clients of a node without users must use
-   * @param isLoopback true if only this machine can reach the node, which makes credentials
-   *     optional
-   */
-  public SqsApi(Forwarder forwarder, Optional<String> credentials, boolean isLoopback) {
-    this.isLoopback = isLoopback;
+  /** Creates the API. */
+  public SqsApi(Forwarder forwarder) {
     this.forwarder = forwarder;
-    this.credentials = credentials.map(Signature::ofPair);
   }
 
   /** Returns the routes. Older SDKs send requests to the URL of the queue; scripts may use GET. */
@@ -82,14 +69,9 @@ public final class SqsApi implements Route.Api, AutoCloseable {
         .allowing(Access.ANY_USER);
   }
 
-  /** A signature covers the body, so {@link #handle} verifies it. */
+  /** The port's users are all that SQS asks for. */
   @Override
   public void authenticate(HttpRequest http) {}
-
-  @Override
-  public boolean needsCredentials() {
-    return credentials.isPresent();
-  }
 
   private CompletableFuture<HttpResponse> handle(
       HttpRequest http, Operations operations, InFlightLimit inFlight) throws IOException {
@@ -101,9 +83,6 @@ public final class SqsApi implements Route.Api, AutoCloseable {
       return CompletableFuture.completedFuture(QueryProtocol.unknownOperation());
     }
     try {
-      if (!http.caller().isUser()) {
-        requireOwnKey(http);
-      }
       Request request = new Request(http, protocol, protocol.read(http), Request.idOf(http));
       Operations.Operation operation = operations.authorize(request);
       inFlight.requireRunning();
@@ -158,19 +137,6 @@ public final class SqsApi implements Route.Api, AutoCloseable {
       return CompletableFuture.completedFuture(request.protocol().error(e));
     } finally {
       inFlight.release();
-    }
-  }
-
-  /** Checks the one key that a node without users has. */
-  private void requireOwnKey(HttpRequest http) throws SqsException, DeniedException {
-    if (credentials.isPresent()) {
-      credentials.get().verify(http, Instant.now());
-    } else if (!isLoopback) {
-      throw new SqsException(
-          SqsError.ACCESS_DENIED,
-          "SQS needs credentials on a node that other machines can reach: give it users, set"
-              + " sqs_credentials in the cluster file, or start all nodes with"
-              + " MQ_SQS_CREDENTIALS=ACCESS_KEY:SECRET_KEY.");
     }
   }
 

@@ -2,6 +2,7 @@ package io.mq.node.tools.offline;
 
 import io.mq.node.storage.disk.FileDisk;
 import io.mq.shared.backup.BackupWriter;
+import io.mq.shared.config.OpenAccess;
 import io.mq.shared.files.AtomicFile;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -32,6 +33,8 @@ import picocli.CommandLine.Spec;
       "Name all that are left, damaged ones too: each may have what another has lost."
     },
     footer = {
+      "",
+      "With MQ_OPEN=true, the backup says that its cluster was open to anyone.",
       "",
       "Exit codes: 0 the backup has every acknowledged message, 1 failed,",
       "2 wrong usage, 5 the backup was written but may lack some."
@@ -115,7 +118,9 @@ public final class BackupCommand implements Callable<Integer> {
     try (AtomicFile next = AtomicFile.replacing(file)) {
       next.draft().toFile().deleteOnExit(); // For Ctrl-C.
       try (OutputStream out = Files.newOutputStream(next.draft(), StandardOpenOption.WRITE)) {
-        BackupWriter writer = new BackupWriter(out, Instant.now());
+        BackupWriter writer =
+            new BackupWriter(
+                out, Instant.now(), OpenAccess.isAllowed(System.getenv(OpenAccess.VARIABLE)));
         backup.writeTo(writer);
         writer.finish();
       }

@@ -146,7 +146,7 @@ final class ReadCostTest {
 
   private void backUp() throws IOException {
     try (KeptEntries.View kept = store.kept().view()) {
-      BackupWriter writer = new BackupWriter(OutputStream.nullOutputStream(), Instant.EPOCH);
+      BackupWriter writer = new BackupWriter(OutputStream.nullOutputStream(), Instant.EPOCH, false);
       state.freeze().writeTo(writer, body -> SnapshotFiles.readMessage(kept, body));
     }
   }

@@ -45,6 +45,7 @@ final class AdminFixture {
             Optional.empty(),
             true,
             Optional.empty(),
+            true,
             false);
     AdminApi.Links links =
         new AdminApi.Links() {

@@ -66,7 +66,7 @@ final class BackupStreamTest {
             0,
             Route.Admission.COUNTED,
             Route.Serving.JAVALIN,
-            Route.Handler.blocking(request -> BackupStream.of(request, backup)));
+            Route.Handler.blocking(request -> BackupStream.of(request, backup, false)));
     try (HttpServer server =
             HttpServer.start("peer", port, Set.of(), List.of(route), Limits.ofPeerPort(), _ -> {});
         HttpCaller http = new HttpCaller(server.port())) {

@@ -62,7 +62,7 @@ final class ForwardingTest {
                 node ->
                     Optional.of(
                         new Forwarder.Leader(node, leaderUrl(), Optional.empty(), () -> false))));
-    SqsApi sqs = closeLater(new SqsApi(forwarder, Optional.empty(), true));
+    SqsApi sqs = closeLater(new SqsApi(forwarder));
     follower =
         closeLater(
             new ClientApi(

@@ -41,7 +41,7 @@ final class LikeAwsTest {
 
   @BeforeEach
   void start() throws IOException {
-    sqs = new SqsApi(FakeReplica.alone(30_000), Optional.empty(), true);
+    sqs = new SqsApi(FakeReplica.alone(30_000));
     api =
         new ClientApi(
             ListeningPort.bind("127.0.0.1", 0),

@@ -114,7 +114,7 @@ final class ParsersTest {
   private static final Pattern TOKEN = Pattern.compile("\"[^\"]*\"|[\\w%]+|.");
 
   private final List<String> internalErrors = new CopyOnWriteArrayList<>();
-  private final SqsApi sqs = new SqsApi(FakeReplica.alone(1_000), Optional.empty(), true);
+  private final SqsApi sqs = new SqsApi(FakeReplica.alone(1_000));
   private ClientApi api;
   private HttpCaller http;
 

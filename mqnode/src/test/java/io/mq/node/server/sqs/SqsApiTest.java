@@ -12,7 +12,6 @@ import io.mq.shared.config.NodeLimits;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.Formats;
-import java.io.IOException;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -41,12 +40,8 @@ final class SqsApiTest {
 
   @BeforeEach
   void start() throws Exception {
-    start("127.0.0.1", Optional.empty());
-  }
-
-  private void start(String ip, Optional<String> credentials) throws IOException {
-    ListeningPort port = ListeningPort.bind(ip, 0);
-    sqs = new SqsApi(FakeReplica.alone(1_000), credentials, port.isLoopback());
+    ListeningPort port = ListeningPort.bind("127.0.0.1", 0);
+    sqs = new SqsApi(FakeReplica.alone(1_000));
     api =
         new ClientApi(
             port,
@@ -500,26 +495,6 @@ final class SqsApiTest {
       assertEquals(isFifo ? 400 : 200, call("DeleteMessage", delete).statusCode());
       assertEquals(isFifo ? 1 : 0, receive(queue).size());
     }
-  }
-
-  @Test
-  void a_configured_pair_of_credentials_is_verified() throws Exception {
-    stop();
-    start("127.0.0.1", Optional.of("AKID:secret"));
-
-    HttpResponse<String> unsigned = call("ListQueues", "{}");
-    assertEquals(403, unsigned.statusCode());
-    assertTrue(unsigned.body().contains("AccessDenied"), unsigned.body());
-  }
-
-  @Test
-  void credentials_are_required_if_other_machines_can_reach_the_node() throws Exception {
-    stop();
-    start("0.0.0.0", Optional.empty());
-
-    HttpResponse<String> refused = call("ListQueues", "{}");
-    assertEquals(403, refused.statusCode());
-    assertTrue(refused.body().contains("MQ_SQS_CREDENTIALS"), refused.body());
   }
 
   @Test

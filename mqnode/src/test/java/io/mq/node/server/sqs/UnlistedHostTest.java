@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class UnlistedHostTest {
 
   private static String call(String... lines) throws IOException {
-    try (SqsApi sqs = new SqsApi(FakeReplica.alone(1_000), Optional.empty(), true);
+    try (SqsApi sqs = new SqsApi(FakeReplica.alone(1_000));
         ClientApi api =
             new ClientApi(
                 ListeningPort.bind("127.0.0.1", 0),
