@@ -50,7 +50,8 @@ class SqsSetupIT {
             host_names: [sqs.example.com]
             sqs_credentials: any:secret
             topics:
-              declared: {leaseMillis: 60000}
+              declared: {leaseMillis: 60000, deadLetterTopic: declared-later}
+              declared-later:
               jobs.fifo:
             """
                 .formatted(port));
