@@ -36,8 +36,6 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.23.1</jackson.version>
     <javalin.version>7.3.0</javalin.version>
-    <!-- The version that Javalin brings. -->
-    <jetty.version>12.1.15</jetty.version>
     <jline.version>4.7.0</jline.version>
     <jol.version>0.17</jol.version>
     <junit.version>5.14.5</junit.version>
@@ -217,11 +215,6 @@
         <groupId>io.prometheus</groupId>
         <artifactId>prometheus-metrics-exposition-textformats</artifactId>
         <version>${prometheus.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.eclipse.jetty</groupId>
-        <artifactId>jetty-client</artifactId>
-        <version>${jetty.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

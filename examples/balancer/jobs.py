@@ -37,7 +37,6 @@ def post(
             with urllib.request.urlopen(request, timeout=20, context=TLS) as response:
                 return json.load(response)
         except (OSError, http.client.HTTPException) as error:
-            # During an upgrade, a node of an earlier release may still answer 307.
             if isinstance(error, urllib.error.HTTPError) and 400 <= error.code < 500:
                 if error.headers["Mq-Error"] == expected:
                     return {}

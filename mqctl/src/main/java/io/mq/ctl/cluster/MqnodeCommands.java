@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 
 /** Runs the commands of a cluster's mqnode that work on its files, such as {@code inspect}. */
@@ -23,7 +22,6 @@ public final class MqnodeCommands {
   /** For work whose duration grows with the data. */
   public static final long LONG_MILLIS = 24 * 3_600_000L;
 
-  private static final int USAGE = 2;
   private static final long START_MILLIS = 60_000;
   private static final int DEFAULT_HEAP_MEGABYTES = 768;
 
@@ -48,17 +46,22 @@ public final class MqnodeCommands {
   }
 
   /**
-   * Returns the formats that the program supports; empty for releases 0.1 and 0.2, which do not
-   * say.
+   * Returns the formats that the program supports.
    *
-   * @throws ClusterException if the program does not run at all
+   * @throws ClusterException if the program does not run, or does not say
    */
-  public Optional<Formats> formats() {
+  public Formats formats() {
     Ended ended = run(List.of("--formats"), START_MILLIS);
-    if (!ended.has(0) && !ended.has(USAGE)) {
+    if (!ended.has(0)) {
       throw ClusterException.failed(program + " does not run: " + ended.error());
     }
-    return ended.lines().stream().flatMap(line -> Formats.parse(line).stream()).findFirst();
+    return ended.lines().stream()
+        .flatMap(line -> Formats.parse(line).stream())
+        .findFirst()
+        .orElseThrow(
+            () ->
+                ClusterException.failed(
+                    program + " --formats prints no formats; install mqnode again."));
   }
 
   /** Returns the data directories of all nodes that have one. */

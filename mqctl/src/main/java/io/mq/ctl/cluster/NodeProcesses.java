@@ -71,6 +71,7 @@ public final class NodeProcesses {
    * term.
    */
   void startCluster(List<NodeRecord> nodes, boolean withLeader, long timeoutMillis) {
+    requireFitPeers(nodes);
     new SidecarProcess(cluster.folder(), cluster.state()).start(progress, timeoutMillis);
     List<NodeRecord> running = new ArrayList<>();
     ClusterState state = cluster.state();
@@ -141,10 +142,17 @@ public final class NodeProcesses {
 
   /** Starts nodes, waits until they answer, and returns those that run now. */
   public List<NodeRecord> start(List<NodeRecord> nodes, long timeoutMillis) {
+    requireFitPeers(nodes);
     new SidecarProcess(cluster.folder(), cluster.state()).start(progress, timeoutMillis);
     List<NodeRecord> running = launch(nodes);
     await(running, false, timeoutMillis);
     return running;
+  }
+
+  private void requireFitPeers(List<NodeRecord> nodes) {
+    if (host.alive(nodes).size() < nodes.size()) {
+      OlderNodes.requireNone(cluster);
+    }
   }
 
   /**
@@ -419,7 +427,7 @@ public final class NodeProcesses {
       admin.preparePause(node);
       return true;
     } catch (IOException e) {
-      return false; // It hangs already, or is of an older version.
+      return false; // It hangs already.
     }
   }
 

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 public final class OldData {
 
   /** How a user gets the data converted. */
-  public static final String ADVICE =
+  private static final String ADVICE =
       "run mqctl cluster down, then mqctl cluster up, which converts the data";
 
   private OldData() {}
@@ -52,9 +52,6 @@ public final class OldData {
       return;
     }
     MqnodeCommands mqnode = new MqnodeCommands(cluster);
-    if (mqnode.formats().isEmpty()) {
-      return; // $MQNODE names an earlier release, which reads the data or says that it cannot.
-    }
     if (Host.isRunning(state)) {
       throw ClusterException.failed(
           "the data of release 0.1 can be converted only while all nodes are stopped; "

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Upgrades real clusters of earlier releases. {@code $MQ_RELEASES} names a folder with built
@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("extras")
 class ReleaseUpgradeIT {
 
+  private static final String LAST_RELEASE = "0.11.0";
   private static final Duration DEADLINE = Duration.ofMinutes(2);
   private static final int PUTS_PER_STEP = 300;
 
@@ -54,22 +55,10 @@ class ReleaseUpgradeIT {
     return mqctl.runProgram(old, words.split(" ")).done();
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "0.2, 8",
-    "0.3, 9",
-    "0.4, 9",
-    "0.5, 9",
-    "0.6, 10",
-    "0.7, 10",
-    "0.8.0, 11",
-    "0.9.0, 12",
-    "0.10.0, 12"
-  })
-  void a_cluster_of_a_release_is_upgraded_under_load_and_its_mqctl_keeps_working(
-      String release, int format) throws Exception {
-    Path old = mqctlOf(release);
-    boolean hasOlderFormat = format < Formats.NEWEST;
+  @Test
+  void a_cluster_of_the_last_release_is_upgraded_under_load_and_its_mqctl_keeps_working()
+      throws Exception {
+    Path old = mqctlOf(LAST_RELEASE);
     try (Tool mqctl = new Tool()) {
       // With the usual timeouts, a node that has just started may be too slow for a transfer to it.
       Files.writeString(
@@ -83,7 +72,7 @@ class ReleaseUpgradeIT {
       run(mqctl, old, "topic create t");
       ClientSettings patient = ClientSettings.DEFAULT.withDeadlineMillis((int) DEADLINE.toMillis());
       try (MqClient client = new MqClient(mqctl.clientUrls("default"), patient)) {
-        // Enough to share requests, which only the upgraded nodes accept.
+        // Enough to share requests.
         Producers producers = Producers.start(client, "t", 12);
         try {
           upgrade(mqctl, old, producers);
@@ -100,7 +89,7 @@ class ReleaseUpgradeIT {
                 () -> states(mqctl, "founding"),
                 all -> all.size() == 1 && all.toString().matches(".*id=[0-9a-f]+,.*"));
         useWithOldTool(mqctl, old);
-        if (hasOlderFormat) {
+        if (Formats.OF_LAST_RELEASE < Formats.NEWEST) {
           assertNoWayBack(mqctl, old);
         }
         producers.assertAllCameThrough(client, "t");
@@ -111,8 +100,8 @@ class ReleaseUpgradeIT {
   }
 
   @Test
-  void a_program_that_was_compiled_for_the_client_of_0_4_runs_with_this_one() throws Exception {
-    Path release = mqctlOf("0.4").getParent().getParent().getParent();
+  void a_program_that_was_compiled_for_the_last_client_runs_with_this_one() throws Exception {
+    Path release = mqctlOf(LAST_RELEASE).getParent().getParent().getParent();
     String page = Files.readString(release.resolve("docs/queue/java-client.md"));
     Path jdk = Path.of(System.getProperty("java.home"), "bin");
     try (Tool mqctl = new Tool()) {
@@ -135,10 +124,10 @@ class ReleaseUpgradeIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"0.3, false", "0.6, false", "0.6, true"})
-  void the_sidecar_of_a_release_still_answers_and_ends_with_its_cluster(
-      String release, boolean isSandboxed, @TempDir Path project) throws Exception {
-    Path old = mqctlOf(release);
+  @ValueSource(booleans = {false, true})
+  void the_sidecar_of_the_last_release_still_answers_and_ends_with_its_cluster(
+      boolean isSandboxed, @TempDir Path project) throws Exception {
+    Path old = mqctlOf(LAST_RELEASE);
     try (Tool mqctl = new Tool()) {
       Path file = Files.copy(Tool.naiveProgram(), project.resolve("naive.yaml"));
       Files.copy(Tool.naiveProgram().resolveSibling("naive.py"), project.resolve("naive.py"));
@@ -241,9 +230,11 @@ class ReleaseUpgradeIT {
     }
   }
 
-  @Test
-  void a_running_cluster_of_0_1_is_left_alone_and_the_advice_works() throws Exception {
-    Path old = mqctlOf("0.1");
+  @ParameterizedTest
+  @ValueSource(strings = {"0.1", "0.2", "0.10.0"})
+  void a_running_cluster_of_an_older_release_is_left_alone_and_the_advice_works(String release)
+      throws Exception {
+    Path old = mqctlOf(release);
     try (Tool mqctl = new Tool()) {
       run(mqctl, old, "cluster up -n 3");
       run(mqctl, old, "topic create t");

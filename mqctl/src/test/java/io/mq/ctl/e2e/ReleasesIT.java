@@ -163,7 +163,8 @@ class ReleasesIT {
       Map<String, String> refusalByProgram =
           Map.of(
               "echo '0.0.1 (formats 6 to 7)'", "supports only formats 6 to 7",
-              "[ $1 = inspect ] && echo 'it has layout 6' >&2 && exit 1; exit 2", "it has layout 6",
+              "[ $1 = inspect ] && echo 'it has layout 6' >&2 && exit 1; echo '(formats 6 to 99)'",
+                  "it has layout 6",
               "echo 'no JDK' >&2; exit 1", "does not run: no JDK");
       for (var program : refusalByProgram.entrySet()) {
         Files.writeString(installed, "#!/bin/sh\n" + program.getKey() + "\n");

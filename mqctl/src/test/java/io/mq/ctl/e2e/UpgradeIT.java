@@ -70,4 +70,33 @@ class UpgradeIT {
           tooOld.err().contains("supports formats up to " + Formats.NEWEST), tooOld.toString());
     }
   }
+
+  @Test
+  void given_a_release_before_the_last_then_a_rolling_restart_is_refused_and_its_advice_works()
+      throws Exception {
+    Path installed = folder.resolve("mqnode");
+    String oldFormat = "-Dmq.format=" + (Formats.OF_LAST_RELEASE - 1);
+    MutantProgram.install(
+        installed, MutantProgram.java(oldFormat + " io.mq.node.main.NextVersionNode"));
+    try (Tool mqctl = new Tool(Map.of("MQNODE", installed.toString()))) {
+      mqctl.run("cluster up -n 1").done();
+      mqctl.run("topic create t").done();
+      mqctl.run("put t m").done();
+      List<Long> pids = mqctl.pids("default");
+      MutantProgram.install(installed, "'" + Tool.root().resolve("mqnode/bin/mqnode") + "'");
+
+      for (String line : List.of("cluster restart --rolling", "cluster scale 2")) {
+        Tool.Ended refused = mqctl.run(line);
+
+        assertEquals(1, refused.status(), refused.toString());
+        assertTrue(
+            refused.err().contains("run mqctl cluster down, then mqctl cluster up"),
+            refused.toString());
+        assertEquals(pids, mqctl.pids("default"));
+      }
+      mqctl.run("cluster down").done();
+      mqctl.run("cluster up").done();
+      assertEquals("m", mqctl.run("get t").done());
+    }
+  }
 }

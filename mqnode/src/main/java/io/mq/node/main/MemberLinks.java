@@ -124,11 +124,9 @@ final class MemberLinks implements PeerEndpoint.Authorizer {
   }
 
   @Override
-  public void authorize(NodeId peer, String incarnation, Optional<String> greeting)
-      throws ApiException {
+  public void authorize(NodeId peer, Optional<String> greeting) throws ApiException {
     Optional<Admission.Objection> objection =
-        admission.dialedBy(
-            peer, !isAuthorized(peer), Long.parseUnsignedLong(incarnation, 16), greeting);
+        admission.dialedBy(peer, !isAuthorized(peer), greeting);
     if (objection.isPresent()) {
       throw new ApiException(objection.get().code(), objection.get().reason());
     }

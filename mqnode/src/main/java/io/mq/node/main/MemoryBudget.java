@@ -36,20 +36,12 @@ record MemoryBudget(
   /** Used by the program itself, with its libraries, threads and connections. */
   private static final long PROGRAM_BYTES = 24 << 20;
 
-  /** A forwarded receive needs a second connection and its buffers. */
-  private static final int WAITING_PER_FORWARDED = 30;
-
   private static final int WAITING_PARTS = 5;
   private static final double QUEUE_SHARE = 0.2;
   private static final int SNAPSHOT_PARTS = 24;
   private static final int LOG_SNAPSHOTS = 5;
   private static final int REQUEST_PARTS = 12;
   private static final long MAX_REQUEST_BYTES = 64 << 20;
-
-  /** Returns the limit of the SQS receives that wait at a leader of an earlier release. */
-  int forwardedReceives() {
-    return waitingRequests / WAITING_PER_FORWARDED;
-  }
 
   /** Divides the heap of this process. */
   static MemoryBudget of(NodeConfig config) {

@@ -195,9 +195,11 @@ final class Node {
         config.failsFast()
             ? OptionalInt.of(config.timing().electionMaxMillis())
             : OptionalInt.empty(),
-        memory.forwardedReceives(),
         config.forwards(),
-        node -> book.clientUrl(node).map(url -> connections.wayTo(node, url)));
+        node ->
+            book.clientUrl(node).isPresent()
+                ? Optional.of(connections.wayTo(node))
+                : Optional.empty());
   }
 
   private HttpServer servePeers(Options options, Ports ports, AddressBook book, Absence absence) {
@@ -443,7 +445,6 @@ final class Node {
     clientApi.close();
     users.directory().ifPresent(UserDirectory::close);
     sqs.close();
-    forwarder.close();
     peerServer.close();
     monitor.close();
     directory.close();

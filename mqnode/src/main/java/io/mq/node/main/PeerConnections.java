@@ -15,16 +15,13 @@ import io.mq.node.server.peer.ConnectionLog;
 import io.mq.node.server.peer.PeerEndpoint;
 import io.mq.node.server.peer.PeerIdentity;
 import io.mq.node.server.peer.PeerLinks;
-import io.mq.node.server.peer.Pipe;
 import io.mq.node.server.tls.NodeTls;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
-import io.mq.shared.wire.Formats;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
 /**
@@ -105,14 +102,9 @@ final class PeerConnections implements AdminApi.Links, AutoCloseable {
   }
 
   /** Returns the way on which requests are forwarded to a node. */
-  Forwarder.Leader wayTo(NodeId leader, String clientUrl) {
-    int format = endpoint.newestFormat(leader).orElseGet(() -> identity.formats().get().current());
-    Consumer<Pipe.Listener> dialer = listener -> links.openPipe(leader, listener);
+  Forwarder.Leader wayTo(NodeId leader) {
     return new Forwarder.Leader(
-        leader,
-        clientUrl,
-        Optional.of(dialer).filter(_ -> format >= Formats.TUNNELS),
-        () -> faults.blocks(leader));
+        leader, listener -> links.openPipe(leader, listener), () -> faults.blocks(leader));
   }
 
   /** Returns how many peers this node keeps links to. */

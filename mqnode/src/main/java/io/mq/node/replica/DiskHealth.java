@@ -18,7 +18,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Reacts to damage that is found while a replica runs, and to a disk that is nearly full.
@@ -58,8 +60,8 @@ final class DiskHealth {
   private final ReplicaEnvironment environment;
   private final LogCompaction compaction;
 
-  /** For each node that has connected, whether it knows {@link RepairMessage}s. */
-  private final Map<NodeId, Boolean> knowsRepairs = new TreeMap<>();
+  /** The nodes that have connected since this one started. */
+  private final Set<NodeId> peers = new TreeSet<>();
 
   /** The answers to the last query. */
   private final Map<NodeId, RepairMessage.Health> answers = new TreeMap<>();
@@ -85,8 +87,8 @@ final class DiskHealth {
     return status;
   }
 
-  void supports(NodeId peer, int newestFormat) {
-    knowsRepairs.put(peer, newestFormat >= RepairMessage.FORMAT);
+  void connected(NodeId peer) {
+    peers.add(peer);
     announcePeers();
   }
 
@@ -94,10 +96,7 @@ final class DiskHealth {
     announcedMembers = core.configurationChanges();
     environment
         .snapshots()
-        .repairFrom(
-            knowsRepairs.keySet().stream()
-                .filter(peer -> knowsRepairs.get(peer) && !core.configuration().isOutside(peer))
-                .toList());
+        .repairFrom(peers.stream().filter(peer -> !core.configuration().isOutside(peer)).toList());
   }
 
   void handle(SnapshotEvent.OfDisk event, long tick) {
@@ -231,9 +230,8 @@ final class DiskHealth {
     if (best.isPresent()) {
       environment.observe(new ReplicaEvent.HandingOver(best.get(), !own.isIntact()));
     } else {
-      candidates.stream()
-          .filter(knowsRepairs::get)
-          .forEach(peer -> environment.snapshots().tell(peer, new RepairMessage.HealthQuery()));
+      candidates.forEach(
+          peer -> environment.snapshots().tell(peer, new RepairMessage.HealthQuery()));
     }
     return best;
   }
@@ -243,18 +241,13 @@ final class DiskHealth {
     return TransferTarget.candidates(leader)
         .filter(follower -> leader.commitIndex().value() - follower.matchIndex().value() <= MAX_LAG)
         .map(RaftStatus.FollowerStatus::node)
-        .filter(knowsRepairs::containsKey)
+        .filter(peers::contains)
         .toList();
   }
 
-  /**
-   * A node of an earlier release cannot be asked, and is the last choice. It is worth a try,
-   * because it never hands back.
-   */
   private Optional<NodeId> best(List<NodeId> candidates, RepairMessage.Health own) {
     return candidates.stream()
         .filter(peer -> answers.containsKey(peer) && answers.get(peer).rank() > own.rank())
-        .max(Comparator.comparingInt(peer -> answers.get(peer).rank()))
-        .or(() -> candidates.stream().filter(peer -> !knowsRepairs.get(peer)).findFirst());
+        .max(Comparator.comparingInt(peer -> answers.get(peer).rank()));
   }
 }

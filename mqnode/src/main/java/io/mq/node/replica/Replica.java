@@ -218,14 +218,8 @@ public final class Replica {
   /** See {@link LinkEvents#supports}. */
   public void supports(NodeId peer, int newestFormat) {
     upgrade.supports(peer, newestFormat);
-    disk.supports(peer, newestFormat);
-    stopChecks.supports(peer, newestFormat);
+    disk.connected(peer);
     comparison.connected(peer);
-  }
-
-  /** See {@link LinkEvents#wantsDigests}. */
-  public void wantsDigests(NodeId peer) {
-    comparison.wantsDigests(peer);
   }
 
   /** Reports an established connection to {@code peer}. */

@@ -111,14 +111,10 @@ final class StateComparison {
     }
   }
 
-  /** Forgets a peer that connects again: it may run another version, or have another disk. */
+  /** Reports to a peer that has connected, and forgets its reports: it may have another disk. */
   void connected(NodeId peer) {
-    receivers.remove(peer);
-    reports.remove(peer);
-  }
-
-  void wantsDigests(NodeId peer) {
     receivers.add(peer);
+    reports.remove(peer);
     reportTick = 0;
   }
 

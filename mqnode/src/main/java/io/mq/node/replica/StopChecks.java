@@ -7,7 +7,6 @@ import io.mq.node.replica.codec.StopMessage;
 import io.mq.shared.id.NodeId;
 import java.nio.ByteBuffer;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -22,21 +21,12 @@ final class StopChecks {
 
   private final ReplicaEnvironment environment;
   private final Supplier<ReplicaStatus> status;
-  private final TreeSet<NodeId> knowQueries = new TreeSet<>();
   private final TreeMap<Long, Consumer<StopVerdict>> pending = new TreeMap<>();
   private long lastId;
 
   StopChecks(ReplicaEnvironment environment, Supplier<ReplicaStatus> status) {
     this.environment = environment;
     this.status = status;
-  }
-
-  void supports(NodeId peer, int newestFormat) {
-    if (newestFormat >= StopMessage.FORMAT) {
-      knowQueries.add(peer);
-    } else {
-      knowQueries.remove(peer);
-    }
   }
 
   /** Calls {@code operator} at most once, and never if the leader does not reply. */
@@ -56,11 +46,6 @@ final class StopChecks {
   }
 
   private void ask(NodeId leader, Consumer<StopVerdict> operator) {
-    if (!knowQueries.contains(leader)) {
-      operator.accept(
-          new StopVerdict.Unknown("the leader " + leader + " runs a release without this check"));
-      return;
-    }
     if (pending.size() == MAX_PENDING) {
       pending
           .pollFirstEntry()

@@ -3,6 +3,7 @@ package io.mq.node.main;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.mq.node.replica.identity.DirectoryId;
+import io.mq.node.replica.identity.Founding;
 import io.mq.node.replica.identity.Greeting;
 import io.mq.node.replica.identity.KnownPeers;
 import io.mq.node.storage.disk.FileDisk;
@@ -20,7 +21,9 @@ class IntroductionsTest {
     NodeId early = new NodeId(2);
     NodeId late = new NodeId(3);
     DirectoryId storage = new DirectoryId(7, List.of());
-    String greeting = new Greeting(storage, Optional.empty()).encode();
+    Greeting.Status status =
+        new Greeting.Status(true, 99, new Founding.Claim(Founding.UNKNOWN, true, false), 0);
+    String greeting = new Greeting(storage, Optional.empty(), status).encode();
     CrashedNode node = new CrashedNode(folder, false, disk -> disk);
     try (node) {
       assertEquals(Optional.empty(), node.introductions.admission.answered(early, greeting));

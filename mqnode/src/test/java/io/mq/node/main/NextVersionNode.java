@@ -5,7 +5,10 @@ import io.mq.node.queue.command.Feature;
 import io.mq.node.replica.Build;
 import io.mq.shared.wire.Formats;
 
-/** Runs a node as the next version may be: deleting topics stands for its new feature. */
+/**
+ * Runs a node as the next version may be: deleting topics stands for its new feature. The property
+ * {@code mq.format} gives it another newest format instead.
+ */
 public final class NextVersionNode {
 
   private static final Feature NEW = new Feature("deleting topics", Formats.NEWEST + 1);
@@ -27,7 +30,7 @@ public final class NextVersionNode {
   private static final class NextBuild extends Build {
     @Override
     public int newestFormat() {
-      return NEW.format();
+      return Integer.getInteger("mq.format", NEW.format());
     }
 
     @Override

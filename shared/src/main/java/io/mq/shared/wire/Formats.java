@@ -56,17 +56,20 @@ public record Formats(int current, int newest) {
   /** From this format on, a topic works off a large backlog in slices. */
   public static final int SLICES = 12;
 
-  /** A node that supports this format takes forwarded requests at its peer port. */
-  public static final int TUNNELS = 12;
-
   /** From this format on, a snapshot keeps only those messages of a put that are still needed. */
   public static final int TRIMMED_PUTS = 13;
 
   /** From this format on, a consumer that can receive only text passes over binary messages. */
   public static final int BINARY_MESSAGES = 14;
 
-  /** Every release that can be a member of a cluster supports this format. */
+  /** Every release since 0.2 supports this format, so a change to it leaves the way back open. */
   public static final int OF_ALL_RELEASES = RETRIED_LEASES;
+
+  /**
+   * The newest format of the last release, 0.11.0. A node links only to peers that support it,
+   * whatever format their cluster uses.
+   */
+  public static final int OF_LAST_RELEASE = TRIMMED_PUTS;
 
   /** The newest format that this version supports. */
   public static final int NEWEST = BINARY_MESSAGES;
@@ -88,6 +91,19 @@ public record Formats(int current, int newest) {
   /** Returns true if two nodes with these formats can be in one cluster. */
   public boolean overlap(Formats other) {
     return current <= other.newest && other.current <= newest;
+  }
+
+  /** Returns true if these are the formats of a release before the last one. */
+  public boolean isBeforeLastRelease() {
+    return newest < OF_LAST_RELEASE;
+  }
+
+  /**
+   * Returns the formats of which a peer must support one. A node announces these, because only the
+   * side that accepts a connection learns the other's version, so an older release must refuse too.
+   */
+  public Formats requiredOfPeers() {
+    return new Formats(Math.max(current, OF_LAST_RELEASE), newest);
   }
 
   /** Returns the version of this program with these formats, which {@link #parse} reads. */

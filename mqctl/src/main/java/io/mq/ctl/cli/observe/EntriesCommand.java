@@ -108,7 +108,7 @@ public final class EntriesCommand extends BaseCommand {
 
   /**
    * The admin token may read all messages. With {@code MQ_TOKEN}, mqctl reads as that user, as in
-   * {@code peek}. An older node does not name the topic, so the user's right to it is unknown.
+   * {@code peek}.
    */
   private Predicate<LogEntry> rights(AdminClient admin, List<NodeHealth> asked) {
     String token = context().environment().getOrDefault("MQ_TOKEN", "").strip();

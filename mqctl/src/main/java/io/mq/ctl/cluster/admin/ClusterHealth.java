@@ -112,6 +112,12 @@ public record ClusterHealth(List<NodeHealth> nodes) {
       return Optional.empty();
     }
     int newest = Formats.parse(upgraded.get().version()).orElseThrow().newest();
+    String tooOld = names(NodeHealth::isBeforeLastRelease);
+    if (newest >= Formats.OF_LAST_RELEASE && !tooOld.isEmpty()) {
+      return Optional.of(
+          "The release on %s is too old to run beside mq %s; stop all nodes, then start them with the new version."
+              .formatted(tooOld, upgraded.get().version()));
+    }
     int current =
         nodes.stream()
             .flatMap(node -> formats(node).stream())

@@ -8,12 +8,12 @@ import java.util.Optional;
 /**
  * An entry of a node's Raft log.
  *
- * @param topic empty if the entry concerns none, or the node is older than 0.11.0
+ * @param topic empty if the entry concerns none
  * @param message empty unless the entry is a put with messages
  */
 public record LogEntry(Cell cell, Optional<String> topic, Optional<Message> message) {
 
-  /** Where nodes cut a message. Those before 0.11.0 do not say whether they did. */
+  /** Where nodes cut a message. */
   public static final int MAX_TEXT = 40;
 
   /**
@@ -21,26 +21,17 @@ public record LogEntry(Cell cell, Optional<String> topic, Optional<Message> mess
    *
    * @param truncated whether the text is only its beginning
    * @param binary whether it is not UTF-8
-   * @param count the number of messages of the put, or 0 if the node does not tell
+   * @param count the number of messages of the put
    */
   public record Message(String text, boolean truncated, boolean binary, long count) {}
 
-  /** Reads an entry as a node of any release describes it. */
+  /** Reads an entry as a node describes it. */
   public static LogEntry read(JsonObject json) throws JsonException {
     Cell cell = json.as(Cell.class);
     return new LogEntry(
         cell,
         Optional.ofNullable(json.text("topic", null)),
-        cell.kind().equals("put") ? Optional.of(message(json, cell.text())) : Optional.empty());
-  }
-
-  private static Message message(JsonObject json, String text) throws JsonException {
-    if (json.has("count")) {
-      return json.as(Message.class);
-    }
-    // An older node may cut within a character, and replaces the bytes that are no text.
-    return new Message(
-        text.replaceFirst("\\p{Cs}$", ""), text.length() >= MAX_TEXT, text.contains("\ufffd"), 0);
+        cell.kind().equals("put") ? Optional.of(json.as(Message.class)) : Optional.empty());
   }
 
   /** Returns the term of the leader that appended the entry. */

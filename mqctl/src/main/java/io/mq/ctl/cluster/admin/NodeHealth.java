@@ -4,6 +4,7 @@ import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.os.sidecar.ProgramStatus;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
+import io.mq.shared.wire.Formats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -169,5 +170,11 @@ public record NodeHealth(
     return replication()
         .map(known -> known.role().toLowerCase(Locale.ROOT).replace('_', '-'))
         .orElse("-");
+  }
+
+  /** Returns true if the node answers, and runs a release that today's nodes refuse as a peer. */
+  public boolean isBeforeLastRelease() {
+    return state.isPresent()
+        && Formats.parse(state.get().version()).map(Formats::isBeforeLastRelease).orElse(true);
   }
 }

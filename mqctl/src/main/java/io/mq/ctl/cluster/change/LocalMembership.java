@@ -3,6 +3,7 @@ package io.mq.ctl.cluster.change;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.NewCluster;
 import io.mq.ctl.cluster.NodeProcesses;
+import io.mq.ctl.cluster.OlderNodes;
 import io.mq.ctl.cluster.config.ClusterFile.NodeOverrides;
 import io.mq.ctl.cluster.host.ThisMachine;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -33,6 +34,7 @@ final class LocalMembership extends NodeByNodeMembership {
 
   @Override
   List<NodeRecord> place(ClusterState state, List<NodeId> ids) {
+    OlderNodes.requireNone(cluster);
     return ThisMachine.place(state, ids, NewCluster.pinned(cluster.home()));
   }
 
@@ -51,6 +53,7 @@ final class LocalMembership extends NodeByNodeMembership {
 
   @Override
   public NodeId rejoin(NodeId node) {
+    OlderNodes.requireNone(cluster);
     NodeRecord record = cluster.state().node(node);
     change().removeMembers(List.of(node));
     new NodeProcesses(cluster, progress).stop(List.of(node), graceMillis);

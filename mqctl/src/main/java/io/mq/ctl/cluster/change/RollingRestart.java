@@ -3,7 +3,7 @@ package io.mq.ctl.cluster.change;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.MqnodeCommands;
 import io.mq.ctl.cluster.NodeProcesses;
-import io.mq.ctl.cluster.OldData;
+import io.mq.ctl.cluster.OlderNodes;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
@@ -15,7 +15,6 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.id.NodeId;
-import io.mq.shared.wire.DataLayout;
 import io.mq.shared.wire.Formats;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,9 +26,6 @@ import java.util.Optional;
 public final class RollingRestart {
 
   private static final long POLL_MILLIS = 25;
-
-  private static final Formats FORMATS_OF_60FC8571 =
-      new Formats(Formats.FIRST, Formats.RETRIED_LEASES);
 
   /** A program that cannot read the files says so at once; verifying all of them may take long. */
   private static final long INSPECT_MILLIS = 15_000;
@@ -65,6 +61,7 @@ public final class RollingRestart {
 
   private List<NodeId> run() {
     cluster.host().require(Ability.PROCESSES, "restart nodes");
+    OlderNodes.requireNone(cluster);
     List<NodeId> order = leaderLast();
     switch (cluster.state().kind()) {
       case NodeKind.Mqnode _ when cluster.host().can(Ability.LOCAL_FILES) ->
@@ -80,16 +77,19 @@ public final class RollingRestart {
   /** Checks that the installed mqnode can replace the first node, while that node still runs. */
   private void requireCompatible(NodeId first) {
     MqnodeCommands mqnode = new MqnodeCommands(cluster);
-    Formats supported = mqnode.formats().orElse(FORMATS_OF_60FC8571);
+    Formats supported = mqnode.formats();
     Path data = cluster.folder().dataFolder(first).toAbsolutePath();
     if (Files.exists(data)) {
       requireReadable(mqnode, first, data);
     }
     for (NodeHealth peer : cluster.health().nodes()) {
-      Optional<Formats> used = peer.state().flatMap(state -> Formats.parse(state.version()));
+      Optional<Formats> used =
+          peer.state()
+              .flatMap(state -> Formats.parse(state.version()))
+              .map(Formats::requiredOfPeers);
       if (used.isPresent() && !used.get().overlap(supported)) {
         throw refusal(
-            "%s uses format %d, and %s supports only formats %d to %d"
+            "%s needs format %d, and %s supports only formats %d to %d"
                 .formatted(
                     peer.id(),
                     used.get().current(),
@@ -109,11 +109,6 @@ public final class RollingRestart {
           mqnode.run(List.of("inspect", data.toString()), INSPECT_MILLIS);
       if (!inspected.has(INSPECT_FAILED)) {
         return;
-      }
-      if (DataLayout.needsConversion(data)) {
-        throw refusal(
-            node + " has data of release 0.1, which cannot be upgraded node by node",
-            OldData.ADVICE);
       }
       if (attempt == INSPECT_ATTEMPTS) {
         throw refusal(

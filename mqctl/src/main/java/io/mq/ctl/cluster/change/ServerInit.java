@@ -103,8 +103,7 @@ public final class ServerInit {
   private List<String> order(ClusterHealth health, AdminClient admin) {
     List<String> obstacles = new ArrayList<>();
     for (NodeHealth node : health.nodes()) {
-      // A node of an earlier release needs no order.
-      if (folder.isFirst(node.id()) && node.state().flatMap(AdminState::founding).isPresent()) {
+      if (folder.isFirst(node.id()) && node.state().isPresent()) {
         try {
           admin.init(node.node());
         } catch (IOException e) {

@@ -1,7 +1,7 @@
 package io.mq.ctl.cluster.change;
 
 import io.mq.ctl.cluster.Cluster;
-import io.mq.ctl.cluster.MqnodeCommands;
+import io.mq.ctl.cluster.OlderNodes;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
@@ -16,7 +16,6 @@ import io.mq.ctl.support.Threads;
 import io.mq.shared.client.Credentials;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -54,13 +53,11 @@ public final class TlsChange {
    * each other, so a running cluster passes through optional TLS, with one rolling restart each.
    */
   public void moveTo(Tls target, long graceMillis) {
-    if (target != Tls.OFF) {
-      requireSupport();
-    }
     if (!Host.isRunning(cluster.state())) {
       save(target);
       return;
     }
+    OlderNodes.requireNone(cluster);
     boolean isUsed = cluster.state().access().tls().isUsed();
     if (target.isUsed() && !isUsed) {
       restartAs(Tls.STARTING, graceMillis);
@@ -68,14 +65,6 @@ public final class TlsChange {
       restartAs(Tls.OPTIONAL, graceMillis);
     }
     restartAs(target, graceMillis);
-  }
-
-  private void requireSupport() {
-    MqnodeCommands mqnode = new MqnodeCommands(cluster);
-    if (mqnode.run(List.of("--help"), timeoutMillis).lines().stream()
-        .noneMatch(line -> line.contains(TlsFolder.CERT_OPTION))) {
-      throw ClusterException.failed(mqnode.program() + " does not support TLS; upgrade it first.");
-    }
   }
 
   private void restartAs(Tls tls, long graceMillis) {

@@ -146,7 +146,7 @@ public final class SupervisorClient {
 
   /**
    * Resets the dead connections of a node, and returns true if it had any. Returns false if the
-   * sidecar has ended, or is that of an earlier release.
+   * sidecar has ended.
    */
   public static boolean resetDeadConnections(ClusterState state, NodeId node) {
     try {
@@ -156,10 +156,7 @@ public final class SupervisorClient {
     }
   }
 
-  /**
-   * Returns what the nodes of a sandbox have sent each other. Empty if the sidecar has ended, or is
-   * that of an earlier release.
-   */
+  /** Returns what the nodes of a sandbox have sent each other. Empty if the sidecar has ended. */
   public static Optional<List<Conversation>> conversations(ClusterState state) {
     try {
       List<Conversation> all = new ArrayList<>();
@@ -175,7 +172,7 @@ public final class SupervisorClient {
 
   /**
    * Returns what nodes have reported about Raft, from the answer with the number {@code next} on.
-   * Empty if the sidecar has ended, or is that of an earlier release.
+   * Empty if the sidecar has ended.
    */
   public static Optional<RaftAnswers.Batch> raftAnswers(
       ClusterState state, long next, long sinceEpochNanos, boolean often) {
@@ -222,7 +219,7 @@ public final class SupervisorClient {
 
   /**
    * Returns the contacts that a host of a sandbox has opened since a time. The switch records them
-   * from the first call on. Empty if the sidecar has ended, or is that of an earlier release.
+   * from the first call on. Empty if the sidecar has ended.
    */
   public static Optional<ContactLog.Report> contacts(
       ClusterState state, NodeId host, long sinceMillis) {

@@ -61,7 +61,7 @@ public final class Trap {
    * @param nodes the first of them that reaches the point is held
    * @param times it springs when the point comes for that time
    * @param unsyncedBytes an occurrence counts only if the node has at least so much unsynced
-   * @param threads empty for the default, which is all that earlier releases ask for
+   * @param threads empty for the default
    */
   public record Spec(
       List<String> nodes,

@@ -12,7 +12,7 @@ import java.util.Set;
  * @param environment all variables of the process, as {@code NAME=value}
  * @param data the data folder
  * @param log the file to which its output is appended
- * @param hasPlainDisk whether it needs no faults of the disk. Older releases never say so
+ * @param hasPlainDisk whether it needs no faults of the disk
  * @param hasOwnClock whether it needs faults of the clock
  * @param isPosix whether a power loss may leave what only POSIX allows
  */

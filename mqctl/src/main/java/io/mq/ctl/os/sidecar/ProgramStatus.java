@@ -10,10 +10,4 @@ import java.util.Optional;
  * @param appliedIndex how many changes the node has applied, if the program reports that
  * @param faults the number of its active faults
  */
-public record ProgramStatus(String role, long term, Optional<Long> appliedIndex, int faults) {
-
-  /** The sidecar of an earlier release reports an unknown index as -1. */
-  public ProgramStatus {
-    appliedIndex = appliedIndex.filter(index -> index >= 0);
-  }
-}
+public record ProgramStatus(String role, long term, Optional<Long> appliedIndex, int faults) {}

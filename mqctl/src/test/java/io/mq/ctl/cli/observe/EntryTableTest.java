@@ -11,8 +11,6 @@ import io.mq.ctl.cli.output.TextWidth;
 import io.mq.ctl.cluster.admin.AdminClient.LogExcerpt;
 import io.mq.ctl.cluster.admin.LogEntry;
 import io.mq.shared.journal.JournalEvent.Cell;
-import io.mq.shared.json.Json;
-import io.mq.shared.json.JsonException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -108,22 +106,6 @@ class EntryTableTest {
         cells(put(1, "x", "a", 1), put(1, "y", "b", 1), secret));
     String json = table(1, List.of(node(1, 0, 1, secret))).rows().objects().toString();
     assertFalse(json.contains("password") || json.contains("secret"), json);
-  }
-
-  private static LogEntry old(String kind, String text) throws JsonException {
-    return LogEntry.read(
-        Json.parse(Json.write(Json.object("term", 1, "kind", kind, "text", text))));
-  }
-
-  @Test
-  void the_entries_of_an_older_node_show_what_it_tells() throws JsonException {
-    assertEquals(
-        List.of("t1 put a", "t1 put " + "b".repeat(40) + "…", "t1 put <binary>", "t1 put"),
-        cells(
-            old("put", "a"),
-            old("put", "b".repeat(40)),
-            old("put", "\ufffdPNG"),
-            old("note", "put t []")));
   }
 
   @Test

@@ -330,6 +330,19 @@ class DiagnosisTest {
   }
 
   @Test
+  void advises_a_stop_and_a_start_if_a_node_is_from_before_the_last_release() {
+    version = "0.12.0 (formats 12 to 13)";
+    for (int number = 1; number <= 4; number++) {
+      up(number, "FOLLOWER", 4, 100);
+    }
+
+    assertEquals(
+        "The release on n5 is too old to run beside mq 0.12.0 (formats 12 to 13); stop all nodes,"
+            + " then start them with the new version.",
+        diagnose().reasons().getFirst());
+  }
+
+  @Test
   void names_a_node_that_is_too_old_for_the_cluster() {
     version = "0.2.0 (format 5)";
     for (int number = 1; number <= 4; number++) {

@@ -10,9 +10,6 @@ import java.util.List;
  */
 public sealed interface RepairMessage extends SnapshotMessage {
 
-  /** Nodes that support this format know these messages, whatever format their cluster uses. */
-  int FORMAT = 9;
-
   /** These messages belong to no term: committed entries are the same in all of them. */
   @Override
   default Term term() {

@@ -14,9 +14,6 @@ import java.util.List;
  */
 public sealed interface StopMessage {
 
-  /** Nodes that support this format know these messages, whatever format their cluster uses. */
-  int FORMAT = 9;
-
   /** Returns the frame. */
   ByteBuffer encode();
 

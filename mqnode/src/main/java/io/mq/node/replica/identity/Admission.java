@@ -3,13 +3,10 @@ package io.mq.node.replica.identity;
 import io.mq.node.raft.RaftStatus;
 import io.mq.node.replica.link.Greeter;
 import io.mq.node.storage.disk.DiskFullException;
-import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
-import io.mq.shared.id.Term;
 import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -88,21 +85,15 @@ public final class Admission implements Greeter {
    * Takes the greeting of a peer that dials.
    *
    * @param isRemoved this node takes the peer for a former member
-   * @param text empty if the peer runs an earlier release, which gives only its incarnation
+   * @param text empty if the greeting is missing or not authentic
    */
-  public Optional<Objection> dialedBy(
-      NodeId peer, boolean isRemoved, long incarnation, Optional<String> text) {
+  public Optional<Objection> dialedBy(NodeId peer, boolean isRemoved, Optional<String> text) {
     if (isRemoved) {
       text.flatMap(Greeting::decode).ifPresent(greeting -> conflict(peer, greeting));
       String reason = peer + " was removed from the cluster and can be stopped";
       return Optional.of(new Objection(ErrorCode.NODE_REMOVED, reason));
     }
-    if (text.isEmpty()) {
-      // Such a peer does not greet in its answers, so nothing else would shut out a stranger.
-      Greeting bare = new Greeting(new DirectoryId(incarnation, List.of()), Optional.empty());
-      return meet(peer, Optional.of(bare), true);
-    }
-    return meet(peer, Greeting.decode(text.get()), false);
+    return meet(peer, text.flatMap(Greeting::decode), false);
   }
 
   @Override
@@ -116,24 +107,15 @@ public final class Admission implements Greeter {
       text.flatMap(Greeting::decode).ifPresent(greeting -> conflict(peer, greeting));
     } else if (code == ErrorCode.DATA_LOST && text.isPresent()) {
       answered(peer, text.get());
-    } else if (code == ErrorCode.DATA_LOST) {
-      // An earlier release does not say which directory it knows, only that it is another one.
-      DirectoryId.Sighting other =
-          new DirectoryId.Sighting(~data.origin().incarnation(), DirectoryId.Start.UNKNOWN);
-      Greeting.Testimony testimony = new Greeting.Testimony(other, Term.ZERO, LogIndex.ZERO);
-      host.met(
-          new Meeting(
-              peer, false, Optional.of(testimony), Optional.empty(), Founding.Acquaintance.KNOWN));
     }
   }
 
   /** Returns why a peer belongs to another founding, if it does. That one may serve as well. */
   private Optional<String> conflict(NodeId peer, Greeting greeting) {
     Optional<String> conflict = peers.conflict(peer, greeting, host.raft(), rules);
-    greeting
-        .status()
-        .filter(its -> conflict.isPresent() && its.rank() != 0)
-        .ifPresent(its -> host.metRival(peer, its));
+    if (conflict.isPresent() && greeting.status().rank() != 0) {
+      host.metRival(peer, greeting.status());
+    }
     return conflict;
   }
 
@@ -189,7 +171,7 @@ public final class Admission implements Greeter {
    * answer can tell.
    */
   private boolean isFromAnotherStart(NodeId peer, Greeting greeting) {
-    long start = greeting.status().map(Greeting.Status::start).orElse(0L);
+    long start = greeting.status().start();
     Long before = starts.put(peer, start);
     return before != null && rules.doubts(before, start);
   }

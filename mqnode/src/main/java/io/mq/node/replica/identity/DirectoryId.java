@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param id random; drawn when the directory is created
  * @param starts the latest starts on this directory, the oldest first; empty if they are not known,
- *     as for a node of an earlier release
+ *     as in a directory of an earlier release
  */
 public record DirectoryId(long id, List<Start> starts) {
 

@@ -11,15 +11,11 @@ import java.util.Optional;
  *
  * @param directory the sender's data directory
  * @param testimony what the sender knows of the receiver; empty if they have never met
- * @param status empty if the sender runs an earlier release
  */
-public record Greeting(
-    DirectoryId directory, Optional<Testimony> testimony, Optional<Status> status) {
+public record Greeting(DirectoryId directory, Optional<Testimony> testimony, Status status) {
 
+  /** A status has fewer fields, so the length tells whether a testimony comes before it. */
   private static final int TESTIMONY_FIELDS = 6;
-
-  /** Must stay below {@link #TESTIMONY_FIELDS}, or release 0.4 takes them for a testimony. */
-  private static final int STATUS_FIELDS = 5;
 
   private static final long JOINED = 1;
   private static final long HAS_ENTRIES = 2;
@@ -35,11 +31,6 @@ public record Greeting(
    * @param rank see {@link Founding#rank}; 0 if the sender does not serve
    */
   public record Status(boolean hasJoined, long start, Founding.Claim claim, long rank) {}
-
-  /** Creates the greeting of an earlier release. */
-  public Greeting(DirectoryId directory, Optional<Testimony> testimony) {
-    this(directory, testimony, Optional.empty());
-  }
 
   /**
    * What a node knows of a peer.
@@ -63,16 +54,13 @@ public record Greeting(
           fields.addAll(List.of(known.sighting().id(), start.series(), start.number()));
           fields.addAll(List.of(start.nonce(), known.term().value(), known.acknowledged().value()));
         });
-    status.ifPresent(
-        own -> {
-          Founding founding = own.claim().founding();
-          fields.add(
-              (own.hasJoined() ? JOINED : 0)
-                  | (own.claim().hasEntries() ? HAS_ENTRIES : 0)
-                  | (own.claim().hasFirstMembers() ? HAS_FIRST_MEMBERS : 0)
-                  | own.rank() << RANK_SHIFT);
-          fields.addAll(List.of(own.start(), founding.id(), founding.data(), founding.voters()));
-        });
+    Founding founding = status.claim().founding();
+    fields.add(
+        (status.hasJoined() ? JOINED : 0)
+            | (status.claim().hasEntries() ? HAS_ENTRIES : 0)
+            | (status.claim().hasFirstMembers() ? HAS_FIRST_MEMBERS : 0)
+            | status.rank() << RANK_SHIFT);
+    fields.addAll(List.of(status.start(), founding.id(), founding.data(), founding.voters()));
     return String.join(" ", fields.stream().map(String::valueOf).toList());
   }
 
@@ -111,15 +99,11 @@ public record Greeting(
         readStatus(fields, at + TESTIMONY_FIELDS));
   }
 
-  private static Optional<Status> readStatus(long[] fields, int at) {
-    if (fields.length - at < STATUS_FIELDS) {
-      return Optional.empty();
-    }
+  private static Status readStatus(long[] fields, int at) {
     long flags = fields[at];
     Founding founding = new Founding(fields[at + 2], fields[at + 3], fields[at + 4]);
     Founding.Claim claim =
         new Founding.Claim(founding, (flags & HAS_ENTRIES) != 0, (flags & HAS_FIRST_MEMBERS) != 0);
-    return Optional.of(
-        new Status((flags & JOINED) != 0, fields[at + 1], claim, flags >>> RANK_SHIFT));
+    return new Status((flags & JOINED) != 0, fields[at + 1], claim, flags >>> RANK_SHIFT);
   }
 }

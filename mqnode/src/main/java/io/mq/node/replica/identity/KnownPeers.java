@@ -135,12 +135,11 @@ public final class KnownPeers implements Restorable {
         new DirectoryId(current.id(), now.starts),
         Optional.ofNullable(now.peers.get(peer))
             .map(seen -> new Greeting.Testimony(seen, term, match)),
-        Optional.of(
-            new Greeting.Status(
-                now.joined,
-                current.sighting().start().nonce(),
-                claim(now, raft),
-                hasDiverged ? 0 : Founding.rank(raft.leader(), raft.configuration()))));
+        new Greeting.Status(
+            now.joined,
+            current.sighting().start().nonce(),
+            claim(now, raft),
+            hasDiverged ? 0 : Founding.rank(raft.leader(), raft.configuration())));
   }
 
   private static Founding.Claim claim(Contents contents, RaftStatus raft) {
@@ -158,7 +157,7 @@ public final class KnownPeers implements Restorable {
   synchronized Meeting meet(NodeId peer, Greeting greeting, boolean isForeign, AdmissionRules rules)
       throws IOException {
     DirectoryId directory = greeting.directory();
-    Optional<Greeting.Status> status = greeting.status();
+    Greeting.Status status = greeting.status();
     Acquaintance acquaintance = acquaintance(peer, greeting);
     boolean continues = !isStranger(peer, directory, rules);
     newcomers.remove(peer);
@@ -167,11 +166,12 @@ public final class KnownPeers implements Restorable {
     boolean disowns =
         greeting.testimony().filter(said -> said.sighting().id() != current.id()).isPresent();
     if (continues && !isForeign && (!disowns || contents.peers.containsKey(peer))) {
-      record(peer, directory.sighting(), status.map(Greeting.Status::hasJoined).orElse(true));
+      record(peer, directory.sighting(), status.hasJoined());
     }
     // A greeting from before the peer's admission may arrive after a later one.
     boolean isOvertaken =
-        status.filter(its -> !isStranger(peer, directory.started(its.start()), rules)).isPresent();
+        directory.sighting().start().nonce() != status.start()
+            && !isStranger(peer, directory.started(status.start()), rules);
     return new Meeting(
         peer, !continues && !isOvertaken, greeting.testimony(), status, acquaintance);
   }
@@ -185,14 +185,12 @@ public final class KnownPeers implements Restorable {
   Optional<String> conflict(NodeId peer, Greeting greeting, RaftStatus raft, AdmissionRules rules) {
     Founding.Claim own = claim(contents, raft);
     Acquaintance acquaintance = acquaintance(peer, greeting);
-    return greeting
-        .status()
-        .flatMap(its -> rules.conflict(raft.self(), own, peer, its.claim(), acquaintance));
+    return rules.conflict(raft.self(), own, peer, greeting.status().claim(), acquaintance);
   }
 
   private Acquaintance acquaintance(NodeId peer, Greeting greeting) {
     return acquaintance(
-        hasJoined() && greeting.status().map(Greeting.Status::hasJoined).orElse(true),
+        hasJoined() && greeting.status().hasJoined(),
         recognizes(peer, greeting.directory()),
         greeting.testimony().map(said -> said.sighting().id() == current.id()));
   }

@@ -8,11 +8,11 @@ import java.util.Optional;
  *
  * @param isStranger the peer does not have the directory with which this node has met it before
  * @param testimony what the peer knows of this node
- * @param status what the peer says of itself; empty if it runs an earlier release
+ * @param status what the peer says of itself
  */
 public record Meeting(
     NodeId peer,
     boolean isStranger,
     Optional<Greeting.Testimony> testimony,
-    Optional<Greeting.Status> status,
+    Greeting.Status status,
     Founding.Acquaintance acquaintance) {}

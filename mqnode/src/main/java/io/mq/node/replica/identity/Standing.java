@@ -337,8 +337,7 @@ public final class Standing implements Eligibility {
       return;
     }
     strangers.remove(peer);
-    claims.remove(peer);
-    met.status().ifPresent(status -> claims.put(peer, status.claim()));
+    claims.put(peer, met.status().claim());
     acquaintances.put(peer, met.acquaintance());
     if (met.testimony().filter(said -> said.sighting().id() != directory.id()).isPresent()
         && mayRepeatFoundingOf(peer)) {
@@ -350,7 +349,7 @@ public final class Standing implements Eligibility {
     if (isForeign(peer)) {
       witnesses.remove(peer);
     } else if (met.testimony().filter(said -> said.sighting().id() == directory.id()).isPresent()
-        || met.status().filter(it -> !it.hasJoined() && !it.claim().hasEntries()).isPresent()) {
+        || (!met.status().hasJoined() && !met.status().claim().hasEntries())) {
       witnesses.add(peer);
     }
   }
@@ -361,7 +360,7 @@ public final class Standing implements Eligibility {
    */
   private boolean mayRepeatFoundingOf(NodeId peer) {
     Founding.Claim claim = claims.get(peer);
-    if (claim == null || (bootstrap != Bootstrap.MAJORITY && bootstrap != Bootstrap.ALL)) {
+    if (bootstrap != Bootstrap.MAJORITY && bootstrap != Bootstrap.ALL) {
       return false;
     }
     long data = claim.founding().data();
@@ -376,7 +375,8 @@ public final class Standing implements Eligibility {
   private boolean succeeds(NodeId peer) {
     Founding.Claim claim = claims.get(peer);
     return founding.isRestored()
-        && (claim == null || (claim.hasEntries() && claim.founding().data() != founding.data()));
+        && claim.hasEntries()
+        && claim.founding().data() != founding.data();
   }
 
   private Optional<String> objection(NodeId peer, Greeting.Testimony testimony) {

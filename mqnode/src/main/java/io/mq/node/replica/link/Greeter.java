@@ -30,7 +30,7 @@ public interface Greeter {
   /**
    * Takes the answer of a peer that this node has dialed, and that has refused it.
    *
-   * @param greeting empty if the peer runs an earlier release
+   * @param greeting empty if it is missing or not authentic
    */
   default void refusedBy(NodeId peer, ErrorCode code, Optional<String> greeting) {}
 }

@@ -8,12 +8,6 @@ public interface LinkEvents extends Receiver {
   /** Reports the newest format that {@code peer} supports, whenever it has connected. */
   void supports(NodeId peer, int newestFormat);
 
-  /**
-   * Reports, after {@link #supports}, that {@code peer} compares its state with that of others.
-   * Earlier releases do not, and would log a digest as an unreadable message.
-   */
-  default void wantsDigests(NodeId peer) {}
-
   /** Reports an established connection to {@code peer}. */
   void linkUp(NodeId peer);
 

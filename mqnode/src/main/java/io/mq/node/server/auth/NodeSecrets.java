@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * node that shares one of them. So one rolling restart adds the next secret, and a second one drops
  * the old.
  *
- * @param cluster authenticate nodes to each other. Releases without rotation see only the first
+ * @param cluster authenticate nodes to each other
  * @param adminTokens authenticate administrators
  * @param sessionKey keys the numbers of sessions, which must outlast a rotation
  */
@@ -28,10 +28,8 @@ public record NodeSecrets(
   public static NodeSecrets read(UnaryOperator<String> environment) {
     Optional<String> secret = value(environment, CLUSTER_SECRET);
     Optional<String> next = value(environment, NEXT_CLUSTER_SECRET);
-    // Earlier releases took a line break for a part of the secret, and must link during an upgrade.
-    Optional<String> verbatim = secret.map(_ -> environment.apply(CLUSTER_SECRET));
     return new NodeSecrets(
-        Stream.of(verbatim, secret, next).flatMap(Optional::stream).distinct().toList(),
+        Stream.of(secret, next).flatMap(Optional::stream).distinct().toList(),
         Stream.of(ADMIN_TOKEN, NEXT_ADMIN_TOKEN)
             .flatMap(variable -> value(environment, variable).stream())
             .map(String::strip) // HTTP drops the spaces around a header's value.

@@ -61,11 +61,6 @@ public final class FaultyLinks implements Links {
       }
 
       @Override
-      public void wantsDigests(NodeId peer) {
-        events.wantsDigests(peer);
-      }
-
-      @Override
       public void linkUp(NodeId peer) {
         events.linkUp(peer);
       }

@@ -60,13 +60,8 @@ final class Attempts {
   }
 
   CompletableFuture<HttpResponse> start(Optional<Leader> leader) {
-    attempt(leader.filter(this::canServe));
+    attempt(leader);
     return result;
-  }
-
-  /** Only SQS is forwarded to a leader of an earlier release. */
-  private boolean canServe(Leader leader) {
-    return id.isPresent() || leader.dialer().isPresent();
   }
 
   private void attempt(Optional<Leader> leader) {
@@ -159,10 +154,8 @@ final class Attempts {
     if (leader.isEmpty()) {
       CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS, request.threads())
           .execute(() -> attempt(Optional.empty()));
-    } else if (canServe(leader.get())) {
-      attempt(leader);
     } else {
-      result.completeExceptionally(failure);
+      attempt(leader);
     }
   }
 

@@ -23,7 +23,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Serves requests here or at the leader, and keeps the ways to the leader. Thread-safe. */
-public final class Forwarder implements AutoCloseable {
+public final class Forwarder {
 
   /** A leader that has handed over still answers what it has, which is better than "unknown". */
   private static final Executor AFTER_LAST_ANSWERS =
@@ -32,14 +32,10 @@ public final class Forwarder implements AutoCloseable {
   /**
    * A node that is said to lead.
    *
-   * @param dialer opens a pipe to it; empty if its release has none
+   * @param dialer opens a pipe to it
    * @param isBlocked whether an injected fault blocks the link to it
    */
-  public record Leader(
-      NodeId node,
-      String clientUrl,
-      Optional<Consumer<Pipe.Listener>> dialer,
-      BooleanSupplier isBlocked) {}
+  public record Leader(NodeId node, Consumer<Pipe.Listener> dialer, BooleanSupplier isBlocked) {}
 
   /** An election seldom takes so many timeouts, even after a split vote. */
   private static final int PATIENT_ELECTIONS = 4;
@@ -48,7 +44,6 @@ public final class Forwarder implements AutoCloseable {
   private final OptionalInt electionMillis;
   private final boolean forwardsAll;
   private final Function<NodeId, Optional<Leader>> leaders;
-  private final EarlierLeader earlier;
 
   /** At most one for each node; one that has closed is dropped before the next is opened. */
   private final Map<NodeId, Tunnel> tunnels = new ConcurrentHashMap<>();
@@ -68,7 +63,6 @@ public final class Forwarder implements AutoCloseable {
    * @param timeoutMillis for how long a request is repeated
    * @param electionMillis the longest election timeout, if requests are to fail fast: a node that
    *     has known no leader for a few of them then repeats no request
-   * @param maxEarlierReceives how many receives may wait at a leader of an earlier release
    * @param forwardsAll false to redirect the clients of mq's own APIs, unless they ask for
    *     forwarding
    * @param leaders finds the way to a node
@@ -76,14 +70,12 @@ public final class Forwarder implements AutoCloseable {
   public Forwarder(
       int timeoutMillis,
       OptionalInt electionMillis,
-      int maxEarlierReceives,
       boolean forwardsAll,
       Function<NodeId, Optional<Leader>> leaders) {
     this.timeoutMillis = timeoutMillis;
     this.electionMillis = electionMillis;
     this.forwardsAll = forwardsAll;
     this.leaders = leaders;
-    this.earlier = new EarlierLeader(timeoutMillis, maxEarlierReceives);
   }
 
   /**
@@ -146,7 +138,6 @@ public final class Forwarder implements AutoCloseable {
       leaderLostNanos = System.nanoTime();
     }
     followed = leader;
-    earlier.cancelAll();
     former.ifPresent(
         node ->
             AFTER_LAST_ANSWERS.execute(
@@ -186,14 +177,6 @@ public final class Forwarder implements AutoCloseable {
     if (leader.isBlocked().getAsBoolean()) {
       throw Reply.notServed();
     }
-    if (leader.dialer().isEmpty()) {
-      return earlier.forward(
-          leader.clientUrl(),
-          request,
-          more,
-          waits,
-          () -> followed.filter(it -> !it.equals(leader.node())).isPresent());
-    }
     Tunnel tunnel = tunnels.get(leader.node());
     return (tunnel == null || tunnel.isClosed() ? open(leader, request.selector()) : tunnel)
         .forward(request, more, waits);
@@ -205,7 +188,7 @@ public final class Forwarder implements AutoCloseable {
         leader.node(),
         _ -> {
           Tunnel tunnel = new Tunnel(selector, leader.isBlocked(), this::isStopping);
-          leader.dialer().orElseThrow().accept(tunnel);
+          leader.dialer().accept(tunnel);
           return tunnel;
         });
   }
@@ -226,10 +209,5 @@ public final class Forwarder implements AutoCloseable {
     isStopping = true;
     tunnels.values().forEach(Tunnel::endWaits);
     return unanswered.tryAcquire(Integer.MAX_VALUE, maxMillis, TimeUnit.MILLISECONDS);
-  }
-
-  @Override
-  public void close() {
-    earlier.close();
   }
 }

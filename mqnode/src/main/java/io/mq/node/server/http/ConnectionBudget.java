@@ -11,10 +11,8 @@ import java.nio.file.Path;
  * @param maxLasting how many connections the heap allows to stay open
  * @param clientReserve connections that only the client port and the shared port can use
  * @param peerReserve the same for operators at the peer port, and for the port for metrics
- * @param forwarded the most connections on which a follower passes requests on to the leader
  */
-public record ConnectionBudget(
-    int files, int maxLasting, int clientReserve, int peerReserve, int forwarded) {
+public record ConnectionBudget(int files, int maxLasting, int clientReserve, int peerReserve) {
 
   /**
    * An idle node has about 55: the JVM, its jars, the ports and the log. The data directory needs a
@@ -48,8 +46,7 @@ public record ConnectionBudget(
         files,
         byHeap - clientReserve,
         clientReserve,
-        Math.clamp(files / 160, MIN_PEER_RESERVE, MAX_PEER_RESERVE),
-        Math.max(MIN_CONNECTIONS, files / 12));
+        Math.clamp(files / 160, MIN_PEER_RESERVE, MAX_PEER_RESERVE));
   }
 
   /** JMX knows the limit too, but loading it would add a tenth to the start of a node. */

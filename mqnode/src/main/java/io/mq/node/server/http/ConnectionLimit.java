@@ -95,13 +95,6 @@ final class ConnectionLimit implements SelectorManager.AcceptListener {
     return open() > pool.leftFor(this);
   }
 
-  /** Closes connections if the {@link #countOtherFiles other files} have left too few for them. */
-  void makeRoomForOtherFiles() {
-    if (isCrowded()) {
-      pool.makeRoom(this, reserve(), Risk.IN_USE);
-    }
-  }
-
   /** Counts a request as waiting until {@link #endWait}, or returns false if there is no room. */
   boolean tryWait() {
     int count = waits.incrementAndGet();

@@ -61,12 +61,6 @@ public final class HttpRequest implements ReceivedRequest {
     return PublicUrl.of(isSecure(), this::header);
   }
 
-  Optional<PortTls> portTls() {
-    return transport
-        .direct()
-        .map(it -> it.getConnectionMetaData().getConnector().getBean(PortTls.class));
-  }
-
   /** Returns true if the connection uses TLS. */
   public boolean isSecure() {
     return transport.isSecure();
@@ -79,11 +73,7 @@ public final class HttpRequest implements ReceivedRequest {
    */
   public String urlOf(String nodeUrl) {
     String host = HostPort.normalizeHost(transport.serverName());
-    return withScheme(WILDCARD_HOST.matcher(nodeUrl).replaceFirst(Matcher.quoteReplacement(host)));
-  }
-
-  /** Returns a URL with TLS, if this request has it. */
-  String withScheme(String url) {
+    String url = WILDCARD_HOST.matcher(nodeUrl).replaceFirst(Matcher.quoteReplacement(host));
     return isSecure() ? url.replaceFirst("^http:", "https:") : url;
   }
 
@@ -301,10 +291,6 @@ public final class HttpRequest implements ReceivedRequest {
         .whenCompleteAsync((_, _) -> {}, selector());
   }
 
-  ConnectionLimit connections() {
-    return exchange.port().limits().connections();
-  }
-
   /** Gives up the turn before a wait that keeps the request's body. */
   public void endTurn() {
     exchange.endTurn();
@@ -368,7 +354,7 @@ public final class HttpRequest implements ReceivedRequest {
 
   /**
    * Returns how long the request has waited for messages at earlier leaders. A follower says so in
-   * a header, in which those of release 0.2 send {@code true} instead.
+   * a header.
    */
   public long waitedMillis() {
     String told = header(Authenticator.FORWARDED);

@@ -358,11 +358,6 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
   }
 
   @Override
-  public void wantsDigests(NodeId peer) {
-    post(() -> replica.wantsDigests(peer));
-  }
-
-  @Override
   public void linkUp(NodeId peer) {
     post(() -> replica.linkUp(peer));
   }

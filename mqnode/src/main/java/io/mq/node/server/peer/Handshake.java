@@ -30,15 +30,14 @@ import javax.crypto.spec.SecretKeySpec;
  *       answers an old challenge.
  * </ol>
  *
- * <p>A dialer that has moved also sends its new URLs. They have an HMAC of their own, because
- * release 0.2 does not know them and must still accept the first one.
+ * <p>A dialer that has moved also sends its new URLs. They have an HMAC of their own.
  *
  * <p>A dialer with several secrets, as during a rotation, sends the HMACs for all but the first in
  * one more header. The server picks a secret that both have, and the dialer sees from the answer
  * which one that is.
  *
- * <p>Each side also sends the greeting of its data directory, the server even with a refusal. For
- * the same reason it has HMACs of its own, one for each secret of its sender.
+ * <p>Each side also sends the greeting of its data directory, the server even with a refusal. It
+ * has HMACs of its own, one for each secret of its sender.
  *
  * <p>Without TLS, an attacker who can modify the traffic between two nodes can take over an
  * established link. Thread-safe.
@@ -58,6 +57,8 @@ final class Handshake {
   static final String CHALLENGE = "Mq-Challenge";
   static final String MOVED = "Mq-Moved";
   static final String STORAGE = "Mq-Storage";
+
+  /** Release 0.11.0 sends the digests of its state only to a peer that has sent this header. */
   static final String DIGESTS = "Mq-Digests";
 
   private static final int NONCE_BYTES = 16;
@@ -115,7 +116,7 @@ final class Handshake {
             self.incarnation(),
             peer.toString(),
             self.clusterId(),
-            self.formats().get().version(),
+            self.formats().get().requiredOfPeers().version(),
             channel.word(),
             nonce(),
             null,
@@ -138,16 +139,15 @@ final class Handshake {
   Optional<Refusal> refuse(Hello hello, boolean fromLoopback) {
     // Checked first, because other versions may compute the proof differently.
     Formats formats = self.formats().get();
-    if (Formats.parse(hello.version()).filter(formats::overlap).isEmpty()) {
+    Optional<Formats> ofPeer = Formats.parse(hello.version());
+    if (ofPeer.filter(formats.requiredOfPeers()::overlap).isEmpty()) {
+      String advice =
+          ofPeer.filter(Formats::isBeforeLastRelease).isPresent()
+              ? "stop all nodes, then start them with the newer version"
+              : "run the newer version on both";
       return misconfigured(
-          self.node()
-              + " runs mq "
-              + formats.version()
-              + " and "
-              + hello.node()
-              + " runs "
-              + hello.version()
-              + ", which do not work together; run the newer version on both");
+          "%s runs mq %s and %s runs %s, which do not work together; %s"
+              .formatted(self.node(), formats.version(), hello.node(), hello.version(), advice));
     }
     if (self.secrets().isEmpty()) {
       if (!fromLoopback) {

@@ -120,9 +120,9 @@ final class PeerConnector {
   }
 
   /**
-   * Exchanges greetings again, and leaves the link alone. Every release takes the greeting of a
-   * request before it finds that no WebSocket is asked for. A peer that misses it gets it with the
-   * next connection.
+   * Exchanges greetings again, and leaves the link alone. A node takes the greeting of a request
+   * before it finds that no WebSocket is asked for. A peer that misses it gets it with the next
+   * connection.
    */
   void greetAgain() {
     Handshake.Hello hello = handshake.hello(peer, Channel.LINK);

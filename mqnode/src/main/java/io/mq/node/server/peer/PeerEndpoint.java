@@ -49,11 +49,10 @@ public final class PeerEndpoint {
     /**
      * Checks a peer that wants to connect.
      *
-     * @param incarnation of the peer's data directory, in hexadecimal
-     * @param greeting see {@link Greeter}; a peer of an earlier release sends none
+     * @param greeting see {@link Greeter}; empty if it is missing or not authentic
      * @throws ApiException if it may not connect
      */
-    void authorize(NodeId peer, String incarnation, Optional<String> greeting) throws ApiException;
+    void authorize(NodeId peer, Optional<String> greeting) throws ApiException;
 
     /** Returns the greeting for a peer that has been checked, whether it may connect or not. */
     default Optional<String> greet(NodeId peer) {
@@ -188,11 +187,6 @@ public final class PeerEndpoint {
     pipeListeners = listeners;
   }
 
-  /** Returns the newest format that a peer supports, if it has a link to this node. */
-  public Optional<Integer> newestFormat(NodeId peer) {
-    return Optional.ofNullable(links.get(peer)).map(link -> link.newestFormat);
-  }
-
   /** Returns true if {@code peer} has a link to this node. */
   public boolean isConnected(NodeId peer) {
     return links.containsKey(peer);
@@ -255,9 +249,7 @@ public final class PeerEndpoint {
             moved.map(MemberAddress::peerUrl).or(() -> authorizer.url(peer)).orElse(hello.url()));
       }
       authorizer.authorize(
-          peer,
-          hello.incarnation(),
-          handshake.greeting(hello, true, request.header(Handshake.STORAGE)));
+          peer, handshake.greeting(hello, true, request.header(Handshake.STORAGE)));
     } catch (ApiException no) {
       request.setResponseHeader(Headers.REASON, no.getMessage());
       throw no;
@@ -276,7 +268,6 @@ public final class PeerEndpoint {
     request.setAttribute(PEER_URL, hello.url());
     moved.ifPresent(address -> request.setAttribute(MOVED_TO, address));
     request.setAttribute(PEER_FORMAT, Formats.parse(hello.version()).orElseThrow().newest());
-    request.setAttribute(Handshake.DIGESTS, request.header(Handshake.DIGESTS) != null);
     request.setAttribute(CHANNEL, servedChannel(hello));
     String challenge = Handshake.nonce();
     request.setAttribute(CONFIRMATION, handshake.confirmation(hello, challenge));
@@ -355,10 +346,7 @@ public final class PeerEndpoint {
     if (channel == Channel.LINK) {
       reportMoves();
       peers.peerConnected(peer, link.attribute(PEER_URL));
-      events.supports(peer, now.newestFormat);
-      if (link.<Boolean>attribute(Handshake.DIGESTS)) {
-        events.wantsDigests(peer);
-      }
+      events.supports(peer, link.<Integer>attribute(PEER_FORMAT));
       events.linkUp(peer);
     } else if (channel == Channel.FORWARD) {
       Pipe.Listener listener = pipeListeners.apply(peer);
@@ -437,12 +425,10 @@ public final class PeerEndpoint {
 
     private final WsContext link;
     private final Optional<MemberAddress> movedTo;
-    private final int newestFormat;
     private final AtomicLong queuedBytes = new AtomicLong();
 
     InboundConnection(WsContext link) {
       this.link = link;
-      this.newestFormat = link.<Integer>attribute(PEER_FORMAT);
       this.movedTo = Optional.ofNullable(link.attribute(MOVED_TO));
     }
 

@@ -60,7 +60,7 @@ public final class AdmissionInvariants {
       return;
     }
     Greeting said = Greeting.decode(text).orElseThrow();
-    Greeting.Status status = said.status().orElseThrow();
+    Greeting.Status status = said.status();
     KnownPeers durable = durablePeers(node);
     check(
         said.directory().equals(durable.directory(node.data().origin()))
@@ -94,7 +94,7 @@ public final class AdmissionInvariants {
         () -> node.id() + " admits " + peer.id() + " with another disk, or an old copy");
     long own = node.data().origin().incarnation();
     boolean disowns = said.testimony().filter(it -> it.sighting().id() != own).isPresent();
-    if (!said.status().orElseThrow().hasJoined() || disowns) {
+    if (!said.status().hasJoined() || disowns) {
       return;
     }
     check(

@@ -200,7 +200,7 @@ public final class SimNetwork {
   private void answer(SimProcess dialer, SimProcess dialed, String greeting, boolean connects) {
     NodeId from = dialer.id();
     Optional<Admission.Objection> objection =
-        dialed.admission().dialedBy(from, dialed.takesForRemoved(from), 0, Optional.of(greeting));
+        dialed.admission().dialedBy(from, dialed.takesForRemoved(from), Optional.of(greeting));
     if (objection.isEmpty()) {
       admissions.admits(dialed, dialer, greeting);
     }

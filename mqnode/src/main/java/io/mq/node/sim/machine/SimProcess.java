@@ -310,7 +310,6 @@ public final class SimProcess implements ReplicaEnvironment, Admission.Host, Rec
     event(
         () -> {
           replica.supports(peer.id, peer.newestFormat);
-          replica.wantsDigests(peer.id);
           replica.linkUp(peer.id);
         });
   }

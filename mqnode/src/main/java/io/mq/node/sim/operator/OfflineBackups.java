@@ -42,9 +42,8 @@ final class OfflineBackups {
       }
     } catch (IOException e) {
       site.trace("op", () -> "gets no backup: " + e.getMessage());
-      // Members that have all lost their id draw another, and a removed one keeps the first.
       boolean mayBeMixed =
-          volumes.stream().anyMatch(volume -> volume.isOfOtherCluster || volume.wasErased)
+          volumes.stream().anyMatch(volume -> volume.isOfOtherCluster)
               || cluster.servers.stream().anyMatch(server -> server.isAmbiguous);
       check(mayBeMixed, OperatorInvariants.WHOLE_BACKUP, e::getMessage);
     }

@@ -282,7 +282,7 @@ final class OperatorActions {
   private boolean installBootScripts() {
     if (!site.invariants.isFounded()
         || !cluster.founders().stream().allMatch(it -> it.own.hasJoined || it.isLost)
-        || !cluster.servers.stream().allMatch(it -> it.release == Release.CURRENT)
+        || !cluster.servers.stream().allMatch(it -> it.release.runsBesideCurrent())
         || !cluster.servers.stream().allMatch(this::wouldNoticeSecondFounding)) {
       return false;
     }

@@ -22,8 +22,8 @@ import java.util.random.RandomGenerator;
 /**
  * The life of a cluster on servers, in the hands of a careless operator: it is set up, founded and
  * mistreated, then gets its right disks back, must serve, and must still have every message. Often
- * it begins on an earlier release, and is upgraded and rolled back on the way. And often a second
- * cluster follows under the same name, from a backup of the first, while the clients keep running.
+ * it begins on an earlier release, and is upgraded on the way. And often a second cluster follows
+ * under the same name, from a backup of the first, while the clients keep running.
  *
  * <p>The other runs compare every write with one history of one cluster. Here the point is that
  * there might be several, so these servers have their own, coarser {@link OperatorInvariants}.
@@ -34,9 +34,6 @@ public final class OperatorRun {
   private static final long LONGEST_NANOS = 30 * Scheduler.SECONDS;
   private static final long SERVE_NANOS = 30 * Scheduler.SECONDS;
   private static final int[] SIZES = {1, 1, 2, 3, 3, 3, 5};
-  private static final Release[] RELEASES = {
-    Release.WITHOUT_FOUNDING, Release.WITHOUT_IDENTITY, Release.CURRENT, Release.CURRENT
-  };
 
   private final Site site;
   private final RandomGenerator random;
@@ -69,7 +66,7 @@ public final class OperatorRun {
     if (founders < 3 && random.nextInt(3) == 0) {
       // Two foundings can serve at once only if the first has a majority without its founders.
       buildUndisturbed(2 * founders + 1);
-    } else if (first != Release.CURRENT) {
+    } else if (!first.runsBesideCurrent()) {
       // Earlier releases do not survive every mistake during a founding.
       buildUndisturbed(founders);
     }
@@ -88,8 +85,9 @@ public final class OperatorRun {
     for (int life = 0; life < lives; life++) {
       Seeds seeds = new Seeds(random.nextLong());
       Site site = new Site(earlier, seeds, new OperatorInvariants(backup));
-      Release first = life == 0 ? RELEASES[random.nextInt(RELEASES.length)] : Release.CURRENT;
-      boolean upgrades = first == Release.CURRENT || lives == 1 || random.nextBoolean();
+      Release first =
+          life == 0 ? Release.values()[random.nextInt(Release.values().length)] : Release.CURRENT;
+      boolean upgrades = first.runsBesideCurrent() || lives == 1 || random.nextBoolean();
       OperatorRun run =
           new OperatorRun(site, backup, new TreeMap<>(disks), clients, first, upgrades);
       run.mistreat(Math.min(options.durationNanos(), LONGEST_NANOS) / lives);
@@ -125,11 +123,17 @@ public final class OperatorRun {
         });
   }
 
-  /** Upgrades a server, or now and then rolls one back, which its data may no longer allow. */
+  /**
+   * Upgrades one server from the last release, or now and then rolls one back, which its data may
+   * no longer allow. From an older release, all servers are stopped and started.
+   */
   private void changeRelease() {
-    Server server = cluster.servers.get(random.nextInt(cluster.servers.size()));
-    boolean rollsBack = random.nextInt(4) == 0 && !cluster.servers.getFirst().hasBootScript;
-    install(server, rollsBack ? RELEASES[random.nextInt(2)] : Release.CURRENT);
+    if (first == Release.LAST) {
+      Server server = cluster.servers.get(random.nextInt(cluster.servers.size()));
+      install(server, random.nextInt(4) == 0 ? first : Release.CURRENT);
+    } else if (random.nextInt(4) == 0) {
+      cluster.servers.forEach(server -> install(server, Release.CURRENT));
+    }
   }
 
   private void install(Server server, Release release) {

@@ -5,14 +5,20 @@ import io.mq.shared.wire.Formats;
 
 /**
  * The version of mq on a simulated server. An earlier release is today's code with that release's
- * newest format and files, which is what an upgrade finds; its other rules are not simulated.
+ * newest format and files; its other rules are not simulated. Only {@link #LAST} ever runs beside
+ * {@link #CURRENT}. The others just write the data on which today's nodes start.
  */
 enum Release {
-  /** Like 0.4, which erases the founding from a directory when it starts there. */
+  /** Like 0.4, whose directories know no founding. */
   WITHOUT_FOUNDING,
   /** Like 0.5, whose queues have no identity. */
   WITHOUT_IDENTITY,
+  LAST,
   CURRENT;
+
+  boolean runsBesideCurrent() {
+    return this == LAST || this == CURRENT;
+  }
 
   Build build() {
     return this == CURRENT
@@ -20,7 +26,7 @@ enum Release {
         : new Build() {
           @Override
           public int newestFormat() {
-            return Formats.IDENTITY - 1;
+            return runsBesideCurrent() ? Formats.OF_LAST_RELEASE : Formats.IDENTITY - 1;
           }
         };
   }

@@ -176,8 +176,6 @@ final class Server extends Machine {
     if (release != Release.WITHOUT_FOUNDING) {
       return data;
     }
-    mounted.wasErased |= data.peers().founding().id() != 0;
-    mounted.hasId = false;
     data.peers().admitted(Founding.UNKNOWN);
     data.opened().log().close();
     return super.open(disk, setup, chance);

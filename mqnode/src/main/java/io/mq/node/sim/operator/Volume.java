@@ -19,9 +19,6 @@ final class Volume {
   /** It has the id of its founding. */
   boolean hasId;
 
-  /** An earlier release has erased the id of the founding from it. */
-  boolean wasErased;
-
   /** The number of voters in the last configuration of a node on it. */
   int voters;
 

@@ -191,8 +191,7 @@ class KnownPeersTest {
         new Greeting.Testimony(remembered.sighting(), Term.ZERO, LogIndex.ZERO);
     Greeting.Status status =
         new Greeting.Status(true, 99, new Founding.Claim(Founding.UNKNOWN, true, false), 77);
-    Greeting sent =
-        new Greeting(new DirectoryId(7, List.of()), Optional.of(said), Optional.of(status));
+    Greeting sent = new Greeting(new DirectoryId(7, List.of()), Optional.of(said), status);
     return Greeting.decode(sent.encode()).orElseThrow();
   }
 
@@ -226,13 +225,15 @@ class KnownPeersTest {
   private static Greeting greeting(DirectoryId storage, boolean hasJoined, Founding founding) {
     Greeting.Status status =
         new Greeting.Status(hasJoined, 99, new Founding.Claim(founding, false, true), 0);
-    return Greeting.decode(new Greeting(storage, Optional.empty(), Optional.of(status)).encode())
-        .orElseThrow();
+    return Greeting.decode(new Greeting(storage, Optional.empty(), status).encode()).orElseThrow();
   }
 
-  /** Returns a greeting of an earlier release as it arrives over a link. */
+  /** Returns the greeting of a member, whose directory has recorded its start. */
   private static Greeting greeting(DirectoryId storage) {
-    return Greeting.decode(new Greeting(storage, Optional.empty()).encode()).orElseThrow();
+    Founding.Claim claim = new Founding.Claim(Founding.UNKNOWN, false, true);
+    Greeting.Status status =
+        new Greeting.Status(true, storage.sighting().start().nonce(), claim, 0);
+    return Greeting.decode(new Greeting(storage, Optional.empty(), status).encode()).orElseThrow();
   }
 
   private static Optional<String> conflict(KnownPeers known, Greeting greeting) {

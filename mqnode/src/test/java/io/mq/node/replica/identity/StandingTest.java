@@ -82,7 +82,7 @@ class StandingTest {
     start(true, Bootstrap.MAJORITY);
     Meeting accusation = met(N1, new DirectoryId(8, List.of()).sighting(), 0);
 
-    meet(meeting(N1, true, accusation.testimony(), Optional.empty()));
+    meet(meeting(N1, true, accusation.testimony(), accusation.status()));
 
     assertEquals(
         List.of(), replies(N1, new Message.VoteRequest(T5, LogIndex.ZERO, Term.ZERO, false)));
@@ -182,7 +182,6 @@ class StandingTest {
       start(hasJoined, Bootstrap.MAJORITY, Founding.of(MEMBERS, 0xbac));
 
       meet(meeting(N1, false, accusation, greeted(N1, Founding.UNKNOWN, true).status()));
-      meet(meeting(N3, false, accusation, Optional.empty()));
 
       assertEquals(Optional.empty(), refusal().or(standing::displacement));
     }
@@ -228,7 +227,7 @@ class StandingTest {
   private static Meeting greeted(NodeId peer, Founding founding, boolean hasData) {
     Greeting.Status status =
         new Greeting.Status(hasData, 1, new Founding.Claim(founding, hasData, true), 0);
-    return meeting(peer, false, Optional.empty(), Optional.of(status));
+    return meeting(peer, false, Optional.empty(), status);
   }
 
   private void start(boolean hasJoined, Bootstrap bootstrap) {
@@ -261,7 +260,7 @@ class StandingTest {
       NodeId peer,
       boolean isStranger,
       Optional<Greeting.Testimony> testimony,
-      Optional<Greeting.Status> status) {
+      Greeting.Status status) {
     return new Meeting(peer, isStranger, testimony, status, Founding.Acquaintance.KNOWN);
   }
 
@@ -271,7 +270,7 @@ class StandingTest {
         peer,
         false,
         Optional.of(new Greeting.Testimony(seen, term, new LogIndex(acknowledged))),
-        Optional.empty());
+        greeted(peer, EMPTY, true).status());
   }
 
   private boolean votes(Term lastTerm) {

@@ -346,6 +346,6 @@ public final class FakeReplica implements ReplicaPort {
 
   /** Returns the forwarder of a node that has no peers. */
   public static Forwarder alone(int timeoutMillis) {
-    return new Forwarder(timeoutMillis, OptionalInt.empty(), 1, false, _ -> Optional.empty());
+    return new Forwarder(timeoutMillis, OptionalInt.empty(), false, _ -> Optional.empty());
   }
 }

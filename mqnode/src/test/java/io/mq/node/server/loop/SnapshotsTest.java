@@ -15,6 +15,7 @@ import io.mq.node.replica.AnswerMemory;
 import io.mq.node.replica.ReplicaSettings;
 import io.mq.node.replica.ReplicaSettings.SnapshotSettings;
 import io.mq.node.replica.identity.Founding;
+import io.mq.node.replica.identity.Greeting;
 import io.mq.node.replica.identity.Meeting;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
@@ -119,9 +120,10 @@ class SnapshotsTest {
     awaitEvent("sending the snapshot to " + behind);
 
     NodeLoop follower = cluster.node(behind);
+    Greeting.Status status =
+        new Greeting.Status(true, 99, new Founding.Claim(Founding.UNKNOWN, true, false), 0);
     follower.met(
-        new Meeting(
-            leaderId(), true, Optional.empty(), Optional.empty(), Founding.Acquaintance.KNOWN));
+        new Meeting(leaderId(), true, Optional.empty(), status, Founding.Acquaintance.KNOWN));
     cluster.await(() -> !follower.status().ignored().isEmpty(), "it ignores the leader");
     cluster.loseSnapshots(false);
     awaitEvent("to " + behind + " ");

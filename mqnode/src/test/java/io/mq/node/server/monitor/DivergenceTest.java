@@ -12,7 +12,6 @@ import io.mq.node.replica.Answer;
 import io.mq.node.replica.MemberChange;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
-import io.mq.shared.wire.Formats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -116,16 +115,6 @@ class DivergenceTest {
 
     assertEquals(cluster.node(1).appliedIndex(), cluster.node(3).appliedIndex());
     assertEquals(List.of(), diverged(3));
-  }
-
-  @Test
-  void a_node_that_returns_with_an_earlier_release_gets_no_digests() {
-    cluster.node(1).supports(new NodeId(3), Formats.NEWEST);
-    cluster.digests.clear();
-    cluster.tick(2 * SECOND);
-
-    assertTrue(cluster.digests.contains(List.of(1, 2)));
-    assertFalse(cluster.digests.contains(List.of(1, 3)));
   }
 
   /** Changes the queues of one node behind the back of Raft, while an entry is applied. */

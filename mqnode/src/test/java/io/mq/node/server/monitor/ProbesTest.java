@@ -9,7 +9,6 @@ import io.mq.node.raft.Message;
 import io.mq.node.replica.Redundancy;
 import io.mq.node.replica.StopVerdict;
 import io.mq.node.replica.codec.MessageCodec;
-import io.mq.node.replica.codec.StopMessage;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
@@ -117,13 +116,6 @@ class ProbesTest {
       assertEquals(List.of(), whyNotReady(size));
       assertEquals(atRisk(), checkStop(size));
     }
-  }
-
-  @Test
-  void a_leader_of_an_earlier_release_is_not_asked() {
-    cluster.node(2).supports(new NodeId(1), StopMessage.FORMAT - 1);
-
-    assertInstanceOf(StopVerdict.Unknown.class, checkStop(2));
   }
 
   @Test

@@ -60,11 +60,7 @@ final class Replicas {
               Rules.SOUND);
       ids.stream()
           .filter(peer -> !peer.equals(id))
-          .forEach(
-              peer -> {
-                replica.supports(peer, Formats.NEWEST);
-                replica.wantsDigests(peer);
-              });
+          .forEach(peer -> replica.supports(peer, Formats.NEWEST));
       replicas.add(replica);
     }
     node(1).startElection(_ -> {});

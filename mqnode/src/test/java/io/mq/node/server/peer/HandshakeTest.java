@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.node.replica.link.MemberAddress;
 import io.mq.node.server.peer.Handshake.Hello;
 import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.Formats;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -121,6 +122,39 @@ final class HandshakeTest {
         n2.refuse(
             with(h, h.node(), h.url(), h.incarnation(), h.peer(), h.cluster(), newer, "link", "00"),
             LOOPBACK));
+  }
+
+  @Test
+  void given_a_dialer_from_before_the_last_release_then_the_reason_says_how_to_upgrade() {
+    Hello h = hello;
+    String old = "0.10.0 (format 12)";
+
+    String reason =
+        n2.refuse(
+                with(
+                    h,
+                    h.node(),
+                    h.url(),
+                    h.incarnation(),
+                    h.peer(),
+                    h.cluster(),
+                    old,
+                    "link",
+                    "00"),
+                LOOPBACK)
+            .orElseThrow()
+            .reason();
+
+    assertTrue(reason.contains("n1 runs " + old), reason);
+    assertTrue(reason.endsWith("stop all nodes, then start them with the newer version"), reason);
+  }
+
+  @Test
+  void given_a_cluster_at_an_old_format_then_only_a_server_of_the_last_release_accepts_the_hello() {
+    Formats announced = Formats.parse(hello.version()).orElseThrow();
+
+    assertTrue(new Formats(Formats.FIRST, Formats.OF_LAST_RELEASE).overlap(announced));
+    assertFalse(new Formats(Formats.FIRST, Formats.OF_LAST_RELEASE - 1).overlap(announced));
   }
 
   @Test

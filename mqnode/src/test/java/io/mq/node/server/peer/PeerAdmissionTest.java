@@ -93,15 +93,11 @@ final class PeerAdmissionTest {
   }
 
   @Test
-  void a_node_with_a_new_data_directory_is_refused() throws Exception {
+  void a_node_that_has_lost_its_data_is_told_so() throws Exception {
     int port = nodes.serveN2(identity(N2, "blue", "secret"), nodes.events2).port();
-    PeerLinks first = nodes.dialN2(identity(N1, "blue", "secret"), port);
-    nodes.events2.await("up n1");
-    first.close();
-    nodes.dialN2(
-        new PeerIdentity(
-            N1, "blue", "http://127.0.0.1:7", "beef", () -> TwoNodes.FORMATS, List.of("secret")),
-        port);
+    nodes.authorizer.strangers.add(N1);
+
+    nodes.dialN2(identity(N1, "blue", "secret"), port);
 
     awaitLog(nodes.refusals, "n2 DATA_LOST");
   }

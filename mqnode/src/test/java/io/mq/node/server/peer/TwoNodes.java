@@ -35,7 +35,7 @@ final class TwoNodes {
   /** Well below the timeouts and ping intervals that detect a dead peer. */
   static final long PROMPT_MILLIS = 1_000;
 
-  static final Formats FORMATS = new Formats(6, 7);
+  static final Formats FORMATS = new Formats(Formats.FIRST, Formats.NEWEST);
 
   private final Deque<AutoCloseable> open = new ArrayDeque<>();
 

@@ -8,6 +8,7 @@ import io.mq.ctl.chaos.system.SystemUnderTest.Injection;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.FileCommands;
+import io.mq.ctl.cluster.OlderNodes;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeStatus;
@@ -86,6 +87,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
   private final Map<NodeId, Long> logSizes = new TreeMap<>();
 
   protected ClusterSystem(Cluster cluster) {
+    OlderNodes.requireNone(cluster);
     this.cluster = cluster;
     this.admin = new AdminClient(cluster.state());
     this.faults = new Faults(cluster::state);

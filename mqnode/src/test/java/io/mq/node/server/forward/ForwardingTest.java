@@ -1,50 +1,53 @@
-package io.mq.node.server.sqs;
+package io.mq.node.server.forward;
 
 import static io.mq.node.Waits.waitFor;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import io.mq.node.server.api.ClientApi;
 import io.mq.node.server.api.FakeReplica;
 import io.mq.node.server.auth.Authenticator;
-import io.mq.node.server.forward.Forwarder;
 import io.mq.node.server.http.ListeningPort;
+import io.mq.node.server.peer.Pipe;
+import io.mq.node.server.sqs.SqsApi;
 import io.mq.shared.config.NodeLimits;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpTester;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * A follower has room for one forwarded receive, and a leader of release 0.8.0 has not answered
- * that yet.
- */
+/** A follower has forwarded a receive, and the leader has not answered that yet. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class ForwardingTest {
 
+  private static final String INVOCATION = "amz-sdk-invocation-id";
+
   private final List<AutoCloseable> open = new ArrayList<>();
   private final FakeReplica replica = new FakeReplica();
-  private ServerSocket leader;
+  private final BlockingQueue<Forwarded> atLeader = new LinkedBlockingQueue<>();
   private Forwarder forwarder;
   private ClientApi follower;
   private Socket firstConsumer;
   private Forwarded firstAtLeader;
 
   @BeforeEach
-  void start() throws IOException {
-    leader = closeLater(new ServerSocket(0, 0, InetAddress.getLoopbackAddress()));
+  void start() throws Exception {
     replica.failWith(ErrorCode.NOT_LEADER, new NodeId(2));
     startFollower(OptionalInt.empty());
     firstConsumer = call("ReceiveMessage");
@@ -53,15 +56,11 @@ final class ForwardingTest {
 
   private void startFollower(OptionalInt failFastElectionMillis) throws IOException {
     forwarder =
-        closeLater(
-            new Forwarder(
-                600_000,
-                failFastElectionMillis,
-                1,
-                false,
-                node ->
-                    Optional.of(
-                        new Forwarder.Leader(node, leaderUrl(), Optional.empty(), () -> false))));
+        new Forwarder(
+            600_000,
+            failFastElectionMillis,
+            false,
+            node -> Optional.of(new Forwarder.Leader(node, this::connect, () -> false)));
     SqsApi sqs = closeLater(new SqsApi(forwarder));
     follower =
         closeLater(
@@ -72,7 +71,7 @@ final class ForwardingTest {
                 replica,
                 NodeLimits.DEFAULT,
                 64 << 20,
-                _ -> Optional.of(leaderUrl()),
+                _ -> Optional.of("http://127.0.0.1:1"),
                 forwarder,
                 sqs::routes,
                 _ -> {}));
@@ -87,9 +86,9 @@ final class ForwardingTest {
 
   @Test
   void a_request_arrives_with_its_own_host_and_gets_the_answer_on_the_same_connection()
-      throws IOException {
-    assertEquals("localhost", firstAtLeader.request().get("Host"));
-    assertEquals("{\"QueueUrl\":\"orders\"}", firstAtLeader.request().getContent());
+      throws Exception {
+    assertEquals("localhost", firstAtLeader.request().headers().get("Host"));
+    assertEquals("{\"QueueUrl\":\"orders\"}", new String(firstAtLeader.request().body(), US_ASCII));
 
     answer(firstAtLeader);
 
@@ -99,39 +98,31 @@ final class ForwardingTest {
   }
 
   @Test
-  void when_the_consumer_leaves_then_the_leader_sees_that() throws IOException {
+  void when_the_consumer_leaves_then_the_leader_sees_that() throws Exception {
     firstConsumer.close();
 
-    assertEquals(-1, firstAtLeader.socket().getInputStream().read());
+    assertEquals(new Packet.Abort(firstAtLeader.request().id()), awaitAtLeader().packet());
   }
 
   @Test
   void when_the_leader_changes_then_the_request_is_cancelled_and_repeated_with_its_id()
-      throws IOException {
+      throws Exception {
+    forwarder.onLeaderChange(Optional.of(new NodeId(2)));
     forwarder.onLeaderChange(Optional.empty());
 
-    assertEquals(-1, firstAtLeader.socket().getInputStream().read());
+    waitFor("the end of the tunnel").until(() -> firstAtLeader.end().isClosed());
     Forwarded again = awaitAtLeader();
     assertEquals(
-        firstAtLeader.request().get(Request.INVOCATION), again.request().get(Request.INVOCATION));
+        firstAtLeader.request().headers().get(INVOCATION),
+        again.request().headers().get(INVOCATION));
+    assertNotNull(again.request().headers().get(INVOCATION));
     answer(again);
     assertEquals(200, responseOf(firstConsumer).getStatus());
   }
 
   @Test
-  void another_receive_does_not_wait_at_the_leader_until_there_is_room_again() throws IOException {
-    call("ReceiveMessage");
-    assertEquals("25000", awaitAtLeader().request().get("Mq-Forwarded"));
-
-    answer(firstAtLeader);
-    responseOf(firstConsumer);
-    call("ReceiveMessage");
-    assertEquals("0", awaitAtLeader().request().get("Mq-Forwarded"));
-  }
-
-  @Test
   void with_fail_fast_a_node_that_has_long_known_no_leader_refuses_before_its_timeout()
-      throws IOException {
+      throws Exception {
     startFollower(OptionalInt.of(1));
     replica.failWith(ErrorCode.NO_LEADER, null);
 
@@ -143,7 +134,7 @@ final class ForwardingTest {
 
   @Test
   void by_default_a_request_that_asks_for_forwarding_outlasts_a_time_without_a_leader()
-      throws IOException {
+      throws Exception {
     replica.failWith(ErrorCode.NO_LEADER, null);
     int before = replica.calls();
     Socket client = call("PurgeQueue\r\nMq-Forward: true");
@@ -156,21 +147,55 @@ final class ForwardingTest {
   }
 
   @Test
-  void another_operation_is_forwarded_at_once() throws IOException {
+  void another_operation_is_forwarded_at_once() throws Exception {
     call("PurgeQueue");
 
-    assertEquals("AmazonSQS.PurgeQueue", awaitAtLeader().request().get("X-Amz-Target"));
+    assertEquals("AmazonSQS.PurgeQueue", awaitAtLeader().request().headers().get("X-Amz-Target"));
   }
 
-  private record Forwarded(Socket socket, HttpTester.Request request) {}
-
-  private static void answer(Forwarded forwarded) throws IOException {
-    String answer = "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 2\r\n\r\n{}";
-    forwarded.socket().getOutputStream().write(answer.getBytes(US_ASCII));
+  private record Forwarded(TunnelEnd end, Packet packet) {
+    Packet.Request request() {
+      return (Packet.Request) packet;
+    }
   }
 
-  private String leaderUrl() {
-    return "http://127.0.0.1:" + leader.getLocalPort();
+  private static void answer(Forwarded forwarded) {
+    HttpFields headers = HttpFields.build().add("Connection", "close");
+    forwarded
+        .end()
+        .send(
+            new Packet.Piece(forwarded.packet().id(), 200, headers, true, "{}".getBytes(US_ASCII)));
+  }
+
+  /** Connects the follower to a leader that only collects what arrives. */
+  private void connect(Pipe.Listener ofFollower) {
+    TunnelEnd ofLeader =
+        new TunnelEnd(Runnable::run, () -> false) {
+          @Override
+          void handle(Packet packet) {
+            atLeader.add(new Forwarded(this, packet));
+          }
+
+          @Override
+          void abortAll() {}
+        };
+    ofLeader.opened(pipeTo(ofFollower));
+    ofFollower.opened(pipeTo(ofLeader));
+  }
+
+  private static Pipe pipeTo(Pipe.Listener other) {
+    return new Pipe() {
+      @Override
+      public void send(ByteBuffer message, Runnable whenSent) {
+        other.received(message);
+        whenSent.run();
+      }
+
+      @Override
+      public void close() {
+        other.closed();
+      }
+    };
   }
 
   private Socket call(String operation) throws IOException {
@@ -183,9 +208,8 @@ final class ForwardingTest {
     return socket;
   }
 
-  private Forwarded awaitAtLeader() throws IOException {
-    Socket socket = closeLater(leader.accept());
-    return new Forwarded(socket, HttpTester.parseRequest(HttpTester.from(socket.getInputStream())));
+  private Forwarded awaitAtLeader() throws InterruptedException {
+    return atLeader.take();
   }
 
   private static HttpTester.Response responseOf(Socket socket) throws IOException {
