@@ -132,7 +132,7 @@ final class HandoverTest {
   @Test
   void bytes_that_an_older_format_has_not_marked_are_handed_over_unchanged() throws Exception {
     node.http.call("GET", "/message/t", null);
-    node.replica.execute(Command.Put.of("t", List.of(Body.of(new byte[] {-1}))));
+    node.replica.execute(Command.Put.of("t", List.of(Body.of(new byte[] {-1})))).join();
 
     assertEquals(
         "{\"success\":true,\"messageBase64\":\"/w==\"}",
