@@ -30,9 +30,14 @@ public record HttpRequest(
     return new HttpRequest(method, path, more, body, waits);
   }
 
-  /** Returns a copy with these headers alone. */
+  /** Returns a copy with additional headers. */
   HttpRequest withHeaders(Map<String, String> others) {
-    return new HttpRequest(method, path, others, body, waits);
+    if (headers.isEmpty()) {
+      return new HttpRequest(method, path, others, body, waits);
+    }
+    Map<String, String> more = new LinkedHashMap<>(headers);
+    more.putAll(others);
+    return new HttpRequest(method, path, more, body, waits);
   }
 
   /** Returns a copy that makes the node wait up to {@code millis}. */

@@ -4,6 +4,7 @@ import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.Batches;
+import io.mq.shared.wire.Headers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;
@@ -293,7 +294,9 @@ final class Lane {
       body.append('{').append(waiter.operation).append("},");
     }
     body.setLength(body.length() - 1);
-    HttpRequest request = HttpRequest.json("POST", Batches.PATH, body.append("]}").toString());
+    HttpRequest request =
+        HttpRequest.json("POST", Batches.PATH, body.append("]}").toString())
+            .with(Headers.ONLY_TEXT, "true");
     Optional<HttpResponse> other =
         transfers.stream(url, request, patience, results -> distribute(results, waiters));
     int status = other.map(HttpResponse::status).orElse(200);

@@ -11,6 +11,7 @@ import io.mq.shared.client.Call.Retry;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.ErrorCode;
+import io.mq.shared.wire.Headers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -223,7 +224,7 @@ public final class MqSession implements AutoCloseable {
     return Json.write(fields);
   }
 
-  /** Removes and returns the first message. */
+  /** Removes and returns the first message that is text. Binary ones stay in the topic. */
   public Outcome<String> get(String topic) {
     return get(topic, deadline());
   }
@@ -233,10 +234,11 @@ public final class MqSession implements AutoCloseable {
     return change(Change.shared(request, "take", topic, "\"max\":1"), Replies::message, deadline);
   }
 
-  /** Removes and returns the first messages, up to {@code max}, at most 256. */
+  /** Like {@link #get}, for up to {@code max} messages, at most 256. */
   public Outcome<List<String>> getAll(String topic, int max) {
     String path = messagesPath(topic) + "/take?max=" + max;
-    Change take = Change.shared(HttpRequest.of("POST", path), "take", topic, "\"max\":" + max);
+    HttpRequest request = HttpRequest.of("POST", path).with(Headers.ONLY_TEXT, "true");
+    Change take = Change.shared(request, "take", topic, "\"max\":" + max);
     return change(take, Replies::messages, deadline());
   }
 

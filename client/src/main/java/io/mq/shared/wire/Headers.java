@@ -15,6 +15,9 @@ public final class Headers {
   /** With "true", the statistics of a topic include {@code retryRoom}. */
   public static final String RETRY_ROOM = "Mq-Retry-Room";
 
+  /** {@code true} makes a take, also in a batch, pass over messages that are not UTF-8. */
+  public static final String ONLY_TEXT = "Mq-Only-Text";
+
   /** The session of a command that must take effect exactly once. */
   public static final String SESSION = "Mq-Session";
 

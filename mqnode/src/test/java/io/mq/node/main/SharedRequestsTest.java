@@ -334,4 +334,27 @@ final class SharedRequestsTest {
     client.close();
     assertEquals(ErrorCode.STOPPING, refusal(producer.putAsync("t", "late").join()));
   }
+
+  @Test
+  void a_get_leaves_a_binary_message_in_its_topic_alone_and_in_a_shared_request() throws Exception {
+    start(replica -> replica);
+    HttpCaller http = cluster.client(1);
+    http.call(
+        "POST",
+        "/v1/topics/t/messages",
+        "{\"messagesBase64\":[\"/w==\"]}",
+        "Content-Type",
+        "application/json");
+    done(session.putAll("t", numbers(201)));
+
+    assertEquals(List.of("0"), done(session.getAll("t", 1)));
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      Callable<String> get = () -> done(client.session().get("t"));
+      for (Future<String> taken : threads.invokeAll(Collections.nCopies(200, get))) {
+        assertTrue(taken.get().matches("[0-9]+"), taken.get());
+      }
+    }
+
+    assertTrue(http.call("POST", "/v1/topics/t/messages/take", null).body().contains("/w=="));
+  }
 }

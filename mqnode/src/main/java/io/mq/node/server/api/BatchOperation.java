@@ -60,7 +60,7 @@ enum BatchOperation {
   }
 
   /** Returns the command of an operation, if the caller has the right to it. */
-  Command parse(JsonObject json, Caller caller)
+  Command parse(JsonObject json, Caller caller, boolean onlyText)
       throws ApiException, JsonException, DeniedException {
     String topic = Requests.topic(json.text("topic"));
     caller.require(right, topic);
@@ -68,7 +68,7 @@ enum BatchOperation {
     TopicCommand command =
         switch (this) {
           case PUT -> new Command.Put(topic, Requests.messages(json));
-          case TAKE -> new Command.Get(topic, LeaseFields.of(withoutWait(json)).max());
+          case TAKE -> new Command.Get(topic, LeaseFields.of(withoutWait(json)).max(), onlyText);
           case LEASE -> LeaseFields.of(withoutWait(json)).lease(topic);
           case ACKNOWLEDGE -> new Command.Acknowledge(topic, Requests.receipts(json));
           case RETURN -> new Command.Return(topic, Requests.receipts(json));

@@ -87,7 +87,8 @@ final class BatchRoute {
       operations.add(operation);
       try {
         operation.kind = BatchOperation.of(json);
-        operation.command = operation.kind.parse(json, request.caller());
+        operation.command =
+            operation.kind.parse(json, request.caller(), Requests.onlyText(request));
         hasOptions |= PutOptions.areIn(operation.command);
       } catch (ApiException | JsonException | DeniedException e) {
         operation.refuse(request.explain(e));

@@ -300,4 +300,9 @@ final class Requests {
     long min = Math.max(0, sequence - Command.InSession.WINDOW);
     return number(Headers.CONFIRMED, text, min, sequence - 1);
   }
+
+  /** Returns true if the client would lose the bytes of a binary message that it takes. */
+  static boolean onlyText(HttpRequest request) {
+    return "true".equalsIgnoreCase(request.header(Headers.ONLY_TEXT));
+  }
 }

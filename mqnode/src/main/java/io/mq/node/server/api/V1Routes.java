@@ -341,7 +341,10 @@ final class V1Routes {
   }
 
   private CompletableFuture<HttpResponse> take(HttpRequest request) throws ApiException {
-    return receive(request, new Command.Get(Requests.topic(request), Requests.max(request)));
+    return receive(
+        request,
+        new Command.Get(
+            Requests.topic(request), Requests.max(request), Requests.onlyText(request)));
   }
 
   private CompletableFuture<HttpResponse> lease(HttpRequest request)

@@ -28,6 +28,11 @@ x-shared:
       in: header
       description: No request up to this one will be retried. At most 16 below Mq-Sequence.
       schema: {type: integer, format: int64, minimum: 0}
+    - &mqOnlyText
+      name: Mq-Only-Text
+      in: header
+      description: With true, a take passes over messages that are not UTF-8, which stay in the topic.
+      schema: {type: boolean}
     - &topic
       name: topic
       in: path
@@ -402,7 +407,7 @@ paths:
       summary: Remove and return the first messages
       description: On a node with users, needs the right consume on the topic.
       tags: [v1]
-      parameters: [*topic, *mqSession, *mqSequence, *mqConfirmed, *max, *waitMillis]
+      parameters: [*topic, *mqSession, *mqSequence, *mqConfirmed, *mqOnlyText, *max, *waitMillis]
       responses:
         "200":
           description: Success.
@@ -548,6 +553,7 @@ paths:
       summary: Run independent operations, each with its own outcome
       description: On a node with users, needs any user.
       tags: [v1]
+      parameters: [*mqOnlyText]
       requestBody:
         description: At most ${maxBodyBytes} bytes.
         required: true

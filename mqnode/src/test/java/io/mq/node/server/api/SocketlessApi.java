@@ -93,7 +93,7 @@ public final class SocketlessApi {
       // Only a request of its own can follow another.
       fields.remove(Pipelining.AFTER);
       var operation = Json.parse(Json.write(fields));
-      Command command = BatchOperation.of(operation).parse(operation, Caller.ANYONE);
+      Command command = BatchOperation.of(operation).parse(operation, Caller.ANYONE, true);
       return Requests.chained(command, json);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
