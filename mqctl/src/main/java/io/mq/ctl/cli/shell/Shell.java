@@ -141,18 +141,13 @@ public final class Shell {
                       + "Run the line in your system's shell, or quote \"%s\" if it is text."
                           .formatted(word));
             });
-    if (Pitfalls.breaksJson(text)) {
-      throw new ScriptException(
-          "this JSON would lose its quotes or be split at its spaces, so nothing was done; "
-              + Pitfalls.jsonAdvice(text));
-    }
     Pitfalls.changesOfMessages(text).forEach(warning -> err.println("mqctl: " + warning));
     err.flush();
   }
 
   private int run(String text, LineReader lines) {
     try {
-      // A person can type the line again, but a program relies on what earlier releases did.
+      // Only a person is likely to mistake this shell for that of the system.
       if (lines.isTyped()) {
         checkTyped(text);
       }

@@ -26,8 +26,17 @@ public final class Pitfalls {
 
   private Pitfalls() {}
 
-  /** Returns a sentence for each. None is an error, because releases have run such lines. */
+  /**
+   * Returns a warning for each that leaves the words as they were written.
+   *
+   * @throws ScriptException if the line would corrupt JSON
+   */
   static List<String> of(String line) {
+    if (breaksJson(line)) {
+      throw new ScriptException(
+          "this JSON would lose its quotes or be split at its spaces, so nothing was done; "
+              + jsonAdvice(line));
+    }
     List<String> warnings = new ArrayList<>();
     operator(line)
         .ifPresent(
@@ -36,9 +45,6 @@ public final class Pitfalls {
                     "scripts have no pipes or redirections, so \"%s\" is an argument; quote it if you mean that."
                         .formatted(word)));
     List<Word> words = line.strip().startsWith("say ") ? List.of() : Words.scan(line).words();
-    if (losesQuotes(line)) {
-      warnings.add("the quotes inside the JSON are removed, as in a shell; " + jsonAdvice(line));
-    }
     if (IntStream.range(1, words.size())
         .anyMatch(
             i -> line.substring(words.get(i - 1).end(), words.get(i).start()).contains("\r"))) {
@@ -49,7 +55,7 @@ public final class Pitfalls {
   }
 
   /** Returns true if a line has JSON that would lose its quotes, or be put in pieces. */
-  public static boolean breaksJson(String line) {
+  private static boolean breaksJson(String line) {
     return losesQuotes(line)
         || wordsOfPut(line).stream()
             .map(word -> line.substring(word.start(), word.end()))
@@ -61,7 +67,7 @@ public final class Pitfalls {
   }
 
   /** Says how to keep the quotes of the JSON in a line. */
-  public static String jsonAdvice(String line) {
+  private static String jsonAdvice(String line) {
     return "put single quotes around it, as in '{\"id\": 1}'."
         + (losesQuotes(line, "'")
             ? " To keep single quotes inside, put double quotes around it, as in \"{'id': 1}\"."
@@ -98,7 +104,7 @@ public final class Pitfalls {
 
   /** Returns the words from {@code put} on; none for another command. */
   private static List<Word> wordsOfPut(String line) {
-    List<Word> words = Words.scan(line).words();
+    List<Word> words = line.strip().startsWith("say ") ? List.of() : Words.scan(line).words();
     return words.stream()
         .skip(Keywords.commandIndex(words.stream().map(Word::text).toList()))
         .dropWhile(word -> !word.text().equals("put"))

@@ -125,14 +125,15 @@ class ShellTest {
   }
 
   @Test
-  void piped_json_that_loses_its_quotes_is_stored_as_before_with_a_warning() throws IOException {
+  void piped_json_that_would_lose_its_quotes_is_not_stored() throws IOException {
     session(
         "let name echo x",
         "put t '{\"id\":1}' \"{\\\"id\\\":1}\" \"[a b]\" {name}\"s x\" --attribute k=\"a b\"");
     assertEquals("", err.toString());
+    ran.clear();
     isTyped = false;
     session("put t [\"a\"]", "put t { \"id\": 1 }", "put t \"{\"id\":1}\"", "put t {\"id\":1}");
-    assertEquals("put t {id:1}", ran.getLast());
+    assertEquals(List.of(), ran);
     assertEquals(4, err.toString().lines().filter(line -> line.contains("single quotes")).count());
   }
 
@@ -157,10 +158,10 @@ class ShellTest {
         "put t order={'id':5}",
         "repeat 2 put t { \"a\": 1 }"
       })
-  void json_without_quotes_is_refused_only_when_typed(String line) throws IOException {
+  void json_without_quotes_is_refused(String line) throws IOException {
     assertFalse(runs(line, true));
     assertTrue(err.toString().contains("single quotes"), err.toString());
-    assertTrue(runs(line, false));
+    assertFalse(runs(line, false));
   }
 
   @ParameterizedTest
