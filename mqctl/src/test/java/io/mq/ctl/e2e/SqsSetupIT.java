@@ -72,9 +72,10 @@ class SqsSetupIT {
 
   /** The key for SQS closes the other routes too, so there curl sends the admin token. */
   private static String shellAsAdmin(String script) throws Exception {
-    String curl =
-        "curl() { command curl -H 'Authorization: Bearer %s' \"$@\" --location-trusted; }\n";
-    return shell(curl.formatted(mqctl.written("default").text("adminToken")) + script);
+    return shell(
+        "curl() { command curl -H 'Authorization: Bearer %s' \"$@\" --location-trusted; }\n"
+                .formatted(mqctl.written("default").text("adminToken"))
+            + script);
   }
 
   @Test
