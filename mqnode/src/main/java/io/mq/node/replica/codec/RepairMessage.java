@@ -5,8 +5,8 @@ import io.mq.shared.id.Term;
 import java.util.List;
 
 /**
- * Messages between nodes about their disks. They share the connections for snapshots, and are sent
- * only to nodes that support {@link #FORMAT}. Any of them may be lost or duplicated.
+ * Messages between nodes about their disks. They share the connections for snapshots. Any of them
+ * may be lost or duplicated.
  */
 public sealed interface RepairMessage extends SnapshotMessage {
 

@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * Messages with which a follower asks its leader whether it may stop. Each is one {@link Frame} on
- * the connections of Raft. They change no state, and go only to nodes that support {@link #FORMAT}.
+ * the connections of Raft. They change no state.
  */
 public sealed interface StopMessage {
 

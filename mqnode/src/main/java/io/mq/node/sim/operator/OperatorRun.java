@@ -85,8 +85,8 @@ public final class OperatorRun {
     for (int life = 0; life < lives; life++) {
       Seeds seeds = new Seeds(random.nextLong());
       Site site = new Site(earlier, seeds, new OperatorInvariants(backup));
-      Release first =
-          life == 0 ? Release.values()[random.nextInt(Release.values().length)] : Release.CURRENT;
+      List<Release> releases = List.of(Release.values());
+      Release first = life == 0 ? releases.get(random.nextInt(releases.size())) : Release.CURRENT;
       boolean upgrades = first.runsBesideCurrent() || lives == 1 || random.nextBoolean();
       OperatorRun run =
           new OperatorRun(site, backup, new TreeMap<>(disks), clients, first, upgrades);

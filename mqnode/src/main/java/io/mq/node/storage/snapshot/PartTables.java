@@ -64,6 +64,7 @@ public final class PartTables<B> {
   private static final int COLUMNS = 4;
 
   /** For each part of an entry, a row with its position and the other columns. */
+  @SuppressWarnings("ArrayRecordComponent") // Never compared, and never changed.
   private record Table(long index, long timeMillis, byte encoding, int[] rows) {
 
     /** Returns where the row of a position begins, or -1. */

@@ -106,7 +106,7 @@ final class SubscribersSimulationTest {
 
     pass(60 * lease);
 
-    assertEquals(3 * max, subscriber.count("long"));
+    assertEquals(3L * max, subscriber.count("long"));
     assertEquals(0, messagesIn("t") + messagesIn("dead"));
     assertEquals(1, streams.size());
   }
