@@ -199,6 +199,7 @@ class FileParsersTest {
         "line 3: invalid YAML: found character '\\t(TAB)'", "nodes: 3\ntiming:\n\ttickMillis: 5\n");
     assertRefused("with a no-break space", "nodes:\u00a03\n");
     assertRefused("line 3 has a no-break space", "nodes: 3\ntiming:\n\u00a0\u00a0tickMillis: 5\n");
+    assertRefused("line 1 has a no-break space", "name:\u00a0a\nnodes: 3\n");
     assertRefused("with a no-break space", "nodes: 3\u00a0\n");
   }
 
@@ -227,6 +228,14 @@ class FileParsersTest {
 
     String message = assertThrows(ConfigException.class, () -> cluster(file)).getMessage();
     assertEquals(file + ", the text is not UTF-8; save the file in that encoding", message);
+  }
+
+  @Test
+  void typographic_quotes_are_refused_unless_they_stand_in_straight_ones() throws Exception {
+    assertRefused("field topics[0]: expected straight quotes", "nodes: 1\ntopics: [\u201Ca\u201D]");
+
+    ClusterFile file = cluster("nodes: 1\ncommand: [echo, '\u201Ca\u201D']");
+    assertEquals(file, cluster(file.toYaml()));
   }
 
   @Test

@@ -285,6 +285,8 @@ class KubernetesIT {
     Map<String, String> pods = kubernetes.uids(namespace, "pods");
     upWithoutPods("cluster up");
     assertInstalled();
+    upWithoutPods(up + " -n 2 --image registry.example/mqnode:7");
+    assertRefused(up + " --image registry.example/mqnode:8", "would have no effect");
     assertTrue(kubernetes.uids(namespace, "pods").entrySet().containsAll(pods.entrySet()));
 
     // These belong to a release with a similar name, and to the user.

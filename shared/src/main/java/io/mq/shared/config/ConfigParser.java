@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 
@@ -94,7 +95,7 @@ final class ConfigParser {
             "line " + in.currentLocation().getLineNr() + ": " + Json.describe(e));
       }
     } catch (JsonProcessingException e) {
-      throw invalid(e, json);
+      throw new ConfigException(describe(e, json) + invisible(text));
     } catch (IOException e) {
       throw new ConfigException(e.getMessage());
     }
@@ -121,21 +122,28 @@ final class ConfigParser {
     return factory.build().createParser(text);
   }
 
-  private static ConfigException invalid(JsonProcessingException e, boolean json) {
+  /** The parser takes a no-break space for a letter, and its message cannot show one. */
+  private static String invisible(String text) {
+    Matcher space = NO_BREAK_SPACE.matcher(text);
+    return space.find()
+        ? "; line " + text.substring(0, space.end()).lines().count() + " has a no-break space"
+        : "";
+  }
+
+  private static String describe(JsonProcessingException e, boolean json) {
     if (e.getCause() instanceof MarkedYAMLException yaml && yaml.getProblemMark() != null) {
       String context =
           yaml.getContext() == null || yaml.getContextMark() == null
               ? ""
               : " (%s from line %d)"
                   .formatted(yaml.getContext(), yaml.getContextMark().getLine() + 1);
-      return new ConfigException(
-          "line %d: invalid YAML: %s%s"
-              .formatted(yaml.getProblemMark().getLine() + 1, yaml.getProblem(), context));
+      return "line %d: invalid YAML: %s%s"
+          .formatted(yaml.getProblemMark().getLine() + 1, yaml.getProblem(), context);
     }
     JsonLocation location = e.getLocation();
     String where = location == null ? "" : "line " + Math.max(1, location.getLineNr()) + ": ";
     String what = e.getOriginalMessage().lines().findFirst().orElse("");
-    return new ConfigException(where + "invalid " + (json ? "JSON" : "YAML") + ": " + what);
+    return where + "invalid " + (json ? "JSON" : "YAML") + ": " + what;
   }
 
   private ConfigValue value(String fullPath) throws IOException, ConfigException {

@@ -22,15 +22,16 @@ public final class Yaml {
           .build();
 
   /**
-   * Also quotes what a reader of YAML 1.1 or 1.2 would take for a number, a date or a line break.
+   * Also quotes what a reader of YAML 1.1 or 1.2 would take for a number, a date or a line break,
+   * and what begins with a typographic quote.
    */
   private static final class Quoting extends StringQuotingChecker.Default {
     private static final long serialVersionUID = 1L;
 
     private static final Pattern NO_TEXT =
         Pattern.compile(
-            "(?s)[-+]?([0-9_]*+\\.?[0-9_]*+([eE][-+]?[0-9]+)?|0[xob][0-9a-fA-F_]+|\\.(?i:inf|nan))"
-                + "|[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}|<<|=|.*[\\r\\x85\\u2028\\u2029].*");
+            "(?s)[-+]?([0-9_]*+\\.?[0-9_]*+([eE][-+]?[0-9]+)?|0[xob][0-9a-fA-F_]+|\\.(?i:inf|nan))|[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}|<<|=|[\\u2018\\u201C\\u201E].*|.*[\\r"
+                + "\\x85\\u2028\\u2029].*");
 
     @Override
     public boolean needToQuoteValue(String value) {

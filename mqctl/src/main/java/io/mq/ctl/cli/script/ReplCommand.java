@@ -46,7 +46,7 @@ public final class ReplCommand extends BaseCommand {
       runOnTerminal(commands);
       return ExitCode.OK;
     }
-    try (LineReader lines = new TextLines(context().in(), "", this::warn)) {
+    try (LineReader lines = new TextLines(context().in(), "")) {
       return ExitCode.of(run(commands, lines));
     }
   }

@@ -44,15 +44,14 @@ abstract class ScriptCommand extends BaseCommand {
     Function<String, Optional<String>> outerPrompt = context().setPrompt(Context.UNATTENDED);
     Optional<ScriptCluster> outerCluster = context().scriptCluster();
     try (ScriptCluster cluster = new ScriptCluster(context(), isDemo());
-        LineReader lines = new TextLines(file, script, this::warn);
+        LineReader lines = new TextLines(file, script);
         Interpreter interpreter = new Interpreter(runner, out, err, style()::narration)) {
       context().setScriptCluster(Optional.of(cluster));
       interpreter.set("here", folder(script));
       Script whole = new Script(interpreter, echo, pause);
       // A pipe can be read only once, and its writer may wait for the results of its first lines.
       if (!script.equals(STDIN) && Files.isRegularFile(Path.of(script))) {
-        try (LineReader ahead =
-            new TextLines(Files.newInputStream(Path.of(script)), script, _ -> {})) {
+        try (LineReader ahead = new TextLines(Files.newInputStream(Path.of(script)), script)) {
           whole.check(ahead);
         }
       }

@@ -135,14 +135,42 @@ public final class HelmInstall {
     }
     if (status.set().isEmpty()) {
       status = install(known, status, isOurs);
-    } else if (Files.exists(optionsFile())) {
-      finishInstallation();
-    } else if (settings.hasValues()) {
-      progress.deleted(
-          "Release " + place.name() + " exists, so its values stay; helm upgrade changes them.");
+    } else {
+      requireSameValues();
+      if (Files.exists(optionsFile())) {
+        finishInstallation();
+      }
     }
     save(status, isOurs);
     var _ = optionsFile().toFile().delete();
+  }
+
+  /** Only the command that has installed a release may be repeated with values. */
+  private void requireSameValues() {
+    if (settings.hasValues() && !contentOf(digestFile()).equals(digestOfValues())) {
+      throw ClusterException.usage(
+          "release %s exists, so --image, --values and --set would have no effect; leave them out, and change its values with helm upgrade."
+              .formatted(place.name()));
+    }
+  }
+
+  private Path digestFile() {
+    return cluster.folder().path().resolve("values.digest");
+  }
+
+  private String digestOfValues() {
+    List<String> files = settings.values().stream().map(HelmInstall::contentOf).toList();
+    String all = Json.write(List.of(settings.image().orElse(""), files, settings.assignments()));
+    return UUID.nameUUIDFromBytes(all.getBytes(StandardCharsets.UTF_8)).toString();
+  }
+
+  /** Helm reports a file of values that it cannot read, and must be the one to read a pipe. */
+  private static String contentOf(Path file) {
+    try {
+      return Files.isRegularFile(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+    } catch (IOException e) {
+      return "";
+    }
   }
 
   /** Claims that were made by hand have no labels, but the StatefulSet would use them. */
@@ -178,6 +206,9 @@ public final class HelmInstall {
       var _ = kubectl.helm(List.of("uninstall", place.name()));
     }
     saveIntent(known, kept, isOurs);
+    if (settings.hasValues() || !Files.exists(optionsFile())) {
+      ClusterFolder.writePrivately(digestFile(), digestOfValues());
+    }
     ClusterFolder.writePrivately(optionsFile(), Json.write(Json.object("options", options)));
     // In a file, so that the user's own files and assignments override it.
     Path defaults = cluster.folder().path().resolve("values.yaml");

@@ -91,7 +91,28 @@ public final class ClusterFileReader {
   }
 
   private static ConfigValue root(String text, boolean json) throws ConfigException {
-    return ConfigValue.parse(text, json, "nodes is required");
+    ConfigValue root = ConfigValue.parse(text, json, "nodes is required");
+    requireStraightQuotes(root, text);
+    return root;
+  }
+
+  /** A word processor's quotes would become part of a folder's name, a topic or an argument. */
+  private static void requireStraightQuotes(ConfigValue value, String text) throws ConfigException {
+    String written = value.written();
+    if (written.matches("[\u2018\u201C\u201E].*")
+        && !text.contains('"' + written.substring(0, 1))
+        && !text.contains("'" + written.charAt(0))) {
+      throw value.wrong(
+          "expected straight quotes, in place of the typographic ones or around them");
+    }
+    for (ConfigValue part :
+        switch (value.value()) {
+          case Map<?, ?> _ -> value.fields().values();
+          case List<?> _ -> value.elements();
+          case null, default -> List.<ConfigValue>of();
+        }) {
+      requireStraightQuotes(part, text);
+    }
   }
 
   private ClusterFile cluster(ConfigValue root) throws ConfigException {

@@ -29,7 +29,7 @@ public final class Pitfalls {
   /**
    * Returns a warning for each that leaves the words as they were written.
    *
-   * @throws ScriptException if the line would corrupt JSON
+   * @throws ScriptException if the line would corrupt JSON, or has the quotes of a word processor
    */
   static List<String> of(String line) {
     if (breaksJson(line)) {
@@ -45,6 +45,11 @@ public final class Pitfalls {
                     "scripts have no pipes or redirections, so \"%s\" is an argument; quote it if you mean that."
                         .formatted(word)));
     List<Word> words = line.strip().startsWith("say ") ? List.of() : Words.scan(line).words();
+    if (words.stream().anyMatch(it -> "\u2018\u201C\u201E".indexOf(line.charAt(it.start())) >= 0)) {
+      throw new ScriptException(
+          "a word begins with a typographic quote; write straight quotes in its place, or around"
+              + " it.");
+    }
     if (IntStream.range(1, words.size())
         .anyMatch(
             i -> line.substring(words.get(i - 1).end(), words.get(i).start()).contains("\r"))) {

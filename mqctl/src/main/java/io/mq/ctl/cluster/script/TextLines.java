@@ -5,7 +5,6 @@ import io.mq.shared.text.UserText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /** Reads lines from a file or pipe. A line that ends in a backslash continues on the next. */
 public final class TextLines implements LineReader {
@@ -15,7 +14,6 @@ public final class TextLines implements LineReader {
 
   private final Utf8Lines in;
   private final String name;
-  private final Consumer<String> warnings;
 
   /** Text up to a line feed, which is several lines in a file whose lines end in CR. */
   private String block = "";
@@ -29,8 +27,7 @@ public final class TextLines implements LineReader {
    *
    * @param name the file's name, for the places of the lines; empty for none
    */
-  public TextLines(InputStream in, String name, Consumer<String> warnings) throws IOException {
-    this.warnings = warnings;
+  public TextLines(InputStream in, String name) throws IOException {
     this.in = new Utf8Lines(UserText.unmarked(in), name.isEmpty() ? "stdin" : name);
     this.name = name;
   }
@@ -52,10 +49,8 @@ public final class TextLines implements LineReader {
       part = nextPart();
       if (isComment
           && part.filter(next -> !next.isBlank() && !next.strip().startsWith("#")).isPresent()) {
-        warnings.accept(
-            (name.isEmpty() ? "line " : name + ":")
-                + number
-                + ": this line is not run, because the comment above it ends in a backslash.");
+        throw in.invalid(
+            "would not run, because the comment above it ends in a backslash; remove that");
       }
     }
     return Optional.of(new Line(place, text.append(part.orElse("")).toString()));

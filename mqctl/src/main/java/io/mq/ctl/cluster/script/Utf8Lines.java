@@ -72,7 +72,7 @@ public final class Utf8Lines implements Closeable {
     return invalid("is longer than " + (MAX_LINE_BYTES >> 20) + " MiB");
   }
 
-  private InvalidLineException invalid(String problem) {
+  InvalidLineException invalid(String problem) {
     return new InvalidLineException("line " + number + " of " + name + " " + problem);
   }
 

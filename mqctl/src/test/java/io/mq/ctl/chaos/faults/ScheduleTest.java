@@ -183,6 +183,12 @@ class ScheduleTest {
             ClusterException.class,
             () -> new SupportedFaults(program).require(restricted.faults()));
     assertTrue(refused.getMessage().contains("the system does not support the setting messages"));
+    Schedule storm =
+        parse("{duration: 9s, faults: [{kind: storm, situation: random, steps: kill}]}");
+    refused =
+        assertThrows(
+            ClusterException.class, () -> new SupportedFaults(program).require(storm.faults()));
+    assertTrue(refused.getMessage().contains("of a storm need keeps_data"), refused.getMessage());
     List<String> kinds = new SupportedFaults(program).names();
     new SupportedFaults(program)
         .require(ScheduleGenerator.generate(1, kinds, program, 1_000, 60_000).faults());

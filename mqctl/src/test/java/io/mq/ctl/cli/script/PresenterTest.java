@@ -35,9 +35,7 @@ class PresenterTest {
       new Script(interpreter, _ -> {}, presenter)
           .run(
               new TextLines(
-                  new ByteArrayInputStream(demo.getBytes(StandardCharsets.UTF_8)),
-                  "demo",
-                  _ -> {}));
+                  new ByteArrayInputStream(demo.getBytes(StandardCharsets.UTF_8)), "demo"));
     }
   }
 

@@ -77,8 +77,7 @@ class InterpreterTest {
               new TextLines(
                   new ByteArrayInputStream(
                       String.join("\n", lines).getBytes(StandardCharsets.UTF_8)),
-                  "demo.mq",
-                  err::println)));
+                  "demo.mq")));
     }
     out.flush();
     err.flush();
@@ -93,6 +92,18 @@ class InterpreterTest {
     run("# a story", "", "  # more", "print a # the rest is a comment", "print a#b");
 
     assertEquals(List.of("print,a", "print,a#b"), ran);
+  }
+
+  @Test
+  void a_line_that_would_be_skipped_or_change_its_text_is_refused() throws IOException {
+    assertTrue(complaint("print {\"id\":5}").contains("would lose its quotes"));
+    assertTrue(complaint("print \u201Ca b\u201D").contains("typographic quote"));
+    String skipped = assertThrows(IOException.class, () -> run("# a \\", "print a")).getMessage();
+    assertTrue(skipped.startsWith("line 2 of demo.mq would not run"), skipped);
+    assertEquals(List.of(), ran);
+
+    run("\uFEFFprint '\u201Ca b\u201D'");
+    assertEquals(List.of("print,\u201Ca b\u201D"), ran);
   }
 
   @Test
@@ -254,14 +265,8 @@ class InterpreterTest {
 
   @Test
   void what_has_no_effect_gets_a_warning() throws IOException {
-    run(
-        "# C:\\temp\\",
-        "print a",
-        "repeat 3..1 print b",
-        "wait background 1s now",
-        "print c\rd",
-        "");
+    run("repeat 3..1 print b", "wait background 1s now", "print c\rd", "");
     assertEquals(List.of("print,c,d"), ran);
-    assertEquals(4, remarked.toString().lines().count(), remarked.toString());
+    assertEquals(3, remarked.toString().lines().count(), remarked.toString());
   }
 }
