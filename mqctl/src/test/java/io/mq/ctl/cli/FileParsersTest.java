@@ -221,13 +221,13 @@ class FileParsersTest {
   }
 
   @Test
-  void a_file_in_another_encoding_is_refused() throws IOException {
+  void a_file_in_another_encoding_is_refused_with_its_line() throws IOException {
     Path file =
         Files.writeString(
             folder.resolve("c.yaml"), "nodes: 1\ndata: caf\u00e9\n", StandardCharsets.ISO_8859_1);
 
     String message = assertThrows(ConfigException.class, () -> cluster(file)).getMessage();
-    assertEquals(file + ", the text is not UTF-8; save the file in that encoding", message);
+    assertEquals(file + ", line 2: the text is not UTF-8; save the file in that encoding", message);
   }
 
   @Test

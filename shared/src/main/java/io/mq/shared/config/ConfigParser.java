@@ -69,7 +69,10 @@ final class ConfigParser {
     try {
       return UserText.decode(bytes);
     } catch (CharacterCodingException e) {
-      throw new ConfigException("the text is not UTF-8; save the file in that encoding");
+      String text = UserText.decodeLeniently(bytes);
+      long line = text.substring(0, text.indexOf('\uFFFD') + 1).lines().count();
+      throw new ConfigException(
+          "line " + line + ": the text is not UTF-8; save the file in that encoding");
     }
   }
 
