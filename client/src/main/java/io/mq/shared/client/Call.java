@@ -409,7 +409,7 @@ final class Call<T> {
     long now = attemptStart + attemptNanos;
     if ((losesTls || route.hasMissed(leader, now)) && route.settings.followsRedirects()) {
       route.askForForwarding(now);
-      // A node that redirects although it was asked to forward has an earlier release.
+      // A node redirects although it was asked to forward if a proxy has dropped the header.
       if (!asksForForwarding && !losesTls) {
         return failed("redirected to " + leader + ", which cannot be reached", false);
       }

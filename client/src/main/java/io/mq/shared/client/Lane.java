@@ -301,7 +301,7 @@ final class Lane {
         transfers.stream(url, request, patience, results -> distribute(results, waiters));
     int status = other.map(HttpResponse::status).orElse(200);
     if (status / 100 == 4 || status == 501) {
-      // A node of an earlier release, a lower limit on bodies, or a proxy that knows no such path.
+      // The node has a lower limit on bodies, or a proxy knows no such path.
       // If the reason also applies to single operations, each will hear it for itself.
       fallBack();
       return new SendAlone();

@@ -28,7 +28,7 @@ final class RetryPauses {
    */
   private static final int STRETCH_BITS = 3;
 
-  /** So many may always wait, also at a node of a release that does not tell its room. */
+  /** So many may always wait, also before the leader has told its room. */
   private static final int LEAST_WAITING = 4_000;
 
   private static final int MOST_WAITING = 1_000_000;

@@ -33,8 +33,9 @@ public record NodeSnapshots(int everyBytes, int everyEntries, int segmentBytes) 
   public Map<String, Object> fields() {
     Map<String, Object> fields =
         Json.object("everyBytes", everyBytes, "everyEntries", everyEntries);
+    // A saved search has a hash of these fields, in which the default size is left out.
     if (segmentBytes != MAX_SEGMENT_BYTES) {
-      fields.put("segmentBytes", segmentBytes); // Earlier releases would warn of it.
+      fields.put("segmentBytes", segmentBytes);
     }
     return fields;
   }

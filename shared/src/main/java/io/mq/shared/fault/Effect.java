@@ -111,15 +111,6 @@ public sealed interface Effect {
     public FailForce(double rate) {
       this(rate, 0);
     }
-
-    /** Leaves out the default, because earlier releases reject a field that they do not know. */
-    @Override
-    public Map<String, Object> parameters() {
-      Map<String, Object> parameters = DiskEffect.super.parameters();
-      parameters.remove("calls", 0L);
-      parameters.remove("keepsBytes", false);
-      return parameters;
-    }
   }
 
   /**
@@ -136,12 +127,6 @@ public sealed interface Effect {
     /** Rejects writes for as long as it is active. */
     public FullDisk() {
       this(0);
-    }
-
-    /** Leaves out the default, because earlier releases reject a field that they do not know. */
-    @Override
-    public Map<String, Object> parameters() {
-      return calls == 0 ? Map.of() : DiskEffect.super.parameters();
     }
   }
 
@@ -167,12 +152,6 @@ public sealed interface Effect {
     /** Cuts the power in the next write. */
     public TornTail() {
       this(0);
-    }
-
-    /** Leaves out the default, because earlier releases reject a field that they do not know. */
-    @Override
-    public Map<String, Object> parameters() {
-      return atFsync == 0 ? Map.of() : DiskEffect.super.parameters();
     }
   }
 
@@ -244,7 +223,7 @@ public sealed interface Effect {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Returns the other names of this effect, which chaos runs of earlier releases used. */
+    /** Returns the other names of this effect, which the admin API and schedules accept too. */
     public List<String> aliases() {
       return switch (this) {
         case SLOW_FORCE -> List.of("disk-slow");

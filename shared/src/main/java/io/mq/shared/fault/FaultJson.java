@@ -34,7 +34,7 @@ public final class FaultJson {
   private static final String RENEW = "renew";
   private static final String REMAINING = "remainingMillis";
 
-  /** Beside the list, by id, because older versions reject unknown fields in a fault. */
+  /** Beside the list, by id, because the reader of a fault rejects unknown fields. */
   private static final String EVIDENCE = "evidence";
 
   private FaultJson() {}

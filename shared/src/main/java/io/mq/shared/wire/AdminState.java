@@ -74,11 +74,6 @@ public record AdminState(
     boolean openToAll,
     Optional<Founding> founding) {
 
-  /** Nodes of earlier releases list no damaged files. */
-  public AdminState {
-    damagedFiles = damagedFiles == null ? List.of() : damagedFiles;
-  }
-
   /** Returns true if the node is a first member without data, which founds only on an order. */
   public boolean awaitsInit() {
     return lastTerm == 0

@@ -48,6 +48,15 @@ final class FaultJsonTest {
   }
 
   @Test
+  void a_fault_is_written_with_all_its_parameters_even_if_they_have_their_defaults() {
+    assertEquals(
+        "{\"rate\":0.5,\"calls\":0,\"keepsBytes\":false}",
+        Json.write(new Effect.FailForce(0.5).parameters()));
+    assertEquals("{\"calls\":0}", Json.write(new Effect.FullDisk().parameters()));
+    assertEquals("{\"atFsync\":0}", Json.write(new Effect.TornTail().parameters()));
+  }
+
+  @Test
   void reads_and_writes_renewals() throws IOException {
     FaultJson.Renewal renewal = new FaultJson.Renewal(List.of("f1", "f7"), 5_000);
 

@@ -70,7 +70,7 @@ final class LogTails implements AutoCloseable {
     try {
       tails.put(node.id(), new Tail(now, admin.log(node.node(), now.after(), LENGTH)));
     } catch (IOException e) {
-      // It has just stopped, or runs an older version. The next poll tells.
+      // It has just stopped. The next poll tells.
     }
   }
 

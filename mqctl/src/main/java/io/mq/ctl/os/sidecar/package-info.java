@@ -3,8 +3,8 @@
  * faults, their {@code Network} and the supervisors of their disks, and {@code ControlServer} takes
  * the requests of mqctl. The network is that of {@code ctl.os.proxy} or of {@code ctl.os.sandbox}.
  *
- * <p>Its files are {@code proxies.json} and {@code proxies.log}, and its command has the alias
- * {@code proxies}, because clusters and programs from earlier releases rely on those names.
+ * <p>Its files are {@code proxies.json} and {@code proxies.log}, because the folders of stored
+ * clusters and runs have those names.
  *
  * <p>Import rule: the JDK, {@code shared}, {@code ctl.support}, {@code ctl.os.disk}, {@code
  * ctl.os.point} and {@code ctl.os.clock}; neither the cluster's files nor the command line.
