@@ -159,13 +159,6 @@ public final class HttpRequest implements ReceivedRequest {
     return transport.headers().get(name);
   }
 
-  /** Returns a copy of all headers, each with its first value. */
-  public Map<String, String> headers() {
-    Map<String, String> all = new LinkedHashMap<>();
-    transport.headers().forEach(field -> all.putIfAbsent(field.getName(), field.getValue()));
-    return all;
-  }
-
   /** Returns the body. It is empty before the handler is called. A wait may drop it. */
   @Override
   public byte[] body() {
