@@ -15,7 +15,8 @@ import java.util.Optional;
 /**
  * Rejects the puts of one request whose {@code group} or {@code deduplicationId} neither the topic
  * nor any of its subscribers would honour. The producer would rely on an order, or on safe retries,
- * that it does not get. Not thread-safe.
+ * that it does not get. It also rejects a delay that the message would survive in none of them. Not
+ * thread-safe.
  */
 final class PutOptions {
 
@@ -32,7 +33,9 @@ final class PutOptions {
   static boolean areIn(Command command) {
     if (command.bare() instanceof Command.Put put) {
       for (Message message : put.messages()) {
-        if (message.group().isPresent() || message.deduplicationId().isPresent()) {
+        if (message.group().isPresent()
+            || message.deduplicationId().isPresent()
+            || message.delayMillis().orElse(0) > 0) {
           return true;
         }
       }
@@ -85,6 +88,12 @@ final class PutOptions {
             "deduplicationId would have no effect, because the topic does not deduplicate; set its"
                 + " deduplication to by_id, or leave the id out");
       }
+      if (message.delayMillis().isPresent()
+          && expiresEverywhere(message.delayMillis().getAsLong(), receivers)) {
+        return Optional.of(
+            "the message would expire before its delayMillis ends; shorten the delay, or raise the"
+                + " timeToLiveMillis of the topic");
+      }
       if (message.group().isEmpty()) {
         continue;
       }
@@ -102,5 +111,12 @@ final class PutOptions {
       }
     }
     return Optional.empty();
+  }
+
+  private static boolean expiresEverywhere(long delayMillis, List<Result.TopicInfo> receivers) {
+    List<TopicSettings> keepers =
+        receivers.stream().map(Result.TopicInfo::settings).filter(it -> !it.publishesOnly()).toList();
+    return !keepers.isEmpty()
+        && keepers.stream().allMatch(it -> SettingsJson.expiresWithin(delayMillis, it));
   }
 }

@@ -194,7 +194,7 @@ final class Requests {
       messages.add(
           new Message(
               optionalText(json, "group"),
-              optionalText(json, "deduplicationId"),
+              deduplicationId(json),
               json.has("delayMillis")
                   ? OptionalLong.of(json.number("delayMillis", 0, SettingsJson.MAX_DELAY_MILLIS))
                   : OptionalLong.empty(),
@@ -204,6 +204,17 @@ final class Requests {
                   : message(json.text("message"))));
     }
     return messages;
+  }
+
+  /** An unset variable gives every message the empty id, and all but the first would be dropped. */
+  private static Optional<String> deduplicationId(JsonObject json)
+      throws ApiException, JsonException {
+    Optional<String> id = optionalText(json, "deduplicationId");
+    if (id.equals(Optional.of(""))) {
+      throw ApiException.badRequest(
+          "deduplicationId must not be empty; give each message its own, or leave it out");
+    }
+    return id;
   }
 
   private static Optional<String> optionalText(JsonObject json, String name)
@@ -302,7 +313,15 @@ final class Requests {
   }
 
   /** Returns true if the client would lose the bytes of a binary message that it takes. */
-  static boolean onlyText(HttpRequest request) {
-    return "true".equalsIgnoreCase(request.header(Headers.ONLY_TEXT));
+  static boolean onlyText(HttpRequest request) throws ApiException {
+    String value = request.header(Headers.ONLY_TEXT);
+    if (value == null || value.equalsIgnoreCase("false")) {
+      return false;
+    }
+    if (!value.equalsIgnoreCase("true")) {
+      throw ApiException.badRequest(
+          "the header " + Headers.ONLY_TEXT + " must be true or false; got " + value);
+    }
+    return true;
   }
 }

@@ -81,6 +81,11 @@ final class SettingsJson {
       throw ApiException.badRequest(
           ACCEPTS_EXPIRED + " has no effect on an ordered topic; leave it out");
     }
+    if ((json.has(DELAY) || json.has(TIME_TO_LIVE)) && expiresWithin(after.delayMillis(), after)) {
+      throw ApiException.badRequest(
+          "every message would expire before its delay ends; make %s longer than %s"
+              .formatted(TIME_TO_LIVE, DELAY));
+    }
     if ((json.has(SOURCE) || json.has(PUBLISHES_ONLY))
         && after.source().isPresent()
         && after.publishesOnly()) {
@@ -89,6 +94,11 @@ final class SettingsJson {
               + " copied again; choose one of the two settings");
     }
     return after;
+  }
+
+  /** Returns true if no consumer could get a message, whose time to live counts from its put. */
+  static boolean expiresWithin(long delayMillis, TopicSettings settings) {
+    return settings.timeToLiveMillis() > 0 && settings.timeToLiveMillis() <= delayMillis;
   }
 
   private static TopicSettings apply(JsonObject json, TopicSettings before)

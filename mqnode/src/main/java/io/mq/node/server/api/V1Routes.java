@@ -349,6 +349,10 @@ final class V1Routes {
 
   private CompletableFuture<HttpResponse> lease(HttpRequest request)
       throws ApiException, JsonException {
+    if (Requests.onlyText(request)) {
+      throw ApiException.badRequest(
+          "the header " + Headers.ONLY_TEXT + " has no effect on a lease; remove it");
+    }
     return receive(request, LeaseFields.of(request).lease(Requests.topic(request)));
   }
 

@@ -22,6 +22,7 @@ final class StrictRequestsTest {
     node = new ApiFixture();
     answer("PUT /v1/topics/a", "");
     answer("PUT /v1/topics/fifo", "{'ordered':true,'deduplication':'by_id','delayMillis':5}");
+    answer("PUT /v1/topics/brief", "{'timeToLiveMillis':500}");
   }
 
   @AfterAll
@@ -88,6 +89,10 @@ final class StrictRequestsTest {
           POST | a/messages | {'messages':[{'message':'','deduplicationId':'1'}]} | not deduplicate
           POST | fifo/messages | {'messages':[{'message':'','group':'g','delayMillis':9}]} | order
           POST | fifo/messages | {'messages':[{'message':'','group':'g','delayMillis':0}]} | order
+          POST | fifo/messages | {'messages':[{'message':'','deduplicationId':''}]} | not be empty
+          POST | brief/messages | {'messages':[{'message':'','delayMillis':500}]} | would expire
+          PATCH | brief | {'delayMillis':500} | would expire
+          PATCH | fifo | {'timeToLiveMillis':5} | would expire
           PUT | b | {'max_messages':1} | did you mean maxMessages?
           PUT | b | {'soruce':'a'} | did you mean source?
           PUT | b | durable | JSON
@@ -102,6 +107,16 @@ final class StrictRequestsTest {
   void the_refusal_names_the_part(String method, String path, String body, String detail)
       throws Exception {
     assertRefused(answer(method + " /v1/topics/" + path, body), detail);
+  }
+
+  @Test
+  void a_wish_for_text_is_refused_where_it_would_still_get_a_binary_message() throws Exception {
+    assertRefused(
+        node.http.answer("POST", "/v1/topics/a/messages/take", "", "Mq-Only-Text", "1"),
+        "Mq-Only-Text must be true or false; got 1");
+    assertRefused(
+        node.http.answer("POST", "/v1/topics/a/messages/lease", "", "Mq-Only-Text", "true"),
+        "Mq-Only-Text has no effect");
   }
 
   @Test
@@ -133,6 +148,7 @@ final class StrictRequestsTest {
           DELETE /v1/topics/a/messages | null
           POST /v1/topics/a/messages | {'messages':[{'message':'','group':null}]}
           POST /v1/topics/fifo/messages | {'messages':[{'message':'','group':'g'}]}
+          POST /v1/topics/brief/messages | {'messages':[{'message':'','delayMillis':499}]}
           GET /v1/topics/a/?_=123 | ``
           PUT /message?x=1 | {'topic':'a','message':'m','mine':1}
           """)
