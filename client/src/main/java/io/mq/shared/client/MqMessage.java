@@ -3,6 +3,7 @@ package io.mq.shared.client;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -51,9 +52,24 @@ public final class MqMessage {
     return attempt;
   }
 
-  /** Returns the body, decoded as UTF-8. */
+  /**
+   * Returns the body, decoded as UTF-8.
+   *
+   * @throws IllegalStateException if it is not UTF-8. A handler that got a changed text would
+   *     succeed, and the original would be removed
+   */
   public String text() {
-    return new String(bytes, StandardCharsets.UTF_8);
+    return decode(bytes)
+        .orElseThrow(
+            () -> new IllegalStateException("message " + id + " is not UTF-8; read it with bytes()"));
+  }
+
+  /** Returns the text of a body; empty if it is not UTF-8. */
+  static Optional<String> decode(byte[] body) {
+    String text = new String(body, StandardCharsets.UTF_8);
+    boolean isIntact =
+        text.indexOf(0xFFFD) < 0 || Arrays.equals(body, text.getBytes(StandardCharsets.UTF_8));
+    return isIntact ? Optional.of(text) : Optional.empty();
   }
 
   /** Returns a copy of the body. */

@@ -56,8 +56,24 @@ public final class MqSession implements AutoCloseable {
    * A message that returns to the queue unless it is acknowledged in time.
    *
    * @param receipt to acknowledge or return it; empty if the message was removed
+   * @param text null for a message that is not UTF-8
    */
-  public record LeasedMessage(String receipt, String text) {}
+  public record LeasedMessage(String receipt, String text) {
+
+    /**
+     * Returns the body.
+     *
+     * @throws IllegalStateException if it is not UTF-8, so that no program acknowledges a message
+     *     of which it has only a changed text
+     */
+    @Override
+    public String text() {
+      if (text == null) {
+        throw new IllegalStateException("the message is not UTF-8; lease it with leaseBytes");
+      }
+      return text;
+    }
+  }
 
   /** A message that stays in its topic. */
   public record PeekedMessage(long id, String text) {}
@@ -263,7 +279,7 @@ public final class MqSession implements AutoCloseable {
                     .map(
                         each ->
                             new LeasedMessage(
-                                each.receipt(), new String(each.bytes(), StandardCharsets.UTF_8)))
+                                each.receipt(), MqMessage.decode(each.bytes()).orElse(null)))
                     .toList());
   }
 

@@ -1,5 +1,6 @@
 package io.mq.node.main;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static io.mq.node.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -356,5 +357,30 @@ final class SharedRequestsTest {
     }
 
     assertTrue(http.call("POST", "/v1/topics/t/messages/take", null).body().contains("/w=="));
+  }
+
+  @Test
+  void a_binary_message_has_no_text_that_a_program_could_take_for_it() throws Exception {
+    start(replica -> replica);
+    cluster
+        .client(1)
+        .call(
+            "POST",
+            "/v1/topics/t/messages",
+            "{\"messagesBase64\":[\"/w==\"]}",
+            "Content-Type",
+            "application/json");
+    done(session.put("t", "\ufffd"));
+
+    List<MqSession.LeasedMessage> leased = done(session.lease("t", 2, 60_000));
+    assertThrows(IllegalStateException.class, leased.getFirst()::text);
+    assertEquals("\ufffd", leased.getLast().text());
+
+    done(session.returnMessages("t", leased.stream().map(it -> it.receipt()).toList()));
+    CompletableFuture<String> handled = new CompletableFuture<>();
+    try (var _ = client.consume("t", message -> handled.complete(message.id() + message.text()))) {
+      assertEquals("2\ufffd", handled.get());
+    }
+    assertEquals(1, done(session.topic("t")).bytes());
   }
 }
