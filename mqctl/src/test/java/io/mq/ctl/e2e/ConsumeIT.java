@@ -103,6 +103,47 @@ class ConsumeIT {
   }
 
   @Test
+  void given_a_socket_as_stdout_then_what_its_reader_has_not_read_stays() throws Exception {
+    mqctl.run(lines(300), "put", "t", "-").done();
+    // The pipes of Node.js and ksh are such sockets.
+    Files.writeString(
+        folder.resolve("reader.py"),
+        """
+        import socket, subprocess, sys
+        ours, theirs = socket.socketpair()
+        child = subprocess.Popen(["mqctl", *sys.argv[2:]], stdout=theirs)
+        theirs.close()
+        print(ours.recv(int(sys.argv[1]), socket.MSG_WAITALL).decode(), end="")
+        ours.recv(1, socket.MSG_PEEK)
+        ours.close()
+        child.wait()
+        """);
+
+    Ended dying = mqctl.shell(folder, "python3 reader.py 2 consume t");
+    Ended rest = mqctl.shell(folder, "python3 reader.py 9999 get t -n 300");
+
+    assertEquals(lines(300), dying.out() + rest.out());
+    assertEquals("", rest.err());
+    assertEquals(1, mqctl.run("get t").status());
+  }
+
+  @Test
+  void given_an_attribute_twice_then_put_drops_neither_value() {
+    Ended put = mqctl.run("put t hello --attribute to=ann --attribute to=bob");
+
+    assertEquals("mqctl: --attribute to is repeated; give each name once.\n", put.err());
+    assertEquals(2, put.status());
+  }
+
+  @Test
+  void given_a_key_that_running_nodes_would_not_get_then_cluster_up_fails() throws Exception {
+    Ended up = mqctl.shell(folder, "MQ_SQS_CREDENTIALS=any:secret mqctl cluster up");
+
+    assertTrue(up.err().contains("would not get MQ_SQS_CREDENTIALS"), up.toString());
+    assertEquals(2, up.status());
+  }
+
+  @Test
   void given_a_reader_slower_than_the_lease_then_no_other_gets_its_message() throws Exception {
     String largerThanThePipe = "x".repeat(200_000);
     mqctl.run(largerThanThePipe, "put", "t", "-").done();

@@ -1,10 +1,10 @@
 package io.mq.node.main;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static io.mq.node.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.main.ClusterWithUsers.Call;

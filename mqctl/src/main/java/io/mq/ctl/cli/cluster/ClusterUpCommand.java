@@ -32,6 +32,7 @@ import io.mq.ctl.cluster.kube.Pods;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.HelmRelease;
+import io.mq.ctl.cluster.state.NodeSetup;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.backup.BackupSummary;
@@ -273,6 +274,20 @@ final class ClusterUpCommand extends BaseCommand {
                   + " delete the cluster and its data with mqctl cluster down %1$s --purge.")
               .formatted(cluster, String.join(", ", changed)));
     }
+    if (state.runsMqnode() && hasOtherKey(state.setup()) && StateHome.isRunning(folder)) {
+      throw ClusterException.usage(
+          ("cluster %s is running, so its nodes would not get %s. Unset the variable; to require"
+                  + " credentials, add --users.")
+              .formatted(cluster, NodeSetup.SQS_VARIABLE));
+    }
+  }
+
+  /** A node reads its key for SQS only when it starts. The key of a cluster file comes first. */
+  private boolean hasOtherKey(NodeSetup setup) {
+    String given = context().environment().getOrDefault(NodeSetup.SQS_VARIABLE, "");
+    return !given.isEmpty()
+        && setup.sqsCredentials().isEmpty()
+        && !given.equals(setup.environment().get(NodeSetup.SQS_VARIABLE));
   }
 
   /** A node reads its option for users only when it starts. */

@@ -8,11 +8,15 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Stdout as a pipe, which tells how much of an output its reader has taken. */
+/**
+ * Stdout as a pipe or a {@link StdoutSocket}, which tells how much of an output its reader has
+ * taken.
+ */
 public final class Pipe {
 
   private static final int FILE_TYPE = 0xf000;
   private static final int FIFO = 0x1000;
+  private static final int SOCKET = 0xc000;
 
   /** What an empty pipe takes without blocking. */
   private static final int CAPACITY = 65_536;
@@ -22,6 +26,7 @@ public final class Pipe {
 
   private final StandardStream stdout;
   private final byte[] output;
+  private final boolean isSocket = isSocket();
   private int written;
   private int read;
 
@@ -33,17 +38,24 @@ public final class Pipe {
 
   /** Returns whether a writer is stdout, and that is a pipe. */
   public static boolean is(PrintWriter out) {
+    return out instanceof StandardStream && (fileType() == FIFO || isSocket());
+  }
+
+  private static boolean isSocket() {
+    return fileType() == SOCKET && System.getProperty("os.name").equals("Linux");
+  }
+
+  private static int fileType() {
     try {
-      return out instanceof StandardStream
-          && ((int) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & FILE_TYPE) == FIFO;
+      return (int) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & FILE_TYPE;
     } catch (IOException e) {
-      return false; // It is closed, which the first write reports.
+      return 0; // It is closed, which the first write reports.
     }
   }
 
   /** Writes the next part if the pipe is empty, so that a slow reader does not block the caller. */
   public void refill() {
-    if (written < output.length && unread() == 0) {
+    if (written < output.length && isEmpty()) {
       read = written;
       int length = Math.min(CAPACITY, output.length - written);
       stdout.writeBytes(output, written, length);
@@ -53,8 +65,16 @@ public final class Pipe {
 
   /** Returns how many bytes the reader has taken. Other writers can only make the number lower. */
   public int bytesRead() {
-    read = Math.max(read, written - unread());
+    if (!isSocket) {
+      read = Math.max(read, written - unread());
+    } else if (isEmpty()) {
+      read = written;
+    }
     return read;
+  }
+
+  private boolean isEmpty() {
+    return isSocket ? StdoutSocket.isAllRead() : unread() == 0;
   }
 
   private static int unread() {

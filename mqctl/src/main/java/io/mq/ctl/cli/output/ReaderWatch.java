@@ -34,7 +34,12 @@ public final class ReaderWatch implements AutoCloseable {
 
   /** Returns whether the reader of stdout has ended. Writes nothing. */
   public static boolean hasEnded(PrintWriter out) {
-    return out.checkError() || (out instanceof StandardStream && Poll.isStdoutClosed());
+    return out.checkError()
+        || (out instanceof StandardStream && Poll.has(Poll.POLLERR | Poll.POLLHUP));
+  }
+
+  static boolean hasStdoutFailed() {
+    return Poll.has(Poll.POLLERR);
   }
 
   private void watch() {
@@ -74,7 +79,8 @@ public final class ReaderWatch implements AutoCloseable {
   private static final class Poll {
 
     private static final int STDOUT = 1;
-    private static final int POLLERR_OR_POLLHUP = 0x8 | 0x10;
+    private static final int POLLERR = 0x8;
+    private static final int POLLHUP = 0x10;
     private static final long POLLFD_BYTES = 8;
     private static final long REVENTS_OFFSET = 6;
 
@@ -85,12 +91,12 @@ public final class ReaderWatch implements AutoCloseable {
                 Linker.nativeLinker().defaultLookup().findOrThrow("poll"),
                 FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT));
 
-    static boolean isStdoutClosed() {
+    static boolean has(int events) {
       try (Arena arena = Arena.ofConfined()) {
         MemorySegment pollfd = arena.allocate(POLLFD_BYTES, Integer.BYTES);
         pollfd.set(JAVA_INT, 0, STDOUT);
         int ready = (int) POLL.invokeExact(pollfd, 1L, 0);
-        return ready > 0 && (pollfd.get(JAVA_SHORT, REVENTS_OFFSET) & POLLERR_OR_POLLHUP) != 0;
+        return ready > 0 && (pollfd.get(JAVA_SHORT, REVENTS_OFFSET) & events) != 0;
       } catch (Throwable e) {
         throw new IllegalStateException("cannot poll stdout", e);
       }

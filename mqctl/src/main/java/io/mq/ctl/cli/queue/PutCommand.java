@@ -228,7 +228,10 @@ public final class PutCommand extends ClientCommand {
       if (equals < 0) {
         throw ClusterException.usage("--attribute must be NAME=VALUE; got " + attribute + ".");
       }
-      split.put(attribute.substring(0, equals), attribute.substring(equals + 1));
+      String name = attribute.substring(0, equals);
+      if (split.put(name, attribute.substring(equals + 1)) != null) {
+        throw ClusterException.usage("--attribute " + name + " is repeated; give each name once.");
+      }
     }
     return split;
   }

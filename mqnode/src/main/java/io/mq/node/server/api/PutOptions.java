@@ -115,7 +115,10 @@ final class PutOptions {
 
   private static boolean expiresEverywhere(long delayMillis, List<Result.TopicInfo> receivers) {
     List<TopicSettings> keepers =
-        receivers.stream().map(Result.TopicInfo::settings).filter(it -> !it.publishesOnly()).toList();
+        receivers.stream()
+            .map(Result.TopicInfo::settings)
+            .filter(it -> !it.publishesOnly())
+            .toList();
     return !keepers.isEmpty()
         && keepers.stream().allMatch(it -> SettingsJson.expiresWithin(delayMillis, it));
   }
