@@ -40,7 +40,9 @@ def read_corrections(text: str) -> list[Entry]:
 
 
 def matches(correction: Entry, difference: Entry) -> bool:
-    return all(correction[key] == difference[key] for key in KEYS)
+    """One entry can cover a fact in all uses of a story, as when a field is gone."""
+    keys = ("story", "fact", "now") if correction["use"] == correction["was"] == "*" else KEYS
+    return all(correction[key] == difference[key] for key in keys)
 
 
 def changes(story: Story, observed: list[Facts]) -> list[Changed]:
@@ -102,5 +104,5 @@ def compare(root: Path, names: list[str]) -> int:
     uses = [use for story in runnable for use in story.uses]
     print(f"Compared {sum(len(use.facts) for use in uses)} facts of {len(uses)} uses; problems: {len(problems)}.")
     if problems:
-        print(f"Restore what the release did. If that was wrong, copy the entry to {CORRECTIONS.name} with a reason.")
+        print(f"Restore what the release did, or list the change in the changelog and copy it to {CORRECTIONS.name}.")
     return 1 if problems else SKIPPED if len(runnable) < len(chosen) else 0

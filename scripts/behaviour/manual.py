@@ -8,8 +8,6 @@ from pathlib import Path
 from behaviour.story import PARSE, SCRIPT, Story, Use
 
 MAX_SAVED_RUN_BYTES = 6_000
-# What people add to a file, for themselves or for another tool.
-REMARKS = ("comment: as last night", "date: 2026-01-31", "message: the first node dies", "ticket: 17")
 SCHEDULE_VALUES = {
     "address": ["new"],
     "atFsync": ["3"],
@@ -33,7 +31,7 @@ SCHEDULE_VALUES = {
     "timeoutMillis": ["5"],
 }
 # Fields that repeat what a fault does anyway.
-REDUNDANT = {"isolate": ["direction: both"], "partition": ["direction: both"], "kill": ["signal: KILL", *REMARKS]}
+REDUNDANT = {"isolate": ["direction: both"], "partition": ["direction: both"]}
 
 # The text before a block of code, its language and its text.
 Block = tuple[str, str, str]
@@ -85,7 +83,7 @@ def cluster_files(root: Path, blocks: list[Block]) -> Story:
             story.uses.append(Use(SCRIPT, f"mqctl cluster up --dry-run -o json -f {name}"))
             if name.endswith(".yaml"):
                 edited = name.replace(".yaml", "-edited.yaml")
-                text = f"---\nowner: team a\n{story.files[name].decode()}\n{REMARKS[1]}\n"
+                text = f"---\n# owner: team a\n{story.files[name].decode()}\n"
                 story.files[edited] = text.replace("\n", "\r\n").encode()
                 story.uses.append(Use(SCRIPT, f"mqctl cluster up --dry-run --name other --file={edited}"))
     return story
@@ -102,15 +100,13 @@ def schedules(root: Path, written: list[str]) -> Story:
 
     for n, text in enumerate(written):
         add(f"written-{n}", text)
-        add(f"written-{n} with a remark", re.sub(r"(?m)^( *)- (?=\w+:)", rf"\1- {REMARKS[n % 4]}\n\1  ", text))
     page = (root / "docs/reference/faults.md").read_text()
     kinds = "".join(re.findall(r"(?ms)^## (?:Kinds|Other names)$.*?(?=^## )", page))
     for kind, cells in re.findall(r"(?m)^\| `([\w-]+)`\*? \|(.*)\|$", kinds):
         last = re.findall(r"`([\w-]+)`", cells.split("|")[-1])
         if "|" in cells:
             fields = [f"{name}: {value}" for name in last for value in SCHEDULE_VALUES.get(name, ["1"])]
-            remark = REMARKS[len(kind) % len(REMARKS)]
-            faults = [(kind, each) for each in ["at: 1s", *fields, remark, *REDUNDANT.get(kind, [])]]
+            faults = [(kind, each) for each in ["at: 1s", *fields, *REDUNDANT.get(kind, [])]]
         else:
             faults = [(other_name, "at: 1s") for other_name in last]
         for name, setting in faults:

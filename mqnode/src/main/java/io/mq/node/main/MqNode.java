@@ -47,8 +47,6 @@ public final class MqNode implements Callable<Integer> {
   static final String TOKEN_VARIABLE = NodeSecrets.ADMIN_TOKEN;
   static final String SQS_VARIABLE = "MQ_SQS_CREDENTIALS";
   static final String BOOTSTRAP_VARIABLE = "MQ_BOOTSTRAP";
-
-  /** Not a value of {@link #BOOTSTRAP_VARIABLE}, because 0.4 must start with the same files. */
   static final String WAIT_VARIABLE = "MQ_WAIT_FOR_INIT";
 
   /**

@@ -15,6 +15,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -149,6 +150,8 @@ class SavedDescriptionTest {
     assertEquals(
         List.of(24_001, 24_002, 24_003), state.nodes().stream().map(NodeRecord::port).toList());
     Map<String, Object> again = Json.parse(ClusterStateJson.write(state)).fields();
-    Json.parse(saved).fields().forEach((name, value) -> assertEquals(value, again.get(name), name));
+    Map<String, Object> expected = new HashMap<>(Json.parse(saved).fields());
+    expected.put("version", 2L);
+    expected.forEach((name, value) -> assertEquals(value, again.get(name), name));
   }
 }

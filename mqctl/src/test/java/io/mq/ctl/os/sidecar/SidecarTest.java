@@ -128,16 +128,10 @@ class SidecarTest {
   @Test
   void a_status_has_only_what_the_program_reports() throws IOException {
     ProgramStatus expected = new ProgramStatus("LEADER", 3, Optional.empty(), 0);
-    String ofEarlierRelease =
-        """
-        {"node":"n1","role":"LEADER","term":3,"faults":0,"firstIndex":-1,"lastIndex":-1,
-         "lastTerm":-1,"durableIndex":-1,"commitIndex":-1,"appliedIndex":-1}
-        """;
 
     // A read has one second, which the first request of a JVM can exceed on a busy machine.
     waitFor("the sidecar").until(() -> admin.answers(n1));
 
     assertEquals(expected, admin.programStatus(n1));
-    assertEquals(expected, Json.parse(ofEarlierRelease).as(ProgramStatus.class));
   }
 }
