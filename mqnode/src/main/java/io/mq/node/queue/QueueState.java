@@ -43,7 +43,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * The replicated state machine: all topics and sessions. It holds no bodies of messages, only
@@ -294,7 +293,7 @@ public class QueueState {
                   new Result.Topics(topics.originsOf(target).map(t -> t.info(atMillis)).toList()));
       case Query.ListReceivers(String name) ->
           new Result.Topics(
-              Stream.ofNullable(topics.get(name))
+              Optional.ofNullable(topics.get(name)).stream()
                   .flatMap(topics::withSubscribers)
                   .map(t -> t.info(atMillis))
                   .toList());

@@ -40,6 +40,7 @@ public final class JdkMethods implements TeaVMPlugin, ClassHolderTransformer {
     return switch (method.getName()) {
       case "getLong" -> "java.nio.ByteBufferImpl";
       case "slice", "mismatch" -> "java.nio.ByteBuffer";
+      case "maxMemory" -> "java.lang.Runtime";
       default -> "java.util.Collections";
     };
   }

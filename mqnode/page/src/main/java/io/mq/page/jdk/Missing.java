@@ -38,6 +38,13 @@ public final class Missing {
         : (second << 32) | (first & 0xFFFFFFFFL);
   }
 
+  /**
+   * {@link Runtime#maxMemory}, by which caches are sized. A browser does not tell its own limit.
+   */
+  public static long maxMemory(Runtime runtime) {
+    return 256L << 20;
+  }
+
   /** {@link java.util.Collections#unmodifiableSortedSet}, but the result can be modified. */
   public static <T> SortedSet<T> unmodifiableSortedSet(SortedSet<T> set) {
     return set;
