@@ -17,8 +17,8 @@ import java.util.function.Predicate;
  * Answers DNS queries (RFC 1035) for the names of containers as Docker does: with the addresses of
  * all running containers that have the name, in random order. Thread-safe.
  *
- * <p>A library would cost more than it saves. Loading dnsjava 3.7.1 takes about 65 ms of processor
- * time at the first query, where this class takes 4, and a search starts new sidecars all the time.
+ * <p>A library would cost more than it saves. Loading dnsjava 3.7.1 takes about 50 ms of processor
+ * time at the first query, where this class takes 3, and a search starts new sidecars all the time.
  */
 final class Zone {
 

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * An HTTP/1 answer on its way. Its status says little until its body has arrived, too: a proxy has
  * long sent its 200 when the service behind it dies.
  *
- * <p>Jetty's parser would need 3 µs less for each answer. But loading it takes over 100 ms of
+ * <p>Jetty's parser would need 3 µs less for each answer. But loading it takes about 75 ms of
  * processor time, during which the first answer to a test would wait in each new sidecar.
  */
 final class HttpAnswer {
