@@ -152,7 +152,8 @@ class ImportRulesTest {
   @Test
   void only_the_launcher_of_a_chaos_run_knows_what_system_it_tests() {
     DescribedPredicate<JavaClass> outer =
-        resideInAPackage("io.mq.ctl.chaos.[launch|report|session|adapters]..");
+        resideInAPackage(
+            "io.mq.ctl.chaos.[drive.launch|words.report|drive.session|drive.adapters]..");
     noClasses()
         .that(resideInAPackage("io.mq.ctl.chaos..").and(not(outer)))
         .should()
@@ -204,7 +205,7 @@ class ImportRulesTest {
                         Thread.class, System.class, Timer.class, Random.class, Scanner.class)))
             .or(
                 resideInAnyPackage(
-                    "io.mq.ctl.chaos.[faults|evidence|verdict]",
+                    "io.mq.ctl.chaos.[faults|events|judge]",
                     "io.mq.ctl.os.[point|disk]",
                     "io.mq.ctl.support.finding")));
   }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
-import io.mq.ctl.chaos.report.JunitXml;
+import io.mq.ctl.chaos.words.report.JunitXml;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

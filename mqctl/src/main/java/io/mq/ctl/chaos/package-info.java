@@ -7,26 +7,26 @@
  *
  * <h2>Plugging in</h2>
  *
- * <p><b>A system.</b> Implement {@link io.mq.ctl.chaos.system.SystemUnderTest}, and choose it in
- * {@code ctl.chaos.adapters.Systems}:
+ * <p><b>A system.</b> Implement {@link io.mq.ctl.chaos.drive.system.SystemUnderTest}, and choose it
+ * in {@code ctl.chaos.drive.adapters.Systems}:
  *
  * <ol>
- *   <li>{@link io.mq.ctl.chaos.system.SystemUnderTest#traits} says what it offers to faults.
- *   <li>{@link io.mq.ctl.chaos.system.SystemUnderTest#status} tells which nodes are up and who
- *       leads.
- *   <li>{@link io.mq.ctl.chaos.load.Connector#connect} connects a client, which performs one
+ *   <li>{@link io.mq.ctl.chaos.drive.system.SystemUnderTest#traits} says what it offers to faults.
+ *   <li>{@link io.mq.ctl.chaos.drive.system.SystemUnderTest#status} tells which nodes are up and
+ *       who leads.
+ *   <li>{@link io.mq.ctl.chaos.drive.load.Connector#connect} connects a client, which performs one
  *       operation at a time and answers {@code OK}, {@code FAIL} (it certainly had no effect) or
  *       {@code UNKNOWN}.
  *   <li>{@code start}, {@code stop}, {@code pause}, {@code resume}, {@code inject} and {@code heal}
  *       carry out the faults. A system of processes extends {@code
- *       ctl.chaos.adapters.base.ClusterSystem}, which has all of them.
+ *       ctl.chaos.drive.adapters.base.ClusterSystem}, which has all of them.
  * </ol>
  *
  * <p><b>A fault.</b> See {@link io.mq.ctl.chaos.faults}.
  *
- * <p><b>A kind of evidence.</b> See {@link io.mq.ctl.chaos.evidence}.
+ * <p><b>A kind of evidence.</b> See {@link io.mq.ctl.chaos.events}.
  *
- * <p><b>A rule for verdicts.</b> See {@link io.mq.ctl.chaos.verdict}.
+ * <p><b>A rule for verdicts.</b> See {@link io.mq.ctl.chaos.judge}.
  *
  * <p><b>A workload.</b> See {@link io.mq.ctl.checker.workload}.
  */

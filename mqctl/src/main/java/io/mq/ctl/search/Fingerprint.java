@@ -1,6 +1,6 @@
 package io.mq.ctl.search;
 
-import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.support.Escape;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

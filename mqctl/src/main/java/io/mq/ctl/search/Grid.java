@@ -1,5 +1,10 @@
 package io.mq.ctl.search;
 
+import io.mq.ctl.chaos.drive.launch.ChaosLauncher;
+import io.mq.ctl.chaos.drive.schedule.Schedule;
+import io.mq.ctl.chaos.drive.system.Need;
+import io.mq.ctl.chaos.drive.system.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.chaos.faults.Cue;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
@@ -12,11 +17,6 @@ import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.chaos.faults.SupportedFaults;
-import io.mq.ctl.chaos.launch.ChaosLauncher;
-import io.mq.ctl.chaos.schedule.Schedule;
-import io.mq.ctl.chaos.system.Need;
-import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
-import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.checker.workload.Availability;
 import io.mq.ctl.os.point.PointPattern;
 import io.mq.ctl.search.model.Layout;

@@ -1,11 +1,11 @@
 package io.mq.ctl.search;
 
+import io.mq.ctl.chaos.drive.launch.ChaosLauncher;
+import io.mq.ctl.chaos.drive.run.RunSpec;
+import io.mq.ctl.chaos.drive.tests.TestPlan;
+import io.mq.ctl.chaos.drive.trial.Subject;
+import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.launch.ChaosLauncher;
-import io.mq.ctl.chaos.run.RunSpec;
-import io.mq.ctl.chaos.tests.TestPlan;
-import io.mq.ctl.chaos.trial.Subject;
-import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.cluster.config.Container;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.search.InputList.Setting;

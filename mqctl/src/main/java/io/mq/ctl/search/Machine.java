@@ -1,8 +1,8 @@
 package io.mq.ctl.search;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.mq.ctl.chaos.nemesis.Recovery;
-import io.mq.ctl.chaos.nemesis.StarvationMeter;
+import io.mq.ctl.chaos.drive.nemesis.Recovery;
+import io.mq.ctl.chaos.drive.nemesis.StarvationMeter;
 import io.mq.ctl.search.order.Lanes;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

@@ -1,7 +1,7 @@
 package io.mq.ctl.search;
 
+import io.mq.ctl.chaos.drive.trial.Subject;
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.config.Container;
 import io.mq.ctl.cluster.config.Fields;

@@ -1,6 +1,6 @@
 package io.mq.ctl.search;
 
-import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.search.loop.Saved;
 import io.mq.ctl.search.model.Layout;
 import io.mq.shared.json.Json;

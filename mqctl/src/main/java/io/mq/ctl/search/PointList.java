@@ -1,16 +1,16 @@
 package io.mq.ctl.search;
 
-import io.mq.ctl.chaos.evidence.Cued;
-import io.mq.ctl.chaos.evidence.Evidence;
-import io.mq.ctl.chaos.evidence.UsualErrors;
+import io.mq.ctl.chaos.drive.launch.ChaosLauncher;
+import io.mq.ctl.chaos.drive.launch.Choices;
+import io.mq.ctl.chaos.drive.launch.Testbed;
+import io.mq.ctl.chaos.drive.run.RunResult;
+import io.mq.ctl.chaos.drive.schedule.Schedule;
+import io.mq.ctl.chaos.drive.trial.Trial;
+import io.mq.ctl.chaos.events.Cued;
+import io.mq.ctl.chaos.events.Evidence;
+import io.mq.ctl.chaos.events.UsualErrors;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Open;
-import io.mq.ctl.chaos.launch.ChaosLauncher;
-import io.mq.ctl.chaos.launch.Choices;
-import io.mq.ctl.chaos.launch.Testbed;
-import io.mq.ctl.chaos.run.RunResult;
-import io.mq.ctl.chaos.schedule.Schedule;
-import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.os.point.Point;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Pace;

@@ -1,7 +1,7 @@
 package io.mq.ctl.search;
 
-import io.mq.ctl.chaos.evidence.Course;
-import io.mq.ctl.chaos.evidence.Evidence;
+import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.Evidence;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Service;
 import io.mq.ctl.search.model.Topology;

@@ -1,8 +1,8 @@
 package io.mq.ctl.search;
 
-import io.mq.ctl.chaos.launch.ChaosLauncher;
-import io.mq.ctl.chaos.launch.Choices;
-import io.mq.ctl.chaos.trial.Trial;
+import io.mq.ctl.chaos.drive.launch.ChaosLauncher;
+import io.mq.ctl.chaos.drive.launch.Choices;
+import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Loop;

@@ -1,12 +1,12 @@
 package io.mq.ctl.search;
 
-import io.mq.ctl.chaos.evidence.Course;
-import io.mq.ctl.chaos.evidence.LoggedError;
-import io.mq.ctl.chaos.evidence.TimedLogs;
-import io.mq.ctl.chaos.run.UserSources;
-import io.mq.ctl.chaos.story.FaultSpan;
-import io.mq.ctl.chaos.verdict.Facts;
-import io.mq.ctl.chaos.verdict.ForgottenTerms;
+import io.mq.ctl.chaos.drive.run.UserSources;
+import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.LoggedError;
+import io.mq.ctl.chaos.events.TimedLogs;
+import io.mq.ctl.chaos.judge.Facts;
+import io.mq.ctl.chaos.judge.ForgottenTerms;
+import io.mq.ctl.chaos.words.FaultSpan;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.search.model.NodeError;

@@ -1,14 +1,14 @@
 package io.mq.ctl.search;
 
-import io.mq.ctl.chaos.evidence.BugWatch.BugLine;
-import io.mq.ctl.chaos.evidence.Course;
-import io.mq.ctl.chaos.evidence.ExitWatch;
-import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
-import io.mq.ctl.chaos.evidence.NodeWitness.MissingNode;
-import io.mq.ctl.chaos.evidence.SeenFailure;
-import io.mq.ctl.chaos.verdict.Facts;
-import io.mq.ctl.chaos.verdict.RunVerdict;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.events.BugWatch.BugLine;
+import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.ExitWatch;
+import io.mq.ctl.chaos.events.ExitWatch.Exit;
+import io.mq.ctl.chaos.events.NodeWitness.MissingNode;
+import io.mq.ctl.chaos.events.SeenFailure;
+import io.mq.ctl.chaos.judge.Facts;
+import io.mq.ctl.chaos.judge.RunVerdict;
+import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;

@@ -1,6 +1,6 @@
 package io.mq.ctl.search;
 
-import io.mq.ctl.chaos.launch.Testbed;
+import io.mq.ctl.chaos.drive.launch.Testbed;
 import io.mq.ctl.search.Trials.Habits;
 import io.mq.ctl.search.model.Job;
 import io.mq.ctl.search.model.Result;

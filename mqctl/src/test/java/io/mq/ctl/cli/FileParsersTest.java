@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.Cases;
+import io.mq.ctl.chaos.drive.schedule.ScheduleFile;
 import io.mq.ctl.chaos.faults.SupportedFaults;
-import io.mq.ctl.chaos.schedule.ScheduleFile;
 import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.config.ClusterFileReader;
 import io.mq.ctl.cluster.config.OtherProgram;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
-import io.mq.ctl.chaos.evidence.ClockWitness;
+import io.mq.ctl.chaos.events.ClockWitness;
 import io.mq.ctl.e2e.Tool.Ended;
 import io.mq.shared.json.Json;
 import java.io.IOException;

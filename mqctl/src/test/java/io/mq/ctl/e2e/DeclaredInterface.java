@@ -177,7 +177,7 @@ final class DeclaredInterface implements AutoCloseable {
       }
     }
     names("accepted findings", "ctl.support.finding.AcceptedEntry", "FIELDS");
-    names("schedule", "ctl.chaos.schedule.ScheduleFile", "KNOWN");
+    names("schedule", "ctl.chaos.drive.schedule.ScheduleFile", "KNOWN");
     names("schedule faults", "ctl.chaos.faults.PlannedFault", "FIELDS");
     names("node configuration", "shared.config.NodeConfigReader", "FIELDS");
     names("node configuration addresses", "shared.config.NodeConfigReader", "ADDRESS_FIELDS");

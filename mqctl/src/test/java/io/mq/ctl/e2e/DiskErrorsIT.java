@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
-import io.mq.ctl.chaos.evidence.Cued;
-import io.mq.ctl.chaos.evidence.DiskWitness;
-import io.mq.ctl.chaos.evidence.Evidence;
-import io.mq.ctl.chaos.evidence.NodeWitness;
-import io.mq.ctl.chaos.files.RunFolder;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.events.Cued;
+import io.mq.ctl.chaos.events.DiskWitness;
+import io.mq.ctl.chaos.events.Evidence;
+import io.mq.ctl.chaos.events.NodeWitness;
+import io.mq.ctl.chaos.judge.Symptom;
+import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.e2e.Tool.Ended;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
-import io.mq.ctl.chaos.evidence.FaultOutcome;
-import io.mq.ctl.chaos.evidence.NodeWitness;
+import io.mq.ctl.chaos.events.FaultOutcome;
+import io.mq.ctl.chaos.events.NodeWitness;
 import io.mq.ctl.e2e.Tool.Ended;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;

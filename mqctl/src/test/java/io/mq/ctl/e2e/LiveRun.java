@@ -3,12 +3,12 @@ package io.mq.ctl.e2e;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.evidence.Observation;
-import io.mq.ctl.chaos.files.RunFolder;
-import io.mq.ctl.chaos.verdict.RecordedRuns;
-import io.mq.ctl.chaos.verdict.Rules;
-import io.mq.ctl.chaos.verdict.RunVerdict;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.events.Observation;
+import io.mq.ctl.chaos.judge.RecordedRuns;
+import io.mq.ctl.chaos.judge.Rules;
+import io.mq.ctl.chaos.judge.RunVerdict;
+import io.mq.ctl.chaos.judge.Symptom;
+import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.e2e.Tool.Ended;
 import java.io.IOException;
 import java.nio.file.Path;

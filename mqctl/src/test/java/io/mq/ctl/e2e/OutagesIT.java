@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
-import io.mq.ctl.chaos.evidence.Course;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.e2e.Tool.Ended;
 import java.io.IOException;
 import java.nio.file.Files;

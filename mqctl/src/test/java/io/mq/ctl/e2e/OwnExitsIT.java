@@ -2,8 +2,8 @@ package io.mq.ctl.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.evidence.ExitWatch;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.events.ExitWatch;
+import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.e2e.Tool.Ended;
 import java.nio.file.Files;
 import java.nio.file.Path;

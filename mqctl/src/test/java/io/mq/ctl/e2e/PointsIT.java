@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
-import io.mq.ctl.chaos.evidence.Cued;
+import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.e2e.Tool.Ended;
 import io.mq.junit.Fault;
 import io.mq.junit.MqCluster;

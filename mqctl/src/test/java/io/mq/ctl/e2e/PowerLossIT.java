@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
-import io.mq.ctl.chaos.evidence.DiskWitness;
-import io.mq.ctl.chaos.evidence.NodeWitness;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.events.DiskWitness;
+import io.mq.ctl.chaos.events.NodeWitness;
+import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.e2e.Tool.Ended;
 import io.mq.shared.json.Json;
 import java.io.IOException;

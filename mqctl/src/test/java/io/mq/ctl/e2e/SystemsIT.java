@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mq.ctl.RequiredProgram;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.e2e.Tool.Ended;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryEvent.FaultEvent;

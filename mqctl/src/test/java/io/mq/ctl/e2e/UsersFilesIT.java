@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.e2e.Tool.Ended;
 import java.io.IOException;
 import java.nio.file.Files;

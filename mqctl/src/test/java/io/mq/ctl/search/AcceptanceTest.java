@@ -12,9 +12,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.evidence.SeenFailure;
+import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.report.JunitFile;
+import io.mq.ctl.chaos.words.report.JunitFile;
 import io.mq.ctl.search.Model.Effect;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Result;

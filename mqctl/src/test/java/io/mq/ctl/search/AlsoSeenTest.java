@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.verdict.RaftCoverage;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.judge.RaftCoverage;
+import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.loop.Observations;
 import io.mq.ctl.search.model.NodeError;
 import io.mq.ctl.search.model.Observed;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.evidence.SeenFailure;
+import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.search.Model.Effect;
 import io.mq.ctl.search.SimulatedSearch.Running;

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.Model.Effect;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Result;

@@ -8,9 +8,9 @@ import static io.mq.ctl.search.Stories.soundShop;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.evidence.SeenFailure;
+import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.Model.Effect;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Result;

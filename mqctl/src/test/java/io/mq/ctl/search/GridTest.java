@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.drive.system.Need;
+import io.mq.ctl.chaos.drive.system.Offers;
+import io.mq.ctl.chaos.drive.system.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.PlannedFault;
-import io.mq.ctl.chaos.system.Need;
-import io.mq.ctl.chaos.system.Offers;
-import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.os.point.Point;
 import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.loop.Loop;

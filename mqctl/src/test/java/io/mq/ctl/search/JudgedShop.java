@@ -5,12 +5,12 @@ import static io.mq.ctl.search.shops.Shop.PAYMENTS;
 import static io.mq.ctl.search.shops.Shop.WORKER;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import io.mq.ctl.chaos.evidence.Cued.FaultBegun;
+import io.mq.ctl.chaos.drive.run.RunResult;
+import io.mq.ctl.chaos.drive.tests.Baseline;
+import io.mq.ctl.chaos.drive.tests.LateWork;
+import io.mq.ctl.chaos.events.Cued.FaultBegun;
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.run.RunResult;
-import io.mq.ctl.chaos.tests.Baseline;
-import io.mq.ctl.chaos.tests.LateWork;
-import io.mq.ctl.chaos.verdict.RunVerdict;
+import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.checker.workload.Availability;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.search.model.Layout;

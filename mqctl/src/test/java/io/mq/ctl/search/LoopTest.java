@@ -15,8 +15,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.report.JunitFile;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.judge.Symptom;
+import io.mq.ctl.chaos.words.report.JunitFile;
 import io.mq.ctl.search.Model.Effect;
 import io.mq.ctl.search.judge.Proof;
 import io.mq.ctl.search.judge.Suspicion;

@@ -2,9 +2,9 @@ package io.mq.ctl.search;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.mq.ctl.chaos.evidence.Cued.FaultBegun;
+import io.mq.ctl.chaos.drive.run.RunResult;
+import io.mq.ctl.chaos.events.Cued.FaultBegun;
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.run.RunResult;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Move;

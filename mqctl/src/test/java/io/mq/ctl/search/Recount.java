@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.evidence.Cued;
-import io.mq.ctl.chaos.evidence.Cued.FaultBegun;
-import io.mq.ctl.chaos.report.JunitFile;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.events.Cued;
+import io.mq.ctl.chaos.events.Cued.FaultBegun;
+import io.mq.ctl.chaos.judge.Symptom;
+import io.mq.ctl.chaos.words.report.JunitFile;
 import io.mq.ctl.os.point.PointPattern;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Progress;

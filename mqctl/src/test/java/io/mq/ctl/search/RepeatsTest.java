@@ -2,9 +2,9 @@ package io.mq.ctl.search;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.mq.ctl.chaos.evidence.SeenFailure;
-import io.mq.ctl.chaos.evidence.SeenFailure.Absence;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.events.SeenFailure;
+import io.mq.ctl.chaos.events.SeenFailure.Absence;
+import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Topology;
 import java.util.List;

@@ -3,10 +3,10 @@ package io.mq.ctl.search;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.files.RunFolder;
-import io.mq.ctl.chaos.verdict.RecordedRuns;
-import io.mq.ctl.chaos.verdict.Rules;
-import io.mq.ctl.chaos.verdict.RunVerdict;
+import io.mq.ctl.chaos.judge.RecordedRuns;
+import io.mq.ctl.chaos.judge.Rules;
+import io.mq.ctl.chaos.judge.RunVerdict;
+import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.support.finding.AcceptedEntry;
 import io.mq.ctl.support.finding.AcceptedFindings;

@@ -2,14 +2,14 @@ package io.mq.ctl.search;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.mq.ctl.chaos.evidence.Course;
-import io.mq.ctl.chaos.evidence.Cued;
-import io.mq.ctl.chaos.evidence.Cued.FaultBegun;
-import io.mq.ctl.chaos.evidence.Cued.FaultMissed;
-import io.mq.ctl.chaos.evidence.Cued.PointReached;
-import io.mq.ctl.chaos.evidence.SeenFailure;
+import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.Cued;
+import io.mq.ctl.chaos.events.Cued.FaultBegun;
+import io.mq.ctl.chaos.events.Cued.FaultMissed;
+import io.mq.ctl.chaos.events.Cued.PointReached;
+import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.os.point.PointPattern;
 import io.mq.ctl.search.Model.Effect;
 import io.mq.ctl.search.Model.Hit;

@@ -2,9 +2,9 @@ package io.mq.ctl.search;
 
 import static io.mq.ctl.search.SimulatedSearch.options;
 
-import io.mq.ctl.chaos.evidence.Course;
-import io.mq.ctl.chaos.evidence.SeenFailure;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.SeenFailure;
+import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.Model.Effect;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Result;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.faults.StepFault;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.support.finding.Status;

@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.faults;
 
+import io.mq.ctl.chaos.drive.system.Need;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
-import io.mq.ctl.chaos.system.Need;
 import io.mq.ctl.cluster.fault.NodePoints;
 import io.mq.ctl.os.point.Point;
 import io.mq.ctl.os.point.Trap;

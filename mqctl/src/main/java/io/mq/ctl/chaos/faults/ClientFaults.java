@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.faults;
 
+import io.mq.ctl.chaos.drive.load.WorkloadPlan;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
-import io.mq.ctl.chaos.load.WorkloadPlan;
 
 /** Faults of the clients, which need nothing from a cluster. */
 final class ClientFaults {

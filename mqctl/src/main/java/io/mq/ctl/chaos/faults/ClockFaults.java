@@ -1,8 +1,8 @@
 package io.mq.ctl.chaos.faults;
 
+import io.mq.ctl.chaos.drive.system.Need;
+import io.mq.ctl.chaos.drive.system.SystemUnderTest;
 import io.mq.ctl.chaos.faults.Setting.Unit;
-import io.mq.ctl.chaos.system.Need;
-import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.Effect.ClockDrift;
 import io.mq.shared.fault.Effect.ClockJump;

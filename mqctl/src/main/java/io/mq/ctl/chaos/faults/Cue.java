@@ -1,6 +1,6 @@
 package io.mq.ctl.chaos.faults;
 
-import io.mq.ctl.chaos.system.Need;
+import io.mq.ctl.chaos.drive.system.Need;
 import io.mq.ctl.os.point.Point;
 import io.mq.ctl.os.point.PointPattern;
 import io.mq.ctl.os.point.Trap;

@@ -1,9 +1,9 @@
 package io.mq.ctl.chaos.faults;
 
+import io.mq.ctl.chaos.drive.system.SystemUnderTest;
 import io.mq.ctl.chaos.faults.FaultKind.Evidence;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.Setting.Unit;
-import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.cluster.fault.Disks;
 import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.shared.fault.Direction;

@@ -1,9 +1,9 @@
 package io.mq.ctl.chaos.faults;
 
+import io.mq.ctl.chaos.drive.system.Need;
+import io.mq.ctl.chaos.drive.system.SystemUnderTest;
+import io.mq.ctl.chaos.drive.system.SystemUnderTest.Admin;
 import io.mq.ctl.chaos.faults.FaultKind.Evidence;
-import io.mq.ctl.chaos.system.Need;
-import io.mq.ctl.chaos.system.SystemUnderTest;
-import io.mq.ctl.chaos.system.SystemUnderTest.Admin;
 import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.fault.Direction;

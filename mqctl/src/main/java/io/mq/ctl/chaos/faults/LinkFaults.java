@@ -1,8 +1,8 @@
 package io.mq.ctl.chaos.faults;
 
+import io.mq.ctl.chaos.drive.system.Need;
 import io.mq.ctl.chaos.faults.FaultKind.Evidence;
 import io.mq.ctl.chaos.faults.Setting.Unit;
-import io.mq.ctl.chaos.system.Need;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.Effect.Bandwidth;
 import io.mq.shared.fault.Effect.Block;

@@ -1,11 +1,11 @@
 package io.mq.ctl.chaos.faults;
 
+import io.mq.ctl.chaos.drive.system.Need;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.OutagePart.Lasts;
 import io.mq.ctl.chaos.faults.OutagePart.Meets;
 import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
-import io.mq.ctl.chaos.system.Need;
 import io.mq.ctl.cluster.fault.Machines;
 import io.mq.ctl.cluster.fault.Tells;
 import io.mq.ctl.os.sidecar.Conversation;

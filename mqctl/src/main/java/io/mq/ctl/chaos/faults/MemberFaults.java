@@ -1,8 +1,8 @@
 package io.mq.ctl.chaos.faults;
 
+import io.mq.ctl.chaos.drive.system.Members;
+import io.mq.ctl.chaos.drive.system.Need;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
-import io.mq.ctl.chaos.system.Members;
-import io.mq.ctl.chaos.system.Need;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.util.List;

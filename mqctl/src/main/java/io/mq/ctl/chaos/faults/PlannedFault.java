@@ -1,6 +1,6 @@
 package io.mq.ctl.chaos.faults;
 
-import io.mq.ctl.chaos.system.Need;
+import io.mq.ctl.chaos.drive.system.Need;
 import io.mq.ctl.cluster.trigger.Condition;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;

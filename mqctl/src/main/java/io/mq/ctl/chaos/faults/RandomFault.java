@@ -1,6 +1,6 @@
 package io.mq.ctl.chaos.faults;
 
-import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.drive.system.SystemUnderTest.Traits;
 import io.mq.shared.fault.MessageType;
 import java.util.List;
 import java.util.function.UnaryOperator;

@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.faults;
 
-import io.mq.ctl.chaos.system.Need;
-import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.drive.system.Need;
+import io.mq.ctl.chaos.drive.system.SystemUnderTest.Traits;
 import io.mq.ctl.support.ClusterException;
 import java.util.EnumSet;
 import java.util.List;

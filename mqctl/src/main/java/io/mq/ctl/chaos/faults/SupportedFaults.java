@@ -1,9 +1,9 @@
 package io.mq.ctl.chaos.faults;
 
-import io.mq.ctl.chaos.system.Members;
-import io.mq.ctl.chaos.system.Need;
-import io.mq.ctl.chaos.system.Offers;
-import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.drive.system.Members;
+import io.mq.ctl.chaos.drive.system.Need;
+import io.mq.ctl.chaos.drive.system.Offers;
+import io.mq.ctl.chaos.drive.system.SystemUnderTest.Traits;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.fault.MessageType;
 import io.mq.shared.text.Suggestions;

@@ -1,8 +1,8 @@
 package io.mq.ctl.chaos.faults;
 
-import io.mq.ctl.chaos.load.Load;
-import io.mq.ctl.chaos.system.Members;
-import io.mq.ctl.chaos.system.SystemUnderTest;
+import io.mq.ctl.chaos.drive.load.Load;
+import io.mq.ctl.chaos.drive.system.Members;
+import io.mq.ctl.chaos.drive.system.SystemUnderTest;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeSelector;
 import io.mq.ctl.cluster.admin.NodeStatus;

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * The user's own commands and assertions. {@code chaos.tests} runs and records them, and {@link
- * TestChecker} judges them.
+ * The user's own commands and assertions. {@code chaos.drive.tests} runs and records them, and
+ * {@link TestChecker} judges them.
  *
  * <p>The topic of a {@code test} is the command, and its argument is {@code before}, {@code during}
  * or {@code after} the faults. {@code fail} means only that it did not pass: its error is a line

@@ -1,8 +1,8 @@
 package io.mq.ctl.cli.base;
 
-import io.mq.ctl.chaos.adapters.Systems;
-import io.mq.ctl.chaos.system.SystemUnderTest;
-import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.drive.adapters.Systems;
+import io.mq.ctl.chaos.drive.system.SystemUnderTest;
+import io.mq.ctl.chaos.drive.system.SystemUnderTest.Traits;
 import io.mq.ctl.checker.workload.QueueWorkload;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.state.NodeKind;

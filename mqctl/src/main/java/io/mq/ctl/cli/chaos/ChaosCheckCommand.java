@@ -1,10 +1,10 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.files.RunFolder;
-import io.mq.ctl.chaos.report.JunitFile.Case;
-import io.mq.ctl.chaos.report.JunitFile.Outcome;
-import io.mq.ctl.chaos.run.RunResult;
-import io.mq.ctl.chaos.verdict.HistoryVerdict;
+import io.mq.ctl.chaos.drive.run.RunResult;
+import io.mq.ctl.chaos.judge.HistoryVerdict;
+import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.chaos.words.report.JunitFile.Case;
+import io.mq.ctl.chaos.words.report.JunitFile.Outcome;
 import io.mq.ctl.checker.jepsen.EdnParser;
 import io.mq.ctl.checker.jepsen.HistoryFile;
 import io.mq.ctl.checker.workload.Options;

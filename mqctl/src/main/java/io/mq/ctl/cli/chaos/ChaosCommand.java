@@ -1,8 +1,8 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.launch.ChaosLauncher;
-import io.mq.ctl.chaos.trial.Subject;
-import io.mq.ctl.chaos.trial.Trial;
+import io.mq.ctl.chaos.drive.launch.ChaosLauncher;
+import io.mq.ctl.chaos.drive.trial.Subject;
+import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.CommandGroup;
 import io.mq.ctl.cli.base.ExitCode;

@@ -1,8 +1,8 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.files.RunFolder;
-import io.mq.ctl.chaos.report.JunitFile.Case;
-import io.mq.ctl.chaos.report.JunitFile.Outcome;
+import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.chaos.words.report.JunitFile.Case;
+import io.mq.ctl.chaos.words.report.JunitFile.Outcome;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ShutdownGuard;

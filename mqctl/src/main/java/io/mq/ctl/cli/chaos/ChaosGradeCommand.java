@@ -1,14 +1,14 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.launch.Choices;
-import io.mq.ctl.chaos.report.JunitFile.Case;
-import io.mq.ctl.chaos.report.JunitFile.Outcome;
-import io.mq.ctl.chaos.report.Report;
-import io.mq.ctl.chaos.run.RunResult;
-import io.mq.ctl.chaos.trial.Subject;
-import io.mq.ctl.chaos.trial.Trial;
-import io.mq.ctl.chaos.trial.Trial.Patience;
-import io.mq.ctl.chaos.verdict.RunVerdict;
+import io.mq.ctl.chaos.drive.launch.Choices;
+import io.mq.ctl.chaos.drive.run.RunResult;
+import io.mq.ctl.chaos.drive.trial.Subject;
+import io.mq.ctl.chaos.drive.trial.Trial;
+import io.mq.ctl.chaos.drive.trial.Trial.Patience;
+import io.mq.ctl.chaos.judge.RunVerdict;
+import io.mq.ctl.chaos.words.report.JunitFile.Case;
+import io.mq.ctl.chaos.words.report.JunitFile.Outcome;
+import io.mq.ctl.chaos.words.report.Report;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ShutdownGuard;

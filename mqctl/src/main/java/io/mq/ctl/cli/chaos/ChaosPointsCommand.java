@@ -1,9 +1,9 @@
 package io.mq.ctl.cli.chaos;
 
+import io.mq.ctl.chaos.drive.launch.ChaosLauncher;
+import io.mq.ctl.chaos.drive.launch.Choices;
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.launch.ChaosLauncher;
-import io.mq.ctl.chaos.launch.Choices;
-import io.mq.ctl.chaos.verdict.RunVerdict;
+import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.FileOptions;

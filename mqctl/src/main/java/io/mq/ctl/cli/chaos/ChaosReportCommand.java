@@ -1,7 +1,7 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.files.RunFolder;
-import io.mq.ctl.chaos.report.Report;
+import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.chaos.words.report.Report;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.mq.ctl.cli.chaos;
 
+import io.mq.ctl.chaos.drive.launch.ChaosLauncher;
+import io.mq.ctl.chaos.drive.launch.Choices;
+import io.mq.ctl.chaos.drive.trial.Subject;
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.launch.ChaosLauncher;
-import io.mq.ctl.chaos.launch.Choices;
-import io.mq.ctl.chaos.report.JunitFile;
-import io.mq.ctl.chaos.trial.Subject;
+import io.mq.ctl.chaos.words.report.JunitFile;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.FileOptions;

@@ -1,16 +1,16 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.files.RunFolder;
-import io.mq.ctl.chaos.launch.ChaosLauncher;
-import io.mq.ctl.chaos.launch.Choices;
-import io.mq.ctl.chaos.run.RunResult;
-import io.mq.ctl.chaos.run.RunSpec;
-import io.mq.ctl.chaos.schedule.Schedule;
-import io.mq.ctl.chaos.schedule.ScheduleFile;
-import io.mq.ctl.chaos.schedule.ScheduleShrinker;
-import io.mq.ctl.chaos.trial.Subject;
-import io.mq.ctl.chaos.trial.Trial;
-import io.mq.ctl.chaos.verdict.HistoryVerdict;
+import io.mq.ctl.chaos.drive.launch.ChaosLauncher;
+import io.mq.ctl.chaos.drive.launch.Choices;
+import io.mq.ctl.chaos.drive.run.RunResult;
+import io.mq.ctl.chaos.drive.run.RunSpec;
+import io.mq.ctl.chaos.drive.schedule.Schedule;
+import io.mq.ctl.chaos.drive.schedule.ScheduleFile;
+import io.mq.ctl.chaos.drive.schedule.ScheduleShrinker;
+import io.mq.ctl.chaos.drive.trial.Subject;
+import io.mq.ctl.chaos.drive.trial.Trial;
+import io.mq.ctl.chaos.judge.HistoryVerdict;
+import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.Destructive;

@@ -1,8 +1,8 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.launch.Choices;
-import io.mq.ctl.chaos.load.WorkloadPlan;
-import io.mq.ctl.chaos.tests.TestPlan;
+import io.mq.ctl.chaos.drive.launch.Choices;
+import io.mq.ctl.chaos.drive.load.WorkloadPlan;
+import io.mq.ctl.chaos.drive.tests.TestPlan;
 import io.mq.ctl.checker.workload.Availability;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.Workload;

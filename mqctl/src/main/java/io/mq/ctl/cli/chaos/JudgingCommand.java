@@ -1,7 +1,7 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.run.RunResult;
-import io.mq.ctl.chaos.verdict.RunVerdict;
+import io.mq.ctl.chaos.drive.run.RunResult;
+import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.support.finding.Finding;
 import io.mq.ctl.support.finding.ResultText;

@@ -1,7 +1,7 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.report.JunitFile;
-import io.mq.ctl.chaos.report.JunitFile.Case;
+import io.mq.ctl.chaos.words.report.JunitFile;
+import io.mq.ctl.chaos.words.report.JunitFile.Case;
 import io.mq.ctl.cli.base.ErrorHandler;
 import io.mq.ctl.cli.base.ExitCode;
 import java.io.IOException;

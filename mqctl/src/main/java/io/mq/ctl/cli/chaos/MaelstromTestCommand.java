@@ -1,7 +1,7 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.adapters.maelstrom.Latency;
-import io.mq.ctl.chaos.load.WorkloadPlan;
+import io.mq.ctl.chaos.drive.adapters.maelstrom.Latency;
+import io.mq.ctl.chaos.drive.load.WorkloadPlan;
 import io.mq.ctl.checker.txn.Level;
 import io.mq.ctl.checker.workload.Topology;
 import io.mq.ctl.checker.workload.Workloads;

@@ -1,7 +1,7 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.launch.SeedRunner;
-import io.mq.ctl.chaos.trial.Subject;
+import io.mq.ctl.chaos.drive.launch.SeedRunner;
+import io.mq.ctl.chaos.drive.trial.Subject;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.config.ClusterFile;

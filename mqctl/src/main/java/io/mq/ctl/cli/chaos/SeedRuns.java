@@ -1,12 +1,12 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.files.RunFolder;
-import io.mq.ctl.chaos.launch.SeedRunner.Results;
-import io.mq.ctl.chaos.report.JunitFile.Case;
-import io.mq.ctl.chaos.report.JunitFile.Outcome;
-import io.mq.ctl.chaos.run.RunResult;
-import io.mq.ctl.chaos.story.Repeat;
-import io.mq.ctl.chaos.verdict.RunVerdict;
+import io.mq.ctl.chaos.drive.launch.SeedRunner.Results;
+import io.mq.ctl.chaos.drive.run.RunResult;
+import io.mq.ctl.chaos.judge.RunVerdict;
+import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.chaos.words.Repeat;
+import io.mq.ctl.chaos.words.report.JunitFile.Case;
+import io.mq.ctl.chaos.words.report.JunitFile.Outcome;
 import io.mq.ctl.cli.base.ErrorHandler;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ShutdownGuard;

@@ -1,8 +1,8 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.load.Connector;
-import io.mq.ctl.chaos.run.RunResult;
-import io.mq.ctl.chaos.session.TestSession;
+import io.mq.ctl.chaos.drive.load.Connector;
+import io.mq.ctl.chaos.drive.run.RunResult;
+import io.mq.ctl.chaos.drive.session.TestSession;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.base.ErrorHandler;

@@ -1,7 +1,7 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.load.WorkloadPlan;
-import io.mq.ctl.chaos.tests.TestPlan;
+import io.mq.ctl.chaos.drive.load.WorkloadPlan;
+import io.mq.ctl.chaos.drive.tests.TestPlan;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.support.ClusterException;

@@ -6,7 +6,7 @@ import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.javalin.util.JavalinBindException;
-import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.cli.watch.Probe;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.script.CommandRunner;

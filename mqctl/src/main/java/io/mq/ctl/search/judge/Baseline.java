@@ -1,7 +1,7 @@
 package io.mq.ctl.search.judge;
 
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;

@@ -1,8 +1,8 @@
 package io.mq.ctl.search.judge;
 
-import io.mq.ctl.chaos.evidence.SeenFailure;
+import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.faults.OutagePart.Lasts;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.judge.Ledger.State;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Job;

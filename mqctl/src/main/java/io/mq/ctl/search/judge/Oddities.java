@@ -1,8 +1,8 @@
 package io.mq.ctl.search.judge;
 
-import io.mq.ctl.chaos.evidence.Course;
-import io.mq.ctl.chaos.evidence.SeenFailure;
-import io.mq.ctl.chaos.evidence.SeenFailure.Absence;
+import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.SeenFailure;
+import io.mq.ctl.chaos.events.SeenFailure.Absence;
 import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Outcome;

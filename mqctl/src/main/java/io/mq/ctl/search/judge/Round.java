@@ -1,7 +1,7 @@
 package io.mq.ctl.search.judge;
 
-import io.mq.ctl.chaos.evidence.Cued.FaultBegun;
-import io.mq.ctl.chaos.evidence.Cued.FaultMissed;
+import io.mq.ctl.chaos.events.Cued.FaultBegun;
+import io.mq.ctl.chaos.events.Cued.FaultMissed;
 import io.mq.ctl.search.judge.Ledger.State;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Outcome;

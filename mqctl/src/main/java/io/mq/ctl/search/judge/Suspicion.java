@@ -1,6 +1,6 @@
 package io.mq.ctl.search.judge;
 
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;

@@ -1,10 +1,10 @@
 package io.mq.ctl.search.judge;
 
-import io.mq.ctl.chaos.evidence.SeenFailure;
-import io.mq.ctl.chaos.evidence.SeenFailure.Absence;
-import io.mq.ctl.chaos.evidence.SeenFailure.Sign;
+import io.mq.ctl.chaos.events.SeenFailure;
+import io.mq.ctl.chaos.events.SeenFailure.Absence;
+import io.mq.ctl.chaos.events.SeenFailure.Sign;
 import io.mq.ctl.chaos.faults.OutagePart.Open;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Outcome;

@@ -1,6 +1,6 @@
 package io.mq.ctl.search.loop;
 
-import io.mq.ctl.chaos.verdict.RaftCoverage;
+import io.mq.ctl.chaos.judge.RaftCoverage;
 import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.NodeError;

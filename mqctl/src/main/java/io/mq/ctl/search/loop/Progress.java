@@ -1,6 +1,6 @@
 package io.mq.ctl.search.loop;
 
-import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.os.point.Point;
 import io.mq.ctl.search.judge.Journal;

@@ -1,6 +1,6 @@
 package io.mq.ctl.search.loop;
 
-import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.search.judge.Baseline;
 import io.mq.ctl.search.judge.Findings;
 import io.mq.ctl.search.judge.Journal;

@@ -1,6 +1,6 @@
 package io.mq.ctl.search.model;
 
-import io.mq.ctl.chaos.verdict.RaftCoverage;
+import io.mq.ctl.chaos.judge.RaftCoverage;
 import java.util.List;
 import java.util.Optional;
 

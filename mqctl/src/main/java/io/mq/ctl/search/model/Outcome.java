@@ -1,8 +1,8 @@
 package io.mq.ctl.search.model;
 
-import io.mq.ctl.chaos.evidence.Cued;
+import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.support.finding.FindingKey;
 import java.util.Collections;

@@ -1,11 +1,11 @@
 package io.mq.ctl.search.model;
 
-import io.mq.ctl.chaos.evidence.Course;
-import io.mq.ctl.chaos.evidence.Cued.FaultBegun;
-import io.mq.ctl.chaos.evidence.Cued.FaultMissed;
-import io.mq.ctl.chaos.evidence.Cued.PointReached;
-import io.mq.ctl.chaos.evidence.SeenFailure;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.Cued.FaultBegun;
+import io.mq.ctl.chaos.events.Cued.FaultMissed;
+import io.mq.ctl.chaos.events.Cued.PointReached;
+import io.mq.ctl.chaos.events.SeenFailure;
+import io.mq.ctl.chaos.judge.Symptom;
 import java.util.List;
 import java.util.Map;
 

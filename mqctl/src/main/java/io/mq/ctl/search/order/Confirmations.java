@@ -2,7 +2,7 @@ package io.mq.ctl.search.order;
 
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.judge.Findings;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.judge.Suspicion;

@@ -1,7 +1,7 @@
 package io.mq.ctl.search.plan;
 
-import io.mq.ctl.chaos.evidence.Cued.FaultBegun;
-import io.mq.ctl.chaos.evidence.Cued.PointReached;
+import io.mq.ctl.chaos.events.Cued.FaultBegun;
+import io.mq.ctl.chaos.events.Cued.PointReached;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.os.point.Point;

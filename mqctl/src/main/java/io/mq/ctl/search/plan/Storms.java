@@ -1,6 +1,6 @@
 package io.mq.ctl.search.plan;
 
-import io.mq.ctl.chaos.evidence.Cued;
+import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.faults.StepFault;

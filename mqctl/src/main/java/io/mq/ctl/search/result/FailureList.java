@@ -1,6 +1,6 @@
 package io.mq.ctl.search.result;
 
-import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.search.judge.Oddities.Shown;
 import io.mq.ctl.search.loop.Progress;

@@ -1,8 +1,8 @@
 package io.mq.ctl.search.result;
 
-import io.mq.ctl.chaos.evidence.Cued;
-import io.mq.ctl.chaos.files.RunFolder;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.events.Cued;
+import io.mq.ctl.chaos.judge.Symptom;
+import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.search.judge.Journal;
 import io.mq.ctl.search.judge.Ledger;
 import io.mq.ctl.search.judge.Oddities;

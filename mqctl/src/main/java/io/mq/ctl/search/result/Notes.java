@@ -3,7 +3,7 @@ package io.mq.ctl.search.result;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.os.point.Point;
 import io.mq.ctl.search.judge.Ledger;
 import io.mq.ctl.search.loop.Cell;

@@ -2,7 +2,7 @@ package io.mq.ctl.search.result;
 
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Lasts;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.model.Layout;

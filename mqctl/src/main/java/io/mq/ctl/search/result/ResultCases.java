@@ -1,6 +1,6 @@
 package io.mq.ctl.search.result;
 
-import io.mq.ctl.chaos.report.JunitFile.Case;
+import io.mq.ctl.chaos.words.report.JunitFile.Case;
 import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.support.finding.Finding;

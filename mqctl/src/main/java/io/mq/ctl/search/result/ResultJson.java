@@ -1,7 +1,7 @@
 package io.mq.ctl.search.result;
 
-import io.mq.ctl.chaos.files.RunFolder;
-import io.mq.ctl.chaos.verdict.RaftCoverage;
+import io.mq.ctl.chaos.judge.RaftCoverage;
+import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.model.Outcome;

@@ -1,6 +1,6 @@
 package io.mq.ctl.search.result;
 
-import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.support.Excerpt;

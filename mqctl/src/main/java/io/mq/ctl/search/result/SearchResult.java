@@ -1,7 +1,7 @@
 package io.mq.ctl.search.result;
 
-import io.mq.ctl.chaos.files.RunFolder;
-import io.mq.ctl.chaos.report.JunitFile.Case;
+import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.chaos.words.report.JunitFile.Case;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.support.LocalFiles;

@@ -1,6 +1,6 @@
 package io.mq.ctl.search.result;
 
-import io.mq.ctl.chaos.evidence.Cued;
+import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.search.judge.Journal;
 import io.mq.ctl.search.judge.Ledger.State;

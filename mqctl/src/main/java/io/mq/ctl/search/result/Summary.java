@@ -1,6 +1,6 @@
 package io.mq.ctl.search.result;
 
-import io.mq.ctl.chaos.verdict.RaftCoverage;
+import io.mq.ctl.chaos.judge.RaftCoverage;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.loop.Progress;

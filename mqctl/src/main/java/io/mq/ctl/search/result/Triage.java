@@ -1,7 +1,7 @@
 package io.mq.ctl.search.result;
 
-import io.mq.ctl.chaos.story.Repeat;
-import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.chaos.judge.Symptom;
+import io.mq.ctl.chaos.words.Repeat;
 import io.mq.ctl.search.judge.Journal;
 import io.mq.ctl.search.judge.Ledger.State;
 import io.mq.ctl.search.judge.Ledger.Tally;

@@ -1,6 +1,6 @@
 package io.mq.ctl.search.result;
 
-import io.mq.ctl.chaos.evidence.Cued;
+import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.search.judge.Round;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Layout;

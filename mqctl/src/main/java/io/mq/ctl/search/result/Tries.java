@@ -1,6 +1,6 @@
 package io.mq.ctl.search.result;
 
-import io.mq.ctl.chaos.story.Repeat;
+import io.mq.ctl.chaos.words.Repeat;
 import io.mq.ctl.search.judge.Journal;
 import io.mq.ctl.search.judge.Proof;
 import io.mq.ctl.search.judge.Suspicion;

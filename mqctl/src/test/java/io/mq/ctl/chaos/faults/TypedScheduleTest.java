@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.files.RunFolder;
-import io.mq.ctl.chaos.schedule.ScheduleFile;
+import io.mq.ctl.chaos.drive.schedule.ScheduleFile;
+import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.shared.config.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;

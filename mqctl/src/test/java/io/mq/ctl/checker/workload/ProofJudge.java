@@ -1,6 +1,6 @@
 package io.mq.ctl.checker.workload;
 
-import io.mq.ctl.chaos.verdict.HistoryVerdict;
+import io.mq.ctl.chaos.judge.HistoryVerdict;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.check.Findings;
 import io.mq.shared.check.Violation;

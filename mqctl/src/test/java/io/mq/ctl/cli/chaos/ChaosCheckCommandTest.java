@@ -3,7 +3,7 @@ package io.mq.ctl.cli.chaos;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.verdict.HistoryFiles;
+import io.mq.ctl.chaos.judge.HistoryFiles;
 import io.mq.ctl.cli.CommandTree;
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.base.ExitCode;

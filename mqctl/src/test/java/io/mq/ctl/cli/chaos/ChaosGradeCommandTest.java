@@ -2,10 +2,10 @@ package io.mq.ctl.cli.chaos;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.mq.ctl.chaos.launch.Choices;
-import io.mq.ctl.chaos.load.WorkloadPlan;
-import io.mq.ctl.chaos.trial.Subject;
-import io.mq.ctl.chaos.trial.Trial;
+import io.mq.ctl.chaos.drive.launch.Choices;
+import io.mq.ctl.chaos.drive.load.WorkloadPlan;
+import io.mq.ctl.chaos.drive.trial.Subject;
+import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.cluster.config.ClusterFileReader;
 import io.mq.ctl.cluster.config.ClusterSource;
 import java.nio.file.Files;

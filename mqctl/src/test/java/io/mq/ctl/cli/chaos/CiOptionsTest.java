@@ -3,8 +3,8 @@ package io.mq.ctl.cli.chaos;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.report.JunitXml;
-import io.mq.ctl.chaos.verdict.HistoryFiles;
+import io.mq.ctl.chaos.judge.HistoryFiles;
+import io.mq.ctl.chaos.words.report.JunitXml;
 import io.mq.ctl.cli.CommandTree;
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.base.ExitCode;

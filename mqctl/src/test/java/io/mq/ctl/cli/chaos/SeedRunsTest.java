@@ -2,7 +2,7 @@ package io.mq.ctl.cli.chaos;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.mq.ctl.chaos.launch.SeedRunner.Results;
+import io.mq.ctl.chaos.drive.launch.SeedRunner.Results;
 import io.mq.ctl.support.finding.Status;
 import java.util.List;
 import java.util.Optional;

@@ -3,9 +3,9 @@ package io.mq.ctl.cli.chaos;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.load.WorkloadPlan;
-import io.mq.ctl.chaos.report.Report;
-import io.mq.ctl.chaos.run.RunSpec;
+import io.mq.ctl.chaos.drive.load.WorkloadPlan;
+import io.mq.ctl.chaos.drive.run.RunSpec;
+import io.mq.ctl.chaos.words.report.Report;
 import io.mq.ctl.cli.CommandTree;
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.output.Terminals;

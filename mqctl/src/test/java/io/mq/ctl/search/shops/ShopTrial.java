@@ -1,18 +1,18 @@
 package io.mq.ctl.search.shops;
 
-import io.mq.ctl.chaos.evidence.Course;
-import io.mq.ctl.chaos.evidence.Cued;
-import io.mq.ctl.chaos.evidence.EvidenceLog;
-import io.mq.ctl.chaos.evidence.FaultOutcome;
+import io.mq.ctl.chaos.drive.nemesis.Recovery;
+import io.mq.ctl.chaos.drive.run.RunResult;
+import io.mq.ctl.chaos.drive.tests.Baseline;
+import io.mq.ctl.chaos.drive.tests.JudgedRuns;
+import io.mq.ctl.chaos.drive.tests.LateWork;
+import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.Cued;
+import io.mq.ctl.chaos.events.EvidenceLog;
+import io.mq.ctl.chaos.events.FaultOutcome;
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.files.RunFolder;
-import io.mq.ctl.chaos.nemesis.Recovery;
-import io.mq.ctl.chaos.run.RunResult;
-import io.mq.ctl.chaos.tests.Baseline;
-import io.mq.ctl.chaos.tests.JudgedRuns;
-import io.mq.ctl.chaos.tests.LateWork;
-import io.mq.ctl.chaos.verdict.Rules;
-import io.mq.ctl.chaos.verdict.RunVerdict;
+import io.mq.ctl.chaos.judge.Rules;
+import io.mq.ctl.chaos.judge.RunVerdict;
+import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
@@ -206,12 +206,12 @@ public final class ShopTrial {
     // The next run begins as if the report had taken no time, so that all looks meet equal faults.
     now = run.doneMillis() + 100;
 
-    List<io.mq.ctl.chaos.tests.Outage> outages =
+    List<io.mq.ctl.chaos.drive.tests.Outage> outages =
         faults.stream()
             .filter(_ -> services.fromMillis() <= run.toMillis())
             .map(
                 fault ->
-                    new io.mq.ctl.chaos.tests.Outage(
+                    new io.mq.ctl.chaos.drive.tests.Outage(
                         List.of(fault.victim()),
                         services.fromMillis(),
                         services.toMillis() > run.toMillis() ? Long.MAX_VALUE : services.toMillis(),

@@ -1,0 +1,46 @@
+package io.mq.ctl.chaos.drive.adapters.mqnode;
+
+import io.mq.ctl.chaos.drive.adapters.base.ClusterSystem;
+import io.mq.ctl.chaos.drive.load.Connector.Client;
+import io.mq.ctl.chaos.drive.system.SystemUnderTest.Traits;
+import io.mq.ctl.cluster.Cluster;
+import java.util.List;
+import java.util.Optional;
+
+/** A cluster of mqnode in a sandbox: it has its own clients, but the faults of any program. */
+public final class SandboxedMqnode extends ClusterSystem {
+
+  private final Traits traits;
+  private final QueueClients clients;
+
+  public SandboxedMqnode(Cluster cluster, Traits traits) {
+    super(cluster);
+    this.traits = traits;
+    clients = new QueueClients(cluster);
+  }
+
+  @Override
+  public Traits traits() {
+    return traits;
+  }
+
+  @Override
+  public Client connect(String name, int firstNode, boolean withSession) {
+    return clients.connect(firstNode, withSession);
+  }
+
+  @Override
+  public boolean sharesRequests() {
+    return true;
+  }
+
+  @Override
+  public Optional<Client> connectReader() {
+    return Optional.of(clients.connectReader());
+  }
+
+  @Override
+  public Optional<String> delete(List<String> topics) {
+    return clients.delete(topics);
+  }
+}

@@ -1,0 +1,55 @@
+package io.mq.ctl.chaos.drive.adapters.program;
+
+import io.mq.ctl.chaos.drive.adapters.base.ClusterSystem;
+import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.shared.client.Credentials;
+import io.mq.shared.client.Http;
+import java.util.List;
+import java.util.Optional;
+
+/** A cluster of another program that speaks the RRMQ API. */
+public final class RrmqProgram extends ClusterSystem {
+
+  private static final int CONNECT_MILLIS = 300;
+  private static final int CONNECTIONS = 64;
+
+  private final Http http;
+
+  private final Traits traits;
+
+  public RrmqProgram(Cluster cluster, Traits traits) {
+    super(cluster);
+    this.traits = traits;
+    http = new Http(CONNECT_MILLIS, CONNECTIONS, Credentials.NONE, cluster.host().route().dialer());
+  }
+
+  @Override
+  public Traits traits() {
+    return traits;
+  }
+
+  @Override
+  public Client connect(String name, int firstNode, boolean withSession) {
+    return new CourseClient(
+        http,
+        () ->
+            health()
+                .leader()
+                .map(NodeHealth::node)
+                .map(node -> new CourseClient.Node(node.id().toString(), node.clientUrl())),
+        System::nanoTime);
+  }
+
+  /** The API cannot delete topics. */
+  @Override
+  public Optional<String> delete(List<String> topics) {
+    return Optional.empty();
+  }
+
+  @Override
+  public void close() {
+    super.close();
+    http.close();
+  }
+}

@@ -1,0 +1,106 @@
+package io.mq.ctl.chaos.drive.load;
+
+import io.mq.ctl.chaos.drive.load.RecordedClient.Exchange;
+import io.mq.ctl.checker.workload.FinalState;
+import io.mq.ctl.checker.workload.Request;
+import io.mq.shared.check.Findings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Reads all nodes in passes until they have converged: each answers, none lacks a change, they
+ * agree, and the next pass finds the same. That pass is the final reads.
+ *
+ * <p>A pass enters the history only when it is over, and as ordinary reads unless it is the last.
+ * So a checker never takes a stale read for a final one, and no write of unknown outcome can take
+ * effect between the decision and the final reads.
+ */
+public final class Convergence {
+
+  private static final long MIN_PAUSE_MILLIS = 50;
+
+  /** A client of one node, under the name for its final reads and under that for earlier ones. */
+  private record Reader(RecordedClient last, RecordedClient early) {}
+
+  private record Read(Reader reader, Exchange exchange) {}
+
+  private final FinalState state;
+  private final List<Reader> readers;
+  private final RunClock clock;
+  private final long startMillis;
+  private final long endMillis;
+
+  private Convergence(
+      FinalState state, List<RecordedClient> clients, RunClock clock, long limitMillis) {
+    this.state = state;
+    this.readers =
+        clients.stream()
+            .map(
+                client -> new Reader(client, client.renamed(Findings.EARLY_READER + client.name())))
+            .toList();
+    this.clock = clock;
+    this.startMillis = clock.millis();
+    this.endMillis = startMillis + limitMillis;
+  }
+
+  /**
+   * Returns true once the final reads are recorded, or false after the limit, when they remain to
+   * be made. Nothing else may be recorded meanwhile.
+   *
+   * @param clients one for each node that runs
+   */
+  public static boolean await(
+      FinalState state, List<RecordedClient> clients, RunClock clock, long limitMillis)
+      throws InterruptedException {
+    return new Convergence(state, clients, clock, limitMillis).await();
+  }
+
+  private boolean await() throws InterruptedException {
+    Optional<List<Object>> before = Optional.empty();
+    while (clock.millis() < endMillis) {
+      List<Read> pass = new ArrayList<>();
+      Optional<List<Object>> found = readAll(pass);
+      if (found.isPresent() && found.equals(before)) {
+        pass.forEach(read -> read.reader().last().record(read.exchange()));
+        return true;
+      }
+      pass.forEach(read -> read.reader().early().record(read.exchange().as(state.earlyRead())));
+      boolean needsConfirmation = found.isPresent() && before.isEmpty();
+      before = found;
+      // The pauses grow, so that even an hour adds only some thirty passes to the history.
+      long now = clock.millis();
+      long pause = Math.max(MIN_PAUSE_MILLIS, needsConfirmation ? 0 : (now - startMillis) / 2);
+      TimeUnit.MILLISECONDS.sleep(Math.min(pause, endMillis - now));
+    }
+    return false;
+  }
+
+  /**
+   * Returns what all nodes have. Stops at the first read which shows that they have not converged.
+   */
+  private Optional<List<Object>> readAll(List<Read> pass) {
+    List<Object> contents = new ArrayList<>();
+    for (Request request : state.reads()) {
+      Optional<?> agreed = Optional.empty();
+      for (Reader reader : readers) {
+        if (clock.millis() >= endMillis) {
+          return Optional.empty();
+        }
+        Exchange exchange = reader.last().send(request);
+        pass.add(new Read(reader, exchange));
+        Optional<?> content =
+            exchange.reply().isOk()
+                ? state.content().apply(request, exchange.reply().value())
+                : Optional.empty();
+        if (content.isEmpty() || (agreed.isPresent() && !agreed.equals(content))) {
+          return Optional.empty();
+        }
+        agreed = content;
+      }
+      agreed.ifPresent(contents::add);
+    }
+    return Optional.of(contents);
+  }
+}

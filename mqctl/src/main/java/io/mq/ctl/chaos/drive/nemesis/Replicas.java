@@ -1,0 +1,104 @@
+package io.mq.ctl.chaos.drive.nemesis;
+
+import io.mq.ctl.chaos.drive.system.Obstacle;
+import io.mq.ctl.cluster.admin.NodeStatus;
+import io.mq.ctl.cluster.admin.SystemStatus;
+import io.mq.shared.id.NodeId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Tells whether a replica has stayed behind after the faults, although the system as a whole
+ * serves. It asks of a node only what that node was seen to do before. Thread-safe.
+ */
+public final class Replicas {
+
+  /**
+   * Some programs count from their start, and so never reach the leader's number. It is enough that
+   * theirs keeps rising.
+   */
+  private static final int ENOUGH_RISES = 3;
+
+  private final Map<NodeId, Long> applied = new HashMap<>();
+  private final Set<NodeId> keptUp = new HashSet<>();
+  private final Map<NodeId, Integer> rises = new HashMap<>();
+
+  private List<NodeId> firstLeaders = List.of();
+  private long firstChangeNanos = Long.MAX_VALUE;
+
+  /** What the leader had applied when the wait began; negative before that. */
+  private long goal = -1;
+
+  /** Takes a status at any time of the run. */
+  public synchronized void see(SystemStatus status, long nanos) {
+    List<NodeId> leaders =
+        status.nodes().stream().filter(NodeStatus::claimsToLead).map(NodeStatus::id).toList();
+    firstLeaders = firstLeaders.isEmpty() ? leaders : firstLeaders;
+    if (!firstLeaders.containsAll(leaders)) {
+      firstChangeNanos = Math.min(firstChangeNanos, nanos);
+    }
+    see(status);
+  }
+
+  /** Returns when another node was first seen to lead; {@link Long#MAX_VALUE} if none was. */
+  public synchronized long firstChangeNanos() {
+    return firstChangeNanos;
+  }
+
+  private void see(SystemStatus status) {
+    long ofLeader = status.leader().map(Replicas::applied).orElse(-1L);
+    for (NodeStatus node : status.nodes()) {
+      long now = applied(node);
+      Long before = now < 0 ? null : applied.put(node.id(), now);
+      boolean hasRisen = before != null && now > before;
+      // The number of a leader may be one that only leaders keep.
+      if (!node.claimsToLead() && (hasRisen || (now > 0 && now == ofLeader))) {
+        keptUp.add(node.id());
+      }
+      if (hasRisen && goal >= 0) {
+        rises.merge(node.id(), 1, Integer::sum);
+      }
+    }
+    status.leader().filter(_ -> !keptUp.isEmpty()).ifPresent(it -> keptUp.add(it.id()));
+  }
+
+  /**
+   * Lets the next call of {@link #behind} begin a new wait, for what the leader has applied then.
+   */
+  synchronized void forgetGoal() {
+    goal = -1;
+    rises.clear();
+  }
+
+  /** Returns a node that has not caught up. The caller keeps writing meanwhile. */
+  public synchronized Optional<Obstacle> behind(SystemStatus status) {
+    see(status);
+    // With shards, the numbers of two nodes cannot be compared.
+    if (goal < 0 && status.nodes().stream().filter(NodeStatus::claimsToLead).count() == 1) {
+      goal = applied(status.leader().orElseThrow());
+    }
+    return status.nodes().stream()
+        .filter(
+            it ->
+                keptUp.contains(it.id())
+                    && applied(it) >= 0
+                    && applied(it) < goal
+                    && rises.getOrDefault(it.id(), 0) < ENOUGH_RISES)
+        .findFirst()
+        .map(
+            it ->
+                Obstacle.ofNode(
+                    it.id(),
+                    "does not catch up: it has applied %d, and the leader %d"
+                        .formatted(
+                            applied(it), status.leader().map(Replicas::applied).orElse(goal))));
+  }
+
+  private static long applied(NodeStatus node) {
+    return node.state().map(NodeStatus.State::appliedIndex).orElse(-1L);
+  }
+}

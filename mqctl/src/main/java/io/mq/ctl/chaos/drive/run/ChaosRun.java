@@ -1,0 +1,461 @@
+package io.mq.ctl.chaos.drive.run;
+
+import io.mq.ctl.chaos.drive.load.Load;
+import io.mq.ctl.chaos.drive.load.RunClock;
+import io.mq.ctl.chaos.drive.load.WorkloadPlan;
+import io.mq.ctl.chaos.drive.nemesis.Nemesis;
+import io.mq.ctl.chaos.drive.nemesis.Recovery;
+import io.mq.ctl.chaos.drive.nemesis.Replicas;
+import io.mq.ctl.chaos.drive.schedule.Schedule;
+import io.mq.ctl.chaos.drive.schedule.ScheduleFile;
+import io.mq.ctl.chaos.drive.system.Need;
+import io.mq.ctl.chaos.drive.system.Obstacle;
+import io.mq.ctl.chaos.drive.system.SystemUnderTest;
+import io.mq.ctl.chaos.drive.trial.Driver;
+import io.mq.ctl.chaos.drive.trial.Site;
+import io.mq.ctl.chaos.drive.trial.Subject;
+import io.mq.ctl.chaos.drive.trial.Trial;
+import io.mq.ctl.chaos.drive.trial.Trial.Patience;
+import io.mq.ctl.chaos.events.BugWatch;
+import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.EvidenceLog;
+import io.mq.ctl.chaos.events.ExitWatch;
+import io.mq.ctl.chaos.events.LogTimes;
+import io.mq.ctl.chaos.events.LogWatch;
+import io.mq.ctl.chaos.events.NodeWitness;
+import io.mq.ctl.chaos.events.Witness;
+import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.chaos.faults.StormFault;
+import io.mq.ctl.chaos.faults.Target;
+import io.mq.ctl.chaos.judge.DiskFindings;
+import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.checker.workload.Availability;
+import io.mq.ctl.checker.workload.TestsWorkload;
+import io.mq.ctl.cluster.admin.SystemStatus;
+import io.mq.ctl.cluster.fault.Disks;
+import io.mq.ctl.support.NodeNames;
+import io.mq.ctl.support.Threads;
+import io.mq.shared.history.History;
+import io.mq.shared.history.HistoryRecorder;
+import io.mq.shared.history.HistoryWriter;
+import io.mq.shared.id.NodeId;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Carries out one trial and records it in a folder: injects faults while the driver works, clears
+ * them, and waits for the system to recover. After an interrupt, clears all faults and ends early.
+ * It judges nothing.
+ */
+public final class ChaosRun {
+
+  private static final long PROGRESS_MILLIS = 2_000;
+
+  /** A violation is certain by then, so its report waits no longer for the nodes. */
+  private static final long REREAD_MILLIS = 5_000;
+
+  private final Driver.Context run;
+  private final SystemUnderTest system;
+  private final RunClock clock;
+  private final EvidenceLog evidence;
+  private final Driver driver;
+  private final ExitWatch exits;
+  private final BugWatch bugs;
+  private final LiveCheck check;
+  private final Nemesis nemesis;
+  private final Replicas replicas;
+  private final BooleanSupplier hasProof;
+  private boolean wasInterrupted;
+  private boolean hasAwaitedRecovery;
+
+  private ChaosRun(
+      Driver.Context run,
+      Schedule schedule,
+      Driver driver,
+      Monitor monitor,
+      RaftWatch raft,
+      LiveCheck check,
+      BugWatch bugs) {
+    boolean endsEarly = endsAtProof(run.trial(), schedule);
+    this.hasProof =
+        () ->
+            bugs.hasMatch()
+                || (endsEarly
+                    && (check.hasProof() || raft.hasProof() || !monitor.breaches().isEmpty()));
+    this.run = run;
+    this.system = run.site().system();
+    this.clock = run.clock();
+    this.evidence = run.evidence();
+    this.driver = driver;
+    this.bugs = bugs;
+    this.check = check;
+    this.replicas = monitor.replicas;
+    this.exits = new ExitWatch(system, clock, evidence, run.log());
+    Target target = new Target(system, driver.load(), new Random(run.seed()), monitor::changeLinks);
+    if (run.site().keepsData() && system.disks().isPresent()) {
+      KeptData data = new KeptData(run.folder());
+      target.beforeStart(
+          nodes -> data.copy(system.disks().orElseThrow()::folderOf, nodes, clock.nanos()));
+    }
+    this.nemesis =
+        new Nemesis(
+            schedule,
+            target,
+            clock,
+            run.history(),
+            evidence,
+            exits,
+            condition -> condition.holds(monitor.facts()),
+            hasProof,
+            run.log());
+  }
+
+  /**
+   * Runs a trial.
+   *
+   * @param schedule drawn from the trial's plan
+   * @param log receives progress messages from several threads
+   * @throws IOException if the folder cannot be written
+   */
+  public static RunFolder record(
+      Trial trial, Schedule schedule, Site site, List<Witness> witnesses, Consumer<String> log)
+      throws IOException {
+    long seed = schedule.seed().orElse(1);
+    LocalDateTime now = LocalDateTime.now(ZoneId.systemDefault());
+    RunFolder folder = RunFolder.create(trial.runs(), trial.name(), seed, now);
+    Files.writeString(folder.schedule(), ScheduleFile.write(schedule));
+    SystemUnderTest system = site.system();
+    Course.Plan plan = plan(trial, schedule, seed, system.version());
+    RunClock clock = RunClock.startNow();
+    // Closed last, so that its end shows that all other files are complete.
+    try (EvidenceLog evidence = new EvidenceLog(folder)) {
+      evidence.add(plan);
+      if (system.traits().storesTerms()) {
+        evidence.add(new Course.StoredTerms(0));
+      }
+      if (!site.isUnharmed()) {
+        evidence.add(new Course.EarlierFaults(0));
+      }
+      NodeNames names = recordNames(system, evidence);
+      int comparisons;
+      try (HistoryWriter history =
+              new HistoryWriter(
+                  new BufferedOutputStream(Files.newOutputStream(folder.history())),
+                  header(trial, seed));
+          LiveCheck check = liveCheck(trial, schedule, seed);
+          Monitor monitor = new Monitor(system, clock, folder.events());
+          RaftWatch raft = new RaftWatch(system, clock, folder, schedule);
+          BugWatch bugs = watchBugs(trial, site, clock, evidence);
+          LogTimes logTimes = new LogTimes(system::logFiles, clock::nanos)) {
+        Driver.Context run =
+            new Driver.Context(
+                trial,
+                site,
+                seed,
+                folder,
+                clock,
+                new HistoryRecorder(history.andThen(check)),
+                evidence,
+                () -> monitor.hasProgramFailed() || bugs.hasMatch(),
+                monitor::leadership,
+                timed(log, clock, names));
+        try (Driver driver = trial.driver().open(run)) {
+          monitor.start();
+          logTimes.start();
+          ChaosRun chaos = new ChaosRun(run, schedule, driver, monitor, raft, check, bugs);
+          raft.start(chaos.nemesis::spans);
+          chaos.breakAndRecover();
+          monitor.finish();
+          raft.finish(evidence, monitor.hasTerms());
+          monitor.breaches().forEach(evidence::add);
+          witnesses.forEach(witness -> witness.report(system, clock, evidence));
+        }
+        comparisons = monitor.comparisons();
+        logTimes.save(folder, system.keepLogs(folder.logs()));
+      }
+      system.ownFailure().ifPresent(why -> evidence.add(new Course.OwnFailure(clock.nanos(), why)));
+      system.distortion().ifPresent(how -> evidence.add(new Course.Distortion(clock.nanos(), how)));
+      evidence.add(new Course.End(clock.nanos(), comparisons));
+    }
+    return folder;
+  }
+
+  /**
+   * Storms and the trials of a search, which have a limit for coming back, only ask whether there
+   * is a violation. Other runs also count how much went wrong.
+   */
+  private static boolean endsAtProof(Trial trial, Schedule schedule) {
+    return trial.driver().tests().isEmpty()
+        && (trial.driver().workload().optionsByName().containsKey(TestsWorkload.BACK_WITHIN)
+            || schedule.faults().stream().anyMatch(it -> StormFault.of(it).isPresent()));
+  }
+
+  /** What a cluster that was started for this run has logged at its start counts too. */
+  private static BugWatch watchBugs(Trial trial, Site site, RunClock clock, EvidenceLog evidence) {
+    SystemUnderTest system = site.system();
+    boolean isNew = trial.system().isTemporary() && site.isUnharmed();
+    return new BugWatch(
+        system.bugPatterns(), system::logs, isNew ? Map.of() : system.logStarts(), clock, evidence);
+  }
+
+  private static LiveCheck liveCheck(Trial trial, Schedule schedule, long seed) {
+    History.Header header = header(trial, seed);
+    LiveCheck check = new LiveCheck(header);
+    // The checkers of sets and queues need the final reads to tell lost data from late data.
+    if (endsAtProof(trial, schedule) && header.workload().equals("lin-kv")) {
+      check.start();
+    }
+    return check;
+  }
+
+  private static Consumer<String> timed(Consumer<String> log, RunClock clock, NodeNames names) {
+    return line ->
+        log.accept(String.format(Locale.ROOT, "%6.1f s  %s", clock.millis() / 1e3, names.in(line)));
+  }
+
+  private static NodeNames recordNames(SystemUnderTest system, EvidenceLog evidence) {
+    List<Course.Name> names =
+        system.nodes().stream()
+            .map(node -> new Course.Name(0, node.toString(), system.nameOf(node)))
+            .filter(name -> !name.name().equals(name.node()))
+            .toList();
+    names.forEach(evidence::add);
+    return Course.Name.all(names);
+  }
+
+  private static Course.Plan plan(
+      Trial trial, Schedule schedule, long seed, Optional<String> version) {
+    return new Course.Plan(
+        0,
+        seed,
+        schedule.durationMillis(),
+        schedule.faults().stream().map(PlannedFault::name).toList(),
+        schedule.needs(Need.DISKS),
+        trial.limits().minimum(),
+        trial.limits().patience().idleMillis(),
+        version);
+  }
+
+  private static History.Header header(Trial trial, long seed) {
+    WorkloadPlan plan = trial.driver().workload();
+    Map<String, String> options = plan.optionsByName();
+    options.putAll(plan.workload().impliedOptions());
+    if (trial.system() instanceof Subject.Maelstrom nodes) {
+      options.put(Availability.MAELSTROM, nodes.command());
+    }
+    return History.Header.of(plan.workload().nameInHistory(), seed).with(options);
+  }
+
+  private void breakAndRecover() {
+    try (LogWatch logs =
+        new LogWatch(
+            system.logs(),
+            run.site().usualErrors(),
+            run.site().isUnharmed(),
+            this::faultsSoFar,
+            new UserSources(Path.of("")),
+            clock,
+            evidence)) {
+      breakAndRecover(logs);
+    }
+  }
+
+  private LogWatch.Faults faultsSoFar() {
+    List<Nemesis.Span> spans = nemesis.spans();
+    return new LogWatch.Faults(
+        spans.size(),
+        spans.stream()
+            .filter(
+                span ->
+                    span.kind().has(Impact.RESTARTS)
+                        || span.kind().has(Impact.RESTARTS_OTHER_PROGRAMS))
+            .flatMap(span -> span.victims().stream())
+            .collect(Collectors.toSet()));
+  }
+
+  private void breakAndRecover(LogWatch logs) {
+    try {
+      injectFaults(logs);
+    } finally {
+      run.log().accept("clearing all faults");
+      Threads.finish(
+          () -> {
+            nemesis.clearAll();
+            Recovery.heal(system, exits);
+          });
+    }
+    long healedNanos = clock.nanos();
+    if (!isDecided() && system.ownFailure().isEmpty()) {
+      recover(healedNanos);
+    }
+    // One failed start does not show that data can never be read again.
+    int nodes = system.targets().size();
+    if (!isDecided() && refusingNodes() == nodes && Recovery.startAgain(system)) {
+      exits.forget();
+      evidence.add(new Course.Retry(clock.nanos(), nodes));
+      recover(healedNanos);
+    }
+    if (hasProof.getAsBoolean() && !hasAwaitedRecovery) {
+      // If the final check should disagree, this keeps the shortened run from being OK.
+      String reason = "the run ended at its first violation, without final reads";
+      run.log().accept(reason);
+      evidence.add(new Course.Drain(clock.nanos(), 0, reason));
+      lookForLostWrites();
+    }
+    exits.poll();
+  }
+
+  /** Only another read, once the faults are over, tells a lost write from a stale read. */
+  private void lookForLostWrites() {
+    List<String> keys = check.staleKeys();
+    if (keys.isEmpty() || wasInterrupted) {
+      return;
+    }
+    try {
+      Recovery recovery =
+          Recovery.await(
+              system,
+              driver.probe(),
+              Optional::empty,
+              REREAD_MILLIS,
+              REREAD_MILLIS,
+              this::isHopeless);
+      if (recovery.succeeded()) {
+        driver.readAgain(keys);
+      }
+    } catch (InterruptedException e) {
+      noteInterrupt("interrupted after the faults were cleared");
+    }
+  }
+
+  /** Returns true if some node will not come back. */
+  private boolean isHopeless() {
+    return nemesis.hasEscape() || !exits.down().isEmpty() || refusingNodes() > 0;
+  }
+
+  private boolean isDecided() {
+    return wasInterrupted || hasProof.getAsBoolean() || run.hasProgramFailed().getAsBoolean();
+  }
+
+  /** Counts the nodes that have exited again after a fault changed their files. */
+  private int refusingNodes() {
+    return system.disks().isEmpty()
+        ? 0
+        : DiskFindings.refusing(NodeWitness.missing(system, clock), nemesis.results()).size();
+  }
+
+  private void injectFaults(LogWatch logs) {
+    Thread progress = Thread.ofVirtual().name("progress").unstarted(this::logProgress);
+    try {
+      if (driver.prepare()) {
+        // Scripts that set a node up rarely sync, and are not what the run tests.
+        system.disks().ifPresent(Disks::sync);
+        logs.poll();
+        progress.start();
+        driver.work(nemesis);
+      }
+    } catch (InterruptedException e) {
+      noteInterrupt("interrupted while faults were injected");
+      driver.cancel();
+    } finally {
+      progress.interrupt();
+    }
+  }
+
+  private void recover(long healedNanos) {
+    Patience patience = run.trial().limits().patience();
+    try (ExitWatch.Polling _ = exits.inBackground(bugs::hasMatch, driver::giveUp)) {
+      IntPredicate probe = driver.probe();
+      Recovery recovery =
+          Recovery.await(
+              system,
+              node -> hasProof.getAsBoolean() || probe.test(node),
+              this::straggler,
+              patience.recoveryMillis(),
+              2 * patience.idleMillis(),
+              () -> hasProof.getAsBoolean() || isHopeless());
+      // A wait that a proof has cut short says nothing about the recovery.
+      hasAwaitedRecovery = !hasProof.getAsBoolean();
+      if (!hasAwaitedRecovery) {
+        return;
+      }
+      evidence.add(new Recovery.Healed(healedNanos, recovery));
+
+      String success =
+          run.trial().driver().tests().isPresent() ? "all nodes are ready" : "recovered";
+      run.log().accept(recovery.succeeded() ? success : "did not recover: " + recovery.problem());
+      driver.finish(recovery);
+    } catch (InterruptedException e) {
+      noteInterrupt("interrupted after the faults were cleared");
+    }
+  }
+
+  /** Returns a replica that kept up or answered before the faults, and does not now. */
+  private Optional<Obstacle> straggler() {
+    List<Nemesis.Span> faults = nemesis.spans();
+    // A node with damaged files may rightly wait for an operator. mqnode has a check of its own,
+    // and Maelstrom's nodes keep Maelstrom's rules.
+    if (driver.load().isEmpty()
+        || faults.isEmpty()
+        || faults.stream().anyMatch(it -> it.kind().has(Impact.DAMAGES))
+        || system.traits().messages() != SystemUnderTest.Selectable.NONE) {
+      return Optional.empty();
+    }
+    Load load = driver.load().get();
+    List<NodeId> nodes = system.targets();
+    SystemStatus status = system.status();
+    Optional<Obstacle> behind = replicas.behind(status);
+    if (behind.isPresent()) {
+      status.leader().ifPresent(it -> load.operateAt(Math.max(0, nodes.indexOf(it.id()))));
+      return behind;
+    }
+    long first =
+        faults.stream()
+            .mapToLong(Nemesis.Span::fromNanos)
+            .reduce(replicas.firstChangeNanos(), Math::min);
+    long last = faults.stream().mapToLong(Nemesis.Span::toNanos).max().orElseThrow();
+    // Unless all have answered under one leader, only a leader may be meant to answer.
+    if (nodes.size() < 3
+        || !nodes.stream().allMatch(it -> load.counts().hasServedBefore(it.toString(), first))) {
+      return Optional.empty();
+    }
+    Predicate<NodeId> isSilent = it -> !load.counts().hasServedSince(it.toString(), last);
+    nodes.stream().filter(isSilent).forEach(it -> load.operateAt(nodes.indexOf(it)));
+    return nodes.stream()
+        .filter(isSilent)
+        .findFirst()
+        .map(it -> Obstacle.ofNode(it, "acknowledged requests before the faults, but none since"));
+  }
+
+  private void noteInterrupt(String reason) {
+    wasInterrupted = true;
+    evidence.add(new Course.Interrupt(clock.nanos(), reason));
+  }
+
+  private void logProgress() {
+    try {
+      while (true) {
+        TimeUnit.MILLISECONDS.sleep(PROGRESS_MILLIS);
+        run.log().accept(driver.progress());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,259 @@
+package io.mq.ctl.chaos.drive.run;
+
+import io.mq.ctl.chaos.drive.load.RunClock;
+import io.mq.ctl.chaos.drive.nemesis.Replicas;
+import io.mq.ctl.chaos.drive.system.SystemUnderTest;
+import io.mq.ctl.chaos.judge.InvariantChecker;
+import io.mq.ctl.chaos.judge.InvariantChecker.Breach;
+import io.mq.ctl.cluster.admin.NodeStatus;
+import io.mq.ctl.cluster.admin.SystemStatus;
+import io.mq.ctl.cluster.fault.FaultPlan;
+import io.mq.ctl.cluster.trigger.Facts;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.json.Json;
+import io.mq.shared.wire.Checkpoint;
+import io.mq.shared.wire.NodeEvent;
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Follows the events of all nodes and polls their state. Writes everything to {@code events.jsonl}
+ * and checks invariants. Has threads of its own.
+ */
+final class Monitor implements AutoCloseable {
+
+  private static final long POLL_MILLIS = 500;
+
+  private final SystemUnderTest system;
+  private final RunClock clock;
+  private final Path file;
+  private final BufferedWriter out;
+  private final InvariantChecker invariants = new InvariantChecker();
+  private final AtomicReference<SystemStatus> last =
+      new AtomicReference<>(new SystemStatus(List.of()));
+  final Replicas replicas = new Replicas();
+  private final Thread poller;
+  private int initialTerms = -1;
+  private Runnable stopFollowing = () -> {};
+  private boolean closed;
+
+  /** Creates a monitor; {@link #start} starts it. */
+  Monitor(SystemUnderTest system, RunClock clock, Path file) throws IOException {
+    this.system = system;
+    this.clock = clock;
+    this.file = file;
+    this.out = Files.newBufferedWriter(file);
+    this.poller = Thread.ofVirtual().name("monitor").unstarted(this::pollRepeatedly);
+    Map<String, Object> header = new LinkedHashMap<>();
+    header.put("events", 1);
+    header.put("started", clock.start().toString());
+    header.put("nodes", system.nodes().stream().map(NodeId::toString).toList());
+    write(header);
+  }
+
+  void start() {
+    stopFollowing = system.follow(this::event, this::checkpoint);
+    poller.start();
+  }
+
+  private void pollRepeatedly() {
+    try {
+      while (true) {
+        poll();
+        Thread.sleep(POLL_MILLIS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void poll() {
+    SystemStatus status = system.status();
+    long nanos = clock.nanos();
+    List<String> present = status.nodes().stream().map(node -> node.id().toString()).toList();
+    for (NodeStatus node : last.get().nodes()) {
+      if (!present.contains(node.id().toString())) {
+        write(stateEvent(nanos, node, "gone"));
+      }
+    }
+    for (NodeStatus node : status.nodes()) {
+      Map<String, Object> event = stateEvent(nanos, node, node.condition().word());
+      node.state()
+          .ifPresent(
+              state -> {
+                event.put("role", state.role());
+                event.put("term", state.term());
+                event.put("commit", state.commitIndex());
+                event.put("applied", state.appliedIndex());
+                event.put("hash", state.hash());
+              });
+      write(event);
+    }
+    synchronized (invariants) {
+      status
+          .nodes()
+          .forEach(
+              node -> node.state().ifPresent(state -> check(node.id().toString(), state, nanos)));
+      if (initialTerms < 0) {
+        initialTerms = invariants.terms();
+      }
+    }
+    replicas.see(status, nanos);
+    last.set(status);
+  }
+
+  private static Map<String, Object> stateEvent(long nanos, NodeStatus node, String condition) {
+    Map<String, Object> event = new LinkedHashMap<>();
+    event.put("time", nanos);
+    event.put("type", "state");
+    event.put("node", node.id().toString());
+    event.put("condition", condition);
+    return event;
+  }
+
+  private void check(String node, NodeStatus.State state, long nanos) {
+    if (state.role().equals("LEADER")) {
+      invariants.leader(node, state.term(), nanos);
+    }
+    invariants.state(node, state.appliedIndex(), state.hash(), nanos);
+    state.divergence().ifPresent(finding -> invariants.diverged(finding, nanos));
+  }
+
+  private void checkpoint(Checkpoint checkpoint) {
+    long nanos = clock.nanosOf(Instant.parse(checkpoint.at()));
+    synchronized (invariants) {
+      invariants.checkpoint(checkpoint, nanos);
+    }
+  }
+
+  private void event(NodeEvent event) {
+    if (event.type().equals("commit")) {
+      return;
+    }
+    long nanos = clock.nanosOf(Instant.parse(event.at()));
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("time", nanos);
+    json.put("type", event.type());
+    json.put("node", event.node());
+    json.put("text", event.text());
+    if (event.role() != null) {
+      json.put("role", event.role());
+      json.put("term", event.term());
+      json.put("leader", event.leader());
+    }
+    write(json);
+    synchronized (invariants) {
+      if ("LEADER".equals(event.role())) {
+        invariants.leader(event.node(), event.term(), nanos);
+      }
+      if (event.type().equals("failure")) {
+        invariants.failure(event.text(), nanos);
+      }
+    }
+  }
+
+  /** Records which links the active faults affect. */
+  void changeLinks(List<FaultPlan> active) {
+    Map<String, Object> event = new LinkedHashMap<>();
+    event.put("time", clock.nanos());
+    event.put("type", "links");
+    event.put("cut", links(active, true));
+    event.put("slow", links(active, false));
+    write(event);
+  }
+
+  private List<String> links(List<FaultPlan> active, boolean cut) {
+    return active.stream()
+        .flatMap(plan -> plan.directions(system.nodes(), cut).stream())
+        .distinct()
+        .toList();
+  }
+
+  private void write(Map<String, Object> event) {
+    synchronized (out) {
+      if (closed) {
+        return; // A thread that follows a node may deliver one more event after it was stopped.
+      }
+      try {
+        out.write(Json.write(event));
+        out.write('\n');
+      } catch (IOException e) {
+        throw ClusterException.failed("cannot write " + file + ": " + e.getMessage() + ".");
+      }
+    }
+  }
+
+  List<Breach> breaches() {
+    synchronized (invariants) {
+      return invariants.breaches();
+    }
+  }
+
+  /** Returns true if a node has ended by itself, or broken the protocol. */
+  boolean hasProgramFailed() {
+    return breaches().stream()
+        .anyMatch(breach -> breach.kind() == InvariantChecker.Kind.PROGRAM_FAILED);
+  }
+
+  /** Returns true if a node was seen to lead a term. */
+  boolean hasTerms() {
+    synchronized (invariants) {
+      return invariants.terms() > 0;
+    }
+  }
+
+  /** Returns how often the committed entries of two nodes were compared. */
+  int comparisons() {
+    synchronized (invariants) {
+      return invariants.comparisons();
+    }
+  }
+
+  /** Returns a text such as {@code n3 leads term 5}. */
+  String leadership() {
+    return last.get()
+        .leader()
+        .map(node -> node.id() + " leads" + (node.term() > 0 ? " term " + node.term() : ""))
+        .orElse("no leader");
+  }
+
+  /** Returns the state that triggers test. Counts elections since the run began. */
+  Facts facts() {
+    synchronized (invariants) {
+      return Facts.of(last.get(), Math.max(0, invariants.terms() - Math.max(0, initialTerms)));
+    }
+  }
+
+  /** Stops all threads and polls the nodes a last time. */
+  void finish() {
+    stopThreads();
+    poll();
+  }
+
+  private void stopThreads() {
+    poller.interrupt();
+    stopFollowing.run();
+    try {
+      poller.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    stopThreads();
+    synchronized (out) {
+      closed = true;
+      out.close();
+    }
+  }
+}

@@ -1,0 +1,85 @@
+package io.mq.ctl.chaos.drive.tests;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * One test case of a report.
+ *
+ * @param message why it has failed, as the runner sums that up
+ * @param details the lines that the runner has printed about the failure
+ * @param window when it ran; empty if that may be any time of its command
+ * @param passedLater whether the runner has repeated it after that failure, until it passed
+ */
+record TestCase(
+    String name,
+    Status status,
+    String message,
+    List<String> details,
+    Optional<Window> window,
+    boolean passedLater) {
+
+  TestCase(
+      String name, Status status, String message, List<String> details, Optional<Window> window) {
+    this(name, status, message, details, window, false);
+  }
+
+  static TestCase of(String name, Status status) {
+    return new TestCase(name, status, "", List.of(), Optional.empty());
+  }
+
+  /**
+   * Returns a failure without a report. Without details, all the output of its command is its own.
+   */
+  static TestCase failed(String name, List<String> details) {
+    return new TestCase(name, Status.FAILED, "", details, Optional.empty());
+  }
+
+  /** The types and beginnings of messages with which runners mark a failed comparison. */
+  private static final Pattern CHECK =
+      Pattern.compile(
+          "(?s)^\\s*(assert\\s|expect\\(|Error: expect\\(|([\\w.$:\\\\]*[.:\\\\])?\\w*"
+              + "(Assertion|ComparisonFailure|Expectation|MultipleFailures)|ERR_ASSERTION)");
+
+  /** How a case has ended. */
+  enum Status {
+    PASSED,
+    SKIPPED,
+    /** The runner says that a comparison has failed. */
+    FAILED_CHECK,
+    /** It has failed in another way, or the runner does not say in which. */
+    FAILED;
+
+    static Status ofFailure(String type, String message) {
+      return CHECK.matcher(type).find() || CHECK.matcher(message).find() ? FAILED_CHECK : FAILED;
+    }
+  }
+
+  /**
+   * Reports give durations, and not times, so this has some slack. In milliseconds since the epoch.
+   *
+   * @param fromMillis the earliest time at which the case can have begun
+   * @param earliestEndMillis until when it was certainly running
+   * @param toMillis the latest time at which it can have ended
+   */
+  record Window(long fromMillis, long earliestEndMillis, long toMillis) {}
+
+  boolean hasFailed() {
+    return status == Status.FAILED || status == Status.FAILED_CHECK;
+  }
+
+  /** Returns true if its runner has cancelled it, as Node.js does when a hook has failed. */
+  boolean wasCancelled() {
+    return status == Status.FAILED
+        && details.stream().anyMatch(line -> line.contains("failureType: 'cancelledByParent'"));
+  }
+
+  TestCase atAnyTime() {
+    return new TestCase(name, status, message, details, Optional.empty(), passedLater);
+  }
+
+  TestCase during(Window when) {
+    return new TestCase(name, status, message, details, Optional.of(when), passedLater);
+  }
+}

@@ -1,0 +1,239 @@
+package io.mq.ctl.chaos.drive.tests;
+
+import io.mq.ctl.chaos.drive.tests.TestCase.Status;
+import io.mq.ctl.chaos.events.SeenFailure.Absence;
+import io.mq.ctl.chaos.events.SeenFailure.Sign;
+import io.mq.ctl.checker.workload.TestEnd;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The result of one run of a command.
+ *
+ * @param detail such as {@code exit code 1}
+ * @param output printable lines
+ * @param failures one for each failed case, also if it does not count
+ * @param quote why the worst case has failed, in its own words; may be empty
+ */
+record TestResult(
+    TestEnd end, String detail, List<String> output, List<Failure> failures, Quote quote) {
+
+  /**
+   * How a case has failed.
+   *
+   * @param mayBeEarly whether the system may only have said that it is not ready
+   */
+  record Failure(
+      String name,
+      Quote quote,
+      Sign sign,
+      Absence absence,
+      boolean mayBeEarly,
+      boolean wasCancelled) {
+
+    Failure as(Sign other) {
+      return new Failure(name, quote, other, absence, mayBeEarly, wasCancelled);
+    }
+  }
+
+  /**
+   * The failures that do not count against the system.
+   *
+   * @param isFragile tests whether a case fails under any outage
+   * @param allowsOutages whether the system may answer with errors, or late, until it is back
+   */
+  record Leniency(Optional<Pattern> tolerated, Predicate<String> isFragile, boolean allowsOutages) {
+
+    private TestEnd end(
+        TestEnd plain, FailureSigns signs, TestCase failed, int index, Map<Integer, Quote> quotes) {
+      TestEnd end = allowsOutages || signs.hasMetStandIn(index) ? signs.inOutage(plain) : plain;
+      // A plain run has no later experiment, so the error of another case must not excuse this one.
+      boolean mayBeOwn =
+          end == TestEnd.REJECTED
+              && failed.status() == Status.FAILED_CHECK
+              && !allowsOutages
+              && signs.outnumbersErrors(quotes.size(), quotes.get(index).message());
+      return mayBeOwn || (end == TestEnd.FAILED && isFragile.test(failed.name()))
+          ? TestEnd.UNCONFIRMED
+          : end;
+    }
+
+    private boolean tolerates(List<String> lines) {
+      return tolerated
+          .filter(pattern -> lines.stream().anyMatch(pattern.asPredicate()))
+          .isPresent();
+    }
+  }
+
+  TestResult(TestEnd end, String detail, List<String> output) {
+    this(end, detail, output, List.of(), Quote.NONE);
+  }
+
+  /** EX_TEMPFAIL of sysexits.h, with which a test says that it could not decide. */
+  private static final int TEMPORARY_FAILURE = 75;
+
+  private static final int NOT_EXECUTABLE = 126;
+  private static final int NOT_FOUND = 127;
+
+  /** The end of the output that is shown. */
+  static final int LAST_LINES = 40;
+
+  /** The ways in which a case can fail, from the least to the most telling. */
+  private static final List<TestEnd> WEIGHTS =
+      List.of(
+          TestEnd.TOLERATED,
+          TestEnd.UNREACHABLE,
+          TestEnd.REJECTED,
+          TestEnd.UNCLEAR,
+          TestEnd.UNCONFIRMED,
+          TestEnd.FAILED);
+
+  /**
+   * All that is known of a command that has ended by itself.
+   *
+   * @param cases those of its report, if it has one
+   * @param fromMillis its start, since the epoch
+   */
+  record Ended(
+      int exitCode,
+      List<String> output,
+      List<TestCase> cases,
+      Traffic traffic,
+      List<Outage> outages,
+      long fromMillis,
+      long toMillis) {
+
+    Ended with(List<TestCase> others) {
+      return new Ended(exitCode, output, others, traffic, outages, fromMillis, toMillis);
+    }
+  }
+
+  /** Judges each failed case by itself. The command has the end of the worst one. */
+  static TestResult of(Ended run, Leniency leniency, Baseline baseline) {
+    String code = "exit code " + run.exitCode();
+    List<TestCase> ran =
+        run.cases().stream().filter(each -> each.status() != Status.SKIPPED).toList();
+    if (ran.stream().anyMatch(TestCase::hasFailed)) {
+      return ofFailures(run, ran, leniency, baseline);
+    }
+    return switch (run.exitCode()) {
+      case 0 ->
+          ran.isEmpty() && !run.cases().isEmpty()
+              ? new TestResult(
+                  TestEnd.SKIPPED, "all " + run.cases().size() + " of its cases", run.output())
+              : new TestResult(TestEnd.PASSED, code, run.output());
+      case NOT_EXECUTABLE, NOT_FOUND -> new TestResult(TestEnd.UNSTARTABLE, code, run.output());
+      default -> ofFailures(run, unreported(run), leniency, baseline);
+    };
+  }
+
+  /** A single failure has no name, so several get none either, and are trusted as one command. */
+  private static List<TestCase> unreported(Ended run) {
+    List<TestCase> listed =
+        PlainReport.failures(run.output()).stream()
+            .map(it -> TestCase.failed("", it.details()))
+            .toList();
+    return listed.isEmpty() ? List.of(TestCase.failed("", List.of())) : listed;
+  }
+
+  private static TestResult ofFailures(
+      Ended run, List<TestCase> cases, Leniency leniency, Baseline baseline) {
+    Map<Integer, Quote> quotes = new TreeMap<>();
+    for (int i = 0; i < cases.size(); i++) {
+      if (cases.get(i).hasFailed()) {
+        quotes.put(i, Quote.of(cases.get(i), words(cases.get(i), run.output())));
+      }
+    }
+    FailureSigns signs = new FailureSigns(run, cases, baseline);
+    String code = "exit code " + run.exitCode();
+    List<Failure> failures = new ArrayList<>();
+    TestEnd worst = TestEnd.PASSED;
+    int blamed = -1;
+    for (int i : quotes.keySet()) {
+      TestCase each = cases.get(i);
+      List<String> words = words(each, run.output());
+      boolean isCheck = each.status() == Status.FAILED_CHECK;
+      TestEnd plain = signs.end(i, words);
+      Sign sign = signs.sign(i, plain);
+      TestEnd end = leniency.end(plain, signs, each, i, quotes);
+      // What the command has printed belongs to a case only if no other has failed.
+      List<String> excuses =
+          quotes.size() == 1 && !isCheck
+              ? concat(words, ListedSource.without(run.output()))
+              : words;
+      if (leniency.tolerates(concat(excuses, List.of(quotes.get(i).message())))
+          || (run.exitCode() == TEMPORARY_FAILURE && !(isCheck && plain == TestEnd.FAILED))) {
+        end = TestEnd.TOLERATED;
+        sign = Sign.TOLERATED;
+      }
+      // Reruns are how a suite rides out an outage. They excuse all but a wrong answer.
+      boolean isExcused = WEIGHTS.indexOf(end) < WEIGHTS.indexOf(TestEnd.UNCLEAR);
+      if (each.passedLater() && (isExcused || !mayBeWrong(each, words, signs))) {
+        end = TestEnd.PASSED;
+        sign = Sign.PASSED_LATER;
+      } else if (each.passedLater() && !isCheck && Clue.last(words) != Clue.WRONG_ANSWER) {
+        end = TestEnd.UNCONFIRMED;
+      }
+      boolean mayBeEarly =
+          signs.wasTooEarly(i)
+              || (!isCheck && !sign.isAnswered() && Clue.last(words) == Clue.NO_ANSWER);
+      Quote quote = quotes.get(i).orElse(code);
+      failures.add(
+          new Failure(each.name(), quote, sign, signs.absence(), mayBeEarly, each.wasCancelled()));
+      if (WEIGHTS.indexOf(end) > WEIGHTS.indexOf(worst)) {
+        worst = end;
+        blamed = i;
+      }
+    }
+    if (blamed < 0) {
+      // Something else than these cases may have failed the command.
+      return run.exitCode() == 0
+          ? new TestResult(TestEnd.PASSED, code, run.output(), failures, Quote.NONE)
+          : ofFailures(run, unreported(run), leniency, baseline);
+    }
+    String detail = detail(run.exitCode(), cases.get(blamed), quotes.size());
+    return new TestResult(worst, detail, run.output(), failures, quotes.get(blamed));
+  }
+
+  private static boolean mayBeWrong(TestCase failed, List<String> words, FailureSigns signs) {
+    return failed.status() == Status.FAILED_CHECK
+        || Clue.last(words) == Clue.WRONG_ANSWER
+        || signs.hasOnlyGoodAnswers();
+  }
+
+  static Quote quote(TestCase failed, Ended run) {
+    return Quote.of(failed, words(failed, run.output()));
+  }
+
+  /** A failed check is about its message, and not about the errors that the test has handled. */
+  private static List<String> words(TestCase failed, List<String> output) {
+    if (failed.name().isEmpty()) {
+      return ListedSource.without(failed.details().isEmpty() ? output : failed.details());
+    }
+    List<String> message = failed.message().lines().toList();
+    return failed.status() == Status.FAILED_CHECK && !message.isEmpty()
+        ? message
+        : concat(ListedSource.withoutInReport(failed.details()), message);
+  }
+
+  private static List<String> concat(List<String> first, List<String> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
+  }
+
+  private static String detail(int exitCode, TestCase blamed, long failures) {
+    if (blamed.name().isEmpty()) {
+      return "exit code " + exitCode;
+    }
+    return blamed.name() + (failures > 1 ? ", one of " + failures + " failed cases" : "");
+  }
+
+  static List<String> last(List<String> lines, int count) {
+    return lines.subList(Math.max(0, lines.size() - count), lines.size());
+  }
+}

@@ -1,0 +1,36 @@
+package io.mq.ctl.chaos.drive.trial;
+
+import io.mq.ctl.chaos.drive.system.SystemUnderTest;
+import io.mq.ctl.chaos.drive.tests.LateWork;
+import io.mq.ctl.chaos.drive.tests.TestHost;
+import io.mq.ctl.chaos.events.UsualErrors;
+import java.util.Optional;
+
+/**
+ * The running system on which a trial takes place.
+ *
+ * @param testHost where the user's commands run; empty for nodes that are no cluster
+ * @param isShared whether it may have the data of other runs, before this one or after it
+ * @param hasJustPassed whether the last pass of the tests in the run before counts as the first of
+ *     this one
+ * @param startMillis how long a new cluster may fail the tests at first, even if the run gives it
+ *     less time to come back
+ * @param keepsData whether the data folders are copied as the faults leave them
+ * @param lateWork present in a search, which asks again before it believes a failed test
+ * @param isUnharmed whether no earlier trial has injected a fault here
+ */
+public record Site(
+    SystemUnderTest system,
+    Optional<TestHost> testHost,
+    boolean isShared,
+    boolean hasJustPassed,
+    long startMillis,
+    boolean keepsData,
+    UsualErrors usualErrors,
+    Optional<LateWork> lateWork,
+    boolean isUnharmed) {
+
+  public Site(SystemUnderTest system, Optional<TestHost> testHost, boolean isShared) {
+    this(system, testHost, isShared, false, 0, false, new UsualErrors(), Optional.empty(), true);
+  }
+}

@@ -1,0 +1,20 @@
+package io.mq.ctl.chaos.events;
+
+import io.mq.ctl.chaos.drive.load.RunClock;
+import io.mq.ctl.chaos.drive.system.SystemUnderTest;
+import java.util.List;
+
+/** Fetches one kind of evidence from a system, once it has had its time to recover. */
+public interface Witness {
+
+  /** Those that every run asks. */
+  List<Witness> ALL =
+      List.of(new NodeWitness(), new DiskWitness(), new ClockWitness(), new TalkWitness());
+
+  /**
+   * Adds what has happened since the start of the run. A cluster may have served earlier runs.
+   *
+   * @param clock converts the times of the system to those of the run
+   */
+  void report(SystemUnderTest system, RunClock clock, EvidenceLog log);
+}

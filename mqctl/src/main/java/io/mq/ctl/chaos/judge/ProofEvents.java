@@ -1,0 +1,217 @@
+package io.mq.ctl.chaos.judge;
+
+import io.mq.ctl.chaos.drive.nemesis.Recovery;
+import io.mq.ctl.chaos.events.BugWatch.BugLine;
+import io.mq.ctl.chaos.events.ExitWatch.Exit;
+import io.mq.ctl.chaos.events.NodeWitness.MissingNode;
+import io.mq.ctl.chaos.events.SeenFailure;
+import io.mq.ctl.chaos.words.Story;
+import io.mq.ctl.chaos.words.Story.Event;
+import io.mq.ctl.checker.workload.Availability;
+import io.mq.ctl.checker.workload.TestEnd;
+import io.mq.ctl.checker.workload.TestsWorkload;
+import io.mq.ctl.support.ErrorLine;
+import io.mq.ctl.support.Excerpt;
+import io.mq.ctl.support.finding.Status;
+import io.mq.shared.check.Sentence;
+import io.mq.shared.check.Violation;
+import io.mq.shared.check.raft.Contradiction;
+import io.mq.shared.history.Operation;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Finds the events that show what was wrong in a run. A story never leaves out any of them. */
+record ProofEvents(RunVerdict verdict, Facts facts) {
+  private static final int TEST_LINES = 3;
+
+  List<Event> all() {
+    List<Event> events = new ArrayList<>(facts.isOfTests() ? tests() : operations());
+    if (verdict.status() != Status.OK) {
+      events.addAll(breaches());
+      facts
+          .evidence()
+          .all(BugLine.class)
+          .forEach(
+              it ->
+                  events.add(
+                      new Story.Logged(it.time(), it.node(), List.of(it.line()), List.of())));
+      events.addAll(nodes());
+    }
+    return events;
+  }
+
+  private List<Event> operations() {
+    Optional<Violation> found = facts.history().worst();
+    if (found.isEmpty()) {
+      return List.of();
+    }
+    Violation worst = found.get();
+    Scene scene = Scene.of(worst, facts.history().history());
+    Set<Operation> shown =
+        new LinkedHashSet<>(Violation.shown(worst.operations(), worst.subHistory()));
+    shown.addAll(List.of(scene.lastSeen(), scene.last()));
+    // No single transaction of a cycle is the wrong one, nor is one of too many failed requests.
+    boolean hasCulprit =
+        worst.cycle().isEmpty()
+            && !worst.kind().equals(Availability.UNAVAILABLE)
+            && verdict.status() == Status.VIOLATION;
+    return shown.stream()
+        .<Event>map(
+            it -> new Story.Answered(it.endNanos(), it, hasCulprit && it.equals(scene.last())))
+        .toList();
+  }
+
+  private List<Event> tests() {
+    List<Operation> failed =
+        facts.history().history().operations().stream()
+            .filter(it -> TestsWorkload.TEST.is(it) && it.outcome() == Operation.Outcome.FAIL)
+            .toList();
+    Set<Operation> shown =
+        new LinkedHashSet<>(facts.history().worst().map(Violation::operations).orElse(List.of()));
+    // A test that failed on good answers may be a bug, whatever the verdict on the run is.
+    facts.evidence().all(SeenFailure.class).stream()
+        .filter(it -> it.sign().isAnswered() && shown.isEmpty())
+        .flatMap(
+            odd ->
+                failed.stream()
+                    .filter(
+                        it ->
+                            TestSymptom.quote(it, facts).filter(odd.quote()::equals).isPresent()
+                                || output(it).stream()
+                                    .anyMatch(line -> line.contains(odd.quote()))))
+        .findFirst()
+        .ifPresent(shown::add);
+    if (shown.isEmpty() && verdict.status() == Status.UNDECIDED) {
+      Object deciding = facts.history().report().details().get(TestsWorkload.OUTPUT);
+      failed.reversed().stream()
+          .filter(it -> TestEnd.output(it).equals(deciding))
+          .findFirst()
+          .ifPresent(shown::add);
+    }
+    return shown.stream()
+        .<Event>map(it -> new Story.TestEnded(it.endNanos(), it, output(it)))
+        .toList();
+  }
+
+  private List<String> output(Operation test) {
+    List<String> lines = new ArrayList<>(ErrorLine.aroundTest(TestEnd.output(test), TEST_LINES));
+    // The message of a case may be in its report only.
+    TestSymptom.quote(test, facts)
+        .filter(quote -> lines.stream().noneMatch(it -> Excerpt.of(it.strip()).contains(quote)))
+        .ifPresent(lines::add);
+    return lines;
+  }
+
+  private List<Event> breaches() {
+    List<Event> events = new ArrayList<>();
+    // The notes of a story name any further rules that were broken.
+    for (Contradiction first : facts.raft().violations().stream().limit(1).toList()) {
+      Stream.concat(first.others().stream(), Stream.of(first.accused()))
+          .forEach(it -> events.add(new Story.Reported(it.nanos(), first, it)));
+    }
+    for (InvariantChecker.Breach breach : facts.otherBreaches()) {
+      if (breach.kind() == InvariantChecker.Kind.TWO_LEADERS) {
+        facts
+            .timeline()
+            .rivals()
+            .forEach(it -> events.add(new Story.Leads(it.fromNanos(), it.node(), it.term())));
+      }
+      events.add(
+          new Story.Observed(
+              breach.time(), Sentence.of("%s: %s", breach.kind(), breach.sentence())));
+    }
+    return events;
+  }
+
+  /** Returns what was observed of the nodes that did not recover. */
+  private List<Event> nodes() {
+    List<Event> events = new ArrayList<>();
+    Set<String> exited = new HashSet<>();
+    facts.evidence().all(Exit.class).stream()
+        .filter(it -> !it.isRestarted() && exited.add(it.node()))
+        .forEach(it -> events.add(new Story.Exited(it.time(), it)));
+    // A run ends soon after an exit, so the other nodes have not had their time to recover.
+    if (!exited.isEmpty()) {
+      return events;
+    }
+    for (String node : unrecovered()) {
+      facts.history().history().operations().stream()
+          .filter(it -> it.outcome() == Operation.Outcome.OK && node.equals(it.node()))
+          .mapToLong(Operation::endNanos)
+          .filter(_ -> !facts.isOfTests())
+          .max()
+          .stream()
+          .filter(nanos -> nanos <= healedNanos())
+          .forEach(nanos -> events.add(new Story.LastServed(nanos, node)));
+    }
+    missing()
+        .forEach(
+            it ->
+                events.add(
+                    new Story.Missing(
+                        it.time(), it.node(), !it.hasExited(), lastUpNanos(it.node()))));
+    failedRecovery()
+        .filter(_ -> missing().isEmpty())
+        .ifPresent(
+            it ->
+                events.add(
+                    new Story.GaveUp(
+                        healedNanos() + TimeUnit.MILLISECONDS.toNanos(it.millis()),
+                        it.millis(),
+                        it.obstacle().orElseThrow().sentence())));
+    return events;
+  }
+
+  /** Returns the nodes that exited for good, stopped answering, or stayed behind. */
+  List<String> unrecovered() {
+    Set<String> nodes = new LinkedHashSet<>();
+    facts.evidence().all(Exit.class).stream()
+        .filter(it -> !it.isRestarted())
+        .forEach(it -> nodes.add(it.node()));
+    if (nodes.isEmpty()) {
+      missing().forEach(it -> nodes.add(it.node()));
+    }
+    if (nodes.isEmpty()) {
+      // If the system serves, only the node that its recovery waited for has failed.
+      failedRecovery()
+          .ifPresent(
+              it ->
+                  facts.timeline().nodes().stream()
+                      .filter(
+                          node ->
+                              !it.isServing()
+                                  || it.obstacle().orElseThrow().node().equals(Optional.of(node)))
+                      .forEach(nodes::add));
+    }
+    return List.copyOf(nodes);
+  }
+
+  /** A run that has ended early did not wait for its nodes to start. */
+  private List<MissingNode> missing() {
+    return facts.evidence().all(MissingNode.class).stream()
+        .filter(it -> !it.isExcused() && !it.isUnreachable() && failedRecovery().isPresent())
+        .toList();
+  }
+
+  private Optional<Recovery> failedRecovery() {
+    return facts.recovery().filter(it -> !it.succeeded());
+  }
+
+  private long healedNanos() {
+    return facts.evidence().last(Recovery.Healed.class).map(Recovery.Healed::time).orElse(0L);
+  }
+
+  private long lastUpNanos(String node) {
+    return facts.events().stream()
+        .filter(it -> it.text("node", "").equals(node) && it.text("condition", "").equals("up"))
+        .mapToLong(it -> it.number("time", 0))
+        .max()
+        .orElse(0);
+  }
+}

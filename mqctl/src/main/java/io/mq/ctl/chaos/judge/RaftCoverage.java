@@ -1,0 +1,153 @@
+package io.mq.ctl.chaos.judge;
+
+import io.mq.ctl.chaos.words.RaftText;
+import io.mq.ctl.support.Excerpt;
+import io.mq.shared.check.raft.RaftRule;
+import io.mq.shared.check.raft.RaftState;
+import io.mq.shared.json.Json;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Which rules of Raft one or more runs have checked. Searches save it.
+ *
+ * @param fields those that the nodes have sent
+ * @param hasLostData whether a fault that can take synced data away has ended most checks early
+ * @param wantsStored whether the user could make restarts count by sending {@code stored}
+ * @param notes a sentence about each field that was of no use
+ */
+public record RaftCoverage(
+    List<RaftRule> checked,
+    List<Field> fields,
+    boolean hasLostData,
+    boolean wantsStored,
+    List<String> notes) {
+
+  /** Of nodes that do not send the object {@code raft}. */
+  static final RaftCoverage TERMS_ONLY =
+      new RaftCoverage(List.of(RaftRule.ELECTION_SAFETY), List.of(), false, false, List.of());
+
+  private static final int MAX_NOTES = 7;
+
+  /** A field of the answer to {@code status}. */
+  public enum Field {
+    TERM,
+    APPLIED,
+    COMMIT,
+    LAST_INDEX,
+    LAST_TERM,
+    VOTED_FOR,
+    HASH,
+    STORED;
+
+    static List<Field> of(RaftState state) {
+      return Stream.of(values()).filter(it -> it.isIn(state)).toList();
+    }
+
+    private boolean isIn(RaftState state) {
+      return switch (this) {
+        case TERM -> state.term() != RaftState.UNKNOWN;
+        case APPLIED -> state.applied() != RaftState.UNKNOWN;
+        case COMMIT -> state.commit() != RaftState.UNKNOWN;
+        case LAST_INDEX -> state.lastIndex() != RaftState.UNKNOWN;
+        case LAST_TERM -> state.lastTerm() != RaftState.UNKNOWN;
+        case VOTED_FOR -> state.hasVoted();
+        case HASH -> state.hash().isPresent();
+        case STORED -> state.stored();
+      };
+    }
+
+    private String path() {
+      return (this == TERM || this == APPLIED ? "" : "raft.") + name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** Returns what this and a later run have checked together. */
+  public RaftCoverage plus(RaftCoverage later) {
+    Map<String, String> byField = new LinkedHashMap<>();
+    // The sentences about one field differ only in the value that they quote.
+    Stream.concat(notes.stream(), later.notes.stream())
+        .forEach(it -> byField.putIfAbsent(it.split(",", 2)[0], it));
+    return new RaftCoverage(
+        Stream.concat(checked.stream(), later.checked.stream()).distinct().sorted().toList(),
+        Stream.concat(fields.stream(), later.fields.stream()).distinct().sorted().toList(),
+        hasLostData || later.hasLostData,
+        wantsStored || later.wantsStored,
+        byField.values().stream().limit(MAX_NOTES).toList());
+  }
+
+  /** Returns sentences that name the rules, and the fields that would add others. */
+  public List<String> sentences() {
+    List<String> sentences = new ArrayList<>();
+    if (!checked.isEmpty()) {
+      sentences.add("Checked in the status of the nodes: " + Excerpt.and(names(checked)) + ".");
+    }
+    if (fields.isEmpty()) {
+      sentences.add("Add the object raft to your answer to status to check Raft's other rules.");
+    } else {
+      sentences.addAll(advice());
+    }
+    if (hasLostData) {
+      sentences.add(
+          "After a node may have lost its data, a run checked only terms and votes, on all nodes.");
+    }
+    sentences.addAll(notes);
+    return sentences;
+  }
+
+  private List<String> advice() {
+    if (!fields.contains(Field.TERM) && !checked.isEmpty()) {
+      return List.of(
+          "Most other rules need term; send it only if you can read it at the same moment as"
+              + " role.");
+    }
+    Map<List<Field>, List<RaftRule>> byLack = new LinkedHashMap<>();
+    for (RaftRule rule : RaftRule.values()) {
+      if (!missing(rule).isEmpty()) {
+        byLack.computeIfAbsent(missing(rule), _ -> new ArrayList<>()).add(rule);
+      }
+    }
+    List<String> sentences = new ArrayList<>();
+    byLack.forEach(
+        (lack, rules) ->
+            sentences.add(
+                "Send %s to check %s."
+                    .formatted(
+                        Excerpt.and(lack.stream().map(Field::path).toList()),
+                        Excerpt.and(names(rules)))));
+    if (checked.contains(RaftRule.LEADER_COMPLETENESS) && !fields.contains(Field.LAST_TERM)) {
+      sentences.add("Send raft.last_term to find logs that are long enough, but too old.");
+    }
+    if (wantsStored && !fields.contains(Field.STORED)) {
+      sentences.add("Send raft.stored to check what a node remembers after a restart.");
+    }
+    return sentences;
+  }
+
+  private List<Field> missing(RaftRule rule) {
+    Stream<Field> needed =
+        switch (rule) {
+          case ELECTION_SAFETY, RISING_TERMS -> Stream.of(Field.TERM);
+          case LEADER_COMPLETENESS -> Stream.of(Field.TERM, Field.COMMIT, Field.LAST_INDEX);
+          case STATE_MACHINE_SAFETY -> Stream.of(Field.APPLIED, Field.HASH);
+          case ONE_VOTE_PER_TERM, MAJORITY_OF_VOTES -> Stream.of(Field.TERM, Field.VOTED_FOR);
+          case DURABLE_COMMITS -> Stream.of(Field.COMMIT, Field.LAST_INDEX);
+        };
+    return needed.filter(it -> !fields.contains(it)).toList();
+  }
+
+  private static List<String> names(List<RaftRule> rules) {
+    return rules.stream().map(RaftText::name).toList();
+  }
+
+  /** Returns it for programs. The names are stable. */
+  public Map<String, Object> asMap() {
+    return Json.object(
+        "checked", checked.stream().map(it -> it.name().toLowerCase(Locale.ROOT)).toList(),
+        "notes", sentences());
+  }
+}

@@ -1,0 +1,298 @@
+package io.mq.ctl.chaos.judge;
+
+import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.Cued;
+import io.mq.ctl.chaos.events.ExitWatch.Exit;
+import io.mq.ctl.chaos.events.LoggedError;
+import io.mq.ctl.chaos.events.TimedLogs;
+import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.words.FaultSpan;
+import io.mq.ctl.chaos.words.FaultText;
+import io.mq.ctl.chaos.words.Headline.Occasion;
+import io.mq.ctl.chaos.words.RaftText;
+import io.mq.ctl.chaos.words.Story;
+import io.mq.ctl.chaos.words.Story.Event;
+import io.mq.ctl.os.disk.PowerLoss;
+import io.mq.shared.check.Sentence;
+import io.mq.shared.check.raft.RaftState;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Chooses the {@link Story} of a run: its whole proof, and the faults and elections nearest to it.
+ */
+public final class Stories {
+  /** So many events are told beside the proof. The merged log has all of them. */
+  private static final int MAX_CONTEXT = 12;
+
+  /** So many faults before the first event of the proof belong to its story. */
+  private static final int EARLIER_FAULTS = 3;
+
+  /** A node may have led for so long when it is first seen to do so. */
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private final RunVerdict verdict;
+  private final Facts facts;
+  private final ProofEvents proofs;
+  private final List<FaultSpan> faults;
+  private final List<Long> linkChanges;
+
+  private Stories(RunVerdict verdict) {
+    this.verdict = verdict;
+    facts = verdict.facts();
+    proofs = new ProofEvents(verdict, facts);
+    faults = FaultSpan.withoutTwins(facts.spans());
+    linkChanges =
+        facts.events().stream()
+            .filter(it -> it.text("type", "").equals("links"))
+            .map(it -> it.number("time", 0))
+            .toList();
+  }
+
+  /**
+   * Returns the story of a run; empty if nothing was seen to go wrong in it.
+   *
+   * @param isSource see {@link LoggedError#shrunk}
+   */
+  public static Optional<Story> of(RunVerdict verdict, Predicate<String> isSource)
+      throws IOException {
+    return new Stories(verdict).tell(isSource);
+  }
+
+  private Optional<Story> tell(Predicate<String> isSource) throws IOException {
+    List<Event> proof = proofs.all();
+    if (proof.isEmpty()) {
+      return Optional.empty();
+    }
+    LogQuotes quotes = new LogQuotes(facts, TimedLogs.read(facts.folder()), isSource);
+    List<String> failed =
+        Stream.concat(
+                proofs.unrecovered().stream(),
+                facts.evidence().all(Exit.class).stream().map(Exit::node))
+            .distinct()
+            .toList();
+    List<Event> anchors = sorted(proof, quotes.errors(failed, proof));
+    List<Event> context = context(proof);
+    List<Event> events = sorted(around(anchors, context), sorted(anchors, quotes.mentions(proof)));
+    return Optional.of(new Story(events, sorted(context, proof), notes(events)));
+  }
+
+  private static List<Event> sorted(List<Event> some, List<Event> more) {
+    return Stream.concat(some.stream(), more.stream())
+        .distinct()
+        .sorted(Comparator.comparingLong(Event::nanos))
+        .toList();
+  }
+
+  /** Returns all faults, elections and restarts of the run. */
+  private List<Event> context(List<Event> proof) {
+    List<Event> events = new ArrayList<>();
+    FaultText words = new FaultText(facts.wording());
+    List<String> failed = proofs.unrecovered();
+    for (FaultSpan fault : faults) {
+      Map<String, PowerLoss> losses = facts.disks().losses(fault);
+      // A node that does not start can have read only its own files.
+      losses
+          .entrySet()
+          .removeIf(
+              it ->
+                  it.getValue().droppedNothing()
+                      || !(failed.isEmpty() || failed.contains(it.getKey())));
+      events.add(
+          new Story.FaultBegan(fault.fromNanos(), fault, losses, confirmedNanos(fault, proof)));
+      if (fault.toNanos() != Long.MAX_VALUE && words.end(fault).isPresent()) {
+        events.add(new Story.FaultEnded(fault.toNanos(), fault));
+      }
+    }
+    // In a system without elections, each node that is ready calls itself a leader.
+    if (facts.timeline().nodes().size() > 1
+        && facts.events().stream()
+            .anyMatch(
+                it -> it.number("term", 0) > 0 || !it.text("role", "LEADER").equals("LEADER"))) {
+      facts
+          .timeline()
+          .leaders()
+          .forEach(it -> events.add(new Story.Leads(it.fromNanos(), it.node(), it.term())));
+    }
+    return sorted(
+        events,
+        facts.evidence().all(Exit.class).stream()
+            .filter(Exit::isRestarted)
+            .<Event>map(it -> new Story.Exited(it.time(), it))
+            .toList());
+  }
+
+  /**
+   * Returns when a fault of the network was confirmed, if that matters. Injecting one takes a
+   * moment, and a write that succeeded meanwhile would otherwise seem to have crossed a cut.
+   */
+  private OptionalLong confirmedNanos(FaultSpan fault, List<Event> proof) {
+    return linkChanges.stream()
+        .mapToLong(Long::longValue)
+        .filter(nanos -> fault.has(Impact.LINKS) && fault.overlaps(nanos, nanos))
+        .limit(1)
+        .filter(
+            nanos ->
+                proof.stream().anyMatch(it -> it.nanos() > fault.fromNanos() && it.nanos() < nanos))
+        .findFirst();
+  }
+
+  /** Returns the part of the context that is told, and a gap wherever some of it is left out. */
+  private List<Event> around(List<Event> anchors, List<Event> context) {
+    long first = anchors.getFirst().nanos();
+    long last = anchors.getLast().nanos();
+    List<FaultSpan> blamed = blamed();
+    long from =
+        Stream.of(
+                blamed.stream(),
+                faults.reversed().stream()
+                    .filter(it -> it.fromNanos() <= first)
+                    .limit(EARLIER_FAULTS),
+                faults.stream().filter(it -> it.overlaps(first, first)))
+            .flatMap(some -> some)
+            .mapToLong(FaultSpan::fromNanos)
+            .reduce(first, Math::min);
+    List<Event> period =
+        context.stream()
+            .filter(
+                it ->
+                    it.nanos() >= from
+                        && it.nanos() <= last + (it instanceof Story.Leads ? POLL_NANOS : 0))
+            .toList();
+    Set<Event> told =
+        period.stream()
+            .sorted(
+                Comparator.comparingLong(
+                    event ->
+                        anchors.stream()
+                            .mapToLong(it -> Math.abs(it.nanos() - event.nanos()))
+                            .min()
+                            .orElseThrow()))
+            .limit(MAX_CONTEXT)
+            .collect(Collectors.toCollection(HashSet::new));
+    // A fault that was active during the proof matters however long before it began.
+    period.stream()
+        .filter(
+            event ->
+                event instanceof Story.FaultBegan it
+                    && (blamed.contains(it.fault())
+                        || anchors.stream()
+                            .anyMatch(
+                                anchor -> it.fault().overlaps(anchor.nanos(), anchor.nanos()))))
+        .forEach(told::add);
+    List<Event> events =
+        withGaps(
+            period.stream().dropWhile(it -> !told.contains(it) && it.nanos() < first).toList(),
+            told);
+    long begin = Math.min(first, events.isEmpty() ? first : events.getFirst().nanos());
+    events.addAll(0, leaderBefore(begin, context));
+    return events;
+  }
+
+  /** Returns the last election before a time, so that a story begins with a known leader. */
+  private static List<Event> leaderBefore(long nanos, List<Event> context) {
+    List<Event> earlier = context.stream().filter(it -> it.nanos() < nanos).toList();
+    return earlier.reversed().stream()
+        .filter(Story.Leads.class::isInstance)
+        .findFirst()
+        .map(
+            leader ->
+                withGaps(earlier.subList(earlier.indexOf(leader), earlier.size()), Set.of(leader)))
+        .orElse(List.of());
+  }
+
+  private static List<Event> withGaps(List<Event> period, Set<Event> told) {
+    List<Event> events = new ArrayList<>();
+    for (int next = 0; next < period.size(); ) {
+      Event event = period.get(next);
+      int untold = (int) period.stream().skip(next).takeWhile(it -> !told.contains(it)).count();
+      // A gap takes a line itself, so it is not worth hiding one or two events.
+      events.add(untold > 2 ? new Story.Gap(event.nanos(), untold) : event);
+      next += untold > 2 ? untold : 1;
+    }
+    return events;
+  }
+
+  /** Returns the faults that the headline names. */
+  private List<FaultSpan> blamed() {
+    List<FaultSpan> named =
+        switch (occasion()) {
+          case Occasion.After it -> it.faults();
+          case Occasion.During it -> it.faults();
+          case Occasion.Plain _,
+              Occasion.Storm _,
+              Occasion.RivalLeaders _,
+              Occasion.StaleLeader _ ->
+              List.of();
+        };
+    return named.size() <= FaultText.MAX_NAMED ? named : List.of();
+  }
+
+  private Occasion occasion() {
+    return verdict.accusation().map(it -> it.headline().occasion()).orElse(Occasion.Plain.UNKNOWN);
+  }
+
+  private List<Sentence> notes(List<Event> told) {
+    List<Sentence> notes = new ArrayList<>(facts.history().reasoning());
+    facts.raft().breaches().stream()
+        .filter(it -> !it.kind().name().equals(verdict.code()))
+        .forEach(it -> notes.add(Sentence.of("Also, %s.", it.sentence())));
+    if (occasion() == Occasion.Plain.NO_FAULT
+        && !faults.isEmpty()
+        && facts.evidence().last(Course.Control.class).isEmpty()) {
+      notes.add(
+          Sentence.of(
+              "This happened without any fault: the first one began at %s.",
+              facts.wording().clock(faults.getFirst().fromNanos())));
+    }
+    notes.addAll(randomSteps(told));
+    verdict
+        .story()
+        .ifPresent(it -> it.calls().forEach(call -> notes.add(Sentence.data(facts.named(call)))));
+    verdict.advice().forEach(it -> notes.add(it.plus(".")));
+    notes.addAll(lastStates());
+    return notes;
+  }
+
+  /** The story of a broken rule has the states that matter already. */
+  private List<Sentence> lastStates() {
+    List<RaftState> states = facts.raft().lastStates();
+    if (states.isEmpty() || !facts.raft().violations().isEmpty()) {
+      return List.of();
+    }
+    return Stream.concat(
+            Stream.of("The last state that each node reported:"),
+            RaftText.table(states, facts.wording()).stream().map(row -> "  " + row))
+        .map(Sentence::data)
+        .toList();
+  }
+
+  /** The events show the faults of the random storm, but not the moments that it chose for them. */
+  private List<Sentence> randomSteps(List<Event> told) {
+    List<Cued.StormStep> steps =
+        facts.evidence().all(Cued.StormStep.class).stream()
+            .filter(
+                it -> it.time() >= told.getFirst().nanos() && it.time() <= told.getLast().nanos())
+            .toList();
+    List<Sentence> lines = new ArrayList<>();
+    steps.stream()
+        .filter(it -> it.round() == steps.getLast().round())
+        .map(Cued.StormStep::sentence)
+        .forEach(it -> lines.add(Sentence.of("  %s", it)));
+    if (!lines.isEmpty()) {
+      lines.addFirst(Sentence.of("The last steps of the random storm were:"));
+    }
+    return lines;
+  }
+}

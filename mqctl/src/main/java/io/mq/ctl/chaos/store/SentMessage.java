@@ -1,0 +1,107 @@
+package io.mq.ctl.chaos.store;
+
+import io.mq.shared.json.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A message between nodes, clients and services, from {@code messages.jsonl}.
+ *
+ * @param delayNanos by which a fault has delayed it
+ * @param term of the sender, 0 if the message has none
+ * @param isError whether it is an error
+ * @param isVote whether it grants a vote, as in the Raft of Maelstrom's course
+ * @param content all other fields, shortened, for people
+ */
+public record SentMessage(
+    long nanos,
+    long delayNanos,
+    boolean isLost,
+    String from,
+    String to,
+    String type,
+    long term,
+    boolean isError,
+    boolean isVote,
+    String content) {
+
+  private static final int MAX_CONTENT = 240;
+  private static final int MAX_ELEMENTS = 4;
+
+  /** They only connect requests and answers, which the picture does. */
+  private static final List<String> HIDDEN = List.of("type", "msg_id", "in_reply_to");
+
+  /**
+   * Reads a line.
+   *
+   * @param startNanos the beginning of the run in the file's time
+   * @param names the names of clients that have others in the history
+   */
+  static SentMessage read(JsonObject line, long startNanos, Map<String, String> names)
+      throws IOException {
+    JsonObject message = line.object("message");
+    JsonObject body = message.object("body");
+    String type = body.text("type", "?");
+    List<String> fields = new ArrayList<>();
+    body.fields()
+        .forEach(
+            (name, value) -> {
+              if (!HIDDEN.contains(name)) {
+                fields.add(name.replace('_', ' ') + " " + brief(value));
+              }
+            });
+    String content = String.join(", ", fields);
+    String from = message.text("src");
+    String to = message.text("dest");
+    return new SentMessage(
+        line.number("time") - startNanos,
+        line.number("delay_ms", 0) * 1_000_000,
+        line.truth("lost", false),
+        names.getOrDefault(from, from),
+        names.getOrDefault(to, to),
+        type,
+        body.number("term", 0),
+        type.equals("error"),
+        body.truth("vote_granted", false),
+        content.length() > MAX_CONTENT ? content.substring(0, MAX_CONTENT) + " ..." : content);
+  }
+
+  /** Returns the beginning of long lists, and how long they are. */
+  private static String brief(Object value) {
+    return switch (value) {
+      case null -> "null";
+      case List<?> list -> {
+        List<String> shown = new ArrayList<>();
+        list.stream().limit(MAX_ELEMENTS).map(SentMessage::brief).forEach(shown::add);
+        if (list.size() > MAX_ELEMENTS) {
+          shown.add("... " + list.size() + " in all");
+        }
+        yield "[" + String.join(", ", shown) + "]";
+      }
+      case Map<?, ?> map -> {
+        List<String> fields = new ArrayList<>();
+        map.forEach((name, field) -> fields.add(name + ": " + brief(field)));
+        yield "{" + String.join(", ", fields) + "}";
+      }
+      default -> value.toString();
+    };
+  }
+
+  /** Returns true if neither a node nor a service has sent it: those have a dash in their names. */
+  public boolean isFromClient() {
+    return !from.matches("n\\d+|.*-.*");
+  }
+
+  /** Returns a sentence such as {@code n1 to n2: append_entries, term 3}. */
+  public String says() {
+    return from
+        + " to "
+        + to
+        + ": "
+        + type
+        + (content.isEmpty() ? "" : ", " + content)
+        + (isLost ? " (lost)" : "");
+  }
+}

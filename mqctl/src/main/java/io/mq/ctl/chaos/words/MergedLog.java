@@ -1,0 +1,67 @@
+package io.mq.ctl.chaos.words;
+
+import io.mq.ctl.chaos.events.TimedLogs.Line;
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The lines of all nodes during a story, among the events of mqctl, in the order in which mqctl saw
+ * them.
+ */
+public final class MergedLog {
+  /** What a node logged just before or after a story often belongs to it. */
+  private static final long MARGIN_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private static final String MQCTL = "mqctl";
+
+  private MergedLog() {}
+
+  /** Writes lines such as {@code 13:29:07.294 n1 | became leader}. */
+  public static void write(Path file, Story story, Map<String, List<Line>> logs, Wording wording)
+      throws IOException {
+    long from = story.events().getFirst().nanos() - MARGIN_NANOS;
+    long to = story.events().getLast().nanos() + MARGIN_NANOS;
+    StoryText words = new StoryText(wording);
+    List<Line> lines = new ArrayList<>();
+    story
+        .all()
+        .forEach(
+            event ->
+                words.of(event).stream()
+                    .flatMap(String::lines)
+                    .forEach(text -> lines.add(new Line(event.nanos(), MQCTL, text))));
+    logs.values().forEach(lines::addAll);
+    lines.removeIf(line -> line.nanos() < from || line.nanos() > to);
+    // The sort is stable, so the lines of a stack trace stay together.
+    lines.sort(Comparator.comparingLong(Line::nanos));
+    int width =
+        logs.keySet().stream()
+            .mapToInt(it -> wording.name(it).length())
+            .reduce(MQCTL.length(), Math::max);
+    try (Writer out =
+        new BufferedWriter(
+            new OutputStreamWriter(Files.newOutputStream(file), StandardCharsets.UTF_8))) {
+      for (Line line : lines) {
+        String name = wording.name(line.node());
+        out.write(
+            wording.clock(line.nanos())
+                + " "
+                + name
+                + " ".repeat(width - name.length())
+                + " | "
+                + line.text()
+                + "\n");
+      }
+    }
+  }
+}

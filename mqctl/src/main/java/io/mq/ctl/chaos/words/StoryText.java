@@ -1,0 +1,177 @@
+package io.mq.ctl.chaos.words;
+
+import io.mq.ctl.checker.workload.TestEnd;
+import io.mq.ctl.checker.workload.TestsWorkload;
+import io.mq.ctl.checker.workload.Workloads;
+import io.mq.ctl.os.disk.PowerLoss;
+import io.mq.ctl.support.Excerpt;
+import io.mq.shared.history.Operation;
+import io.mq.shared.json.Json;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** The words for a {@link Story}. */
+public record StoryText(Wording wording) {
+  /** As wide as a time and the blank after it. */
+  private static final String INDENT = " ".repeat(13);
+
+  /** Returns each event after its time, and then the notes. */
+  public List<String> lines(Story story) {
+    List<String> lines = new ArrayList<>();
+    for (Story.Event event : story.events()) {
+      String start = event instanceof Story.Gap ? INDENT : wording.clock(event.nanos()) + " ";
+      for (String line : of(event)) {
+        lines.add(start + line);
+        start = INDENT;
+      }
+    }
+    lines.add("");
+    story.notes().stream().map(wording::of).forEach(lines::add);
+    return lines;
+  }
+
+  /** Returns the field {@code story} of a verdict. The names are stable. */
+  public Map<String, Object> asMap(Story story) {
+    return Json.object(
+        "started",
+        wording.clock(0),
+        "events",
+        story.events().stream()
+            .map(
+                it ->
+                    Json.object(
+                        "time", it.nanos(), "clock", wording.clock(it.nanos()), "lines", of(it)))
+            .toList(),
+        "notes",
+        story.notes().stream().map(wording::of).toList());
+  }
+
+  /** Returns the line of an event, and any lines that belong below it. */
+  public List<String> of(Story.Event event) {
+    FaultText faults = new FaultText(wording);
+    return switch (event) {
+      case Story.FaultBegan it ->
+          above(faults.begin(it.fault()) + confirmed(it), "  ", losses(it.losses()));
+      case Story.FaultEnded it -> faults.end(it.fault()).stream().toList();
+      case Story.Leads it ->
+          List.of(
+              wording.name(it.node())
+                  + " reported that it leads"
+                  + (it.term() > 0 ? " term " + it.term() : ""));
+      case Story.Answered it ->
+          List.of(
+              operation(it.operation())
+                  + asked(it.operation())
+                  + (it.showsViolation() ? "  <- the violation" : ""));
+      case Story.TestEnded it ->
+          above(operation(it.test()), "test | ", it.output().stream().map(Excerpt::of).toList());
+      case Story.Exited it ->
+          List.of(
+              new HeadlineText(wording).ended(it.exit())
+                  + (it.exit().isRestarted() ? ", and its restart policy started it again" : ""));
+      case Story.LastServed it ->
+          List.of(wording.name(it.node()) + " acknowledged a request for the last time");
+      case Story.Missing it ->
+          List.of(
+              wording.name(it.node())
+                  + (it.isRunning()
+                      ? " was running, but had passed no status check for "
+                          + Wording.seconds(it.nanos() - it.sinceNanos())
+                      : " was still down"));
+      case Story.GaveUp it ->
+          List.of(
+              "mqctl stopped waiting for a recovery after %s: %s"
+                  .formatted(
+                      Wording.seconds(TimeUnit.MILLISECONDS.toNanos(it.waitedMillis())),
+                      wording.of(it.problem())));
+      case Story.Reported it -> List.of(wording.of(RaftText.reported(it.breach(), it.state())));
+      case Story.Observed it -> List.of(wording.of(it.text()));
+      case Story.Logged it -> logged(it);
+      case Story.Gap it -> List.of("(" + it.events() + " more events are in the logs)");
+    };
+  }
+
+  /** Returns a text such as {@code write 237 to k193 on n1: ok}. */
+  public String operation(Operation operation) {
+    if (TestsWorkload.TEST.is(operation)) {
+      return "the test \"" + operation.topic() + "\" " + TestEnd.describe(operation);
+    }
+    if (TestsWorkload.wrote(wording.history())) {
+      return wording.of(TestsWorkload.sentence(operation));
+    }
+    Operation.Phrase phrase = Workloads.phrase(wording.history(), operation);
+    String end =
+        switch (operation.outcome()) {
+          case OK -> phrase.success();
+          case FAIL -> "refused";
+          case UNKNOWN -> "outcome unknown";
+        };
+    return wording.shortKeys(
+        phrase.request()
+            + (operation.node() == null ? "" : " on " + wording.name(operation.node()))
+            + ": "
+            + end
+            + (operation.error() == null ? "" : " (" + Excerpt.of(operation.error()) + ")"));
+  }
+
+  private String confirmed(Story.FaultBegan fault) {
+    return fault.confirmedNanos().isPresent()
+        ? " (this took until " + wording.clock(fault.confirmedNanos().getAsLong()) + " at most)"
+        : "";
+  }
+
+  /** A proof depends on which operations overlap, so a line also says when its request was sent. */
+  private String asked(Operation operation) {
+    return " (sent by " + operation.process() + " at " + wording.clock(operation.callNanos()) + ")";
+  }
+
+  private List<String> logged(Story.Logged logged) {
+    List<String> lines = new ArrayList<>();
+    logged
+        .lines()
+        .forEach(
+            line ->
+                lines.add(
+                    wording.name(logged.node())
+                        + (lines.isEmpty() ? " | " : " |   ")
+                        + Excerpt.of(wording.shortKeys(line))));
+    if (!logged.others().isEmpty()) {
+      lines.add(wording.names(logged.others()) + " logged the same error");
+    }
+    return lines;
+  }
+
+  /** Names the files that each node has lost data of. Replicas often lose the same ones. */
+  private List<String> losses(Map<String, PowerLoss> losses) {
+    Map<List<Object>, List<String>> alike = new LinkedHashMap<>();
+    losses.forEach(
+        (node, loss) ->
+            alike
+                .computeIfAbsent(
+                    List.of(
+                        loss.listed().stream().map(PowerLoss.File::name).sorted().toList(),
+                        loss.firstName()),
+                    _ -> new ArrayList<>())
+                .add(node));
+    List<String> lines = new ArrayList<>();
+    for (List<String> nodes : alike.values()) {
+      PowerLoss loss = losses.get(nodes.getFirst());
+      lines.add(loss.describe(wording.name(nodes.getFirst())));
+      loss.listed().stream().skip(1).forEach(file -> lines.add("  " + file.describe()));
+      if (nodes.size() > 1) {
+        lines.add(
+            wording.names(nodes.subList(1, nodes.size()))
+                + " lost unsynced data of the same files.");
+      }
+    }
+    return lines;
+  }
+
+  private static List<String> above(String first, String prefix, List<String> rest) {
+    return Stream.concat(Stream.of(first), rest.stream().map(it -> prefix + it)).toList();
+  }
+}

@@ -1,0 +1,253 @@
+package io.mq.ctl.chaos.words.report;
+
+import io.mq.ctl.chaos.drive.run.RunSpec;
+import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.Evidence;
+import io.mq.ctl.chaos.events.ExitWatch;
+import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.chaos.store.SentMessages;
+import io.mq.ctl.chaos.words.FaultSpan;
+import io.mq.ctl.chaos.words.Repeat;
+import io.mq.ctl.chaos.words.StoryText;
+import io.mq.ctl.chaos.words.Wording;
+import io.mq.ctl.checker.txn.Transactions;
+import io.mq.ctl.checker.workload.TestsWorkload;
+import io.mq.ctl.support.NodeNames;
+import io.mq.shared.fault.FaultEvidence;
+import io.mq.shared.fault.PacketCount;
+import io.mq.shared.history.History;
+import io.mq.shared.history.HistoryEvent.FaultEvent;
+import io.mq.shared.history.HistoryReader;
+import io.mq.shared.history.Operation;
+import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * The data of a report, as JSON.
+ *
+ * @param journal what happened; see {@link RunJournal}
+ * @param run everything else, as {@code report.js} expects it; times are in milliseconds
+ */
+record ReportData(String journal, String run) {
+
+  /** The page cannot draw more at once. */
+  private static final int MAX_OPERATIONS = 40_000;
+
+  /** The page knows outcomes by their place here. */
+  private static final List<Operation.Outcome> OUTCOMES = List.of(Operation.Outcome.values());
+
+  /** The clients of the load; others only prepare and drain the topics. */
+  private static final Pattern LOAD = Pattern.compile("[crx][0-9]+");
+
+  static ReportData read(RunFolder folder) throws IOException {
+    History history = HistoryReader.read(folder.history());
+    JsonObject verdict = folder.readVerdict();
+    List<JsonObject> events = folder.readEvents();
+    Evidence evidence = Files.exists(folder.evidence()) ? Evidence.read(folder) : Evidence.NONE;
+    NodeNames names = Course.Name.all(evidence.all(Course.Name.class));
+    List<ExitWatch.Exit> exits = evidence.all(ExitWatch.Exit.class);
+    Wording wording = new Wording(history, names, SentMessages.started(events));
+    List<Highlight> findings = Highlight.read(verdict, history, wording);
+    SentMessages messages =
+        SentMessages.read(
+            folder, SentMessages.started(events), moments(findings, history.faults()));
+    List<FaultSpan> spans = FaultSpan.of(history.faults(), List.of(), evidence);
+    String journal =
+        RunJournal.write(
+            withExits(events, exits), exits, history.faults(), spans, findings, messages, wording);
+    Map<String, Object> run = new LinkedHashMap<>();
+    run.put("name", folder.path().toAbsolutePath().normalize().getFileName().toString());
+    addVerdict(run, verdict);
+    run.put(
+        "story",
+        verdict.has("fault_story") ? verdict.object("fault_story").texts("lines") : List.of());
+    run.put("states", StateTable.read(folder, wording));
+    run.put("log", PageLog.read(folder, verdict));
+    run.put("version", verdict.text("system_version", ""));
+    run.put("schedule", Files.exists(folder.schedule()) ? Files.readString(folder.schedule()) : "");
+    run.put("names", names.byNode());
+    run.put("counts", counts(verdict));
+    run.put("packets", packets(verdict, names));
+    run.put("output", verdict.texts(TestsWorkload.OUTPUT));
+    run.put("errors", verdict.texts("service_errors"));
+    run.put("faultTime", verdict.number("fault_time", 0) / 1e6);
+    run.put("untested", verdict.texts(TestsWorkload.NOT_TESTED));
+    run.put("findings", findings.stream().map(ReportData::asMap).toList());
+    run.put("messages", List.of(messages.sorted().size(), messages.total()));
+    run.put(
+        "syncs",
+        Files.exists(folder.syncs())
+            ? Json.parse(Files.readString(folder.syncs())).fields()
+            : Map.of());
+    addOperations(
+        run, history, wording, findings.stream().mapToLong(Highlight::atNanos).max().orElse(0));
+    return new ReportData(journal, Json.write(run));
+  }
+
+  private static void addVerdict(Map<String, Object> run, JsonObject verdict) throws IOException {
+    run.put("verdict", verdict.text("verdict", ""));
+    run.put(
+        "headline",
+        verdict.has("headline")
+            ? verdict.object("headline").fields()
+            : Json.object("title", "The run did not finish.", "detail", ""));
+    run.put("command", verdict.has("run") ? command(verdict) : "");
+    run.put(
+        "dataCommand", verdict.has("run") ? verdict.object("run").text("data_command", "") : "");
+    run.put("told", verdict.has("story") ? verdict.object("story").fields() : null);
+  }
+
+  private static String command(JsonObject verdict) throws IOException {
+    JsonObject run = verdict.object("run");
+    String command = run.text("command", "");
+    List<String> others = RunSpec.unneeded(run);
+    return (verdict.text("verdict", "").equals("VIOLATION") ? Repeat.onPage(command) : command)
+        + (others.isEmpty()
+            ? ""
+            : "\n# Variables that were set, and may matter: " + String.join(", ", others));
+  }
+
+  /** A run ends so soon after an exit that no poll may have seen the node down by its last test. */
+  private static List<JsonObject> withExits(List<JsonObject> events, List<ExitWatch.Exit> exits) {
+    List<JsonObject> all = new ArrayList<>(events);
+    exits.stream()
+        .filter(exit -> !exit.isRestarted())
+        .forEach(
+            exit ->
+                all.add(
+                    new JsonObject(
+                        Json.object(
+                            "time", exit.time(), "node", exit.node(), "condition", "down"))));
+    return all;
+  }
+
+  /** Returns when something went wrong, or else when faults began. */
+  private static List<Long> moments(List<Highlight> findings, List<FaultEvent> faults) {
+    List<Long> moments = new ArrayList<>();
+    for (Highlight finding : findings) {
+      moments.add(finding.atNanos());
+      finding.operations().forEach(operation -> moments.add(operation.callNanos()));
+    }
+    if (moments.isEmpty()) {
+      faults.forEach(fault -> moments.add(fault.timeNanos()));
+    }
+    return moments;
+  }
+
+  private static Map<String, Object> asMap(Highlight finding) {
+    Map<String, Object> map = new LinkedHashMap<>();
+    map.put("kind", finding.kind());
+    map.put("topic", finding.topic());
+    map.put("says", finding.explanation());
+    map.put("cycle", finding.cycle());
+    Map<String, String> members = new LinkedHashMap<>();
+    for (Operation each : finding.cycle().isEmpty() ? List.<Operation>of() : finding.operations()) {
+      String name = Transactions.name(each);
+      members.put(name, finding.sentences().get(each.op()).replace(" " + name, ""));
+    }
+    map.put("members", members);
+    map.put("operations", finding.operations().stream().map(Operation::op).toList());
+    return map;
+  }
+
+  /** Returns the rows of the table of packets, which is empty outside a sandbox. */
+  private static List<List<Object>> packets(JsonObject verdict, NodeNames names)
+      throws IOException {
+    List<List<Object>> rows = new ArrayList<>();
+    for (JsonObject fault : verdict.objects("network_faults")) {
+      FaultEvidence evidence = fault.as(FaultEvidence.class);
+      String name =
+          "%s of %s at %s"
+              .formatted(
+                  fault.text("kind"),
+                  names.in(fault.text("nodes")),
+                  Operation.millis(fault.number("time")));
+      for (PacketCount link : evidence.links()) {
+        rows.add(
+            List.of(name, names.in(link.link()), link.seen(), link.affected(), link.overflowed()));
+      }
+      if (evidence.missed() > 0) {
+        rows.add(List.of(name, "any, because the switch was too slow", "", "", evidence.missed()));
+      }
+    }
+    return rows;
+  }
+
+  private static Map<String, Object> counts(JsonObject verdict) throws IOException {
+    Map<String, Object> counts = new LinkedHashMap<>();
+    if (verdict.has(TestsWorkload.COUNTS)) {
+      verdict
+          .object(TestsWorkload.COUNTS)
+          .fields()
+          .forEach((name, count) -> count(counts, "tests " + name, count));
+    }
+    if (verdict.has("accounting")) {
+      verdict.object("accounting").fields().forEach((name, count) -> count(counts, name, count));
+    }
+    if (verdict.has("faults")) {
+      verdict.object("faults").fields().forEach((name, count) -> count(counts, name, count));
+    }
+    return counts;
+  }
+
+  private static void count(Map<String, Object> counts, String name, Object count) {
+    if (count instanceof Long) {
+      counts.put(name.replace('_', ' '), count);
+    }
+  }
+
+  private static void addOperations(
+      Map<String, Object> run, History history, Wording wording, long lastFindingNanos) {
+    List<Operation> all = history.operations();
+    int step = Math.max(1, (all.size() + MAX_OPERATIONS - 1) / MAX_OPERATIONS);
+    List<Object> operations = new ArrayList<>();
+    for (int i = 0; i < all.size(); i += step) {
+      Operation operation = all.get(i);
+      double from = millis(operation.callNanos());
+      operations.add(
+          List.of(
+              from,
+              millis(operation.endNanos()) - from,
+              OUTCOMES.indexOf(operation.outcome()),
+              sentence(wording, operation)));
+    }
+    run.put("operations", operations);
+    run.put("sampled", step);
+    // One microsecond more, so that rounding never puts the last answer after the end.
+    run.put(
+        "end",
+        millis(
+            Math.max(lastFindingNanos, all.stream().mapToLong(Operation::endNanos).max().orElse(0))
+                + 1_000));
+    run.put(
+        "workload",
+        millis(
+            all.stream()
+                .filter(operation -> LOAD.matcher(client(operation)).matches())
+                .mapToLong(Operation::endNanos)
+                .max()
+                .orElse(0)));
+  }
+
+  /** Maps {@code c3.1} to {@code c3}: a client continues under a new name after a timeout. */
+  static String client(Operation operation) {
+    return operation.process().replaceFirst("\\.[0-9]+$", "");
+  }
+
+  /** Returns a text such as {@code c3 put m7 to orders on n1: ok}. */
+  static String sentence(Wording wording, Operation operation) {
+    String text = new StoryText(wording).operation(operation);
+    return TestsWorkload.wrote(wording.history()) ? text : client(operation) + " " + text;
+  }
+
+  private static double millis(long nanos) {
+    return Math.round(nanos / 1e3) / 1e3;
+  }
+}

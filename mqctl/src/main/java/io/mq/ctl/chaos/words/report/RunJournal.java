@@ -1,0 +1,254 @@
+package io.mq.ctl.chaos.words.report;
+
+import io.mq.ctl.chaos.events.ExitWatch;
+import io.mq.ctl.chaos.judge.NodeReport;
+import io.mq.ctl.chaos.store.SentMessage;
+import io.mq.ctl.chaos.store.SentMessages;
+import io.mq.ctl.chaos.words.FaultSpan;
+import io.mq.ctl.chaos.words.FaultText;
+import io.mq.ctl.chaos.words.Story;
+import io.mq.ctl.chaos.words.StoryText;
+import io.mq.ctl.chaos.words.Wording;
+import io.mq.ctl.checker.txn.Transactions;
+import io.mq.ctl.checker.workload.TestsWorkload;
+import io.mq.shared.history.HistoryEvent.FaultEvent;
+import io.mq.shared.history.Operation;
+import io.mq.shared.history.Operation.Kind;
+import io.mq.shared.journal.JournalEvent;
+import io.mq.shared.journal.JournalEvent.Cell;
+import io.mq.shared.journal.JournalEvent.Detail;
+import io.mq.shared.journal.JournalEvent.NodeState;
+import io.mq.shared.journal.JournalWriter;
+import io.mq.shared.json.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * What happened in a run, as a journal: the states of the nodes, the faults, the findings, and the
+ * operations that prove them.
+ */
+final class RunJournal {
+
+  /** Who does what no node or client does. */
+  private static final String NOBODY = "!!";
+
+  private final List<JournalEvent> events = new ArrayList<>();
+  private final Wording wording;
+
+  private RunJournal(Wording wording) {
+    this.wording = wording;
+  }
+
+  /** Returns the journal as JSON. */
+  static String write(
+      List<JsonObject> recorded,
+      List<ExitWatch.Exit> exits,
+      List<FaultEvent> faults,
+      List<FaultSpan> spans,
+      List<Highlight> findings,
+      SentMessages messages,
+      Wording wording)
+      throws IOException {
+    RunJournal journal = new RunJournal(wording);
+    journal.addFaults(spans);
+    journal.addExits(exits);
+    journal.addNodes(NodeReport.read(recorded, faults));
+    for (JsonObject event : recorded) {
+      if (event.text("type", "").equals("links")) {
+        Detail links = new Detail.LinksChanged(event.texts("cut"), event.texts("slow"));
+        journal.add(0, event.number("time"), NOBODY, "", links);
+      }
+    }
+    journal.addMessages(messages);
+    journal.addFindings(findings);
+    return journal.write();
+  }
+
+  private long add(long cause, long nanos, String who, String says, Detail detail) {
+    events.add(new JournalEvent(events.size() + 1, cause, nanos, who, "", says, "", detail));
+    return events.size();
+  }
+
+  /** Sorts the events by time and numbers them in that order. */
+  private String write() {
+    events.sort(Comparator.comparingLong(JournalEvent::atNanos));
+    long[] ids = new long[events.size() + 1];
+    for (int i = 0; i < events.size(); i++) {
+      ids[(int) events.get(i).id()] = i + 1L;
+    }
+    JournalWriter writer = new JournalWriter();
+    for (JournalEvent event : events) {
+      writer.add(
+          new JournalEvent(
+              ids[(int) event.id()],
+              ids[(int) event.cause()],
+              Math.max(0, event.atNanos()), // Nodes have started before the run.
+              event.who(),
+              "",
+              event.says(),
+              "",
+              event.detail()));
+    }
+    return writer.take();
+  }
+
+  private void addFaults(List<FaultSpan> faults) {
+    FaultText words = new FaultText(wording);
+    for (FaultSpan fault : faults) {
+      long id = add(0, fault.fromNanos(), NOBODY, words.begin(fault) + ".", new Detail.Nothing());
+      if (fault.toNanos() != Long.MAX_VALUE) {
+        add(
+            id,
+            fault.toNanos(),
+            NOBODY,
+            words.end(fault).orElse("the fault ended") + ".",
+            new Detail.Nothing());
+      }
+    }
+  }
+
+  private String says(Story.Event event) {
+    return new StoryText(wording).of(event).getFirst() + ".";
+  }
+
+  /**
+   * Without these, a node that exits at each start would only seem to come back again and again.
+   */
+  private void addExits(List<ExitWatch.Exit> exits) {
+    for (ExitWatch.Exit exit : exits) {
+      add(0, exit.time(), NOBODY, says(new Story.Exited(exit.time(), exit)), new Detail.Nothing());
+    }
+  }
+
+  private void addNodes(List<NodeReport> reports) {
+    Map<String, NodeReport> last = new HashMap<>();
+    // In a system without a leader, every node that is ready reports that role.
+    boolean hasRoles =
+        reports.stream()
+            .anyMatch(each -> each.term() > 0 || !List.of("", "leader").contains(each.role()));
+    for (NodeReport report : reports) {
+      String node = report.node();
+      NodeReport before = last.put(node, report);
+      boolean isNew = before == null;
+      if (isNew || !before.state().equals(report.state())) {
+        boolean isElected =
+            report.leads() && (isNew || !before.leads() || before.term() != report.term());
+        String says =
+            isElected
+                ? (hasRoles ? leads(report, reports) : wording.name(node) + " is up.")
+                : !isNew && before.isDown() && !report.isDown()
+                    ? wording.name(node) + " is back."
+                    : "";
+        add(0, report.nanos(), node, says, new Detail.NodeChanged(state(report, hasRoles)));
+      }
+      if (!isNew && !before.condition().equals(report.condition())) {
+        addCondition(before, report);
+      }
+    }
+  }
+
+  /** A single node leads nothing, and many systems have no terms. */
+  private String leads(NodeReport leader, List<NodeReport> reports) {
+    if (reports.stream().allMatch(report -> report.node().equals(leader.node()))) {
+      return wording.name(leader.node()) + " is up.";
+    }
+    return says(new Story.Leads(leader.nanos(), leader.node(), leader.term()));
+  }
+
+  private void addCondition(NodeReport before, NodeReport report) {
+    if (before.isDisturbed()) {
+      Detail end = new Detail.Impaired(report.node(), before.condition(), report.nanos());
+      add(0, report.nanos(), report.node(), "", end);
+    }
+    if (report.isDisturbed()) {
+      Detail begin = new Detail.Impaired(report.node(), report.condition(), Long.MAX_VALUE);
+      add(0, report.nanos(), report.node(), "", begin);
+    }
+  }
+
+  private static NodeState state(NodeReport report, boolean hasRoles) {
+    String role = report.isDown() ? "down" : hasRoles ? report.role() : "";
+    String membership = report.condition().equals("gone") ? "removed" : "voter";
+    return new NodeState(
+        role, report.term(), "", report.leader(), membership, 0, 0, List.of(), 0, 0, 0, List.of());
+  }
+
+  private void addMessages(SentMessages messages) {
+    List<Long> arrivals = messages.arrivals();
+    for (int i = 0; i < arrivals.size(); i++) {
+      SentMessage message = messages.sorted().get(i);
+      Detail sent =
+          new Detail.Sent(
+              message.to(),
+              "message",
+              message.term(),
+              !message.isError(),
+              0,
+              List.of(new Cell(message.term(), "note", message.type())));
+      long id = add(0, message.nanos(), message.from(), message.says(), sent);
+      Detail end = message.isLost() ? new Detail.Lost() : new Detail.Arrived();
+      add(id, arrivals.get(i), message.to(), "", end);
+    }
+  }
+
+  private void addFindings(List<Highlight> findings) {
+    Set<Long> known = new HashSet<>();
+    for (Highlight finding : findings) {
+      long last = 0;
+      for (Operation operation : finding.operations()) {
+        if (known.add(operation.op())) {
+          last = addOperation(operation, finding.sentences().get(operation.op()));
+        }
+      }
+      Detail detail = new Detail.Violated(finding.kind(), finding.explanation());
+      add(last, finding.atNanos(), NOBODY, finding.explanation(), detail);
+    }
+  }
+
+  private static String kind(Operation operation) {
+    return operation.kind() == Kind.ENQUEUE
+        ? "put"
+        : operation.kind() == Kind.DEQUEUE ? "get" : "note";
+  }
+
+  private static String text(Operation operation) {
+    if (operation.foundEmpty()) {
+      return "empty";
+    }
+    if (operation.f().equals("txn")) {
+      return Transactions.name(operation);
+    }
+    if (TestsWorkload.TEST.is(operation) || TestsWorkload.ASSERT.is(operation)) {
+      return operation.f();
+    }
+    boolean isNamed = operation.value() != null || operation.kind() == Kind.DEQUEUE;
+    return isNamed ? Objects.toString(operation.value(), "") : operation.topic();
+  }
+
+  private long addOperation(Operation operation, String says) {
+    String client = ReportData.client(operation);
+
+    Cell cell = new Cell(0, kind(operation), wording.shortKeys(text(operation)));
+    boolean isKnown = operation.returnNanos() != Operation.NEVER;
+    long begin =
+        add(
+            0,
+            operation.callNanos(),
+            client,
+            isKnown ? "" : says,
+            new Detail.Operation(operation.op(), cell, isKnown ? "open" : "unknown"));
+    if (!isKnown) {
+      return begin;
+    }
+    String outcome = operation.outcome() == Operation.Outcome.OK ? "ok" : "failed";
+    Detail end = new Detail.Operation(operation.op(), cell, outcome);
+    return add(begin, operation.returnNanos(), client, says, end);
+  }
+}

@@ -1,0 +1,100 @@
+package io.mq.ctl.chaos.drive.tests;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import io.mq.ctl.chaos.events.EvidenceLog;
+import io.mq.ctl.checker.workload.TestEnd;
+import io.mq.ctl.checker.workload.TestsWorkload.Phase;
+import io.mq.ctl.os.sidecar.ContactLog;
+import io.mq.ctl.os.sidecar.KeptRequests;
+import io.mq.ctl.search.shops.SuiteRun;
+import java.io.StringReader;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import javax.xml.stream.XMLStreamException;
+
+/** Does for the run of a generated test what {@link TestRunner} does for a process. */
+public final class JudgedRuns {
+
+  /** The shop after its recovery. */
+  public interface Recovered extends LostWork.Recovered {}
+
+  private final CommandJudge judge;
+  private final Map<String, String> options;
+  private final Map<String, Baseline> baselines;
+
+  public JudgedRuns(Map<String, String> options, Map<String, Baseline> baselines) {
+    judge = new CommandJudge(options, baselines, true);
+    this.options = options;
+    this.baselines = baselines;
+  }
+
+  public TestEnd judge(SuiteRun run, Phase phase, List<Outage> outages) {
+    ContactLog.Report report = run.contacts();
+    TestResult.Ended ended =
+        new TestResult.Ended(
+            run.exitCode(),
+            run.output,
+            run.report().map(xml -> cases(xml, run)).orElse(List.of()),
+            new Traffic(report.contacts(), Traffic.View.EXACT, report.usesOlder()),
+            outages,
+            run.fromMillis,
+            run.toMillis());
+    return judge.judge("test", phase, ended, false, true).end();
+  }
+
+  private static List<TestCase> cases(String xml, SuiteRun run) {
+    try {
+      return JunitReport.read(new StringReader(xml), run.fromMillis, run.toMillis());
+    } catch (XMLStreamException e) {
+      throw new AssertionError(xml, e);
+    }
+  }
+
+  /** Returns the output of the run whose work is lost. */
+  public Optional<List<String>> findLostWork(Recovered shop) {
+    try {
+      return judge.findLostWork("test", shop).map(TestResult::output);
+    } catch (InterruptedException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  /** The supplier runs the tests without a fault. */
+  public void findLateWork(LateWork lateWork, Recovered shop, Supplier<SuiteRun> tests) {
+    LateWork.Control control =
+        () -> {
+          JudgedRuns aside = new JudgedRuns(options, baselines);
+          var _ = aside.judge(tests.get(), Phase.AFTER, List.of());
+          return aside.judge.latestPass("test");
+        };
+    assertDoesNotThrow(() -> judge.findLateWork(lateWork, shop, control, _ -> {}));
+  }
+
+  public void report(long nanos, EvidenceLog log) {
+    judge.report(nanos, log);
+  }
+
+  /** Returns a system whose tests pass, and whose limit has just ended. */
+  static LostWork.Recovered answering(IntFunction<KeptRequests.Reply> answers) {
+    return new LostWork.Recovered() {
+      @Override
+      public KeptRequests.Reply repeat(String node, int request) {
+        return answers.apply(request);
+      }
+
+      @Override
+      public boolean pause() {
+        return false;
+      }
+
+      @Override
+      public boolean passes() {
+        return true;
+      }
+    };
+  }
+}

@@ -1,0 +1,114 @@
+package io.mq.ctl.chaos.events;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.mq.ctl.chaos.drive.nemesis.Recovery;
+import io.mq.ctl.chaos.drive.system.Obstacle;
+import io.mq.ctl.chaos.judge.InvariantChecker;
+import io.mq.ctl.chaos.judge.InvariantChecker.Breach;
+import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.shared.check.Sentence;
+import io.mq.shared.json.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Only a folder that lacks the parts of a sentence has its text parsed. */
+class OldEvidenceTest {
+
+  @TempDir private Path path;
+
+  private Evidence old(String lines) throws IOException {
+    RunFolder folder = new RunFolder(path);
+    Files.writeString(folder.evidence(), "{\"evidence\":1}\n" + lines);
+    return Evidence.read(folder);
+  }
+
+  private static String marked(Sentence sentence) {
+    return sentence.render(
+        part ->
+            switch (part.kind()) {
+              case WORDS, DATA -> part.text();
+              case NODE -> "<" + part.text() + ">";
+              case TIME -> "<" + part.nanos() + ">";
+            });
+  }
+
+  @Test
+  void the_nodes_and_times_of_an_old_sentence_are_found_outside_its_quotes() throws IOException {
+    String text = "n1 logged \"n2 at 1.00 ms\" in n3/log at 12.30 ms, for up to 5.00 ms";
+    Evidence saved =
+        old(
+            """
+            {"type":"breach","kind":"TWO_LEADERS","explanation":%s,"time":45}
+            """
+                .formatted(Json.quote(text)));
+    Sentence sentence = saved.last(Breach.class).orElseThrow().sentence();
+
+    assertEquals(text, sentence.toString());
+    assertEquals(
+        "<n1> logged \"n2 at 1.00 ms\" in n3/log at <12300000>, for up to 5.00 ms",
+        marked(sentence));
+  }
+
+  @Test
+  void an_old_recovery_waited_for_the_node_with_which_its_problem_begins() throws IOException {
+    assertEquals(Optional.of("n2"), nodeOfOld("n2 does not answer"));
+    assertEquals(Optional.empty(), nodeOfOld("the voters are n1 n2"));
+  }
+
+  private Optional<String> nodeOfOld(String problem) throws IOException {
+    Evidence saved =
+        old(
+            """
+            {"type":"healed","time":50,"recovery":{"millis":7,"problem":"%s"}}
+            """
+                .formatted(problem));
+    return obstacle(saved).node();
+  }
+
+  private static Obstacle obstacle(Evidence saved) {
+    return saved.last(Recovery.Healed.class).orElseThrow().recovery().obstacle().orElseThrow();
+  }
+
+  @Test
+  void old_lines_get_the_fields_that_they_lack_and_a_quoted_frame_is_left_out() throws IOException {
+    Evidence saved =
+        old(
+            """
+            {"type":"storm-step","time":1,"round":1,"text":"pause of n1"}
+            {"type":"talks","time":2,"connections":[],"data":[]}
+            {"type":"exit","time":3,"node":"n1","code":1,"isRestarted":false,"holdsTests":false,"lastLines":["panic: no log"]}
+            {"type":"test-quote","time":4,"op":1,"quote":"at org.junit.Assert.fail(Assert.java:89)"}
+            """);
+
+    assertEquals(
+        "pause of <n1>", marked(saved.last(Cued.StormStep.class).orElseThrow().sentence()));
+    assertEquals(List.of(), saved.last(Course.Talks.class).orElseThrow().http());
+    assertEquals(
+        Optional.of("panic: no log"), saved.last(ExitWatch.Exit.class).orElseThrow().cause());
+    assertEquals(List.of(), saved.all(Course.TestQuote.class));
+  }
+
+  @Test
+  void a_new_folder_keeps_its_nodes_and_times_in_any_wording() throws IOException {
+    RunFolder folder = new RunFolder(path);
+    Sentence sentence =
+        Sentence.of("until %s, %s lacked %s", Sentence.time(7), Sentence.node("n2"), "n1");
+    Obstacle obstacle = new Obstacle(Optional.of("n2"), sentence);
+    try (EvidenceLog log = new EvidenceLog(folder)) {
+      log.add(new Breach(InvariantChecker.Kind.STATE_DIVERGED, sentence, 8));
+      log.add(new Recovery.Healed(9, new Recovery(9, true, Optional.of(obstacle), false)));
+    }
+
+    Evidence saved = Evidence.read(folder);
+
+    assertEquals(
+        "until <7>, <n2> lacked n1", marked(saved.last(Breach.class).orElseThrow().sentence()));
+    assertEquals(obstacle, obstacle(saved));
+  }
+}

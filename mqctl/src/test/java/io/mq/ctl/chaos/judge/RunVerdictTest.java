@@ -1,0 +1,567 @@
+package io.mq.ctl.chaos.judge;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.chaos.drive.nemesis.Recovery;
+import io.mq.ctl.chaos.drive.system.Obstacle;
+import io.mq.ctl.chaos.events.ClockWitness;
+import io.mq.ctl.chaos.events.ClockWitness.MovedClock;
+import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.Evidence;
+import io.mq.ctl.chaos.events.EvidenceLog;
+import io.mq.ctl.chaos.events.ExitWatch;
+import io.mq.ctl.chaos.events.FaultOutcome;
+import io.mq.ctl.chaos.events.Observation;
+import io.mq.ctl.chaos.judge.InvariantChecker.Breach;
+import io.mq.ctl.chaos.judge.InvariantChecker.Kind;
+import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.finding.Status;
+import io.mq.shared.check.Sentence;
+import io.mq.shared.fault.FaultEvidence;
+import io.mq.shared.wire.NodeEvent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RunVerdictTest {
+
+  private static final FaultOutcome KILLED = outcome("kill", Optional.empty(), List.of());
+  private static final Recovery RECOVERED = new Recovery(40, true, Optional.empty(), false);
+
+  @TempDir Path path;
+  private RunFolder folder;
+
+  @BeforeEach
+  void a_history_of_one_put_and_its_get() throws IOException {
+    folder = new RunFolder(path);
+    history("a1", "a1");
+    Files.writeString(
+        folder.events(),
+        """
+        {"time":-5,"type":"role","node":"n1","role":"LEADER","term":3}
+        {"time":900,"type":"state","node":"n1","condition":"down"}
+        {"time":1000,"type":"role","node":"n2","role":"LEADER","term":4}
+        """);
+    finished(1, KILLED, RECOVERED);
+  }
+
+  private void history(String put, String got) throws IOException {
+    Files.writeString(
+        folder.history(),
+        """
+        {"history":1,"workload":"queue","seed":1,"clock":"ns"}
+        {"index":0,"time":10,"process":"c1","op":0,"type":"invoke","f":"enqueue","topic":"q","value":"PUT"}
+        {"index":1,"time":20,"process":"c1","op":0,"type":"ok","f":"enqueue","topic":"q","value":"PUT","node":"n1"}
+        {"index":2,"time":40,"process":"nemesis","op":1,"type":"info","f":"kill","value":"killed","node":"n1"}
+        {"index":3,"time":40,"process":"c2","op":2,"type":"invoke","f":"dequeue","topic":"q","value":null}
+        {"index":4,"time":950,"process":"c2","op":2,"type":"ok","f":"dequeue","topic":"q","value":"GOT","node":"n2"}
+        """
+            .replace("PUT", put)
+            .replace("GOT", got));
+  }
+
+  private static FaultOutcome outcome(
+      String kind, Optional<FaultEvidence> traffic, List<String> behind) {
+    return new FaultOutcome(40, kind, 1, List.of("n1"), "", traffic, behind, "");
+  }
+
+  /** Writes the evidence of a finished run whose schedule has one kill. */
+  private void finished(int minimum, FaultOutcome fault, Recovery recovery) throws IOException {
+    Files.deleteIfExists(folder.evidence());
+    add(new Course.Plan(0, 1, 10_000, List.of("kill"), false, minimum, 1_000, Optional.empty()));
+    add(fault);
+    add(new Recovery.Healed(1_000, recovery));
+    add(new Course.Drain(1_000, 0, ""));
+    add(new Course.End(1_000, 7));
+  }
+
+  private <T extends Record & Observation> void add(T observation) throws IOException {
+    try (EvidenceLog log = new EvidenceLog(folder)) {
+      log.add(observation);
+    }
+  }
+
+  private RunVerdict judge() throws IOException {
+    return RunVerdict.judge(folder, Rules.ALL);
+  }
+
+  private RunVerdict judge(String kind, Optional<FaultEvidence> traffic, List<String> behind)
+      throws IOException {
+    finished(1, outcome(kind, traffic, behind), RECOVERED);
+    return judge();
+  }
+
+  @Test
+  void linearizable_history_with_faults_is_ok() throws IOException {
+    RunVerdict verdict = judge();
+
+    assertEquals(Status.OK, verdict.status());
+    assertEquals(
+        "2 operations, all linearizable; effective faults: 1 kill; recovered in 40 ms",
+        verdict.reason());
+  }
+
+  @Test
+  void ok_says_how_many_outcomes_were_unknown() throws IOException {
+    Files.writeString(
+        folder.history(),
+        """
+        {"index":5,"time":960,"process":"c3","op":3,"type":"invoke","f":"enqueue","topic":"q","value":"a2"}
+        """,
+        StandardOpenOption.APPEND);
+
+    assertTrue(judge().reason().endsWith("; 1 outcome was unknown"), judge().reason());
+    assertTrue(judge().history().line().endsWith("all linearizable; 1 outcome was unknown"));
+  }
+
+  @Test
+  void ok_says_that_a_term_could_not_be_read() throws IOException {
+    Files.writeString(
+        folder.events(),
+        "{\"time\":5,\"node\":\"n1\",\"text\":\"leader" + NodeEvent.UNREAD_TERM + "\"}\n");
+
+    assertTrue(
+        judge().reason().contains("; but n1 sends a term that is no whole number"),
+        judge().reason());
+  }
+
+  /** Lets n1 lead term 7 before its fault, and report a role and a term once a second after it. */
+  private void comesBackAs(String reports) throws IOException {
+    String event = "{\"time\":%d,\"node\":\"n1\",\"role\":\"%s\",\"term\":%s}\n";
+    StringBuilder events = new StringBuilder(event.formatted(5, "LEADER", 7));
+    long nanos = 0;
+    for (String report : reports.split(", ", -1)) {
+      String[] words = report.split(" ", -1);
+      nanos += 1_000_000_000;
+      events.append(event.formatted(nanos, words[0], words[1]));
+    }
+    Files.writeString(folder.events(), events);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          FOLLOWER 0, LEADER 1                | true
+          CANDIDATE 1, FOLLOWER 8             | true
+          LEADER 0, LEADER 0                  | true
+          FOLLOWER 0, LEADER 0, LEADER 7      | false
+          FOLLOWER 2, FOLLOWER 2              | true
+          FOLLOWER 8, FOLLOWER 8, LEADER 8    | false
+          FOLLOWER 0, LEADER 7                | false
+          FOLLOWER 0, FOLLOWER 0, FOLLOWER 7  | false
+          FOLLOWER 2, FOLLOWER 5, LEADER 8    | false
+          CANDIDATE 9, FOLLOWER 8, FOLLOWER 8 | false
+          """)
+  void ok_points_out_a_node_that_forgets_its_term_but_not_one_that_is_still_starting(
+      String reports, boolean hasForgotten) throws IOException {
+    add(new Course.StoredTerms(0));
+    comesBackAs(reports);
+
+    RunVerdict verdict = judge();
+
+    assertEquals(Status.OK, verdict.status());
+    assertEquals(hasForgotten, verdict.reason().contains("n1 forgot its term"), verdict.reason());
+  }
+
+  @Test
+  void follower_that_is_restarted_and_elected_in_the_same_term_has_forgotten_it()
+      throws IOException {
+    add(new Course.StoredTerms(0));
+    Files.writeString(
+        folder.events(),
+        """
+        {"time":-2000000000,"node":"n1","role":"FOLLOWER","term":1}
+        {"time":5,"node":"n1","role":"FOLLOWER","term":1}
+        {"time":900,"node":"n1","role":"FOLLOWER","term":0}
+        {"time":990,"node":"n1","role":"LEADER","term":1}
+        """);
+
+    assertTrue(judge().reason().contains("n1 forgot its term"), judge().reason());
+  }
+
+  @Test
+  void two_leaders_of_a_term_are_both_shown_with_the_bystander_that_forgot_it() throws IOException {
+    add(new Course.StoredTerms(0));
+    add(
+        new InvariantChecker.Breach(
+            InvariantChecker.Kind.TWO_LEADERS, Sentence.of("n1 and n2"), 3_000_000_000L));
+    Files.writeString(
+        folder.events(),
+        """
+        {"time":-2000000000,"type":"role","node":"n1","role":"LEADER","term":1}
+        {"time":-2000000000,"type":"role","node":"n2","role":"FOLLOWER","term":1}
+        {"time":5,"type":"role","node":"n2","role":"FOLLOWER","term":1}
+        {"time":900,"type":"state","node":"n1","condition":"down"}
+        {"time":2000000000,"type":"role","node":"n2","role":"FOLLOWER","term":0}
+        {"time":3000000000,"type":"role","node":"n2","role":"LEADER","term":1}
+        """);
+
+    RunVerdict verdict = judge();
+
+    assertEquals(
+        List.of("n1 led term 1 from the start to 0.00 ms", "n2 led term 1 from 3000.00 ms"),
+        verdict.evidence());
+    assertTrue(verdict.hints().toString().contains("n2 forgot its term"), verdict.toString());
+  }
+
+  @Test
+  void bystander_that_never_reports_term_0_has_forgotten_its_term_too() throws IOException {
+    add(new Course.StoredTerms(0));
+    Files.writeString(
+        folder.events(),
+        """
+        {"time":5,"type":"role","node":"n2","role":"LEADER","term":5}
+        {"time":900,"type":"state","node":"n2","condition":"down"}
+        {"time":2000000000,"type":"role","node":"n2","role":"LEADER","term":1}
+        """);
+
+    assertTrue(judge().reason().contains("n2 forgot its term"), judge().reason());
+  }
+
+  @Test
+  void damage_to_another_node_does_not_excuse_a_forgotten_term() throws IOException {
+    add(new Course.StoredTerms(0));
+    Files.writeString(
+        folder.history(),
+        Files.readString(folder.history())
+            + """
+            {"index":5,"time":960,"process":"nemesis","op":3,"type":"info","f":"truncate","value":"cut","node":"n3"}
+            """);
+    add(new FaultOutcome(960, "truncate", 3, List.of("n3"), "", Optional.empty(), List.of(), ""));
+    comesBackAs("FOLLOWER 0, LEADER 1");
+
+    assertTrue(judge().reason().contains("n1 forgot its term"), judge().reason());
+  }
+
+  @Test
+  void forgotten_term_is_named_beside_a_violation() throws IOException {
+    add(new Course.StoredTerms(0));
+    history("a1", "never put");
+    comesBackAs("LEADER 1");
+
+    String hint = judge().hints().getFirst();
+
+    assertTrue(
+        hint.contains("leader in term 7 at 0.00 ms, and then leader in term 1 at 1000.00 ms"),
+        hint);
+  }
+
+  @Test
+  void node_may_forget_its_term_if_it_keeps_no_data_or_is_wiped() throws IOException {
+    comesBackAs("LEADER 1");
+    assertFalse(judge().reason().contains("term"));
+
+    add(new Course.StoredTerms(0));
+    Files.writeString(
+        folder.history(), Files.readString(folder.history()).replace("\"kill\"", "\"wipe\""));
+    assertFalse(judge().reason().contains("term"));
+  }
+
+  @Test
+  void not_even_a_violation_counts_if_a_clock_could_not_be_moved_faithfully() throws IOException {
+    history("a1", "never put");
+    assertEquals(Status.VIOLATION, judge().status());
+    add(new MovedClock(900, "n2", 1, 1, 0, List.of("it runs a 32-bit program")));
+
+    RunVerdict verdict = judge();
+
+    assertEquals(Status.UNDECIDED, verdict.status());
+    assertEquals(
+        "the clock of n2 could not be moved faithfully: it runs a 32-bit program",
+        verdict.reason());
+  }
+
+  @Test
+  void a_run_without_acknowledgements_during_faults_says_so() throws IOException {
+    String history = Files.readString(folder.history());
+    Files.writeString(
+        folder.history(),
+        history
+            + """
+            {"index":5,"time":960,"process":"nemesis","op":1,"type":"info","f":"kill","value":"ended","node":"n1"}
+            """);
+    assertTrue(judge().counts().contains("acknowledged while a fault was active: 1"));
+
+    Files.writeString(
+        folder.history(),
+        history
+            .replace("\"index\":4,", "\"index\":5,")
+            .replace(
+                "{\"index\":3,",
+                """
+                {"index":3,"time":40,"process":"nemesis","op":1,"type":"info","f":"kill","value":"ended","node":"n1"}
+                {"index":4,\
+                """));
+
+    RunVerdict verdict = judge();
+    assertEquals(Status.OK, verdict.status());
+    assertEquals(
+        "2 operations, all linearizable; effective faults: 1 kill; nothing was acknowledged while a"
+            + " fault was active; recovered in 40 ms",
+        verdict.reason());
+  }
+
+  @Test
+  void evidence_includes_operations_faults_and_leaders() throws IOException {
+    history("a1", "ghost");
+
+    RunVerdict verdict = judge();
+
+    assertEquals(Status.VIOLATION, verdict.status());
+    assertEquals(
+        "After n1 was killed, messages came out that were never put (1 invented).",
+        verdict.reason());
+    assertEquals(
+        Map.of(
+            "title",
+            "After n1 was killed, messages came out that were never put.",
+            "detail",
+            "1 invented"),
+        verdict.asMap().get("headline"));
+    String evidence = String.join("\n", verdict.evidence());
+    assertTrue(evidence.startsWith("PHANTOM in topic q: "), evidence);
+    assertTrue(evidence.contains("c2 get from q on n2"), evidence);
+    assertTrue(evidence.contains("active fault: kill n1 (killed)"), evidence);
+    assertTrue(evidence.contains("n1 led term 3 from the start to 0.00 ms"), evidence);
+    assertTrue(verdict.kinds().contains("PHANTOM"));
+  }
+
+  @Test
+  void broken_invariant_is_a_violation() throws IOException {
+    add(new Breach(Kind.STATE_DIVERGED, Sentence.of("n2 differs"), 950));
+
+    RunVerdict verdict = judge();
+
+    assertEquals(Status.VIOLATION, verdict.status());
+    assertEquals("After n1 was killed, n2 differs.", verdict.reason());
+    assertEquals("After n1 was killed, n2 differs.", verdict.summary().title());
+  }
+
+  @Test
+  void missing_recovery_is_undecided() throws IOException {
+    add(
+        new Recovery.Healed(
+            1_000,
+            new Recovery(60_000, true, Optional.of(Obstacle.ofNode("n3", "is down")), false)));
+
+    RunVerdict verdict = judge();
+
+    assertEquals(Status.UNDECIDED, verdict.status());
+    assertTrue(
+        verdict.reason().contains("did not recover within 60000 ms"), verdict.counts().toString());
+  }
+
+  @Test
+  void network_faults_without_effect_are_undecided_even_if_others_had_one() throws IOException {
+    Files.writeString(folder.events(), "{\"events\":1,\"nodes\":[\"n1\",\"n2\",\"n3\"]}\n");
+    add(FaultOutcome.missed(0, "partition", "no traffic passes the proxies"));
+
+    RunVerdict verdict = judge();
+
+    assertEquals(Status.UNDECIDED, verdict.status());
+    assertEquals(
+        "no network fault had any effect: no traffic passes the proxies", verdict.reason());
+  }
+
+  @Test
+  void a_network_fault_counts_only_if_it_held_something_back() throws IOException {
+    Files.writeString(folder.events(), "{\"events\":1,\"nodes\":[\"n1\",\"n2\",\"n3\"]}\n");
+
+    RunVerdict idle = judge("isolate", Optional.of(FaultEvidence.NONE), List.of());
+    RunVerdict busy = judge("isolate", Optional.of(new FaultEvidence(0, 90, 1, "")), List.of());
+
+    assertEquals(Status.UNDECIDED, idle.status());
+    assertEquals(
+        "no network fault had any effect: no traffic between the nodes met one", idle.reason());
+    assertEquals(Status.OK, busy.status());
+    assertTrue(
+        busy.counts().contains("isolate of n1 at 0.00 ms held back 90 bytes, 1 connection attempt"),
+        busy.counts().toString());
+  }
+
+  @Test
+  void a_finding_after_a_kill_that_may_have_been_too_early_says_so() throws IOException {
+    history("a1", "ghost");
+
+    RunVerdict verdict = judge("kill", Optional.empty(), List.of("n2"));
+
+    assertTrue(
+        verdict.reason().contains("it stopped n1 while n2 may still have been catching up"),
+        verdict.reason());
+    assertEquals(
+        "After n1 was killed, messages came out that were never put (1 invented).",
+        judge("kill", Optional.empty(), KILLED.victims()).reason());
+  }
+
+  @Test
+  void ineffective_faults_or_few_operations_are_undecided() throws IOException {
+    finished(1, FaultOutcome.missed(0, "kill", ""), RECOVERED);
+    RunVerdict idle = judge();
+    finished(3, KILLED, RECOVERED);
+    RunVerdict few = judge();
+
+    assertEquals("no fault had any effect, so the run proves nothing", idle.reason());
+    assertEquals(Status.UNDECIDED, few.status());
+    assertTrue(few.reason().contains("at least 3 are needed"), few.reason());
+  }
+
+  @Test
+  void the_worst_answer_wins_in_any_order_of_the_rules() throws IOException {
+    add(new Course.Interrupt(900, "interrupted"));
+    assertStatusInBothOrders(Status.UNDECIDED);
+    history("a1", "ghost");
+    assertStatusInBothOrders(Status.VIOLATION);
+    add(new Course.OwnFailure(900, "the sidecar ended"));
+    assertStatusInBothOrders(Status.UNDECIDED);
+  }
+
+  @Test
+  void a_distortion_of_the_system_casts_doubt_only_on_a_violation() throws IOException {
+    add(new Course.Distortion(900, "the nodes did not share a file"));
+    assertEquals(Status.OK, judge().status());
+    history("a1", "ghost");
+    assertEquals(Status.UNDECIDED, judge().status());
+    assertEquals("the nodes did not share a file", judge().reason());
+  }
+
+  private void assertStatusInBothOrders(Status expected) throws IOException {
+    assertEquals(expected, judge().status());
+    assertEquals(expected, RunVerdict.judge(folder, Rules.ALL.reversed()).status());
+  }
+
+  @Test
+  void a_run_that_was_killed_before_its_end_is_undecided() throws IOException {
+    String evidence = Files.readString(folder.evidence());
+    Files.writeString(folder.evidence(), evidence.substring(0, evidence.length() - 9));
+
+    assertEquals(Status.UNDECIDED, judge().status());
+    assertTrue(judge().reason().startsWith("the run did not finish"), judge().reason());
+  }
+
+  @Test
+  void evidence_that_is_damaged_or_too_new_is_refused() throws IOException {
+    String evidence = Files.readString(folder.evidence());
+    for (String wrong :
+        List.of(
+            evidence.replace("\"evidence\":3", "\"evidence\":4"),
+            evidence.replace("\"escape\"", "\"other\""),
+            evidence.replace("\"drain\",", "\"drain\""),
+            "")) {
+      Files.writeString(folder.evidence(), wrong);
+
+      String message = assertThrows(ClusterException.class, this::judge).getMessage();
+
+      assertTrue(message.startsWith(folder.evidence().toString()), message);
+    }
+  }
+
+  @Test
+  void a_node_that_is_not_back_is_quoted_with_its_error_and_not_with_its_last_line()
+      throws IOException {
+    Files.writeString(
+        folder.history(),
+        Files.readString(folder.history())
+            .replace("\"seed\":1,", "\"seed\":1,\"options\":{\"back-within\":\"60s\"},"));
+    finished(
+        1,
+        outcome("power-loss", Optional.empty(), List.of()),
+        new Recovery(
+            7,
+            true,
+            Optional.of(Obstacle.ofNode("n1", "does not answer; its last log line: main.go:28")),
+            false));
+    add(
+        new ExitWatch.Exit(
+            60, "n1", 2, false, false, List.of("main.go:28"), Optional.of("panic: no snapshot")));
+    // It was started once more, and is down again.
+    add(new Course.Retry(70, 1));
+
+    assertEquals(
+        "After n1 was killed, n1 exited with 2 and" + " stayed down: \"panic: no snapshot\".",
+        judge().reason());
+  }
+
+  @Test
+  void a_restart_policy_is_recommended_only_for_a_node_that_has_none() throws IOException {
+    finished(1, outcome("kill", Optional.empty(), List.of()), RECOVERED);
+    add(new ExitWatch.Exit(90, "n2", 1, false, false, List.of(), Optional.empty()));
+    assertTrue(judge().hints().toString().contains("restart: on-failure"));
+
+    add(new ExitWatch.Exit(60, "n2", 1, true, false, List.of(), Optional.empty()));
+    assertFalse(judge().hints().toString().contains("restart: on-failure"));
+  }
+
+  /** The names of the records are the format, so renaming one must fail here. */
+  @Test
+  void every_type_of_evidence_in_the_first_format_is_still_understood() throws IOException {
+    Files.writeString(
+        folder.evidence(),
+        """
+        {"evidence":1}
+        {"type":"plan","time":0,"seed":1,"durationMillis":9,"faults":["power-loss"],"needsDisks":true,"minimum":1,"idleMillis":1,"version":null}
+        {"type":"fault-outcome","time":40,"name":"power-loss","op":1,"victims":["n1"],"problem":"","traffic":null,"behind":[],"escape":""}
+        {"type":"healed","time":50,"recovery":{"millis":7,"isServing":true,"problem":"n1 is down","isExcused":false}}
+        {"type":"retry","time":60,"nodes":1}
+        {"type":"drain","time":70,"messages":3,"problem":""}
+        {"type":"breach","kind":"TWO_LEADERS","explanation":"n1 and n2","time":45}
+        {"type":"missing-node","time":80,"node":"n1","hasExited":true,"isUnreachable":false,"isExcused":false,"lastOutput":"bad log"}
+        {"type":"supervised-disk","time":80,"node":"n1","unmodelled":[]}
+        {"type":"syncs","time":0,"node":"n1","count":5}
+        {"type":"loss","time":0,"node":"n1","loss":{"atMillis":0,"cause":"power loss","bytes":0,"files":0,"listed":[],"names":1,"firstName":"log"}}
+        {"type":"managed-disks","time":80,"problem":""}
+        {"type":"moved-clock","time":80,"node":"n1","moves":2,"movesRead":1,"peakTime":0,"doubts":[]}
+        {"type":"last-served","time":20,"chokedAt":30}
+        {"type":"end","time":90,"comparisons":4}
+        """);
+
+    RunVerdict verdict = judge();
+
+    assertEquals(List.of("UNRECOVERABLE", "TWO_LEADERS"), verdict.kinds());
+    assertTrue(
+        verdict.reason().endsWith("can no longer be read; n1 logged \"bad log\"."),
+        verdict.reason());
+    assertTrue(verdict.summary().title().endsWith("n1 and n2."), verdict.reason());
+    assertEquals(
+        List.of("also UNRECOVERABLE"),
+        verdict.evidence().stream()
+            .filter(line -> line.startsWith("also"))
+            .map(line -> line.split(" at ", 2)[0])
+            .toList());
+    assertEquals(
+        List.of(
+            "effective faults: 1 power-loss",
+            "acknowledged while a fault was active: 1",
+            "n1 synced 5 times, and lost 1 name in 1 fault",
+            "n1 read its clock during 1 of 2 faults of the clock",
+            "comparisons of committed entries between nodes: 4",
+            "did not recover within 7 ms after all faults were cleared: n1 is down",
+            "answers took more than a second at 30 operations per second, without a fault",
+            "drained 3 messages"),
+        verdict.counts().stream().skip(1).toList());
+    assertEquals(
+        List.of("interrupt", "own-failure", "unknown-clocks", "control"),
+        Stream.of(
+                Course.Interrupt.class,
+                Course.OwnFailure.class,
+                ClockWitness.UnknownClocks.class,
+                Course.Control.class)
+            .map(Evidence::typeOf)
+            .toList());
+  }
+}

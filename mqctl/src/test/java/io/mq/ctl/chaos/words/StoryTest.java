@@ -1,0 +1,209 @@
+package io.mq.ctl.chaos.words;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.chaos.drive.run.RunResult;
+import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.faults.Situation;
+import io.mq.ctl.support.finding.Finding;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the screen says about a finding. */
+class StoryTest {
+  @TempDir Path path;
+  private ScriptedRun run;
+
+  @BeforeEach
+  void begin() throws IOException {
+    run = new ScriptedRun(path);
+  }
+
+  private String screen() throws IOException {
+    RunResult result = run.end();
+    return (result.verdict().reason() + "\n" + String.join("\n", result.told()) + "\n")
+        .replace(path + "/", "");
+  }
+
+  @Test
+  void a_stale_read_is_told_in_order_with_its_fault_its_leaders_and_the_lines_about_its_key()
+      throws IOException {
+    run.leads("n1", 1)
+        .writes("n1", 237)
+        .suffers("isolate", "n1")
+        .logs("n2", "WARN n1 timed out")
+        .leads("n2", 2)
+        .logs("n2", "dropping " + ScriptedRun.KEY)
+        .logs("n3", "applying " + ScriptedRun.KEY + "0")
+        .reads("n2", null);
+
+    assertEquals(
+        """
+        After n1 was cut off, a read missed an earlier write.
+        12:00:00.000 n1 reported that it leads term 1
+        12:00:00.200 write 237 to k7 on n1: ok (sent by c1 at 12:00:00.100)
+        12:00:00.300 n1 was cut off from the other nodes
+        12:00:00.400 the cut of n1 was healed
+        12:00:00.600 n2 reported that it leads term 2
+        12:00:00.700 n2 | dropping k7
+        12:00:00.900 read k7 on n2: got nothing (sent by c2 at 12:00:00.800)  <- the violation
+
+        STALE_READ: c2 read nothing from k7 at 12:00:00.900, but k7 cannot have been empty then: the write of 237 had ended at 12:00:00.200.
+        logs: finding.log
+        """,
+        screen());
+  }
+
+  @Test
+  void the_merged_log_has_the_order_in_which_lines_were_seen_whatever_times_they_claim()
+      throws IOException {
+    run.writes("n1", 1)
+        .logs("n3", "23:59 first")
+        .suffers("kill", "n1")
+        .logs("n1", "\u001b[31m00:01 second")
+        .reads("n1", null)
+        .end();
+
+    assertEquals(
+        List.of(
+            "12:00:00.200 n3    | 23:59 first",
+            "12:00:00.300 mqctl | n1 was killed",
+            "12:00:00.400 mqctl | n1 was started again",
+            "12:00:00.500 n1    | 00:01 second"),
+        Files.readAllLines(path.resolve("finding.log")).subList(1, 5));
+  }
+
+  @Test
+  void many_faults_between_the_operations_of_a_proof_are_counted_and_the_proof_stays()
+      throws IOException {
+    run.writes("n1", 237);
+    IntStream.range(0, 50).forEach(i -> run.suffers("pause", "n" + (1 + i % 3)));
+    run.reads("n2", null);
+
+    String screen = screen();
+    assertTrue(
+        screen.matches(
+            "(?s).*write 237 to k7.*\\(88 more events are in the logs\\).*read k7 on n2.*"),
+        screen);
+    assertEquals(102, Files.readAllLines(path.resolve("finding.log")).size());
+  }
+
+  @Test
+  void a_storm_is_named_if_another_of_its_faults_came_between_the_write_and_the_read()
+      throws IOException {
+    run.storms(
+        Situation.RANDOM,
+        () ->
+            run.writes("n3", 1)
+                .suffers("kill", "n3")
+                .during("isolate", "n2", () -> run.reads("n2", null)));
+
+    String screen = screen();
+    assertTrue(screen.startsWith("In the random storm, a read missed an earlier write."), screen);
+  }
+
+  @Test
+  void but_a_fault_of_a_storm_that_was_alone_during_the_proof_is_named_itself() throws IOException {
+    run.storms(
+        Situation.RANDOM,
+        () ->
+            run.suffers("kill", "n3")
+                .leads("n3", 2)
+                .during("isolate", "n2", () -> run.writes("n3", 1).reads("n2", null)));
+
+    String screen = screen();
+    assertTrue(screen.startsWith("After n2 was cut off, a read missed"), screen);
+  }
+
+  @Test
+  void a_read_that_only_later_answers_show_to_be_wrong_is_not_said_to_have_missed_a_write()
+      throws IOException {
+    run.writesWithoutAnswer(149).reads("n1", 149L).reads("n3", null).reads("n2", null);
+
+    String screen = screen();
+    assertTrue(
+        screen.matches("(?s)[^\\n]*later answers contradicted a read.*got 149[^\\n]*violation.*"),
+        screen);
+  }
+
+  @Test
+  void a_cut_has_the_time_of_its_beginning_and_says_if_a_write_may_have_slipped_through()
+      throws IOException {
+    run.during("isolate", "n1", () -> run.writes("n1", 1).confirmsCut().reads("n2", null));
+
+    String screen = screen();
+    assertTrue(
+        screen.contains(
+            "12:00:00.100 n1 was cut off from the other nodes (this took until 12:00:00.300 at"
+                + " most)\n12:00:00.200 write 1"),
+        screen);
+  }
+
+  @Test
+  void a_violation_before_the_first_fault_blames_none() throws IOException {
+    run.writes("n1", 1).reads("n2", null).suffers("kill", "n2");
+
+    String screen = screen();
+    assertTrue(
+        screen.startsWith("No fault needed: ") && screen.contains("without any fault"), screen);
+    assertFalse(screen.contains("killed"), screen);
+  }
+
+  @Test
+  void but_not_on_a_cluster_that_earlier_trials_have_broken() throws IOException {
+    run.sees(Course.EarlierFaults::new).writes("n1", 1).reads("n2", null).suffers("kill", "n2");
+
+    String screen = screen();
+    assertTrue(screen.startsWith("After the faults of earlier trials"), screen);
+    assertFalse(screen.contains("without any fault"), screen);
+  }
+
+  @Test
+  void a_node_that_stops_answering_is_quoted_with_its_first_new_error_and_its_last()
+      throws IOException {
+    run.logs("n2", "ERROR no metrics on port 9100")
+        .writes("n2", 1)
+        .suffers("isolate", "n2")
+        .logs("n2", "ERROR no metrics on port 9101")
+        .logs("n1", "ERROR n2 is away")
+        .logs("n2", "ERROR the index went back")
+        .logs("n2", "ERROR closing")
+        .logs("n2", "ERROR already closed\n\t... 15 more")
+        .waitsInVainFor("n2");
+
+    assertEquals(
+        """
+        After n2 was cut off, n2 was running, but still failed mqctl's status check after 60s.
+        12:00:00.200 n2 acknowledged a request for the last time
+        12:00:00.300 n2 was cut off from the other nodes
+        12:00:00.400 the cut of n2 was healed
+        12:00:00.700 n2 | ERROR the index went back
+        12:00:00.900 n2 | ERROR already closed
+        12:01:01.000 n2 was running, but had passed no status check for 61 s
+
+        logs: finding.log
+        """,
+        screen());
+  }
+
+  @Test
+  void the_repeat_makes_several_tries_but_the_command_for_programs_stays_as_it_was()
+      throws IOException {
+    Finding.Evidence evidence = run.writes("n1", 1).reads("n2", null).end().finding().evidence();
+
+    assertEquals(
+        List.of(
+            "repeat: mqctl chaos run --tries 10 -f cluster.yaml",
+            "        It has shown once, in one try, and may depend on timing."),
+        evidence.repeat());
+    assertEquals("mqctl chaos run -f cluster.yaml", evidence.command());
+  }
+}
