@@ -165,6 +165,18 @@ class ImportRulesTest {
   }
 
   @Test
+  void the_events_of_a_run_are_only_values() {
+    neverUses(
+        "io.mq.ctl.chaos.events",
+        resideInAnyPackage(
+                "io.mq.ctl.chaos.[drive|store|judge|words]..",
+                "java.[io|net|time]..",
+                "java.nio.file..",
+                "java.util.concurrent..")
+            .or(belongToAnyOf(Thread.class, System.class, Process.class)));
+  }
+
+  @Test
   void the_checker_of_transactions_is_pure() {
     usesOnly(
         "io.mq.ctl.checker.txn",

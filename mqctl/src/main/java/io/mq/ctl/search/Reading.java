@@ -8,9 +8,9 @@ import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.Cued.FaultBegun;
 import io.mq.ctl.chaos.events.Cued.FaultMissed;
 import io.mq.ctl.chaos.events.Cued.PointReached;
-import io.mq.ctl.chaos.events.DiskWitness;
+import io.mq.ctl.chaos.events.DiskEvents;
 import io.mq.ctl.chaos.events.Evidence;
-import io.mq.ctl.chaos.events.ExitWatch.Exit;
+import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.FaultOutcome;
 import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
@@ -165,7 +165,7 @@ final class Reading {
                         ? it.outcome() == Operation.Outcome.OK
                         : TestsWorkload.TEST.is(it) && hasPassed(it))
             .toList();
-    return facts.evidence().all(DiskWitness.LastCalls.class).stream()
+    return facts.evidence().all(DiskEvents.LastCalls.class).stream()
         .filter(end -> end.trail().isOfEnd())
         .map(
             end ->

@@ -1,10 +1,9 @@
 package io.mq.ctl.search;
 
-import io.mq.ctl.chaos.events.BugWatch.BugLine;
 import io.mq.ctl.chaos.events.Course;
-import io.mq.ctl.chaos.events.ExitWatch;
-import io.mq.ctl.chaos.events.ExitWatch.Exit;
-import io.mq.ctl.chaos.events.NodeWitness.MissingNode;
+import io.mq.ctl.chaos.events.Exit;
+import io.mq.ctl.chaos.events.LogEvents.BugLine;
+import io.mq.ctl.chaos.events.MissingNode;
 import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.judge.Facts;
 import io.mq.ctl.chaos.judge.RunVerdict;
@@ -91,7 +90,7 @@ final class Signature {
     lines.add(
         service(exit.node())
             + " EXITS"
-            + (exit.code() == ExitWatch.UNKNOWN ? "" : " with " + exit.code())
+            + (exit.code() == Exit.UNKNOWN ? "" : " with " + exit.code())
             + exit.cause().map(words -> ": " + stable(words)).orElse(""));
   }
 

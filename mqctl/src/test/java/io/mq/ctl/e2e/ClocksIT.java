@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
-import io.mq.ctl.chaos.events.ClockWitness;
+import io.mq.ctl.chaos.events.ClockEvents;
 import io.mq.ctl.e2e.Tool.Ended;
 import io.mq.shared.json.Json;
 import java.io.IOException;
@@ -97,7 +97,7 @@ class ClocksIT {
     Ended run = runMaelstrom("echo", "python3 -B -S '%s' echo", "-n 1 --schedule " + schedule);
 
     LiveRun.undecided(run, folder)
-        .hasSeen(ClockWitness.MovedClock.class, it -> it.moves() == 1 && it.movesRead() == 0)
+        .hasSeen(ClockEvents.MovedClock.class, it -> it.moves() == 1 && it.movesRead() == 0)
         .isRecordedAs("clock-never-read");
   }
 
@@ -214,7 +214,7 @@ class ClocksIT {
       LiveRun live = LiveRun.ok(run, folder);
       for (String node : List.of("n1", "n2", "n3")) {
         live.hasSeen(
-            ClockWitness.MovedClock.class,
+            ClockEvents.MovedClock.class,
             it -> it.node().equals(node) && it.moves() == 3 && it.movesRead() > 0);
         String log = Files.readString(folder.resolve("latest/logs/" + node + ".log"));
         assertFalse(log.contains(HARMED), node + ": " + log);

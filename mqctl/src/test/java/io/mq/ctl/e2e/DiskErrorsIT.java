@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.chaos.events.Cued;
-import io.mq.ctl.chaos.events.DiskWitness;
-import io.mq.ctl.chaos.events.Evidence;
-import io.mq.ctl.chaos.events.NodeWitness;
+import io.mq.ctl.chaos.events.DiskEvents;
+import io.mq.ctl.chaos.events.MissingNode;
 import io.mq.ctl.chaos.judge.Symptom;
+import io.mq.ctl.chaos.store.EvidenceFile;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.e2e.Tool.Ended;
 import java.io.IOException;
@@ -100,7 +100,7 @@ class DiskErrorsIT {
             "kind: disk-fail, before: sync table after write, until: repeated, for: 100s");
 
     LiveRun.violation(run, runs(), Symptom.Kind.TEST_FAILS)
-        .hasSeen(DiskWitness.Loss.class, it -> it.loss().bytes() > 0)
+        .hasSeen(DiskEvents.Loss.class, it -> it.loss().bytes() > 0)
         .isRecordedAs("retried-sync");
     assertTrue(
         Files.readString(folder.resolve("runs/latest/logs/tests.log"))
@@ -130,8 +130,8 @@ class DiskErrorsIT {
 
   /** Returns the last calls when the trap sprang, or when the program ended. */
   private List<String> trail(int index) throws IOException {
-    return Evidence.read(new RunFolder(folder.resolve("runs/latest")))
-        .all(DiskWitness.LastCalls.class)
+    return EvidenceFile.read(new RunFolder(folder.resolve("runs/latest")))
+        .all(DiskEvents.LastCalls.class)
         .get(index)
         .trail()
         .calls();
@@ -182,7 +182,7 @@ class DiskErrorsIT {
 
     LiveRun.undecided(run, runs())
         .hasSeen(Cued.FaultMissed.class, it -> it.index() == 1 && it.wasArmed())
-        .hasSeen(NodeWitness.MissingNode.class, it -> it.node().equals("n2"))
+        .hasSeen(MissingNode.class, it -> it.node().equals("n2"))
         .isRecordedAs("point-of-node-that-stays-down");
   }
 

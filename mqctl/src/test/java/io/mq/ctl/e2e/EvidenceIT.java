@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.chaos.events.FaultOutcome;
-import io.mq.ctl.chaos.events.NodeWitness;
+import io.mq.ctl.chaos.events.MissingNode;
 import io.mq.ctl.e2e.Tool.Ended;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
@@ -161,7 +161,7 @@ class EvidenceIT {
     Ended run = chaos("power-loss", "-f", clusterFile(script, ""));
 
     LiveRun.of(4, run, folder)
-        .hasSeen(NodeWitness.MissingNode.class, it -> it.lastOutput().equals("cannot recover"))
+        .hasSeen(MissingNode.class, it -> it.lastOutput().equals("cannot recover"))
         .isRecordedAs("no-start-after-power-loss");
   }
 }

@@ -2,7 +2,7 @@ package io.mq.ctl.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.events.ExitWatch;
+import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.e2e.Tool.Ended;
 import java.nio.file.Files;
@@ -48,8 +48,7 @@ class OwnExitsIT {
     Ended run = run("");
 
     LiveRun.violation(run, folder, Symptom.Kind.EXIT)
-        .hasSeen(
-            ExitWatch.Exit.class, it -> isOfN2(it) && it.lastLines().contains("error: lost n1"))
+        .hasSeen(Exit.class, it -> isOfN2(it) && it.lastLines().contains("error: lost n1"))
         .isRecordedAs("exit-for-good");
   }
 
@@ -59,11 +58,11 @@ class OwnExitsIT {
 
     assertTrue(run.status() != 4, run.toString());
     LiveRun.of(run.status(), run, folder)
-        .hasSeen(ExitWatch.Exit.class, it -> isOfN2(it) && it.isRestarted())
+        .hasSeen(Exit.class, it -> isOfN2(it) && it.isRestarted())
         .isRecordedAs("exit-and-restart");
   }
 
-  private static boolean isOfN2(ExitWatch.Exit exit) {
+  private static boolean isOfN2(Exit exit) {
     return exit.node().equals("n2") && exit.code() == 7;
   }
 }

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
-import io.mq.ctl.chaos.events.DiskWitness;
-import io.mq.ctl.chaos.events.NodeWitness;
+import io.mq.ctl.chaos.events.DiskEvents;
+import io.mq.ctl.chaos.events.MissingNode;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.e2e.Tool.Ended;
 import io.mq.shared.json.Json;
@@ -79,7 +79,7 @@ class PowerLossIT {
     return LiveRun.violation(run, runs(), Symptom.Kind.WRONG_RESULT)
         .hasFound("LOST")
         .hasSeen(
-            DiskWitness.Loss.class,
+            DiskEvents.Loss.class,
             it ->
                 it.node().equals(node)
                     && it.loss().listed().stream().anyMatch(file -> file.name().equals("set.log")));
@@ -139,7 +139,7 @@ class PowerLossIT {
 
     LiveRun.undecided(run, runs())
         .hasSeen(
-            NodeWitness.MissingNode.class,
+            MissingNode.class,
             it -> it.node().equals("n3") && it.lastOutput().contains("the file is damaged"))
         .isRecordedAs("damaged-file-refused");
   }

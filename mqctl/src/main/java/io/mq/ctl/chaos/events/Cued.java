@@ -1,12 +1,9 @@
 package io.mq.ctl.chaos.events;
 
-import io.mq.ctl.chaos.drive.load.RunClock;
-import io.mq.ctl.chaos.drive.system.SystemUnderTest;
 import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.os.point.Point;
 import io.mq.ctl.os.point.Points;
 import io.mq.shared.check.Sentence;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -94,29 +91,4 @@ public final class Cued {
 
   /** The nodes have reached more points than can be counted. */
   public record PointsCutOff(long time) implements Observation {}
-
-  /** Reports the points that were counted since the run began. */
-  public static void report(SystemUnderTest system, RunClock clock, EvidenceLog log) {
-    if (system.points().isEmpty() || system.ownFailure().isPresent()) {
-      return;
-    }
-    Points.Report report = system.points().get().report();
-    for (Points.Count each : report.counts()) {
-      // The time is rounded up, so that a point never seems to come before its cause.
-      long time = clock.nanosOf(Instant.ofEpochMilli(each.firstMillis() + 1));
-      long lastTime = time + (each.lastMillis() - each.firstMillis()) * 1_000_000;
-      log.add(
-          new PointReached(
-              time,
-              each.node(),
-              each.point(),
-              each.count(),
-              lastTime,
-              each.gapMillis(),
-              each.isStarting()));
-    }
-    if (!report.isComplete()) {
-      log.add(new PointsCutOff(clock.nanos()));
-    }
-  }
 }

@@ -1,16 +1,9 @@
 package io.mq.ctl.chaos.events;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.support.ClusterException;
-import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
-import java.io.IOException;
 import java.lang.reflect.RecordComponent;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,49 +14,23 @@ import java.util.Optional;
 /** The saved observations of a run, in the order in which they were added. */
 public final class Evidence {
 
-  static final String HEADER = "evidence";
-  static final String TYPE = "type";
-
-  /** The form of today's lines. {@link OldEvidence} converts those of lower versions. */
-  static final long VERSION = 3;
+  /** The field of a line that says which kind of observation it is. */
+  public static final String TYPE = "type";
 
   /** The evidence of a run that has saved none. */
-  public static final Evidence NONE = new Evidence(Path.of(""));
+  public static final Evidence NONE = new Evidence("");
 
-  private final Path file;
+  private final String file;
   private final Map<String, List<JsonObject>> byType = new HashMap<>();
 
-  private Evidence(Path file) {
+  /** Takes the name of the file that its lines come from, for error messages. */
+  public Evidence(String file) {
     this.file = file;
   }
 
-  /**
-   * Reads the evidence of a run, except for a last line that was cut off.
-   *
-   * @throws ClusterException if the file is damaged, or from a later release
-   */
-  public static Evidence read(RunFolder folder) throws IOException {
-    Evidence evidence = new Evidence(folder.evidence());
-    String text = new String(Files.readAllBytes(folder.evidence()), UTF_8);
-    List<String> lines = text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
-    long version = VERSION;
-    for (int i = 0; i < lines.size(); i++) {
-      try {
-        JsonObject line = Json.parse(lines.get(i));
-        if (i == 0) {
-          version = line.number(HEADER);
-          if (version > VERSION) {
-            throw ClusterException.usage(
-                evidence.file + " was written by a later release; check it with that one.");
-          }
-        } else if (version == VERSION || OldEvidence.convert(line)) {
-          evidence.byType.computeIfAbsent(line.text(TYPE), _ -> new ArrayList<>()).add(line);
-        }
-      } catch (JsonException e) {
-        throw evidence.damaged("line " + (i + 1) + ": " + e.getMessage());
-      }
-    }
-    return evidence;
+  /** Adds a line in today's form. */
+  public void add(JsonObject line) throws JsonException {
+    byType.computeIfAbsent(line.text(TYPE), _ -> new ArrayList<>()).add(line);
   }
 
   /** Returns the {@code type} that a kind of observation has in the file. */

@@ -61,21 +61,21 @@ public final class LogLine {
   private LogLine() {}
 
   /** Returns a line without its colours and control characters. */
-  static String printable(String line) {
+  public static String printable(String line) {
     return CONTROL.matcher(withoutColours(line)).replaceAll(" ").stripTrailing();
   }
 
-  static String withoutColours(String line) {
+  public static String withoutColours(String line) {
     return COLOUR.matcher(line).replaceAll("");
   }
 
   /** Returns true for a frame of a runtime or of an installed package. */
-  static boolean isInLibrary(String frame) {
+  public static boolean isInLibrary(String frame) {
     return LIBRARY.matcher(frame).find();
   }
 
   /** Returns a line without its colours, control characters and leading time. */
-  static String plain(String line) {
+  public static String plain(String line) {
     String start = line.substring(0, Math.min(line.length(), MAX_CHARS));
     return TIME.matcher(COLOUR.matcher(start).replaceAll(""))
         .replaceFirst("")
@@ -86,7 +86,7 @@ public final class LogLine {
     return HEALTH_CHECK.matcher(line).find();
   }
 
-  static Severity severity(String line) {
+  public static Severity severity(String line) {
     String words = NEUTRAL.matcher(line).replaceAll(" ");
     Severity severity =
         EXCEPTION.matcher(words).find()
@@ -100,7 +100,7 @@ public final class LogLine {
   }
 
   /** Returns what all lines share that differ only in their numbers and ids. */
-  static String kind(String line) {
+  public static String kind(String line) {
     return StableText.of(line, MAX_CHARS);
   }
 
@@ -110,7 +110,7 @@ public final class LogLine {
    *
    * @param isSource see {@link LoggedError#shrunk}
    */
-  static String place(List<String> lines, int error, Predicate<String> isSource) {
+  public static String place(List<String> lines, int error, Predicate<String> isSource) {
     // Python prints its frames above the error, and the innermost one last.
     Stream<String> above =
         lines.subList(0, error).reversed().stream()

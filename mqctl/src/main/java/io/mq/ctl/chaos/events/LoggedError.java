@@ -1,6 +1,5 @@
 package io.mq.ctl.chaos.events;
 
-import io.mq.ctl.chaos.events.TimedLogs.Line;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -49,10 +48,10 @@ public record LoggedError(long nanos, String node, List<String> lines) {
       Pattern.compile(" +(at .*/.*:\\d+:\\d+.*|File \"[^<].*|/\\S+\\.go:\\d+.*)");
 
   /** Returns the errors among the lines of one node. */
-  public static List<LoggedError> all(List<Line> log) {
+  public static List<LoggedError> all(List<TimedLine> log) {
     List<LoggedError> errors = new ArrayList<>();
     for (int next = 0; next < log.size(); ) {
-      Line head = log.get(next++);
+      TimedLine head = log.get(next++);
       List<String> lines = new ArrayList<>(List.of(LogLine.plain(head.text())));
       boolean awaitsMessage = head.text().endsWith(TRACEBACK);
       for (;
@@ -70,7 +69,7 @@ public record LoggedError(long nanos, String node, List<String> lines) {
     return errors;
   }
 
-  private static boolean continues(List<String> lines, Line head, Line next) {
+  private static boolean continues(List<String> lines, TimedLine head, TimedLine next) {
     String text = next.text();
     if (text.equals(TRACEBACK) || THROWN.matcher(text).matches()) {
       // A logger writes its line and the trace at once. One that was seen later stands alone.

@@ -4,11 +4,11 @@
  * that of the history, and one file, {@code evidence.jsonl}.
  *
  * <p>A new kind of evidence is a record that implements {@code Observation}. Code that takes part
- * in the run adds it to the {@code EvidenceLog}; what has to be fetched from the system needs a
- * {@link io.mq.ctl.chaos.events.Witness}. Evidence states facts, and leaves judging to {@code
- * chaos.judge}.
+ * in the run adds it to the {@code EvidenceLog} of {@code chaos.store}; what has to be fetched from
+ * the system needs a {@code Witness} in {@code chaos.drive.watch}. Evidence states facts, and
+ * leaves judging to {@code chaos.judge}.
  *
- * <p>Import rule: the JDK, {@code shared}, the system, faults, files and clock of {@code chaos},
- * and what they use.
+ * <p>Import rule: values of the JDK, {@code shared}, {@code ctl.support}, {@code ctl.os} and {@code
+ * chaos.faults}. No files, clocks or threads, and no other package of {@code chaos}.
  */
 package io.mq.ctl.chaos.events;

@@ -1,6 +1,6 @@
 package io.mq.ctl.chaos.judge;
 
-import io.mq.ctl.chaos.events.ExitWatch.Exit;
+import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.judge.InvariantChecker.Breach;
 import io.mq.ctl.chaos.words.Headline;
 import io.mq.shared.check.Sentence;

@@ -2,7 +2,7 @@ package io.mq.ctl.chaos.judge;
 
 import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.events.Course;
-import io.mq.ctl.chaos.events.NodeWitness.MissingNode;
+import io.mq.ctl.chaos.events.MissingNode;
 import io.mq.ctl.chaos.judge.InvariantChecker.Breach;
 import io.mq.ctl.chaos.words.Headline;
 import io.mq.ctl.chaos.words.Headline.Failure;

@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.judge;
 
-import io.mq.ctl.chaos.events.ClockWitness.MovedClock;
-import io.mq.ctl.chaos.events.ClockWitness.UnknownClocks;
+import io.mq.ctl.chaos.events.ClockEvents.MovedClock;
+import io.mq.ctl.chaos.events.ClockEvents.UnknownClocks;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.judge;
 
 import io.mq.ctl.chaos.events.FaultOutcome;
-import io.mq.ctl.chaos.events.NodeWitness.MissingNode;
+import io.mq.ctl.chaos.events.MissingNode;
 import io.mq.ctl.chaos.words.Headline;
 import io.mq.ctl.chaos.words.Headline.Failure;
 import io.mq.ctl.checker.workload.TestsWorkload;

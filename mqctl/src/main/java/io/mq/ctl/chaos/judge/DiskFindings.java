@@ -1,9 +1,9 @@
 package io.mq.ctl.chaos.judge;
 
-import io.mq.ctl.chaos.events.DiskWitness;
+import io.mq.ctl.chaos.events.DiskEvents;
 import io.mq.ctl.chaos.events.Evidence;
 import io.mq.ctl.chaos.events.FaultOutcome;
-import io.mq.ctl.chaos.events.NodeWitness.MissingNode;
+import io.mq.ctl.chaos.events.MissingNode;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.judge.InvariantChecker.Breach;
 import io.mq.ctl.chaos.words.FaultSpan;
@@ -42,14 +42,14 @@ public record DiskFindings(
   private static final long ROUNDING_MILLIS = 2;
 
   static DiskFindings of(Evidence evidence) {
-    Optional<DiskWitness.ManagedDisks> managed = evidence.last(DiskWitness.ManagedDisks.class);
+    Optional<DiskEvents.ManagedDisks> managed = evidence.last(DiskEvents.ManagedDisks.class);
     if (managed.isEmpty()) {
       return NONE;
     }
-    List<DiskWitness.Syncs> syncs = evidence.all(DiskWitness.Syncs.class);
-    List<DiskWitness.Loss> losses = evidence.all(DiskWitness.Loss.class);
+    List<DiskEvents.Syncs> syncs = evidence.all(DiskEvents.Syncs.class);
+    List<DiskEvents.Loss> losses = evidence.all(DiskEvents.Loss.class);
     Map<String, DiskRecord> records = new LinkedHashMap<>();
-    for (DiskWitness.SupervisedDisk disk : evidence.all(DiskWitness.SupervisedDisk.class)) {
+    for (DiskEvents.SupervisedDisk disk : evidence.all(DiskEvents.SupervisedDisk.class)) {
       records.put(
           disk.node(),
           new DiskRecord(
@@ -62,7 +62,7 @@ public record DiskFindings(
                   .toList(),
               losses.stream()
                   .filter(each -> each.node().equals(disk.node()))
-                  .map(DiskWitness.Loss::loss)
+                  .map(DiskEvents.Loss::loss)
                   .toList(),
               List.of(),
               disk.unmodelled(),

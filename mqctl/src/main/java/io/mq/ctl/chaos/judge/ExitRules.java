@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.judge;
 
 import io.mq.ctl.chaos.events.Course;
-import io.mq.ctl.chaos.events.ExitWatch.Exit;
+import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.judge.InvariantChecker.Breach;
 import io.mq.ctl.chaos.judge.InvariantChecker.Kind;
 import io.mq.ctl.chaos.words.FaultSpan;

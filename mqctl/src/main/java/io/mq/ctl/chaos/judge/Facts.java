@@ -5,9 +5,10 @@ import io.mq.ctl.chaos.drive.system.Obstacle;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Evidence;
 import io.mq.ctl.chaos.events.FaultOutcome;
-import io.mq.ctl.chaos.events.NodeWitness.MissingNode;
+import io.mq.ctl.chaos.events.MissingNode;
 import io.mq.ctl.chaos.judge.InvariantChecker.Breach;
 import io.mq.ctl.chaos.judge.Timeline.Leader;
+import io.mq.ctl.chaos.store.EvidenceFile;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.chaos.store.SentMessages;
 import io.mq.ctl.chaos.words.FaultSpan;
@@ -57,7 +58,7 @@ public record Facts(
    * @throws IOException if a file cannot be read
    */
   public static Facts read(RunFolder folder) throws IOException {
-    Evidence evidence = Evidence.read(folder);
+    Evidence evidence = EvidenceFile.read(folder);
     Course.Plan plan =
         evidence.last(Course.Plan.class).orElseThrow(() -> evidence.damaged("it has no plan"));
     HistoryVerdict history =

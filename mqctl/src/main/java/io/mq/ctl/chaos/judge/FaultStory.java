@@ -1,6 +1,6 @@
 package io.mq.ctl.chaos.judge;
 
-import io.mq.ctl.chaos.events.DiskWitness;
+import io.mq.ctl.chaos.events.DiskEvents;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.words.FaultSpan;
 import io.mq.ctl.os.disk.DiskError;
@@ -83,9 +83,9 @@ public record FaultStory(String node, long fromNanos, List<String> lines, List<S
   }
 
   /** A trap springs about when its fault begins, and any other trail ends while the fault lasts. */
-  private static Optional<DiskWitness.LastCalls> trail(Facts facts, FaultSpan fault) {
-    List<DiskWitness.LastCalls> own =
-        facts.evidence().all(DiskWitness.LastCalls.class).stream()
+  private static Optional<DiskEvents.LastCalls> trail(Facts facts, FaultSpan fault) {
+    List<DiskEvents.LastCalls> own =
+        facts.evidence().all(DiskEvents.LastCalls.class).stream()
             .filter(
                 it ->
                     fault.victims().contains(it.node()) && it.trail().point().equals(fault.point()))
@@ -98,7 +98,7 @@ public record FaultStory(String node, long fromNanos, List<String> lines, List<S
   }
 
   private static FaultStory tell(
-      Facts facts, List<FaultSpan> faults, DiskWitness.LastCalls seen, Symptom symptom) {
+      Facts facts, List<FaultSpan> faults, DiskEvents.LastCalls seen, Symptom symptom) {
     FaultSpan fault = faults.getFirst();
     DiskRecord.Trail trail = seen.trail();
     boolean isAtFile = Point.Kind.of(trail.point()).equals(Optional.of(Point.Kind.FILE));

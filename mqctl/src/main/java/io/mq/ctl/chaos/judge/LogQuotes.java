@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.judge;
 
 import io.mq.ctl.chaos.events.LoggedError;
-import io.mq.ctl.chaos.events.TimedLogs.Line;
+import io.mq.ctl.chaos.events.TimedLine;
 import io.mq.ctl.chaos.words.FaultSpan;
 import io.mq.ctl.chaos.words.Story;
 import io.mq.ctl.chaos.words.Story.Event;
@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Chooses the few lines of the logs that a story quotes. All others are in its merged log. */
-record LogQuotes(Facts facts, Map<String, List<Line>> logs, Predicate<String> isSource) {
+record LogQuotes(Facts facts, Map<String, List<TimedLine>> logs, Predicate<String> isSource) {
   private static final int MAX_PROOF_LINES = 4;
 
   /** A line is seen a moment after the answer that it belongs to. */

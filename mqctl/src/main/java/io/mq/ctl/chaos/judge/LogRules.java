@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.judge;
 
-import io.mq.ctl.chaos.events.BugWatch.BugLine;
-import io.mq.ctl.chaos.events.BugWatch.UnmatchedLines;
+import io.mq.ctl.chaos.events.LogEvents.BugLine;
+import io.mq.ctl.chaos.events.LogEvents.UnmatchedLines;
 import io.mq.ctl.chaos.judge.InvariantChecker.Breach;
 import io.mq.ctl.chaos.words.Headline;
 import io.mq.ctl.chaos.words.Headline.Failure;

@@ -1,9 +1,9 @@
 package io.mq.ctl.chaos.judge;
 
 import io.mq.ctl.chaos.drive.nemesis.Recovery;
-import io.mq.ctl.chaos.events.BugWatch.BugLine;
-import io.mq.ctl.chaos.events.ExitWatch.Exit;
-import io.mq.ctl.chaos.events.NodeWitness.MissingNode;
+import io.mq.ctl.chaos.events.Exit;
+import io.mq.ctl.chaos.events.LogEvents.BugLine;
+import io.mq.ctl.chaos.events.MissingNode;
 import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.words.Story;
 import io.mq.ctl.chaos.words.Story.Event;

@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Evidence;
 import io.mq.ctl.chaos.events.RaftEvent;
 import io.mq.ctl.chaos.judge.InvariantChecker.Breach;
+import io.mq.ctl.chaos.store.RaftEventFile;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.chaos.words.RaftText;
 import io.mq.shared.check.raft.Contradiction;
@@ -34,7 +35,7 @@ public final class RaftFindings implements Consumer<RaftEvent> {
 
   static RaftFindings read(RunFolder folder) throws IOException {
     RaftFindings findings = new RaftFindings();
-    RaftEvent.read(folder, findings);
+    RaftEventFile.read(folder, findings);
     return findings;
   }
 

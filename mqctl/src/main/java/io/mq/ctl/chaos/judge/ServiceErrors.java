@@ -1,9 +1,9 @@
 package io.mq.ctl.chaos.judge;
 
 import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.LogEvents;
+import io.mq.ctl.chaos.events.LogEvents.NewError;
 import io.mq.ctl.chaos.events.LogLine.Severity;
-import io.mq.ctl.chaos.events.LogWatch;
-import io.mq.ctl.chaos.events.LogWatch.NewError;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.words.FaultSpan;
 import io.mq.ctl.chaos.words.Headline.Remark;
@@ -39,7 +39,7 @@ public final class ServiceErrors {
   ServiceErrors(Facts facts) {
     this.facts = facts;
     Set<String> calm =
-        facts.evidence().all(LogWatch.CalmErrors.class).stream()
+        facts.evidence().all(LogEvents.CalmErrors.class).stream()
             .flatMap(it -> it.kinds().stream())
             .collect(Collectors.toSet());
     long sinceNanos = sinceNanos(facts);

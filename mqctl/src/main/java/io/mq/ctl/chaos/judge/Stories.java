@@ -2,10 +2,10 @@ package io.mq.ctl.chaos.judge;
 
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Cued;
-import io.mq.ctl.chaos.events.ExitWatch.Exit;
+import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.LoggedError;
-import io.mq.ctl.chaos.events.TimedLogs;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.store.TimedLogs;
 import io.mq.ctl.chaos.words.FaultSpan;
 import io.mq.ctl.chaos.words.FaultText;
 import io.mq.ctl.chaos.words.Headline.Occasion;

@@ -1,6 +1,8 @@
 /**
- * Job: the folder of a run, and the messages between nodes that it records.
+ * Job: the folder of a run. It writes and reads the events in it, and converts the forms that
+ * earlier releases have saved.
  *
- * <p>Import rule: the JDK, {@code shared} and {@code ctl.support}.
+ * <p>Import rule: the JDK, {@code shared}, {@code ctl.support}, {@code chaos.events}, and the
+ * records that events hold.
  */
 package io.mq.ctl.chaos.store;

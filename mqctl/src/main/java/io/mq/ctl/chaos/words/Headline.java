@@ -1,8 +1,8 @@
 package io.mq.ctl.chaos.words;
 
-import io.mq.ctl.chaos.events.BugWatch.BugLine;
-import io.mq.ctl.chaos.events.ExitWatch.Exit;
-import io.mq.ctl.chaos.events.LogWatch.NewError;
+import io.mq.ctl.chaos.events.Exit;
+import io.mq.ctl.chaos.events.LogEvents.BugLine;
+import io.mq.ctl.chaos.events.LogEvents.NewError;
 import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.os.disk.PowerLoss;
 import io.mq.shared.check.Accounting;

@@ -1,8 +1,7 @@
 package io.mq.ctl.chaos.words;
 
-import io.mq.ctl.chaos.events.ExitWatch;
-import io.mq.ctl.chaos.events.ExitWatch.Exit;
-import io.mq.ctl.chaos.events.LogWatch.NewError;
+import io.mq.ctl.chaos.events.Exit;
+import io.mq.ctl.chaos.events.LogEvents.NewError;
 import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.words.Headline.Failure;
 import io.mq.ctl.chaos.words.Headline.Occasion;
@@ -133,7 +132,7 @@ public record HeadlineText(Wording wording) {
 
   String ended(Exit exit) {
     return wording.name(exit.node())
-        + (exit.code() == ExitWatch.UNKNOWN ? " ended by itself" : " exited with " + exit.code());
+        + (exit.code() == Exit.UNKNOWN ? " ended by itself" : " exited with " + exit.code());
   }
 
   /** Returns the line that says why a node has ended, in quotes. */

@@ -1,6 +1,6 @@
 package io.mq.ctl.chaos.words;
 
-import io.mq.ctl.chaos.events.TimedLogs.Line;
+import io.mq.ctl.chaos.events.TimedLine;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
@@ -27,23 +27,24 @@ public final class MergedLog {
   private MergedLog() {}
 
   /** Writes lines such as {@code 13:29:07.294 n1 | became leader}. */
-  public static void write(Path file, Story story, Map<String, List<Line>> logs, Wording wording)
+  public static void write(
+      Path file, Story story, Map<String, List<TimedLine>> logs, Wording wording)
       throws IOException {
     long from = story.events().getFirst().nanos() - MARGIN_NANOS;
     long to = story.events().getLast().nanos() + MARGIN_NANOS;
     StoryText words = new StoryText(wording);
-    List<Line> lines = new ArrayList<>();
+    List<TimedLine> lines = new ArrayList<>();
     story
         .all()
         .forEach(
             event ->
                 words.of(event).stream()
                     .flatMap(String::lines)
-                    .forEach(text -> lines.add(new Line(event.nanos(), MQCTL, text))));
+                    .forEach(text -> lines.add(new TimedLine(event.nanos(), MQCTL, text))));
     logs.values().forEach(lines::addAll);
     lines.removeIf(line -> line.nanos() < from || line.nanos() > to);
     // The sort is stable, so the lines of a stack trace stay together.
-    lines.sort(Comparator.comparingLong(Line::nanos));
+    lines.sort(Comparator.comparingLong(TimedLine::nanos));
     int width =
         logs.keySet().stream()
             .mapToInt(it -> wording.name(it).length())
@@ -51,7 +52,7 @@ public final class MergedLog {
     try (Writer out =
         new BufferedWriter(
             new OutputStreamWriter(Files.newOutputStream(file), StandardCharsets.UTF_8))) {
-      for (Line line : lines) {
+      for (TimedLine line : lines) {
         String name = wording.name(line.node());
         out.write(
             wording.clock(line.nanos())

@@ -1,6 +1,6 @@
 package io.mq.ctl.chaos.words;
 
-import io.mq.ctl.chaos.events.ExitWatch.Exit;
+import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.os.disk.PowerLoss;
 import io.mq.shared.check.Sentence;
 import io.mq.shared.check.raft.Contradiction;

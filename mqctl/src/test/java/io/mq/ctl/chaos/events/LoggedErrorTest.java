@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class LoggedErrorTest {
   private static List<List<String>> errors(String log) {
     return LoggedError.all(
-            log.lines().map(it -> new TimedLogs.Line(0, "n1", LogLine.printable(it))).toList())
+            log.lines().map(it -> new TimedLine(0, "n1", LogLine.printable(it))).toList())
         .stream()
         .map(it -> it.shrunk("org/shop/Cart.java"::equals))
         .toList();

@@ -3,7 +3,7 @@ package io.mq.ctl.chaos.judge;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.mq.ctl.chaos.events.Course;
-import io.mq.ctl.chaos.events.EvidenceLog;
+import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.chaos.store.RunFolder;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,16 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.drive.system.Obstacle;
-import io.mq.ctl.chaos.events.ClockWitness;
-import io.mq.ctl.chaos.events.ClockWitness.MovedClock;
+import io.mq.ctl.chaos.events.ClockEvents;
+import io.mq.ctl.chaos.events.ClockEvents.MovedClock;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Evidence;
-import io.mq.ctl.chaos.events.EvidenceLog;
-import io.mq.ctl.chaos.events.ExitWatch;
+import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.FaultOutcome;
 import io.mq.ctl.chaos.events.Observation;
 import io.mq.ctl.chaos.judge.InvariantChecker.Breach;
 import io.mq.ctl.chaos.judge.InvariantChecker.Kind;
+import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.finding.Status;
@@ -487,7 +487,7 @@ class RunVerdictTest {
             Optional.of(Obstacle.ofNode("n1", "does not answer; its last log line: main.go:28")),
             false));
     add(
-        new ExitWatch.Exit(
+        new Exit(
             60, "n1", 2, false, false, List.of("main.go:28"), Optional.of("panic: no snapshot")));
     // It was started once more, and is down again.
     add(new Course.Retry(70, 1));
@@ -500,10 +500,10 @@ class RunVerdictTest {
   @Test
   void a_restart_policy_is_recommended_only_for_a_node_that_has_none() throws IOException {
     finished(1, outcome("kill", Optional.empty(), List.of()), RECOVERED);
-    add(new ExitWatch.Exit(90, "n2", 1, false, false, List.of(), Optional.empty()));
+    add(new Exit(90, "n2", 1, false, false, List.of(), Optional.empty()));
     assertTrue(judge().hints().toString().contains("restart: on-failure"));
 
-    add(new ExitWatch.Exit(60, "n2", 1, true, false, List.of(), Optional.empty()));
+    add(new Exit(60, "n2", 1, true, false, List.of(), Optional.empty()));
     assertFalse(judge().hints().toString().contains("restart: on-failure"));
   }
 
@@ -559,7 +559,7 @@ class RunVerdictTest {
         Stream.of(
                 Course.Interrupt.class,
                 Course.OwnFailure.class,
-                ClockWitness.UnknownClocks.class,
+                ClockEvents.UnknownClocks.class,
                 Course.Control.class)
             .map(Evidence::typeOf)
             .toList());

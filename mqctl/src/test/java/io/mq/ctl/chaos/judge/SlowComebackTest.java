@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.events.Course;
-import io.mq.ctl.chaos.events.EvidenceLog;
 import io.mq.ctl.chaos.events.FaultOutcome;
+import io.mq.ctl.chaos.events.LogEvents.NewError;
 import io.mq.ctl.chaos.events.LogLine.Severity;
-import io.mq.ctl.chaos.events.LogWatch.NewError;
+import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.support.finding.Status;
 import java.io.IOException;

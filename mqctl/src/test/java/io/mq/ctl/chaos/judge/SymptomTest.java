@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.events.Course;
-import io.mq.ctl.chaos.events.EvidenceLog;
-import io.mq.ctl.chaos.events.ExitWatch.Exit;
+import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.FaultOutcome;
+import io.mq.ctl.chaos.events.LogEvents;
 import io.mq.ctl.chaos.events.LogLine;
-import io.mq.ctl.chaos.events.LogWatch;
 import io.mq.ctl.chaos.events.SeenFailure;
+import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.support.finding.Status;
 import java.io.IOException;
@@ -169,7 +169,7 @@ class SymptomTest {
     assertEquals(4, symptom.millis());
   }
 
-  private String reasonWith(LogWatch.NewError... errors) throws IOException {
+  private String reasonWith(LogEvents.NewError... errors) throws IOException {
     List<Course.Talk> calls = List.of(new Course.Talk("n2", "n3"));
     String wrong = fails("failed: exit code 1");
     return verdict(
@@ -183,17 +183,17 @@ class SymptomTest {
         .reason();
   }
 
-  private static LogWatch.NewError logged(int millis, String node, String line, String place) {
+  private static LogEvents.NewError logged(int millis, String node, String line, String place) {
     long nanos = millis * 1_000_000L;
-    return new LogWatch.NewError(nanos, nanos, node, line, LogLine.Severity.ERROR, line, place, 1);
+    return new LogEvents.NewError(nanos, nanos, node, line, LogLine.Severity.ERROR, line, place, 1);
   }
 
   @Test
   void a_finding_quotes_the_error_of_the_application_and_not_an_earlier_one_of_its_database()
       throws IOException {
-    LogWatch.NewError routine = logged(3, "n3", "could not receive data from client", "");
-    LogWatch.NewError plain = logged(4, "n2", "cannot send", "");
-    LogWatch.NewError thrown = logged(5, "n2", "SendError", "at shop.Mailer.send(Mailer.java:48)");
+    LogEvents.NewError routine = logged(3, "n3", "could not receive data from client", "");
+    LogEvents.NewError plain = logged(4, "n2", "cannot send", "");
+    LogEvents.NewError thrown = logged(5, "n2", "SendError", "at shop.Mailer.send(Mailer.java:48)");
 
     assertTrue(reasonWith(routine, plain).contains("worker logged \"cannot send\""));
     assertTrue(

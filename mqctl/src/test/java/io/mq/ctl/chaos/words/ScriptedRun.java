@@ -3,15 +3,15 @@ package io.mq.ctl.chaos.words;
 import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.drive.run.RunResult;
 import io.mq.ctl.chaos.drive.system.Obstacle;
+import io.mq.ctl.chaos.drive.watch.LogTimes;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Cued;
-import io.mq.ctl.chaos.events.EvidenceLog;
 import io.mq.ctl.chaos.events.FaultOutcome;
-import io.mq.ctl.chaos.events.LogTimes;
-import io.mq.ctl.chaos.events.NodeWitness;
+import io.mq.ctl.chaos.events.MissingNode;
 import io.mq.ctl.chaos.events.Observation;
 import io.mq.ctl.chaos.events.RaftEvent;
 import io.mq.ctl.chaos.faults.Situation;
+import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.checker.workload.LostWrites;
 import io.mq.shared.check.raft.RaftState;
@@ -204,7 +204,7 @@ public final class ScriptedRun {
             new Recovery(
                 60_000, true, Optional.of(Obstacle.ofNode(node, "does not answer")), false)));
     now += 600 * STEP;
-    return sees(time -> new NodeWitness.MissingNode(time, node, false, false, false, ""));
+    return sees(time -> new MissingNode(time, node, false, false, false, ""));
   }
 
   public RunResult end() throws IOException {

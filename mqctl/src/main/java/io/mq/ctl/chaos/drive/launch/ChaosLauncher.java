@@ -12,10 +12,10 @@ import io.mq.ctl.chaos.drive.system.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.drive.trial.SchedulePlan;
 import io.mq.ctl.chaos.drive.trial.Subject;
 import io.mq.ctl.chaos.drive.trial.Trial;
-import io.mq.ctl.chaos.events.EvidenceLog;
-import io.mq.ctl.chaos.events.LogWatch;
+import io.mq.ctl.chaos.events.LogEvents;
 import io.mq.ctl.chaos.faults.Cue;
 import io.mq.ctl.chaos.judge.TestVerdict;
+import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.checker.workload.QueueWorkload;
 import io.mq.ctl.checker.workload.Workload;
@@ -91,7 +91,7 @@ public final class ChaosLauncher {
       }
       try (EvidenceLog evidence = new EvidenceLog(folder)) {
         evidence.add(TestVerdict.asEvidence(control.verdict(), result.verdict().facts()));
-        control.verdict().facts().evidence().all(LogWatch.CalmErrors.class).forEach(evidence::add);
+        control.verdict().facts().evidence().all(LogEvents.CalmErrors.class).forEach(evidence::add);
       }
       return Testbed.conclude(folder, folder.readVerdict().object("run").fields());
     } catch (ClusterException e) {

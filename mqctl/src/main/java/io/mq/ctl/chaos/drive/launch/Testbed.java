@@ -14,9 +14,9 @@ import io.mq.ctl.chaos.drive.tests.TestPlan;
 import io.mq.ctl.chaos.drive.trial.Site;
 import io.mq.ctl.chaos.drive.trial.Subject;
 import io.mq.ctl.chaos.drive.trial.Trial;
-import io.mq.ctl.chaos.events.Cued;
-import io.mq.ctl.chaos.events.UsualErrors;
-import io.mq.ctl.chaos.events.Witness;
+import io.mq.ctl.chaos.drive.watch.PointWitness;
+import io.mq.ctl.chaos.drive.watch.UsualErrors;
+import io.mq.ctl.chaos.drive.watch.Witness;
 import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.chaos.words.report.Report;
@@ -103,7 +103,7 @@ public final class Testbed implements AutoCloseable {
     List<Witness> witnesses = new ArrayList<>(Witness.ALL);
     if (use.countsPoints()) {
       system.points().ifPresent(NodePoints::count);
-      witnesses.add(Cued::report);
+      witnesses.add(PointWitness::report);
     }
     Schedule schedule = draw(trial, system.traits());
     Optional<TestHost> testHost = tests.map(TestHost.class::cast);

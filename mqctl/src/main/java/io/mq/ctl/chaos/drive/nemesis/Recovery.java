@@ -2,7 +2,7 @@ package io.mq.ctl.chaos.drive.nemesis;
 
 import io.mq.ctl.chaos.drive.system.Obstacle;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
-import io.mq.ctl.chaos.events.ExitWatch;
+import io.mq.ctl.chaos.drive.watch.ExitWatch;
 import io.mq.ctl.chaos.events.Observation;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.admin.NodeStatus;

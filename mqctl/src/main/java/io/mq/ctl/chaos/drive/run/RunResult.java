@@ -1,11 +1,11 @@
 package io.mq.ctl.chaos.drive.run;
 
-import io.mq.ctl.chaos.events.TimedLogs;
 import io.mq.ctl.chaos.judge.DiskFindings;
 import io.mq.ctl.chaos.judge.Rules;
 import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.chaos.judge.Stories;
 import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.chaos.store.TimedLogs;
 import io.mq.ctl.chaos.words.MergedLog;
 import io.mq.ctl.chaos.words.Repeat;
 import io.mq.ctl.chaos.words.Story;

@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.drive.tests;
 
 import io.mq.ctl.chaos.events.Course;
-import io.mq.ctl.chaos.events.EvidenceLog;
+import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.checker.workload.TestEnd;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.mq.ctl.chaos.drive.tests;
 
 import io.mq.ctl.chaos.drive.load.RunClock;
 import io.mq.ctl.chaos.events.Course;
-import io.mq.ctl.chaos.events.EvidenceLog;
+import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.os.sidecar.Contact;
 import java.time.Instant;
 import java.util.ArrayDeque;

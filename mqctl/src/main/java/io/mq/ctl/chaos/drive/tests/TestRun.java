@@ -4,7 +4,7 @@ import io.mq.ctl.chaos.drive.load.RunClock;
 import io.mq.ctl.chaos.drive.load.WorkloadPlan;
 import io.mq.ctl.chaos.drive.tests.Template.Command;
 import io.mq.ctl.chaos.drive.tests.Template.Kind;
-import io.mq.ctl.chaos.events.EvidenceLog;
+import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.checker.workload.Availability;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;

@@ -2,9 +2,9 @@ package io.mq.ctl.chaos.drive.tests;
 
 import io.mq.ctl.chaos.drive.tests.TestResult.Failure;
 import io.mq.ctl.chaos.events.Course;
-import io.mq.ctl.chaos.events.EvidenceLog;
 import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.events.SeenFailure.Absence;
+import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.os.sidecar.Contact;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -7,7 +7,7 @@ import io.mq.ctl.chaos.drive.nemesis.Nemesis;
 import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.drive.schedule.Schedule;
 import io.mq.ctl.chaos.drive.tests.TestPlan;
-import io.mq.ctl.chaos.events.EvidenceLog;
+import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.support.ClusterException;

@@ -3,7 +3,7 @@ package io.mq.ctl.chaos.drive.trial;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
 import io.mq.ctl.chaos.drive.tests.LateWork;
 import io.mq.ctl.chaos.drive.tests.TestHost;
-import io.mq.ctl.chaos.events.UsualErrors;
+import io.mq.ctl.chaos.drive.watch.UsualErrors;
 import java.util.Optional;
 
 /**

@@ -3,7 +3,8 @@ package io.mq.ctl.chaos.words.report;
 import io.mq.ctl.chaos.drive.run.RunSpec;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Evidence;
-import io.mq.ctl.chaos.events.ExitWatch;
+import io.mq.ctl.chaos.events.Exit;
+import io.mq.ctl.chaos.store.EvidenceFile;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.chaos.store.SentMessages;
 import io.mq.ctl.chaos.words.FaultSpan;
@@ -50,9 +51,9 @@ record ReportData(String journal, String run) {
     History history = HistoryReader.read(folder.history());
     JsonObject verdict = folder.readVerdict();
     List<JsonObject> events = folder.readEvents();
-    Evidence evidence = Files.exists(folder.evidence()) ? Evidence.read(folder) : Evidence.NONE;
+    Evidence evidence = Files.exists(folder.evidence()) ? EvidenceFile.read(folder) : Evidence.NONE;
     NodeNames names = Course.Name.all(evidence.all(Course.Name.class));
-    List<ExitWatch.Exit> exits = evidence.all(ExitWatch.Exit.class);
+    List<Exit> exits = evidence.all(Exit.class);
     Wording wording = new Wording(history, names, SentMessages.started(events));
     List<Highlight> findings = Highlight.read(verdict, history, wording);
     SentMessages messages =
@@ -115,7 +116,7 @@ record ReportData(String journal, String run) {
   }
 
   /** A run ends so soon after an exit that no poll may have seen the node down by its last test. */
-  private static List<JsonObject> withExits(List<JsonObject> events, List<ExitWatch.Exit> exits) {
+  private static List<JsonObject> withExits(List<JsonObject> events, List<Exit> exits) {
     List<JsonObject> all = new ArrayList<>(events);
     exits.stream()
         .filter(exit -> !exit.isRestarted())

@@ -1,6 +1,6 @@
 package io.mq.ctl.chaos.words.report;
 
-import io.mq.ctl.chaos.events.ExitWatch;
+import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.judge.NodeReport;
 import io.mq.ctl.chaos.store.SentMessage;
 import io.mq.ctl.chaos.store.SentMessages;
@@ -49,7 +49,7 @@ final class RunJournal {
   /** Returns the journal as JSON. */
   static String write(
       List<JsonObject> recorded,
-      List<ExitWatch.Exit> exits,
+      List<Exit> exits,
       List<FaultEvent> faults,
       List<FaultSpan> spans,
       List<Highlight> findings,
@@ -121,8 +121,8 @@ final class RunJournal {
   /**
    * Without these, a node that exits at each start would only seem to come back again and again.
    */
-  private void addExits(List<ExitWatch.Exit> exits) {
-    for (ExitWatch.Exit exit : exits) {
+  private void addExits(List<Exit> exits) {
+    for (Exit exit : exits) {
       add(0, exit.time(), NOBODY, says(new Story.Exited(exit.time(), exit)), new Detail.Nothing());
     }
   }

@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.words.report;
 
 import io.mq.ctl.chaos.events.RaftEvent;
 import io.mq.ctl.chaos.judge.RaftFindings;
+import io.mq.ctl.chaos.store.RaftEventFile;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.chaos.words.RaftText;
 import io.mq.ctl.chaos.words.Wording;
@@ -39,7 +40,7 @@ final class StateTable implements Consumer<RaftEvent> {
   /** Returns the lines of the table; none if the nodes have reported no states. */
   static List<String> read(RunFolder folder, Wording wording) throws IOException {
     StateTable table = new StateTable();
-    RaftEvent.read(folder, table);
+    RaftEventFile.read(folder, table);
     return table.lines(wording);
   }
 

@@ -12,7 +12,7 @@ import io.mq.ctl.chaos.drive.trial.Subject;
 import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.chaos.drive.trial.Trial.Limits;
 import io.mq.ctl.chaos.drive.trial.Trial.Patience;
-import io.mq.ctl.chaos.events.Witness;
+import io.mq.ctl.chaos.drive.watch.Witness;
 import io.mq.ctl.chaos.judge.Rule;
 import io.mq.ctl.chaos.judge.Rules;
 import io.mq.ctl.chaos.judge.RunVerdict;

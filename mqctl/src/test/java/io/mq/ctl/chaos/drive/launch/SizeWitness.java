@@ -2,9 +2,9 @@ package io.mq.ctl.chaos.drive.launch;
 
 import io.mq.ctl.chaos.drive.load.RunClock;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
-import io.mq.ctl.chaos.events.EvidenceLog;
+import io.mq.ctl.chaos.drive.watch.Witness;
 import io.mq.ctl.chaos.events.Observation;
-import io.mq.ctl.chaos.events.Witness;
+import io.mq.ctl.chaos.store.EvidenceLog;
 
 /** An example of a kind of evidence: how many nodes a system has at the end of a run. */
 public final class SizeWitness implements Witness {

@@ -2,7 +2,7 @@ package io.mq.ctl.chaos.drive.tests;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import io.mq.ctl.chaos.events.EvidenceLog;
+import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.os.sidecar.ContactLog;

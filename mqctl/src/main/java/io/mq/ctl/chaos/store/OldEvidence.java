@@ -1,6 +1,7 @@
-package io.mq.ctl.chaos.events;
+package io.mq.ctl.chaos.store;
 
 import io.mq.ctl.chaos.drive.system.Obstacle;
+import io.mq.ctl.chaos.events.Evidence;
 import io.mq.ctl.support.ErrorLine;
 import io.mq.ctl.support.FailureMessage;
 import io.mq.shared.check.Sentence;

@@ -1,8 +1,12 @@
-package io.mq.ctl.chaos.events;
+package io.mq.ctl.chaos.drive.watch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.mq.ctl.chaos.drive.load.RunClock;
+import io.mq.ctl.chaos.events.Evidence;
+import io.mq.ctl.chaos.events.LogEvents;
+import io.mq.ctl.chaos.store.EvidenceFile;
+import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.shared.id.NodeId;
@@ -29,11 +33,11 @@ class BugWatchTest {
       new BugWatch(List.of(patterns), () -> Map.of(N1, log), starts, RunClock.startNow(), evidence)
           .close();
     }
-    return Evidence.read(run);
+    return EvidenceFile.read(run);
   }
 
   private static List<String> words(Evidence evidence) {
-    return evidence.all(BugWatch.BugLine.class).stream().map(BugWatch.BugLine::words).toList();
+    return evidence.all(LogEvents.BugLine.class).stream().map(LogEvents.BugLine::words).toList();
   }
 
   @Test
@@ -64,8 +68,8 @@ class BugWatchTest {
     assertEquals(List.of("bug"), words(evidence));
     assertEquals(
         List.of(Optional.of("(.*a){20}b")),
-        evidence.all(BugWatch.UnmatchedLines.class).stream()
-            .map(BugWatch.UnmatchedLines::pattern)
+        evidence.all(LogEvents.UnmatchedLines.class).stream()
+            .map(LogEvents.UnmatchedLines::pattern)
             .toList());
   }
 }

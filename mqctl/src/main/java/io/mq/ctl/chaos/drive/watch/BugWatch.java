@@ -1,6 +1,11 @@
-package io.mq.ctl.chaos.events;
+package io.mq.ctl.chaos.drive.watch;
 
 import io.mq.ctl.chaos.drive.load.RunClock;
+import io.mq.ctl.chaos.events.LogEvents.BugLine;
+import io.mq.ctl.chaos.events.LogEvents.UnmatchedLines;
+import io.mq.ctl.chaos.events.LogLine;
+import io.mq.ctl.chaos.events.Observation;
+import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.cluster.config.LogPattern;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.support.ClusterException;
@@ -19,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Looks in the logs of the nodes for the lines that the user has declared to mean a bug. Unlike
- * {@link LogWatch}, it decides a verdict, so it skips no line without recording that.
+ * Looks in the logs of the nodes for the lines that the user has declared to mean a bug. It decides
+ * a verdict, so it skips no line without recording that.
  */
 public final class BugWatch implements AutoCloseable {
 
@@ -36,24 +41,6 @@ public final class BugWatch implements AutoCloseable {
 
   /** The supervisor of a node writes its notes into the same file. */
   private static final String OWN_LINE = "mqctl: ";
-
-  /**
-   * The first line that has matched a pattern.
-   *
-   * @param time when it was read
-   * @param words the line from the start of its match, which leaves out a time and a thread's name
-   */
-  public record BugLine(long time, String node, String pattern, String line, String words)
-      implements Observation {}
-
-  /**
-   * Some lines were not compared with the patterns.
-   *
-   * @param pattern the one that was too slow, if that is known to be why
-   * @param error why a log could not be read; empty if there was no time to read it
-   */
-  public record UnmatchedLines(long time, Optional<String> pattern, String error)
-      implements Observation {}
 
   private final Supplier<Map<NodeId, NodeLog>> logs;
   private final RunClock clock;

@@ -1,6 +1,7 @@
-package io.mq.ctl.chaos.events;
+package io.mq.ctl.chaos.drive.watch;
 
 import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.chaos.store.TimedLogs;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;

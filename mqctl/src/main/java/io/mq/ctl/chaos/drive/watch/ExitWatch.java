@@ -1,8 +1,10 @@
-package io.mq.ctl.chaos.events;
+package io.mq.ctl.chaos.drive.watch;
 
 import io.mq.ctl.chaos.drive.load.RunClock;
 import io.mq.ctl.chaos.drive.system.NodeExit;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
+import io.mq.ctl.chaos.events.Exit;
+import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.ErrorLine;
 import io.mq.shared.id.NodeId;
@@ -11,7 +13,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executors;
@@ -28,9 +29,6 @@ import java.util.stream.Collectors;
  */
 public final class ExitWatch {
 
-  /** Is the {@code code} of an exit if that is not known. */
-  public static final int UNKNOWN = -1;
-
   private static final long POLL_MILLIS = 100;
   private static final int MAX_RECORDED = 1_000;
   private static final int LAST_LINES = 30;
@@ -38,24 +36,6 @@ public final class ExitWatch {
 
   /** A node that ends more often than this with no fault in between is in a crash loop. */
   private static final int MAX_RESTARTS = 2;
-
-  /**
-   * A node has ended, and no fault had stopped it.
-   *
-   * @param isRestarted whether its restart policy has started it again
-   * @param holdsTests whether it is the container in which the user's tests run
-   * @param lastLines what it printed last, or around its error
-   * @param cause the line that says why it has ended
-   */
-  public record Exit(
-      long time,
-      String node,
-      int code,
-      boolean isRestarted,
-      boolean holdsTests,
-      List<String> lastLines,
-      Optional<String> cause)
-      implements Observation {}
 
   private record Key(NodeId node, long atMillis) {
     Key(NodeExit exit) {
@@ -180,7 +160,7 @@ public final class ExitWatch {
           new Exit(
               time,
               exit.node().toString(),
-              exit.code().orElse(UNKNOWN),
+              exit.code().orElse(Exit.UNKNOWN),
               isRestarted,
               system.hostsTests(exit.node()),
               ErrorLine.around(lines, LAST_LINES).stream().map(String::strip).toList(),

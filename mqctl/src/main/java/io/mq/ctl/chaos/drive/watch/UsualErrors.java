@@ -1,4 +1,4 @@
-package io.mq.ctl.chaos.events;
+package io.mq.ctl.chaos.drive.watch;
 
 import java.util.HashSet;
 import java.util.Set;

@@ -1,8 +1,9 @@
-package io.mq.ctl.chaos.events;
+package io.mq.ctl.chaos.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.chaos.events.Evidence;
+import io.mq.ctl.chaos.events.Observation;
 import io.mq.shared.json.Json;
 import java.io.BufferedWriter;
 import java.io.Closeable;
@@ -27,7 +28,7 @@ public final class EvidenceLog implements Closeable {
         Files.newBufferedWriter(
             folder.evidence(), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     if (isNew) {
-      write(Json.object(Evidence.HEADER, Evidence.VERSION));
+      write(Json.object(EvidenceFile.HEADER, EvidenceFile.VERSION));
     }
   }
 

@@ -1,6 +1,11 @@
-package io.mq.ctl.chaos.events;
+package io.mq.ctl.chaos.drive.watch;
 
 import io.mq.ctl.chaos.drive.load.RunClock;
+import io.mq.ctl.chaos.events.LogEvents.CalmErrors;
+import io.mq.ctl.chaos.events.LogEvents.NewError;
+import io.mq.ctl.chaos.events.LogLine;
+import io.mq.ctl.chaos.events.LoggedError;
+import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
@@ -31,33 +36,6 @@ public final class LogWatch implements AutoCloseable {
   private static final int MAX_KINDS = 20;
 
   private static final int MAX_ERRORS = 2_000;
-
-  /**
-   * The lines of one kind that a service has logged from one fault until the next.
-   *
-   * @param kind its node, and its text without numbers and ids
-   * @param line the first of them
-   * @param place in the code, if it is an exception with frames; or else empty
-   */
-  public record NewError(
-      long time,
-      long lastTime,
-      String node,
-      String kind,
-      LogLine.Severity severity,
-      String line,
-      String place,
-      int count)
-      implements Observation {
-
-    public NewError plus(NewError later) {
-      return new NewError(
-          time, later.lastTime, node, kind, severity, line, place, count + later.count);
-    }
-  }
-
-  /** The kinds of errors that a run without faults has logged. */
-  public record CalmErrors(long time, List<String> kinds) implements Observation {}
 
   /** The faults of the run so far. */
   public record Faults(int count, Set<NodeId> restarted) {}

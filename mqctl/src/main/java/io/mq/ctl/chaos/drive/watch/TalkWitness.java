@@ -1,7 +1,9 @@
-package io.mq.ctl.chaos.events;
+package io.mq.ctl.chaos.drive.watch;
 
 import io.mq.ctl.chaos.drive.load.RunClock;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
+import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.cluster.fault.Machines;
 import io.mq.ctl.os.sidecar.Conversation;
 import java.util.List;

@@ -1,12 +1,15 @@
-package io.mq.ctl.chaos.events;
+package io.mq.ctl.chaos.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.drive.system.Obstacle;
+import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.Cued;
+import io.mq.ctl.chaos.events.Evidence;
+import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.judge.InvariantChecker;
 import io.mq.ctl.chaos.judge.InvariantChecker.Breach;
-import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.shared.check.Sentence;
 import io.mq.shared.json.Json;
 import java.io.IOException;
@@ -25,7 +28,7 @@ class OldEvidenceTest {
   private Evidence old(String lines) throws IOException {
     RunFolder folder = new RunFolder(path);
     Files.writeString(folder.evidence(), "{\"evidence\":1}\n" + lines);
-    return Evidence.read(folder);
+    return EvidenceFile.read(folder);
   }
 
   private static String marked(Sentence sentence) {
@@ -89,8 +92,7 @@ class OldEvidenceTest {
     assertEquals(
         "pause of <n1>", marked(saved.last(Cued.StormStep.class).orElseThrow().sentence()));
     assertEquals(List.of(), saved.last(Course.Talks.class).orElseThrow().http());
-    assertEquals(
-        Optional.of("panic: no log"), saved.last(ExitWatch.Exit.class).orElseThrow().cause());
+    assertEquals(Optional.of("panic: no log"), saved.last(Exit.class).orElseThrow().cause());
     assertEquals(List.of(), saved.all(Course.TestQuote.class));
   }
 
@@ -105,7 +107,7 @@ class OldEvidenceTest {
       log.add(new Recovery.Healed(9, new Recovery(9, true, Optional.of(obstacle), false)));
     }
 
-    Evidence saved = Evidence.read(folder);
+    Evidence saved = EvidenceFile.read(folder);
 
     assertEquals(
         "until <7>, <n2> lacked n1", marked(saved.last(Breach.class).orElseThrow().sentence()));

@@ -1,8 +1,11 @@
-package io.mq.ctl.chaos.events;
+package io.mq.ctl.chaos.drive.watch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.mq.ctl.chaos.drive.load.RunClock;
+import io.mq.ctl.chaos.events.LogEvents;
+import io.mq.ctl.chaos.store.EvidenceFile;
+import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.shared.id.NodeId;
@@ -46,7 +49,7 @@ class LogWatchTest {
       faults.set(1);
       log(after);
     }
-    return Evidence.read(run).all(LogWatch.NewError.class).stream()
+    return EvidenceFile.read(run).all(LogEvents.NewError.class).stream()
         .map(it -> (it.count() + " " + it.line() + " " + it.place()).strip())
         .toList();
   }

@@ -1,7 +1,8 @@
-package io.mq.ctl.chaos.events;
+package io.mq.ctl.chaos.drive.watch;
 
 import io.mq.ctl.chaos.drive.load.RunClock;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
+import io.mq.ctl.chaos.store.EvidenceLog;
 import java.util.List;
 
 /** Fetches one kind of evidence from a system, once it has had its time to recover. */

@@ -1,6 +1,7 @@
-package io.mq.ctl.chaos.events;
+package io.mq.ctl.chaos.store;
 
-import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.chaos.events.LogLine;
+import io.mq.ctl.chaos.events.TimedLine;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,7 +16,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Reads the saved logs of a run, and gives each line the time that {@link LogTimes} has noted. */
+/** Reads the saved logs of a run, and gives each line the time at which mqctl saw it. */
 public final class TimedLogs {
   /** Of a longer log, only the last lines are kept. */
   private static final int MAX_LINES = 100_000;
@@ -25,13 +26,10 @@ public final class TimedLogs {
 
   private static final Pattern MARK = Pattern.compile("(n[0-9]+)\t([0-9]{1,18})\t([0-9]{1,18})");
 
-  /** A line without its colours and control characters. */
-  public record Line(long nanos, String node, String text) {}
-
   private TimedLogs() {}
 
   /** Returns the lines of each node. A run without saved times has no lines. */
-  public static Map<String, List<Line>> read(RunFolder folder) throws IOException {
+  public static Map<String, List<TimedLine>> read(RunFolder folder) throws IOException {
     Map<String, NavigableMap<Long, Long>> marks = new TreeMap<>();
     if (Files.exists(folder.logTimes())) {
       MARK.matcher(Files.readString(folder.logTimes(), StandardCharsets.ISO_8859_1))
@@ -42,7 +40,7 @@ public final class TimedLogs {
                       .computeIfAbsent(mark.group(1), _ -> new TreeMap<>())
                       .put(Long.valueOf(mark.group(2)), Long.valueOf(mark.group(3))));
     }
-    Map<String, List<Line>> logs = new TreeMap<>();
+    Map<String, List<TimedLine>> logs = new TreeMap<>();
     for (String node : marks.keySet()) {
       Path file = folder.logs().resolve(node + ".log");
       if (Files.exists(file)) {
@@ -52,9 +50,9 @@ public final class TimedLogs {
     return logs;
   }
 
-  private static List<Line> read(Path file, String node, NavigableMap<Long, Long> nanosBySize)
+  private static List<TimedLine> read(Path file, String node, NavigableMap<Long, Long> nanosBySize)
       throws IOException {
-    Deque<Line> lines = new ArrayDeque<>();
+    Deque<TimedLine> lines = new ArrayDeque<>();
     byte[] line = new byte[MAX_LINE_BYTES];
     int length = 0;
     long offset = 0;
@@ -64,7 +62,7 @@ public final class TimedLogs {
         if (next < 0 || next == '\n') {
           long nanos = nanosBySize.ceilingEntry(Math.min(offset, nanosBySize.lastKey())).getValue();
           lines.add(
-              new Line(
+              new TimedLine(
                   nanos,
                   node,
                   LogLine.printable(new String(line, 0, length, StandardCharsets.UTF_8))));
