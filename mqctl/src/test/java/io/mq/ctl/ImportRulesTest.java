@@ -137,8 +137,10 @@ class ImportRulesTest {
     usesOnly(
         "io.mq.ctl.os.disk", others.or(resideInAPackage("io.mq.ctl.os.[clock|linux|point|trace]")));
     usesOnly(
-        "io.mq.ctl.crash.record",
-        others.or(resideInAnyPackage("io.mq.ctl.crash.model", "io.mq.ctl.os.[disk|linux|trace]")));
+        "io.mq.ctl.crash.drive.record",
+        others.or(
+            resideInAnyPackage(
+                "io.mq.ctl.crash.[events|plan]", "io.mq.ctl.os.[disk|linux|trace]")));
     usesOnly(
         "io.mq.ctl.os.sandbox..",
         others.or(resideInAnyPackage("io.mq.ctl.os.[linux|point|sidecar]", "io.mq.ctl.support")));

@@ -7,6 +7,8 @@ import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
+import io.mq.ctl.crash.drive.CrashRun;
+import io.mq.ctl.crash.judge.CrashResult;
 import io.mq.ctl.crash.plan.CommandInput;
 import io.mq.ctl.crash.plan.CrashPlan;
 import io.mq.ctl.crash.plan.CrashPlan.Criterion;
@@ -15,11 +17,9 @@ import io.mq.ctl.crash.plan.CrashPlan.Kind;
 import io.mq.ctl.crash.plan.Event;
 import io.mq.ctl.crash.plan.Ignored;
 import io.mq.ctl.crash.plan.Places;
-import io.mq.ctl.crash.result.CrashPage;
-import io.mq.ctl.crash.result.CrashResult;
-import io.mq.ctl.crash.result.CrashText;
-import io.mq.ctl.crash.result.SavedStates;
-import io.mq.ctl.crash.run.CrashRun;
+import io.mq.ctl.crash.store.SavedStates;
+import io.mq.ctl.crash.words.CrashPage;
+import io.mq.ctl.crash.words.CrashText;
 import io.mq.ctl.os.disk.FileSystemKind;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Escape;
@@ -216,10 +216,11 @@ final class ChaosCrashCommand extends BaseCommand {
     warnOfTakenOptions();
     CrashResult result;
     try (ShutdownGuard _ = new ShutdownGuard()) {
-      result = runWithInput(places, parent, accepted);
+      CrashRun.End end = runWithInput(places, parent, accepted);
+      result = end.result();
       Path folder =
           RunFolder.create(parent, "crash", LocalDateTime.now(ZoneId.systemDefault())).path();
-      new SavedStates(folder).write(result, rebuild(folder));
+      new SavedStates(folder).write(result, end.checkpoint(), rebuild(folder));
       CrashPage.write(result, folder, rebuild(folder));
       LocalFiles.writeResult(folder.resolve(AcceptReview.DRAFTS), result.review().drafts());
       print(result, folder);
@@ -232,7 +233,7 @@ final class ChaosCrashCommand extends BaseCommand {
     return ExitCode.valueOf(result.verdict().name());
   }
 
-  private CrashResult runWithInput(Places places, Path parent, AcceptedFindings accepted)
+  private CrashRun.End runWithInput(Places places, Path parent, AcceptedFindings accepted)
       throws IOException, InterruptedException {
     // The input of a script or a shell is its further commands.
     boolean isOwn =
@@ -243,9 +244,9 @@ final class ChaosCrashCommand extends BaseCommand {
             duration("--time", time),
             warning -> warn("warning: " + warning + "."));
     while (true) {
-      CrashResult result = CrashRun.run(plan(places, parent, input, accepted), progress());
-      if (result.wasInterrupted() || !input.hasResumed()) {
-        return result;
+      CrashRun.End end = CrashRun.run(plan(places, parent, input, accepted), progress());
+      if (end.result().wasInterrupted() || !input.hasResumed()) {
+        return end;
       }
       note("More standard input has come, so the test starts again.");
     }

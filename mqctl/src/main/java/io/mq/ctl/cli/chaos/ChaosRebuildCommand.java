@@ -2,7 +2,7 @@ package io.mq.ctl.cli.chaos;
 
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
-import io.mq.ctl.crash.result.SavedStates;
+import io.mq.ctl.crash.store.SavedStates;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.json.Json;
 import java.nio.file.Path;

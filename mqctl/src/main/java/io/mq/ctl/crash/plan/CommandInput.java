@@ -1,7 +1,7 @@
 package io.mq.ctl.crash.plan;
 
-import io.mq.ctl.crash.model.Bytes;
-import io.mq.ctl.crash.record.Recording;
+import io.mq.ctl.crash.events.Bytes;
+import io.mq.ctl.crash.events.Recording;
 import io.mq.ctl.os.linux.Linux;
 import io.mq.ctl.os.trace.Caller;
 import io.mq.ctl.support.ClusterException;

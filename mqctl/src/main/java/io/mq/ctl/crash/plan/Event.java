@@ -1,7 +1,7 @@
 package io.mq.ctl.crash.plan;
 
-import io.mq.ctl.crash.model.CrashState;
-import io.mq.ctl.crash.model.Failure;
+import io.mq.ctl.crash.events.Failure;
+import io.mq.ctl.crash.judge.model.CrashState;
 import java.util.Locale;
 import java.util.Optional;
 

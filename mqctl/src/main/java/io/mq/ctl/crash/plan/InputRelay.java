@@ -3,7 +3,7 @@ package io.mq.ctl.crash.plan;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
-import io.mq.ctl.crash.model.Bytes;
+import io.mq.ctl.crash.events.Bytes;
 import io.mq.ctl.os.linux.Linux;
 import java.io.File;
 import java.io.IOException;

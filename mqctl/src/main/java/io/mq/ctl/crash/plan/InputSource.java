@@ -4,7 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
-import io.mq.ctl.crash.model.Bytes;
+import io.mq.ctl.crash.events.Bytes;
 import io.mq.ctl.os.linux.Linux;
 import io.mq.ctl.os.trace.Caller;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.mq.ctl.crash.plan;
 
-import io.mq.ctl.crash.record.Roots;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -5,7 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.mq.ctl.crash.model.Bytes;
+import io.mq.ctl.crash.events.Bytes;
 import io.mq.ctl.os.linux.Linux;
 import java.io.FileInputStream;
 import java.io.IOException;

@@ -1,0 +1,243 @@
+package io.mq.ctl.crash.drive;
+
+import io.mq.ctl.crash.drive.record.Originals;
+import io.mq.ctl.crash.drive.worker.Job;
+import io.mq.ctl.crash.drive.worker.LiveWorker;
+import io.mq.ctl.crash.drive.worker.Stage;
+import io.mq.ctl.crash.drive.worker.Worker;
+import io.mq.ctl.crash.drive.worker.Workers;
+import io.mq.ctl.crash.events.Call;
+import io.mq.ctl.crash.events.Folder;
+import io.mq.ctl.crash.events.Inode;
+import io.mq.ctl.crash.events.Intervention;
+import io.mq.ctl.crash.events.Recorded;
+import io.mq.ctl.crash.events.Recording;
+import io.mq.ctl.crash.events.Untested;
+import io.mq.ctl.crash.judge.CrashResult;
+import io.mq.ctl.crash.judge.model.Agenda;
+import io.mq.ctl.crash.judge.rule.Answers;
+import io.mq.ctl.crash.plan.CommandInput;
+import io.mq.ctl.crash.plan.CrashPlan;
+import io.mq.ctl.crash.plan.InputRelay;
+import io.mq.ctl.crash.plan.Roots;
+import io.mq.ctl.crash.store.Checkpoint;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Progress;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** One test of a command: records it on this machine, and hands the record to a {@link Judge}. */
+public final class CrashRun {
+
+  /** Each run that the test's mounts stop, or that moves in unseen files, is repeated. */
+  private static final int MAX_ATTEMPTS = 50;
+
+  /** From here on, an exit code says that a program could not run, or was killed. */
+  private static final int FIRST_CODE_OF_SHELL = 126;
+
+  /** What a test leaves. It has no checkpoint if no state was checked. */
+  public record End(CrashResult result, Optional<Checkpoint> checkpoint) {}
+
+  private final CrashPlan plan;
+  private final Progress progress;
+  private final List<LiveWorker> workers = new ArrayList<>();
+  private final List<String> doubts = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
+  private final long began = System.nanoTime();
+  private long deadline;
+  private String ending;
+  private long commandNanos;
+  private long recordedAt;
+  private Untested ofSetup = Untested.NONE;
+  private Untested ofCommand = Untested.NONE;
+
+  private CrashRun(CrashPlan plan, Progress progress) {
+    this.plan = plan;
+    this.progress = progress;
+    deadline = began + plan.time().toNanos();
+  }
+
+  /**
+   * Runs a test, and leaves no process and no temporary file behind. An interrupt after the first
+   * recording ends it early, with what is known.
+   *
+   * @throws ClusterException if the setup, the command or the check fails without any crash
+   */
+  public static End run(CrashPlan plan, Progress progress)
+      throws IOException, InterruptedException {
+    CrashRun test = new CrashRun(plan, progress);
+    try (Stage stage = Stage.open(plan.places(), plan.environment())) {
+      try {
+        for (int number = 1; number <= plan.jobs(); number++) {
+          test.workers.add(new LiveWorker(plan, stage, number));
+        }
+        return test.run(stage);
+      } finally {
+        // Deleting a large copy takes a while.
+        test.workers.parallelStream().forEach(Worker::close);
+      }
+    }
+  }
+
+  private End run(Stage stage) throws IOException, InterruptedException {
+    Folder real = LiveWorker.read(() -> Originals.survey(stage.roots()), plan.places().text());
+    Recording recording = record(stage, setUp(stage, real));
+    boolean isUsable = isUsable(recording, stage);
+    Judge.FirstRun first =
+        new Judge.FirstRun(recording, commandNanos, recordedAt, ending, ofSetup, ofCommand);
+    Judge judge = new Judge(plan, workers, first, progress, deadline);
+    judge.note(doubts, warnings);
+    if (!isUsable || !judge.prepare()) {
+      return new End(judge.result(began), Optional.empty());
+    }
+    Set<Path> read = stage.withoutOwn(recording.outside().read());
+    Checkpoint.Digests test = Checkpoint.digests(plan, real, read, judge.rule());
+    Optional<Checkpoint> earlier =
+        plan.earlierRuns().isPresent()
+            ? Checkpoint.find(plan.earlierRuns().get(), test.toFind(plan.input()))
+            : Optional.empty();
+    Recorded clean = Recorded.of(recording, Optional.empty());
+    long fingerprint = Agenda.fingerprint(clean.log());
+    Set<Long> passed = judge.examine(passedEarlier(earlier, fingerprint, clean));
+    String digest = test.toSave(plan.input(), earlier);
+    return new End(
+        judge.result(began),
+        Optional.of(new Checkpoint(digest, clean.first().identity(), fingerprint, passed)));
+  }
+
+  /** Returns the folder on which the command starts. */
+  private Folder setUp(Stage stage, Folder real) throws IOException, InterruptedException {
+    stage.expect(real);
+    Folder start = real;
+    if (plan.setup().isPresent()) {
+      start = workers.getFirst().setUp(real, plan.setup().get(), deadline);
+      ofSetup = workers.getFirst().passOnSetup();
+      stage.expect(start);
+    } else if (stage.isLarge()) {
+      Workers.each(workers.subList(0, Math.min(2, workers.size())), it -> it.prepare(real));
+    }
+    if (!ofSetup.isEmpty()) {
+      warnings.add(
+          ofSetup.changedBy("setup")
+              + ", which was discarded, because it is unreadable or more than 256 MiB or 20,000"
+              + " files");
+    }
+    return start;
+  }
+
+  /** Returns the keys of what has passed in an unfinished run of this test. */
+  private Set<Long> passedEarlier(Optional<Checkpoint> earlier, long fingerprint, Recorded clean)
+      throws IOException, InterruptedException {
+    if (earlier.isPresent()
+        && earlier.get().start() == clean.first().identity()
+        && earlier.get().recording() != fingerprint) {
+      // Either the program has changed, or each run writes other bytes, if only the time of day.
+      TimeUnit.NANOSECONDS.sleep(recordedAt + TimeUnit.SECONDS.toNanos(1) - System.nanoTime());
+      Recording again = workers.getFirst().record(clean.first(), new Intervention.None(), deadline);
+      if (!Recorded.of(again, Optional.empty()).exit().equals(clean.exit())
+          || Agenda.fingerprint(again.log()) == fingerprint) {
+        progress.note("The command may have changed since the last run, so the test starts again.");
+        return Set.of();
+      }
+    }
+    return earlier.map(Checkpoint::passed).orElse(Set.of());
+  }
+
+  /** Runs the command without a fault, and settles its input. */
+  private Recording record(Stage stage, Folder start) throws IOException, InterruptedException {
+    CommandInput input = plan.input();
+    if (input.needsTrial()) {
+      long trialBegan = System.nanoTime();
+      Recording trial = record(stage, start, input::trial, deadline + InputRelay.SILENCE.toNanos());
+      if (trial.gap().isPresent() || trial.end() == Recording.End.TIMED_OUT) {
+        return trial; // It may have read only a part of what it needs.
+      }
+      deadline += System.nanoTime() - trialBegan;
+    }
+    Path file = stage.scratch().resolve("input");
+    input.saveAs(file);
+    Recording recording = record(stage, start, input::follow, deadline);
+    if (input.needsAll()) {
+      input.takeAll(deadline);
+      input.saveAs(file);
+      recording = record(stage, start, input::follow, deadline);
+    }
+    input.commit();
+    return recording;
+  }
+
+  /** Repeats a run until the stage suits what the command does outside the folders. */
+  private Recording record(Stage stage, Folder start, CommandInput.Feed feed, long until)
+      throws IOException, InterruptedException {
+    LiveWorker first = workers.getFirst();
+    Recording recording;
+    int attempts = 0;
+    do {
+      long recordingBegan = System.nanoTime();
+      recording = feed.to(input -> first.record(start, new Intervention.NoteReads(), input, until));
+      recordedAt = System.nanoTime();
+      commandNanos = recordedAt - recordingBegan;
+    } while (++attempts < MAX_ATTEMPTS && stage.adapt(recording.outside()));
+    ofCommand = first.changedOutside(recording.outside().writtenThrough());
+    ending = Job.exit(recording.exitCode(), first.lastWords());
+    return recording;
+  }
+
+  /** Returns false, after noting the doubt, if no state can be made from a recording. */
+  private boolean isUsable(Recording recording, Stage stage) throws IOException {
+    int exitCode = recording.exitCode();
+    for (String way : recording.refused()) {
+      doubts.add(
+          "the command asked for %s, whose writes mqctl cannot see, and was refused; turn that off"
+              .formatted(way));
+    }
+    warnOfLinks(recording.log().last());
+    if (recording.end() == Recording.End.LEFT_PROCESSES) {
+      warnings.add("the command left processes running, which were killed after 2s");
+    }
+    boolean isIdle =
+        recording.log().calls().stream()
+            .allMatch(call -> call instanceof Call.Print || call instanceof Call.Sync);
+    boolean hasFailed =
+        exitCode >= FIRST_CODE_OF_SHELL
+            || (exitCode != 0
+                && recording.log().last().identity() == recording.log().initial().identity());
+    Optional<Path> mount = stage.innerMountOf(recording.log());
+    if (recording.gap().isPresent()) {
+      doubts.add(recording.gap().get());
+    } else if (recording.end() == Recording.End.TIMED_OUT) {
+      doubts.add(
+          "the command did not end within %s; raise --time".formatted(Answers.words(plan.time())));
+    } else if (hasFailed && recording.refused().isEmpty()) {
+      throw ClusterException.usage(
+          "the command must succeed without a crash, but it " + ending + ofSetup.hint("setup"));
+    } else if (mount.isPresent()) {
+      doubts.add(
+          "the command changes %s, a mount of its own, which the copy lacks; give --data for folders with no mount inside"
+              .formatted(mount.get()));
+    } else if (isIdle) {
+      doubts.add("the command changed nothing in " + plan.places().text());
+    } else {
+      return exitCode == 0 || recording.refused().isEmpty();
+    }
+    return false;
+  }
+
+  private void warnOfLinks(Folder folder) {
+    Roots roots = plan.places().roots();
+    for (Folder.Entry entry : folder.entries()) {
+      if (entry.inode() instanceof Inode.Symlink(String target)
+          && !roots.contains(
+              roots.base().resolve(entry.path()).resolveSibling(target).normalize())) {
+        warnings.add(
+            entry.path() + " leads out of the folder; what is written there is not tested");
+        return;
+      }
+    }
+  }
+}

@@ -1,0 +1,386 @@
+package io.mq.ctl.crash.drive;
+
+import io.mq.ctl.crash.drive.worker.Experiments;
+import io.mq.ctl.crash.drive.worker.Worker;
+import io.mq.ctl.crash.drive.worker.Workers;
+import io.mq.ctl.crash.events.Folder;
+import io.mq.ctl.crash.events.Question;
+import io.mq.ctl.crash.events.Recorded;
+import io.mq.ctl.crash.events.Recording;
+import io.mq.ctl.crash.events.Trees;
+import io.mq.ctl.crash.events.Untested;
+import io.mq.ctl.crash.judge.Buffering;
+import io.mq.ctl.crash.judge.CrashResult;
+import io.mq.ctl.crash.judge.CrashResult.Coverage;
+import io.mq.ctl.crash.judge.CrashResult.Found;
+import io.mq.ctl.crash.judge.DamageKeys;
+import io.mq.ctl.crash.judge.model.Findings.Answer;
+import io.mq.ctl.crash.judge.rule.Answers;
+import io.mq.ctl.crash.judge.rule.Calibration;
+import io.mq.ctl.crash.judge.rule.Links;
+import io.mq.ctl.crash.judge.rule.OldOrNew;
+import io.mq.ctl.crash.judge.rule.Rule;
+import io.mq.ctl.crash.judge.rule.SameReading;
+import io.mq.ctl.crash.plan.CrashPlan;
+import io.mq.ctl.crash.plan.Event;
+import io.mq.ctl.crash.words.CrashText;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Progress;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+
+/** Takes the record of a command, searches its states, and explains what the rule rejects. */
+final class Judge {
+
+  /** After Ctrl-C, the findings get this long to be explained, and each step to be verified. */
+  private static final Duration HURRY = Duration.ofSeconds(4);
+
+  private static final Duration HURRIED_STEP = Duration.ofSeconds(12);
+
+  /**
+   * The run without a fault.
+   *
+   * @param nanos how long it took
+   * @param endedAt by {@link System#nanoTime}
+   * @param ending words such as "exited with 1: no such file"
+   */
+  record FirstRun(
+      Recording recording,
+      long nanos,
+      long endedAt,
+      String ending,
+      Untested ofSetup,
+      Untested ofCommand) {}
+
+  private final CrashPlan plan;
+  private final List<Worker> workers;
+  private final FirstRun first;
+  private final Recording recording;
+  private final Recorded clean;
+  private final OldOrNew files;
+  private final Progress progress;
+  private final long deadline;
+  private final List<String> doubts = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
+  private final DamageKeys acceptance;
+  private Answers answers;
+  private Coverage coverage;
+  private List<Found> findings = List.of();
+  private Buffering buffering = Buffering.NONE;
+  private boolean wasInterrupted;
+
+  Judge(
+      CrashPlan plan,
+      List<? extends Worker> workers,
+      FirstRun first,
+      Progress progress,
+      long deadline) {
+    this.plan = plan;
+    this.workers = new ArrayList<>(workers);
+    this.first = first;
+    this.progress = progress;
+    this.deadline = deadline;
+    recording = first.recording();
+    clean = Recorded.of(recording, Optional.empty());
+    files =
+        new OldOrNew(
+            clean,
+            recording.reads(),
+            plan.ignored(),
+            new Links(plan.places().roots().base().toString()));
+    acceptance = new DamageKeys(plan, files, clean);
+    coverage = Coverage.none(clean.log());
+  }
+
+  /** Takes what was noticed while the command was recorded. */
+  void note(List<String> moreDoubts, List<String> moreWarnings) {
+    doubts.addAll(moreDoubts);
+    warnings.addAll(moreWarnings);
+  }
+
+  /** Derives the rule. Returns false, after noting the doubt, if no state can be judged. */
+  boolean prepare() throws IOException, InterruptedException {
+    if (plan.criterion().kind() == CrashPlan.Kind.OLD_OR_NEW) {
+      long until = Math.min(deadline, System.nanoTime() + plan.time().toNanos() / 4);
+      files.learn(new Experiments(plan, workers.getFirst(), first.nanos(), until));
+    }
+    if (!calibrate()) {
+      return false;
+    }
+    if (recording.journalsOverlap() && plan.events().isChosen(Event.POWER_LOSS)) {
+      doubts.add(
+          "the command changes folders on two file systems with no sync of the first in between,"
+              + " and not all that they can lose independently was tried; put them on one");
+    }
+    doubtFailure();
+    return true;
+  }
+
+  Rule rule() {
+    return answers.rule();
+  }
+
+  /**
+   * Judges the states until none or no time is left, or until an interrupt.
+   *
+   * @param earlier the keys of what has passed in an unfinished run of this test
+   * @return those for the next run, which are none if nothing is left to do
+   */
+  Set<Long> examine(Set<Long> earlier) throws IOException, InterruptedException {
+    boolean isInDoubt = !doubts.isEmpty();
+    Search search = new Search(plan, answers, clean, earlier, first.nanos(), deadline);
+    try {
+      search(search);
+      findings = explain(search);
+    } catch (InterruptedException e) {
+      wasInterrupted = true;
+      search.stop();
+      progress.note("Interrupted; saving what is known.");
+      workers.forEach(Worker::close);
+      findings = explain(search);
+    }
+    coverage = search.coverage(acceptance::excuses);
+    coverage = isInDoubt ? coverage.inDoubt() : coverage;
+    note(search.doubts(), search.warnings());
+    if (coverage.all().work().total() == 0) {
+      doubts.add("none of the chosen events applies to a call of the command; choose others");
+    }
+    return coverage.isComplete() ? Set.of() : search.passed();
+  }
+
+  private void search(Search search) throws IOException, InterruptedException {
+    Coverage all = search.coverage(_ -> false);
+    progress.note(
+        "Recorded %d calls; checking %d states and %d failed calls of %d kinds%s."
+            .formatted(
+                all.calls(),
+                all.states().total(),
+                all.failedCalls().total(),
+                all.all().shapes().total(),
+                all.all().earlier() == 0
+                    ? ""
+                    : ", except the " + all.all().earlier() + " that passed earlier"));
+    if (plan.criterion().kind() != CrashPlan.Kind.OLD_OR_NEW) {
+      keepOneWorkerIfChecksCollide();
+    }
+    if (all.failedCalls().total() - all.failedCalls().done() > 1) {
+      keepOneWorkerIfCommandsCollide();
+    }
+    Workers.each(
+        workers,
+        worker -> {
+          if (worker.equals(workers.getFirst())) {
+            tryBlindSpots(worker);
+          }
+          search.work(worker);
+        });
+  }
+
+  private List<Found> explain(Search search) throws IOException, InterruptedException {
+    long nanos =
+        wasInterrupted
+            ? HURRY.toNanos()
+            : Math.max(deadline - System.nanoTime(), plan.time().toNanos() / 4);
+    long until = System.nanoTime() + nanos;
+    Duration grace =
+        wasInterrupted
+            ? HURRIED_STEP
+            : Collections.max(List.of(plan.time(), answers.limit().multipliedBy(2)));
+    boolean needsOutside =
+        recording.outside().isTouched() && plan.criterion().kind() != CrashPlan.Kind.OLD_OR_NEW;
+    List<Search.Rejected> rejected = search.rejected();
+    List<Found> all = new ArrayList<>();
+    // A check that stays may hold a port.
+    workers.stream().skip(1).forEach(worker -> worker.checker().close());
+    Workers.each(
+        workers.subList(0, 1),
+        worker -> {
+          if (rejected.stream().anyMatch(it -> !it.states().isEmpty())
+              && rejectsTheStart(worker, grace)) {
+            return;
+          }
+          // A third of the time is kept for verifying, which matters more than a tried fix.
+          Grouping grouping =
+              new Grouping(plan, worker, answers, files, clean, acceptance, until - nanos / 3);
+          Verifier verifier = new Verifier(worker, answers, needsOutside, until, grace);
+          all.addAll(verifier.verified(grouping.of(rejected, search.statesAtEnd())));
+          doubts.addAll(0, verifier.doubts());
+          // Beside a violation, which comes first, a doubt is only a note.
+          all.stream()
+              .limit(1)
+              .filter(Found::isDoubt)
+              .findFirst()
+              .ifPresent(it -> doubts.addFirst(CrashText.doubt(it, plan)));
+        });
+    return all;
+  }
+
+  /** Such a check would convict any command. Notes that doubt. */
+  private boolean rejectsTheStart(Worker worker, Duration grace)
+      throws IOException, InterruptedException {
+    if (!plan.criterion().isCheck()) {
+      return false;
+    }
+    Optional<String> reason =
+        answers
+            .ask(
+                worker.checker(),
+                clean,
+                Question.of(clean.first()),
+                System.nanoTime() + grace.toNanos())
+            .reason();
+    reason.ifPresent(
+        it ->
+            doubts.addFirst(
+                "the check fails before the command's first call (%s); let it accept the old data too%s"
+                    .formatted(it, first.ofSetup().hint("setup"))));
+    return reason.isPresent();
+  }
+
+  /** The states are still searched, because a violation among them is real. */
+  private void doubtFailure() throws IOException, InterruptedException {
+    if (recording.exitCode() != 0) {
+      FailedCommand command = new FailedCommand(plan, workers.getFirst(), answers, first, deadline);
+      if (command.hasDoneItsWork(first.endedAt())) {
+        warnings.add("without any crash, the command " + first.ending());
+      } else {
+        acceptance
+            .noteExit(first.ending())
+            .ifPresentOrElse(
+                reason ->
+                    warnings.add(
+                        "the command %s, which is accepted: %s"
+                            .formatted(first.ending(), reason.replaceFirst("[.]$", ""))),
+                () -> doubts.addFirst(FailedCommand.doubt(first.ending())));
+      }
+    }
+  }
+
+  /** Returns false, after noting the doubt, if no state can be judged. */
+  private boolean calibrate() throws IOException, InterruptedException {
+    try {
+      answers = Calibration.of(plan, workers.getFirst().checker(), clean, files);
+    } catch (Calibration.Unfit e) {
+      if (doubts.isEmpty()) {
+        throw ClusterException.usage(
+            e.getMessage() + first.ofSetup().hint("setup") + first.ofCommand().hint("command"));
+      }
+      return false;
+    }
+    if (answers.rule() instanceof OldOrNew rule
+        && rule.isVacuous()
+        && !plan.criterion().isDurable()) {
+      if (recording.exitCode() != 0) {
+        doubts.add(FailedCommand.doubt(first.ending()));
+      }
+      doubts.add(
+          "the command changes no file that exists before and after it, so the rule that such a"
+              + " file is old or new tests nothing; add --read, --check or --durable");
+      return false;
+    }
+    return true;
+  }
+
+  /** Checks that share a port or a file would fail for no fault of the state, or pass for none. */
+  private void keepOneWorkerIfChecksCollide() throws IOException, InterruptedException {
+    if (workers.size() == 1) {
+      return;
+    }
+    Set<String> reasons = ConcurrentHashMap.newKeySet();
+    Workers.each(
+        workers,
+        worker ->
+            answers
+                .ask(worker.checker(), clean, clean.atEnd(), deadline)
+                .reason()
+                .ifPresent(reasons::add));
+    if (!reasons.isEmpty()) {
+      keepOneWorker("checks", Collections.min(reasons));
+    }
+  }
+
+  /** A run that finds its port taken may give up before it does the harm of a failed call. */
+  private void keepOneWorkerIfCommandsCollide() throws IOException, InterruptedException {
+    if (workers.size() == 1) {
+      return;
+    }
+    AtomicBoolean collides = new AtomicBoolean();
+    Workers.each(
+        workers.subList(0, 2),
+        worker -> {
+          Experiments runs = new Experiments(plan, worker, first.nanos(), deadline);
+          if (runs.on(clean.first()).filter(it -> it.exit().equals(clean.exit())).isEmpty()) {
+            collides.set(true);
+          }
+        });
+    if (collides.get() && System.nanoTime() - deadline < 0) {
+      keepOneWorker("commands", "one of two did not end as it does alone");
+    }
+  }
+
+  private void keepOneWorker(String what, String reason) {
+    workers.forEach(Worker::close);
+    workers.subList(1, workers.size()).clear();
+    warnings.add(
+        "%s that run at once disturb each other (%s), so one runs at a time"
+            .formatted(what, reason));
+  }
+
+  /** Looks for reasons why the check could pass what it should not. */
+  private void tryBlindSpots(Worker worker) throws IOException, InterruptedException {
+    boolean isCheck = plan.criterion().isCheck();
+    if (answers.rule() instanceof SameReading rule && rule.isConstant()) {
+      warnings.add(
+          "--read prints the same before and after the command, so it may notice no loss of data");
+    }
+    // Emptying a large folder would mean copying it again.
+    Folder empty =
+        worker.hasLargeCopy() ? Trees.withoutChanged(clean.first(), clean.last()) : Folder.empty();
+    if (isCheck && ask(worker, clean.atEnd().with(empty)).equals(Answer.PASSED)) {
+      warnings.add(
+          "the check passes even %s, so it may notice no loss of data"
+              .formatted(
+                  worker.hasLargeCopy()
+                      ? "without the files that the command changes"
+                      : "on an empty folder"));
+    }
+    Buffering signs = Buffering.of(clean.log());
+    // Only a check that takes the output for a promise can be misled by it.
+    Question unchanged = new Question(clean.first(), clean.atEnd().said(), OptionalInt.empty());
+    if (isCheck && signs != Buffering.NONE && !ask(worker, unchanged).equals(Answer.PASSED)) {
+      buffering = signs;
+    }
+  }
+
+  /** A check may well wait for a file that never comes, which must not use up the time. */
+  private Answer ask(Worker worker, Question question) throws IOException, InterruptedException {
+    long until = System.nanoTime() + answers.limit().toNanos() / 4;
+    return answers.ask(worker.checker(), clean, question, Math.min(until, deadline));
+  }
+
+  /** Takes the start of the test, by {@link System#nanoTime}. */
+  CrashResult result(long began) {
+    return new CrashResult(
+        plan,
+        clean.log(),
+        recording.exitCode(),
+        coverage,
+        findings,
+        List.copyOf(doubts),
+        Stream.concat(warnings.stream(), acceptance.misplaced().stream()).toList(),
+        first.ofCommand(),
+        buffering,
+        acceptance.review(coverage.isComplete()),
+        wasInterrupted,
+        Duration.ofNanos(System.nanoTime() - began));
+  }
+}

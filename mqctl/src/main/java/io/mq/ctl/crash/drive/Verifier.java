@@ -1,0 +1,164 @@
+package io.mq.ctl.crash.drive;
+
+import io.mq.ctl.crash.drive.worker.Checker;
+import io.mq.ctl.crash.drive.worker.Worker;
+import io.mq.ctl.crash.events.Call;
+import io.mq.ctl.crash.events.Intervention;
+import io.mq.ctl.crash.events.Question;
+import io.mq.ctl.crash.events.Recorded;
+import io.mq.ctl.crash.events.Recording;
+import io.mq.ctl.crash.events.Untested;
+import io.mq.ctl.crash.judge.CrashResult.Found;
+import io.mq.ctl.crash.judge.CrashResult.RealKill;
+import io.mq.ctl.crash.judge.model.Findings.Answer;
+import io.mq.ctl.crash.judge.rule.Answers;
+import io.mq.ctl.crash.judge.rule.OldOrNew;
+import io.mq.ctl.os.disk.Loss;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Verifies each finding while nothing else runs. */
+final class Verifier {
+
+  private static final String OUT_OF_TIME =
+      "the time ran out before a finding was verified; raise --time";
+
+  private final Worker worker;
+  private final Answers answers;
+  private final boolean writesOutside;
+  private final long deadline;
+  private final Duration grace;
+  private final Set<String> doubts = new LinkedHashSet<>();
+
+  /**
+   * Creates a verifier for one list of findings.
+   *
+   * @param writesOutside whether the check may depend on files of the command that are not tested
+   * @param grace how long each step may take for the first finding, on which the verdict rests
+   */
+  Verifier(Worker worker, Answers answers, boolean writesOutside, long deadline, Duration grace) {
+    this.worker = worker;
+    this.answers = answers;
+    this.writesOutside = writesOutside;
+    this.deadline = deadline;
+    this.grace = grace;
+  }
+
+  List<String> doubts() {
+    return List.copyOf(doubts);
+  }
+
+  /**
+   * Checks that run at once can disturb each other, as over a fixed port. So a violation needs a
+   * state that fails again alone, in a new process, and gets the time that this takes.
+   */
+  List<Found> verified(List<Found> all) throws IOException, InterruptedException {
+    List<Found> kept = new ArrayList<>();
+    for (Found found : all) {
+      if (!found.isViolation()) {
+        kept.add(found);
+        continue;
+      }
+      worker.checker().close();
+      Answer again =
+          answers.ask(
+              worker.checker(),
+              found.run(),
+              found.question(),
+              kept.isEmpty() ? afterGrace() : deadline);
+      if (again.isKnown() && again.reason().isEmpty()) {
+        doubts.add(
+            "the check rejected a state (%s), but passed it when it ran alone; try --jobs 1"
+                .formatted(found.finding().reason()));
+      } else if (!again.isKnown() && kept.isEmpty()) {
+        doubts.add(OUT_OF_TIME);
+      } else if ((again.isKnown() || doubts.isEmpty())
+          && failsWithFilesOutside(found, kept.isEmpty())) {
+        found.confirm(isOfPlainKill(found) ? kill(found) : Optional.empty());
+        if (found.realKill().filter(it -> it.isSameState() && it.reason().isEmpty()).isEmpty()) {
+          kept.add(found);
+        } else {
+          doubts.add(
+              "the check rejected a state (%s), but passed it after a real kill; let it depend only on the files and the output"
+                  .formatted(found.finding().reason()));
+        }
+      }
+    }
+    return kept;
+  }
+
+  private long afterGrace() {
+    return System.nanoTime() + grace.toNanos();
+  }
+
+  /**
+   * A check does not see what the command wrote outside, such as a journal from which it would
+   * recover. So the command runs again up to the crash, and the check gets the state beside those
+   * files. Returns false, after noting the doubt, unless it still fails.
+   */
+  private boolean failsWithFilesOutside(Found found, boolean isFirst)
+      throws IOException, InterruptedException {
+    if (!writesOutside || (!isFirst && System.nanoTime() - deadline >= 0)) {
+      return true;
+    }
+    Intervention kill =
+        new Intervention.Kill(found.finding().state().point(), found.run().failure());
+    Recording run = worker.record(found.run().first(), kill, isFirst ? afterGrace() : deadline);
+    Untested outside = worker.changedOutside(Set.of());
+    Answer answer = Answer.UNKNOWN;
+    if (run.end() != Recording.End.TIMED_OUT && outside.isEmpty()) {
+      return true;
+    } else if (run.end() != Recording.End.TIMED_OUT) {
+      try (Checker checker = worker.checkerAfterCommand()) {
+        answer = answers.ask(checker, found.run(), found.question(), afterGrace());
+      }
+    }
+    if (!answer.isKnown() && !isFirst) {
+      return true; // The verdict rests on the first finding.
+    } else if (!answer.isKnown()) {
+      doubts.add(OUT_OF_TIME);
+    } else if (answer.reason().isEmpty()) {
+      doubts.add(
+          "the check rejected a state (%s), but passed it with the command's changes to %s; name their folder with --data"
+              .formatted(found.finding().reason(), outside.text(3)));
+    }
+    return answer.reason().isPresent();
+  }
+
+  private static boolean isOfPlainKill(Found found) {
+    return found.finding().state().loss() == Loss.KILL && found.run().failure().isEmpty();
+  }
+
+  /** Runs the command again, and kills it where the finding has its crash. */
+  private Optional<RealKill> kill(Found found) throws IOException, InterruptedException {
+    if (System.nanoTime() - deadline >= 0) {
+      return Optional.empty();
+    }
+    Intervention kill = new Intervention.Kill(found.finding().state().point(), Optional.empty());
+    Recording run = worker.record(found.run().first(), kill, deadline);
+    if (!run.isHit() || run.gap().isPresent()) {
+      return Optional.empty();
+    }
+    // Without a gap, the log has been compared with the real folder.
+    Recorded killed = Recorded.of(run, Optional.empty());
+    Answer answer = answers.ask(worker.checker(), killed, killed.atEnd(), afterGrace());
+    List<Call> calls = run.log().calls();
+    String after = calls.isEmpty() ? "the start" : calls.getLast().text();
+    Question asked = found.question();
+    boolean isSameState =
+        killed.last().identity() == asked.folder().identity()
+            && Arrays.equals(killed.atEnd().said(), asked.said())
+            && asked.exit().isEmpty();
+    return Optional.of(new RealKill(calls.size(), after, answer.reason(), isSameState))
+        // Files with a time or an id in them count as new in the run that wrote them, even if torn.
+        .filter(
+            it -> isSameState || it.reason().isPresent() || !(answers.rule() instanceof OldOrNew))
+        .filter(_ -> answer.isKnown());
+  }
+}

@@ -1,0 +1,91 @@
+package io.mq.ctl.crash.drive.worker;
+
+import io.mq.ctl.crash.events.Outcome;
+import io.mq.ctl.crash.events.Question;
+import io.mq.ctl.crash.plan.CrashPlan;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Starts a process for each state. That of {@code --check} exits with 0, or its last line is the
+ * reason. That of {@code --read} is known by its output.
+ */
+final class FreshChecker implements Checker {
+
+  private static final int MAX_QUOTED_BYTES = 80;
+
+  private final Workspace scene;
+  private final Start start;
+  private final CrashPlan.Criterion criterion;
+  private final Path home;
+
+  FreshChecker(Workspace scene, Start start, Path home, CrashPlan.Criterion criterion) {
+    this.scene = scene;
+    this.start = start;
+    this.home = home;
+    this.criterion = criterion;
+  }
+
+  @Override
+  public Outcome check(Question question, Duration limit)
+      throws IOException, InterruptedException, Timeout {
+    start.prepare();
+    scene.show(question.folder());
+    File output = newFile("check.out");
+    File errors = newFile("check.err");
+    ProcessBuilder builder =
+        scene.process(Stage.shell(criterion.line())).redirectErrorStream(criterion.isCheck());
+    builder.environment().putAll(scene.tell(question));
+    String who = criterion.isCheck() ? "the check " : "--read ";
+    int code;
+    try (Job job = scene.start(builder)) {
+      Job.End end =
+          job.await(
+              output,
+              Optional.of(errors).filter(_ -> !criterion.isCheck()),
+              System.nanoTime() + limit.toNanos());
+      if (end == Job.End.TIMED_OUT) {
+        throw new Timeout();
+      } else if (end == Job.End.FLOODED) {
+        return Outcome.failed(who + Job.FLOOD);
+      }
+      code = job.process().exitValue();
+    }
+    if (!criterion.isCheck()) {
+      return reading(code, output, errors);
+    } else if (code == 0) {
+      return Outcome.PASSED;
+    }
+    String reason = Job.lastLine(output).replaceFirst("^= ", "");
+    return Outcome.failed(reason.isEmpty() ? who + Job.exit(code, "") : reason);
+  }
+
+  private static Outcome reading(int code, File output, File errors) throws IOException {
+    byte[] bytes = Files.readAllBytes(output.toPath());
+    String start =
+        new String(bytes, 0, Math.min(bytes.length, MAX_QUOTED_BYTES), StandardCharsets.UTF_8)
+            .strip()
+            .replaceAll("[\\s\\p{Cc}]+", " ");
+    String line =
+        code == 0
+            ? start + (bytes.length > MAX_QUOTED_BYTES ? "..." : "")
+            : "--read " + Job.exit(code, Job.lastLine(errors.length() > 0 ? errors : output));
+    return new Outcome(code == 0, line, Outcome.digest(bytes), bytes.length);
+  }
+
+  /** Truncating a file with data makes ext4 write it out, which takes longer than many checks. */
+  private File newFile(String name) throws IOException {
+    Files.deleteIfExists(home.resolve(name));
+    return home.resolve(name).toFile();
+  }
+
+  @Override
+  public void close() {
+    // No process outlives its state.
+  }
+}

@@ -1,0 +1,88 @@
+package io.mq.ctl.crash.judge.rule;
+
+import io.mq.ctl.crash.drive.worker.Checker;
+import io.mq.ctl.crash.events.Outcome;
+import io.mq.ctl.crash.events.Question;
+import io.mq.ctl.crash.events.Recorded;
+import io.mq.ctl.crash.plan.CrashPlan;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+
+/** Tries the user's process on what the command leaves without a crash, and derives the rule. */
+public final class Calibration {
+
+  /** By default, a check hangs if it takes this many times as long as without a crash. */
+  private static final int HANG_FACTOR = 20;
+
+  private static final Duration MIN_HANG = Duration.ofSeconds(10);
+
+  /** The process is of no use, even without a crash. */
+  public static final class Unfit extends Exception {
+    private static final long serialVersionUID = 1;
+
+    Unfit(String sentence) {
+      super(sentence);
+    }
+  }
+
+  private final CrashPlan plan;
+  private final Checker checker;
+  private Duration longest = Duration.ZERO;
+
+  private Calibration(CrashPlan plan, Checker checker) {
+    this.plan = plan;
+    this.checker = checker;
+  }
+
+  public static Answers of(CrashPlan plan, Checker checker, Recorded clean, OldOrNew files)
+      throws IOException, InterruptedException, Unfit {
+    Calibration trial = new Calibration(plan, checker);
+    Rule rule =
+        switch (plan.criterion().kind()) {
+          case OLD_OR_NEW -> files;
+          case READ -> trial.ofRead(clean);
+          case CHECK, STAYING_CHECK -> trial.ofCheck(clean);
+        };
+    Duration patience = Collections.max(List.of(trial.longest.multipliedBy(HANG_FACTOR), MIN_HANG));
+    return new Answers(rule, plan.criterion().isDurable(), plan.checkTimeout().orElse(patience));
+  }
+
+  private Rule ofCheck(Recorded clean) throws IOException, InterruptedException, Unfit {
+    Outcome outcome = run(clean.atEnd());
+    if (!outcome.isSuccess()) {
+      throw new Unfit("the check must pass without a crash, but it failed: " + outcome.line());
+    }
+    return Rule.CHECK;
+  }
+
+  private Rule ofRead(Recorded clean) throws IOException, InterruptedException, Unfit {
+    Outcome after = run(Question.of(clean.last()));
+    if (!after.isSuccess()) {
+      throw new Unfit(
+          "--read must succeed after the command, but "
+              + after.line().replaceFirst("^--read", "it"));
+    }
+    Outcome before = run(Question.of(clean.first()));
+    if (!run(Question.of(clean.last())).equals(after)
+        || !run(Question.of(clean.first())).equals(before)) {
+      throw new Unfit(
+          "--read must print the same whenever it reads the same files, but two runs differed;"
+              + " leave out times and random ids, or use --check");
+    }
+    return new SameReading(before, after);
+  }
+
+  private Outcome run(Question question) throws IOException, InterruptedException {
+    Duration limit = plan.checkTimeout().orElse(Collections.max(List.of(plan.time(), MIN_HANG)));
+    long began = System.nanoTime();
+    try {
+      Outcome outcome = checker.check(question, limit);
+      longest = Collections.max(List.of(longest, Duration.ofNanos(System.nanoTime() - began)));
+      return outcome;
+    } catch (Checker.Timeout e) {
+      return Answers.hangs(limit);
+    }
+  }
+}

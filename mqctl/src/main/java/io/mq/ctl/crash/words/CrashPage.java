@@ -1,0 +1,182 @@
+package io.mq.ctl.crash.words;
+
+import io.mq.ctl.crash.events.Call;
+import io.mq.ctl.crash.judge.CrashResult;
+import io.mq.ctl.crash.judge.CrashResult.Found;
+import io.mq.ctl.crash.judge.model.Explanation.Line;
+import io.mq.ctl.crash.plan.CrashPlan;
+import io.mq.ctl.support.Escape;
+import io.mq.ctl.support.LocalFiles;
+import io.mq.ctl.support.finding.Finding;
+import io.mq.ctl.support.finding.Status;
+import io.mq.shared.page.PageFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/**
+ * The report of a crash test: each finding with its calls on a timeline, and then the whole run.
+ */
+public final class CrashPage {
+
+  private static final int MAX_FINDINGS = 50;
+  private static final int MAX_LISTED_CALLS = 1_000;
+
+  /** How many calls are listed before and after each one that a finding names. */
+  private static final int CONTEXT = 2;
+
+  /** How many calls a finding's timeline shows before and after those. */
+  private static final int MARGIN = 30;
+
+  private final StringBuilder html = new StringBuilder();
+
+  private CrashPage() {}
+
+  /** Writes {@code report.html}, which works offline, into the folder of the results. */
+  public static void write(CrashResult result, Path folder, String rebuild) throws IOException {
+    CrashPage page = new CrashPage();
+    page.addVerdict(result);
+    List<Found> findings = result.findings();
+    List<Finding> shown = CrashText.ofStates(result, rebuild);
+    for (int i = 0; i < Math.min(findings.size(), MAX_FINDINGS); i++) {
+      page.addFinding(shown.get(i), findings.get(i), i + 1);
+    }
+    if (findings.size() > MAX_FINDINGS) {
+      page.add("p", "soft", "verdict.json has all " + findings.size() + " findings.");
+    }
+    page.addRun(result.log().calls());
+    LocalFiles.writeResult(
+        folder.resolve("report.html"),
+        PageFile.of("crash.html", Map.of()).replace("<main>", "<main>" + page.html));
+  }
+
+  private void addVerdict(CrashResult result) {
+    boolean isViolation = result.verdict() == Status.VIOLATION;
+    add("h1", isViolation ? "bad" : "", result.verdict().name());
+    add("p", "named", sentence(result.reason()));
+    addCode(
+        "Command", String.join(" ", result.plan().command().stream().map(Escape::shell).toList()));
+    CrashPlan.Criterion criterion = result.plan().criterion();
+    if (!criterion.line().isEmpty()) {
+      addCode(criterion.isCheck() ? "Check" : "Read", criterion.line());
+    }
+    if (!result.coverage().isEmpty()) {
+      html.append("<table class=\"events\">\n");
+      for (List<String> row : CrashText.table(result)) {
+        html.append(row.contains("VIOLATION") ? "<tr class=\"bad\">" : "<tr>");
+        row.forEach(cell -> add("td", "", cell));
+        html.append("</tr>\n");
+      }
+      html.append("</table>\n");
+    }
+    CrashText.summary(result).forEach(sentence -> add("p", "soft", sentence));
+    result.doubts().stream()
+        .filter(doubt -> !doubt.equals(result.reason()))
+        .forEach(doubt -> add("p", "", "Also, " + doubt + "."));
+    result.warnings().forEach(warning -> add("p", "", "Warning: " + warning + "."));
+    if (!result.review().open().isEmpty()) {
+      add(
+          "pre",
+          "soft",
+          "# To accept a finding, add its entry to "
+              + result.review().source().file()
+              + " and give a reason.\n"
+              + result.review().drafts());
+    }
+  }
+
+  private void addFinding(Finding finding, Found found, int number) {
+    add(
+        "h2",
+        "",
+        number
+            + ". "
+            + (found.isViolation()
+                ? sentence(finding.reason())
+                : finding.label(Status.VIOLATION) + " " + finding.reason()));
+    List<Call> calls = found.log().calls();
+    int point = found.finding().state().point();
+    Set<Integer> lost = new HashSet<>(found.finding().state().lost());
+    Map<Integer, String> remarks = new HashMap<>();
+    SortedSet<Integer> listed = new TreeSet<>();
+    for (Line line : found.finding().lines()) {
+      remarks.put(line.call(), line.remark());
+      listed.addAll(around(line.call(), calls.size()));
+    }
+    listed.addAll(around(point - 1, calls.size()));
+    if (!listed.isEmpty()) {
+      int from = Math.max(0, listed.first() - MARGIN);
+      int to = Math.min(calls.size(), listed.last() + 1 + MARGIN);
+      html.append(CallTimeline.svg(calls, from, to, lost, point));
+    }
+    addCalls(calls, listed, remarks, lost, point);
+    add("p", "named", found.finding().advice());
+    CrashText.remarks(found).forEach(sentence -> add("p", "", sentence));
+    if (!finding.evidence().command().isEmpty()) {
+      addCode("Debug", finding.evidence().command());
+    }
+  }
+
+  private static List<Integer> around(int call, int count) {
+    return IntStream.range(Math.max(0, call - CONTEXT), Math.min(count, call + CONTEXT + 1))
+        .boxed()
+        .toList();
+  }
+
+  private void addRun(List<Call> calls) {
+    if (calls.isEmpty()) {
+      return;
+    }
+    add("h2", "", "The run without a crash");
+    html.append(CallTimeline.svg(calls, 0, calls.size(), Set.of(), CallTimeline.NO_CRASH));
+    int count = Math.min(calls.size(), MAX_LISTED_CALLS);
+    SortedSet<Integer> listed = new TreeSet<>(IntStream.range(0, count).boxed().toList());
+    addCalls(calls, listed, Map.of(), Set.of(), CallTimeline.NO_CRASH);
+    if (count < calls.size()) {
+      add("p", "soft", "calls.txt has all " + calls.size() + " calls.");
+    }
+  }
+
+  private void addCalls(
+      List<Call> calls,
+      SortedSet<Integer> listed,
+      Map<Integer, String> remarks,
+      Set<Integer> lost,
+      int point) {
+    html.append("<table>\n");
+    for (int call : listed) {
+      if (call > listed.first() && !listed.contains(call - 1)) {
+        html.append("<tr><td>…</td><td></td><td></td></tr>\n");
+      }
+      String role = remarks.containsKey(call) ? "named" : call < point ? "" : "soft";
+      html.append(
+          "<tr class=\"%s%s\"><td>%s</td><td>%s</td><td>%s</td></tr>\n"
+              .formatted(
+                  lost.contains(call) ? "lost" : role,
+                  call == point - 1 ? " crash" : "",
+                  call + 1,
+                  Escape.html(calls.get(call).text()),
+                  Escape.html(remarks.getOrDefault(call, ""))));
+    }
+    html.append("</table>\n");
+  }
+
+  private static String sentence(String text) {
+    return text.isEmpty() ? text : Character.toUpperCase(text.charAt(0)) + text.substring(1);
+  }
+
+  private void addCode(String label, String code) {
+    html.append("<p class=\"soft\">" + label + ": <code>" + Escape.html(code) + "</code></p>\n");
+  }
+
+  private void add(String element, String style, String text) {
+    html.append("<%s class=\"%s\">%s</%1$s>\n".formatted(element, style, Escape.html(text)));
+  }
+}

@@ -1,0 +1,154 @@
+package io.mq.ctl.crash.drive;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.mq.ctl.crash.drive.worker.Checker;
+import io.mq.ctl.crash.drive.worker.Worker;
+import io.mq.ctl.crash.events.Folder;
+import io.mq.ctl.crash.events.Intervention;
+import io.mq.ctl.crash.events.Outcome;
+import io.mq.ctl.crash.events.Question;
+import io.mq.ctl.crash.events.Recording;
+import io.mq.ctl.crash.events.Untested;
+import io.mq.ctl.crash.judge.CrashResult;
+import io.mq.ctl.crash.plan.CommandInput;
+import io.mq.ctl.crash.plan.CrashPlan;
+import io.mq.ctl.crash.plan.Ignored;
+import io.mq.ctl.crash.plan.Places;
+import io.mq.ctl.os.disk.FileSystemKind;
+import io.mq.ctl.support.Progress;
+import io.mq.ctl.support.finding.AcceptedFindings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
+
+/** Gives the real {@link Judge} what a {@link Script} would leave, without any process. */
+final class SimulatedWorker implements Worker, Checker {
+
+  private static final Duration TIME = Duration.ofMinutes(10);
+
+  private final Script script;
+  private final Semaphore port;
+  private boolean hasPrintedAnError;
+
+  private SimulatedWorker(Script script, Semaphore port) {
+    this.script = script;
+    this.port = port;
+  }
+
+  /** Returns the plan that a user would give for a script in a folder. */
+  static CrashPlan plan(
+      Script script, Path data, List<String> command, int jobs, AcceptedFindings accepted) {
+    Places places = new Places(List.of(data), List.of());
+    return new CrashPlan(
+        places,
+        Optional.empty(),
+        command,
+        new CommandInput(OptionalInt.empty(), TIME, _ -> {}),
+        new Ignored(List.of(), places),
+        accepted,
+        new CrashPlan.Criterion(
+            script.reader.isPresent() ? CrashPlan.Kind.READ : CrashPlan.Kind.OLD_OR_NEW,
+            script.reader.map(SimulatedWorker::readCommand).orElse(""),
+            false),
+        Optional.empty(),
+        new CrashPlan.Events(new TreeSet<>(), new TreeSet<>()),
+        EnumSet.allOf(FileSystemKind.class),
+        false,
+        TIME,
+        jobs,
+        Optional.empty(),
+        Map.of("PATH", System.getenv("PATH")));
+  }
+
+  /** Does in the shell what {@link #check} does. */
+  private static String readCommand(Script.Reader reader) {
+    return """
+    cd "$MQ_DATA"
+    if [ -e %1$s ] && tail -c 3 %1$s | grep -qx END && tr -d '\\0' < %1$s | cmp -s - %1$s
+    then head -c -3 %1$s; else cat %2$s; fi
+    """
+        .formatted(reader.journal(), reader.file());
+  }
+
+  static CrashResult test(Script script, int jobs) throws IOException, InterruptedException {
+    return test(script, jobs, AcceptedFindings.none("crash"));
+  }
+
+  static CrashResult test(Script script, int jobs, AcceptedFindings accepted)
+      throws IOException, InterruptedException {
+    CrashPlan plan = plan(script, SimulatedKernel.BASE, List.of("script"), jobs, accepted);
+    Semaphore port = new Semaphore(1);
+    List<SimulatedWorker> workers =
+        Stream.generate(() -> new SimulatedWorker(script, port)).limit(plan.jobs()).toList();
+    long now = System.nanoTime();
+    Recording recording =
+        workers.getFirst().record(SimulatedKernel.folderOf(script), new Intervention.None(), now);
+    // The scripts' clock ticks whenever it is read, so no run has to wait for the next second.
+    Judge.FirstRun first =
+        new Judge.FirstRun(
+            recording, 0, now - TIME.toNanos(), "exited with 1", Untested.NONE, Untested.NONE);
+    Judge judge = new Judge(plan, workers, first, Progress.NONE, now + TIME.toNanos());
+    if (judge.prepare()) {
+      var _ = judge.examine(Set.of());
+    }
+    return judge.result(now);
+  }
+
+  @Override
+  public Recording record(Folder start, Intervention intervention, long deadline) {
+    SimulatedRun run = new SimulatedRun(start, intervention, port);
+    Recording recording = run.of(script);
+    hasPrintedAnError = run.hasPrintedAnError();
+    return recording;
+  }
+
+  @Override
+  public Outcome check(Question question, Duration limit) {
+    SimulatedKernel folder = new SimulatedKernel(question.folder(), new Intervention.None());
+    int journal = folder.find(script.reader.orElseThrow().journal());
+    String saved = journal == Folder.NONE ? "" : folder.text(journal);
+    String text =
+        saved.endsWith("END") && !saved.contains("\0")
+            ? saved.substring(0, saved.length() - "END".length())
+            : folder.text(folder.find(script.reader.orElseThrow().file()));
+    return new Outcome(true, "", Outcome.digest(text.getBytes(ISO_8859_1)), text.length());
+  }
+
+  @Override
+  public boolean hasPrintedAnError() {
+    return hasPrintedAnError;
+  }
+
+  @Override
+  public Untested changedOutside(Set<Path> writtenThrough) {
+    return Untested.NONE;
+  }
+
+  @Override
+  public Checker checker() {
+    return this;
+  }
+
+  @Override
+  public Checker checkerAfterCommand() {
+    return this;
+  }
+
+  @Override
+  public boolean hasLargeCopy() {
+    return false;
+  }
+
+  @Override
+  public void close() {}
+}
