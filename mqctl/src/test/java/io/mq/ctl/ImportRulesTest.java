@@ -201,7 +201,7 @@ class ImportRulesTest {
   void each_form_of_the_result_of_a_search_is_made_from_its_summary() {
     noClasses()
         .that()
-        .haveNameMatching(".*[.]search[.]result[.](Result(Lines|Json|Cases)|SearchPage)")
+        .haveNameMatching(".*[.]search[.]words[.](Result(Lines|Json|Cases)|SearchPage)")
         .should()
         .dependOnClassesThat()
         .belongToAnyOf(Progress.class, Journal.class, Ledger.class)

@@ -4,6 +4,12 @@ import io.mq.ctl.chaos.drive.launch.ChaosLauncher;
 import io.mq.ctl.chaos.drive.launch.Choices;
 import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.cluster.config.Durations;
+import io.mq.ctl.search.drive.Grid;
+import io.mq.ctl.search.drive.Machine;
+import io.mq.ctl.search.drive.Nodes;
+import io.mq.ctl.search.drive.Reading;
+import io.mq.ctl.search.drive.Trials;
+import io.mq.ctl.search.drive.Worker;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Loop;
 import io.mq.ctl.search.loop.Observations;
@@ -13,11 +19,14 @@ import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Selection;
 import io.mq.ctl.search.order.Lanes;
-import io.mq.ctl.search.result.Narrator;
-import io.mq.ctl.search.result.SearchLog;
-import io.mq.ctl.search.result.SearchResult;
-import io.mq.ctl.search.result.TrialKeys;
-import io.mq.ctl.search.result.TrialNames;
+import io.mq.ctl.search.store.Fingerprint;
+import io.mq.ctl.search.store.Inputs;
+import io.mq.ctl.search.store.SearchFolder;
+import io.mq.ctl.search.words.Narrator;
+import io.mq.ctl.search.words.SearchLog;
+import io.mq.ctl.search.words.SearchResult;
+import io.mq.ctl.search.words.TrialKeys;
+import io.mq.ctl.search.words.TrialNames;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.finding.AcceptedFindings;
 import java.io.IOException;
@@ -122,7 +131,8 @@ public final class Search implements AutoCloseable {
     choices.isLight = true;
     try (SearchFolder folder =
         SearchFolder.open(
-            settings,
+            settings.runs(),
+            settings.isFresh(),
             new SearchFolder.Call(
                 inputs, grid.layout(), options, acceptance.digest(), acceptance::accepts),
             log.news())) {

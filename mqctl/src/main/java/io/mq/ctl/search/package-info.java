@@ -1,13 +1,9 @@
 /**
- * Job: the wing that chooses which trials to run. This package is {@code chaos search} around its
- * pure {@code loop}. {@code Search} hands the jobs of the loop to real clusters, each on a thread
- * of its own, and tells the loop how busy the {@code Machine} is. {@code Grid} turns moves into
- * schedules, {@code Trials} runs them, and {@code Reading} reports each judged run back. {@code
- * SearchFolder} keeps the state, so that a later call can continue, and the package {@code result}
- * words it.
- *
- * <p>Each trial is an ordinary run with a fixed schedule, judged by the ordinary rules. Nothing
- * here decides what to try, or what has been shown.
+ * Job: the wing that chooses which trials to run, for {@code chaos search}. It has the steps of a
+ * run: {@code drive} runs trials and records their results, {@code judge} says what those prove,
+ * {@code store} keeps that for a later call, and {@code words} tells it. The pure {@code loop}
+ * joins the judge with the {@code plan} and its {@code order}, and {@code model} has the values
+ * that they all share. {@code Search} connects them, and decides nothing itself.
  *
  * <p>Import rule: the JDK, {@code shared}, the wing {@code chaos} and what that uses; never picocli
  * or JLine.

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.judge.RaftCoverage;
 import io.mq.ctl.chaos.judge.Symptom;
+import io.mq.ctl.search.drive.SideEvidence;
 import io.mq.ctl.search.loop.Observations;
 import io.mq.ctl.search.model.NodeError;
 import io.mq.ctl.search.model.Observed;

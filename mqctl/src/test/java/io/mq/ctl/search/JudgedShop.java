@@ -13,6 +13,8 @@ import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.checker.workload.Availability;
 import io.mq.ctl.checker.workload.TestsWorkload;
+import io.mq.ctl.search.drive.Reading;
+import io.mq.ctl.search.drive.Trials;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Result;

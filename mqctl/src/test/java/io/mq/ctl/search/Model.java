@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * A stand-in for a real system: its services, what its steps cost, the points that it reaches, and
  * a bug or none. It tests the order of work and the judging, and says nothing about real faults.
  */
-final class Model {
+public final class Model {
 
   /** What brings a point about. */
   enum Occasion {
@@ -44,7 +44,7 @@ final class Model {
    * @param spot empty for a fault at no point
    * @param occurrence how often the cluster has been at that point, this time included
    */
-  record Hit(Move move, String node, Optional<Spot> spot, long occurrence) {
+  public record Hit(Move move, String node, Optional<Spot> spot, long occurrence) {
 
     boolean is(Outage outage, String point) {
       return move.outage() == outage
@@ -64,7 +64,7 @@ final class Model {
       return spot.filter(it -> it.occasion() == Occasion.CATCH_UP).isPresent();
     }
 
-    boolean stops() {
+    public boolean stops() {
       return move.outage().stopsNodes();
     }
 
@@ -74,7 +74,7 @@ final class Model {
   }
 
   /** How a bug shows. */
-  enum Effect {
+  public enum Effect {
     EXITS,
     /** Acknowledged data is gone, or the system has stopped working. Tests fail from then on. */
     DAMAGE,
@@ -83,7 +83,7 @@ final class Model {
   }
 
   /** Says whether the latest of some faults sets the bug off. */
-  interface Trigger {
+  public interface Trigger {
     boolean fires(Hit latest, List<Hit> earlier, Random random);
   }
 
@@ -135,13 +135,13 @@ final class Model {
   /** How many runs its clusters have had. Each gets a folder of its own. */
   int runs;
 
-  Model(String name, long suiteMillis) {
+  public Model(String name, long suiteMillis) {
     this.name = name;
     this.suiteMillis = suiteMillis;
   }
 
   /** Adds the nodes of a cluster file. */
-  Model nodes(int count) {
+  public Model nodes(int count) {
     Set<Outage> fits = EnumSet.complementOf(EnumSet.of(Outage.RECREATE));
     fits.removeIf(outage -> count == 1 && outage.needsCallers());
     for (int i = 1; i <= count; i++) {
@@ -151,7 +151,7 @@ final class Model {
   }
 
   /** Adds a service of a compose file. One with data is a ready-made one. */
-  Model service(String group, int replicas, boolean hasData) {
+  public Model service(String group, int replicas, boolean hasData) {
     Set<Outage> fits = EnumSet.allOf(Outage.class);
     fits.removeIf(outage -> !hasData && outage.needsDisk());
     for (int i = 1; i <= replicas; i++) {
@@ -195,7 +195,7 @@ final class Model {
     return bug(effect, (_, _, _) -> false);
   }
 
-  Layout layout() {
+  public Layout layout() {
     return new Layout(
         services,
         services.size(),

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /**
  * Models of the kinds of bugs that people report, in systems with the costs that real ones have.
  */
-final class Models {
+public final class Models {
 
   private static final String THREE = "n1 n2 n3";
 
@@ -37,7 +37,7 @@ final class Models {
         .toList();
   }
 
-  static Model named(String name) {
+  public static Model named(String name) {
     return all().stream().filter(model -> model.name.equals(name)).findFirst().orElseThrow();
   }
 

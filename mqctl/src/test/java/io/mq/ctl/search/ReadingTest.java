@@ -6,6 +6,7 @@ import io.mq.ctl.chaos.drive.run.RunResult;
 import io.mq.ctl.chaos.events.Cued.FaultBegun;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.checker.workload.TestsWorkload;
+import io.mq.ctl.search.drive.Reading;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Task;

@@ -14,7 +14,7 @@ import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Task;
-import io.mq.ctl.search.result.SearchResult;
+import io.mq.ctl.search.words.SearchResult;
 import io.mq.ctl.support.finding.Finding;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;

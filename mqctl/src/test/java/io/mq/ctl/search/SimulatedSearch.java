@@ -18,11 +18,11 @@ import io.mq.ctl.search.model.Selection;
 import io.mq.ctl.search.model.Task;
 import io.mq.ctl.search.order.Heuristic;
 import io.mq.ctl.search.order.Lanes;
-import io.mq.ctl.search.result.Narrator;
-import io.mq.ctl.search.result.SearchLog;
-import io.mq.ctl.search.result.SearchResult;
-import io.mq.ctl.search.result.TrialKeys;
-import io.mq.ctl.search.result.TrialNames;
+import io.mq.ctl.search.words.Narrator;
+import io.mq.ctl.search.words.SearchLog;
+import io.mq.ctl.search.words.SearchResult;
+import io.mq.ctl.search.words.TrialKeys;
+import io.mq.ctl.search.words.TrialNames;
 import io.mq.ctl.support.finding.AcceptedFindings;
 import io.mq.ctl.support.finding.Status;
 import io.mq.shared.json.Json;
@@ -47,12 +47,12 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** Does for the loop what {@link Search} does, with the clusters of a model on two processors. */
-final class SimulatedSearch {
+public final class SimulatedSearch {
 
   private static final long LOOK_MILLIS = 2_000;
   private static final double PROCESSORS = 2;
 
-  record Running(Job job, Optional<Result> result, long millis, long endMillis) {
+  public record Running(Job job, Optional<Result> result, long millis, long endMillis) {
 
     long startMillis() {
       return endMillis - millis;
@@ -60,7 +60,7 @@ final class SimulatedSearch {
   }
 
   /** The jobs that have ended, in that order. */
-  final List<Running> jobs = new ArrayList<>();
+  public final List<Running> jobs = new ArrayList<>();
 
   private final Model model;
   private final Layout layout;
@@ -77,7 +77,7 @@ final class SimulatedSearch {
   private long now;
   private int mostAtOnce;
 
-  SimulatedSearch(Model model, long seed, Options options) {
+  public SimulatedSearch(Model model, long seed, Options options) {
     this.model = model;
     this.layout = model.layout();
     this.options = options;
@@ -88,7 +88,7 @@ final class SimulatedSearch {
   }
 
   /** Returns the default options, apart from those given. */
-  static Options options(String only, String skip) {
+  public static Options options(String only, String skip) {
     Function<String, List<String>> words =
         text -> text.isEmpty() ? List.of() : List.of(text.split(","));
     return new Options(
@@ -138,7 +138,7 @@ final class SimulatedSearch {
   }
 
   /** Continues with a saved search. */
-  SimulatedSearch from(Saved saved) {
+  public SimulatedSearch from(Saved saved) {
     loop = new Loop(layout, options, capacity, saved, heuristics);
     loop.accept(acceptance::accepts);
     return this;
@@ -151,12 +151,12 @@ final class SimulatedSearch {
   }
 
   /** Makes one call of the command. */
-  SimulatedSearch call(long timeMillis) {
+  public SimulatedSearch call(long timeMillis) {
     return call(timeMillis, () -> false);
   }
 
   /** Makes one call, and leaves it as soon as there is a violation. */
-  SimulatedSearch callUntilViolation(long timeMillis) {
+  public SimulatedSearch callUntilViolation(long timeMillis) {
     return call(timeMillis, () -> progress().findings().stream().anyMatch(Suspicion::isProven));
   }
 
@@ -280,19 +280,19 @@ final class SimulatedSearch {
     return mostAtOnce;
   }
 
-  Saved saved() {
+  public Saved saved() {
     return loop.saved();
   }
 
-  Progress progress() {
+  public Progress progress() {
     return loop.progress();
   }
 
-  SearchResult result() {
+  public SearchResult result() {
     return result(Path.of("runs"));
   }
 
-  SearchResult result(Path folder) {
+  public SearchResult result(Path folder) {
     return new SearchResult(
         folder, progress(), options, acceptance, Optional.of("60s"), Optional.empty());
   }
@@ -302,12 +302,12 @@ final class SimulatedSearch {
   }
 
   /** Returns the first line of the result, without the questions that follow an OK. */
-  String verdict() {
+  public String verdict() {
     return status() + " " + result().entries().getFirst().reason().split(" Checked: ", 2)[0];
   }
 
   /** Returns the verdict, and in how many tries its finding has shown. */
-  String verdictAndTries() {
+  public String verdictAndTries() {
     return verdict()
         + " "
         + result().entries().getFirst().evidence().repeat().getLast().strip().split(" \\(", 2)[0]

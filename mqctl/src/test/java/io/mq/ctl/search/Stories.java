@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /** The searches and the made-up results that the stories about simulated systems share. */
-final class Stories {
+public final class Stories {
 
   static final long HOURS = 10 * 3_600_000L;
 
@@ -26,16 +26,16 @@ final class Stories {
   }
 
   /** A database and a web service, with a suite of a second. */
-  static Model shop(Effect effect, Model.Trigger trigger) {
+  public static Model shop(Effect effect, Model.Trigger trigger) {
     return Models.named("gives up after 10 s").bug(effect, trigger);
   }
 
-  static Model soundShop() {
+  public static Model soundShop() {
     return Models.named("gives up after 10 s").fixed();
   }
 
   /** Returns the name of a service, and its cells. */
-  static List<String> column(SimulatedSearch search, int service) {
+  public static List<String> column(SimulatedSearch search, int service) {
     return search.result().table().rows().stream().map(row -> row.get(service + 1).text()).toList();
   }
 

@@ -11,7 +11,7 @@ import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cli.output.Table;
 import io.mq.ctl.os.point.Points;
-import io.mq.ctl.search.PointList;
+import io.mq.ctl.search.drive.PointList;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.finding.Status;
 import java.nio.file.Path;

@@ -1,0 +1,526 @@
+package io.mq.ctl.search.drive;
+
+import io.mq.ctl.chaos.drive.nemesis.Recovery;
+import io.mq.ctl.chaos.drive.run.RunResult;
+import io.mq.ctl.chaos.drive.run.RunSpec;
+import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.Cued;
+import io.mq.ctl.chaos.events.Cued.FaultBegun;
+import io.mq.ctl.chaos.events.Cued.FaultMissed;
+import io.mq.ctl.chaos.events.Cued.PointReached;
+import io.mq.ctl.chaos.events.DiskEvents;
+import io.mq.ctl.chaos.events.Evidence;
+import io.mq.ctl.chaos.events.Exit;
+import io.mq.ctl.chaos.events.FaultOutcome;
+import io.mq.ctl.chaos.events.SeenFailure;
+import io.mq.ctl.chaos.faults.OutagePart.Returns;
+import io.mq.ctl.chaos.judge.Facts;
+import io.mq.ctl.chaos.judge.ForgottenTerms;
+import io.mq.ctl.chaos.judge.InvalidAnswers;
+import io.mq.ctl.chaos.judge.Occasions;
+import io.mq.ctl.chaos.judge.Rules;
+import io.mq.ctl.chaos.judge.RunVerdict;
+import io.mq.ctl.chaos.judge.SlowComeback;
+import io.mq.ctl.chaos.judge.Symptom;
+import io.mq.ctl.chaos.words.Headline.Occasion;
+import io.mq.ctl.chaos.words.HeadlineText;
+import io.mq.ctl.checker.workload.TestEnd;
+import io.mq.ctl.checker.workload.TestsWorkload;
+import io.mq.ctl.checker.workload.TestsWorkload.Phase;
+import io.mq.ctl.os.point.Point;
+import io.mq.ctl.search.model.Layout;
+import io.mq.ctl.search.model.Move;
+import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Pace;
+import io.mq.ctl.search.model.Result;
+import io.mq.ctl.search.model.Task;
+import io.mq.ctl.support.finding.Status;
+import io.mq.shared.check.Verdict;
+import io.mq.shared.history.Operation;
+import io.mq.shared.json.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Reports a judged run to the loop. Its verdict, its symptom and its words are those of the trial.
+ */
+public final class Reading {
+
+  private static final int MAX_UNDER_WAY = 8;
+
+  private final RunResult result;
+  private final RunVerdict verdict;
+  private final Facts facts;
+  private final Layout layout;
+  private final List<Move> moves;
+  private final List<Integer> origins;
+  private final Optional<Pace> pace;
+  private final List<Operation> tests;
+  private final Result.Faults faults;
+  private final long lostMillis;
+  private final Outcome outcome;
+
+  /**
+   * Takes a run of some moves.
+   *
+   * @param origins for each fault of its schedule, the position of its move
+   * @param pace empty before the first run has passed
+   * @param lostMillis in which mqctl did not get a processor
+   */
+  public Reading(
+      RunResult result,
+      Layout layout,
+      Task.Script script,
+      List<Integer> origins,
+      Optional<Pace> pace,
+      long lostMillis)
+      throws IOException {
+    this.result = result;
+    this.verdict = result.verdict().without(Rules.MISSED_FAULT, Rules.UNEXPLAINED_FAILURE);
+    this.facts = verdict.facts();
+    this.layout = layout;
+    this.moves = script.moves();
+    this.pace = pace;
+    this.lostMillis = lostMillis;
+    this.tests = operations().filter(TestsWorkload.TEST::is).toList();
+    this.origins = origins;
+    this.faults = faults();
+    this.outcome = moves.isEmpty() ? withoutFaults() : afterFaults();
+  }
+
+  public Outcome outcome() {
+    return outcome;
+  }
+
+  /** Returns true if the system works at the end, so that it can serve another trial. */
+  boolean isWell() {
+    return (tests.isEmpty() || hasPassed(tests.getLast()))
+        && verdict.status() != Status.VIOLATION
+        && facts.recovery().filter(Recovery::succeeded).isPresent()
+        && facts.evidence().last(Course.OwnFailure.class).isEmpty()
+        && facts.faults().stream().allMatch(fault -> fault.escape().isEmpty());
+  }
+
+  /** Returns everything, with what only the cluster can tell; see {@link Result}. */
+  public Result result(boolean keepFailing, List<String> ended, List<String> empty)
+      throws IOException {
+    Evidence evidence = facts.evidence();
+    long endNanos = evidence.last(Course.End.class).map(Course.End::time).orElse(0L);
+    long loadEndNanos =
+        evidence
+            .last(Recovery.Healed.class)
+            .filter(_ -> tests.isEmpty())
+            .map(healed -> healed.time() + healed.recovery().millis() * 1_000_000)
+            .orElse(endNanos);
+    return new Result(
+        outcome,
+        isWell(),
+        Recovery.isStarved(lostMillis, millis(endNanos)),
+        millis(endNanos),
+        faults,
+        new Result.Tests(
+            usualMillis(),
+            afterSetup()
+                .mapToLong(test -> millis(test.endNanos() - test.callNanos()))
+                .max()
+                .orElse(0),
+            (int) afterSetup().count(),
+            evidence.all(Course.FailedCase.class).stream()
+                .collect(
+                    Collectors.toMap(Course.FailedCase::name, Course.FailedCase::runs, Math::max)),
+            evidence.all(SeenFailure.class),
+            keepFailing,
+            evidence.last(Course.SharedReports.class).isPresent(),
+            evidence.last(Course.FailedRuns.class).orElse(Course.FailedRuns.NONE),
+            evidence.last(Course.Asked.class).orElse(Course.Asked.NONE)),
+        new Result.Sights(
+            evidence.all(PointReached.class),
+            evidence.last(Cued.PointsCutOff.class).isPresent(),
+            starts(),
+            readyNanos(),
+            loadEndNanos,
+            facts.timeline().leaders().stream().filter(it -> it.toNanos() == Long.MAX_VALUE).count()
+                == 1,
+            ended,
+            empty,
+            Reach.of(evidence, layout)),
+        new SideEvidence(facts).read(outcome.symptom().isPresent()));
+  }
+
+  /** A server may talk long before it serves, if only to say that it is starting. */
+  private List<Result.Start> starts() {
+    List<Operation> served =
+        operations()
+            .filter(
+                it ->
+                    tests.isEmpty()
+                        ? it.outcome() == Operation.Outcome.OK
+                        : TestsWorkload.TEST.is(it) && hasPassed(it))
+            .toList();
+    return facts.evidence().all(DiskEvents.LastCalls.class).stream()
+        .filter(end -> end.trail().isOfEnd())
+        .map(
+            end ->
+                new Result.Start(
+                    end.node(),
+                    end.time(),
+                    served.stream()
+                        .filter(it -> it.callNanos() > end.time())
+                        // What the node does for that request or test is already its work.
+                        .mapToLong(Operation::callNanos)
+                        .min()
+                        .orElse(end.time())))
+        .toList();
+  }
+
+  private long readyNanos() {
+    return tests.isEmpty()
+        ? operations().mapToLong(Operation::callNanos).min().orElse(0)
+        : tests.stream().filter(Phase.BEFORE::has).mapToLong(Operation::endNanos).max().orElse(0);
+  }
+
+  /**
+   * A move with several faults has begun with the first of them that did, and missed if none did.
+   */
+  private Result.Faults faults() {
+    Map<Integer, FaultBegun> begun = new LinkedHashMap<>();
+    for (FaultBegun it : facts.evidence().all(FaultBegun.class)) {
+      int move = origins.get(it.index());
+      begun.putIfAbsent(
+          move,
+          new FaultBegun(
+              it.time(), it.injected(), move, it.name(), it.nodes(), it.point(), it.near()));
+    }
+    List<FaultMissed> missed =
+        facts.evidence().all(FaultMissed.class).stream()
+            .map(
+                it ->
+                    new FaultMissed(
+                        it.time(),
+                        origins.get(it.index()),
+                        it.wasArmed(),
+                        facts.named(it.reason())))
+            .filter(
+                it ->
+                    !moves.get(it.index()).isWhole()
+                        || timesBegun(it.index()) < moves.get(it.index()).times())
+            .toList();
+    return new Result.Faults(
+        List.copyOf(begun.values()),
+        missed,
+        facts.faults().stream().anyMatch(FaultOutcome::hasActed),
+        begun.isEmpty() ? 0 : (int) timesBegun(List.copyOf(begun.keySet()).getLast()));
+  }
+
+  /** Each time of a move has the same number of faults, of which the first counts. */
+  private long timesBegun(int move) {
+    int each = Collections.frequency(origins, move) / moves.get(move).times();
+    return facts.evidence().all(FaultBegun.class).stream()
+        .filter(it -> origins.get(it.index()) == move)
+        .map(it -> (it.index() - origins.indexOf(move)) / each)
+        .distinct()
+        .count();
+  }
+
+  private Stream<Operation> operations() {
+    return facts.history().history().operations().stream();
+  }
+
+  /**
+   * Returns true if the reads before the load have found more than the adds before them explain.
+   */
+  boolean hasFoundData() {
+    List<Operation> setup = operations().filter(it -> it.process().startsWith("setup")).toList();
+    long adds = setup.stream().filter(it -> !it.f().endsWith("read")).count();
+    return setup.stream()
+        .filter(it -> it.outcome() == Operation.Outcome.OK && it.f().endsWith("read"))
+        .map(Operation::result)
+        .anyMatch(
+            found ->
+                found instanceof List<?> elements
+                    ? elements.size() > adds
+                    : found instanceof Number sum && Math.abs(sum.longValue()) > adds);
+  }
+
+  private Stream<Operation> afterSetup() {
+    return tests.stream()
+        .filter(test -> !Phase.BEFORE.has(test) && TestEnd.of(test) != TestEnd.CANCELLED);
+  }
+
+  private static boolean hasPassed(Operation test) {
+    return TestEnd.of(test) == TestEnd.PASSED;
+  }
+
+  /** Returns the median time of the tests that passed; 0 for a built-in workload. */
+  long usualMillis() {
+    List<Long> millis =
+        tests.stream()
+            .filter(Reading::hasPassed)
+            .map(test -> Math.max(1, millis(test.endNanos() - test.callNanos())))
+            .sorted()
+            .toList();
+    return millis.isEmpty() ? 0 : millis.get((millis.size() - 1) / 2);
+  }
+
+  /**
+   * The rules doubt a run without faults, so only its history counts. A template's proves nothing.
+   */
+  private Outcome withoutFaults() throws IOException {
+    if (verdict.symptom().isPresent()) {
+      Symptom symptom = verdict.symptom().get();
+      boolean wearsOut =
+          symptom.node().isEmpty() && !symptom.kind().isWrongResult() && !tests.isEmpty();
+      return failed(
+          verdict.reason()
+              + (wearsOut ? " The tests must pass again and again on the same cluster." : ""));
+    }
+
+    Optional<String> doubt =
+        facts.history().report().verdict() instanceof Verdict.Undecided(String why)
+                && layout.load() != Layout.Load.TEMPLATE
+            ? Optional.of(why)
+            : Optional.empty();
+    return isWell() && doubt.isEmpty()
+        ? outcome(Outcome.Kind.BACK, "passed", "It has passed without faults.", 0)
+        : unclear(
+            "The search cannot begin: " + (isWell() ? doubt.orElseThrow() : verdict.reason()));
+  }
+
+  private Outcome afterFaults() throws IOException {
+    if (verdict.symptom().isPresent()) {
+      return failed(verdict.reason());
+    }
+    if (verdict.status() == Status.OK) {
+      return back();
+    }
+    if (hasLostFiles()) {
+      return outcome(Outcome.Kind.IDLE, "no volume", sentence(verdict.reason()), 0);
+    }
+    if (isWell()
+        && !faults.begun().isEmpty()
+        && !faults.haveActed()
+        && moves.getLast().outage().status().isPresent()) {
+      return outcome(
+          Outcome.Kind.IDLE,
+          Outcome.MISFIT,
+          names(faults.begun().getLast()) + " got no request in plain HTTP/1 meanwhile.",
+          0);
+    }
+    if (isWell()
+        && !faults.begun().isEmpty()
+        && facts.faults().stream().allMatch(Reading::metNoTraffic)) {
+      String reason = "No packet of " + names(faults.begun().getLast()) + " met the fault.";
+      return outcome(Outcome.Kind.IDLE, "no traffic", reason, 0);
+    }
+    return unclear(verdict.reason());
+  }
+
+  /** Returns true if the rules have voided a violation, because a new container began empty. */
+  private boolean hasLostFiles() {
+    return moves.getLast().outage().has(Returns.WITH_ONLY_VOLUMES)
+        && verdict.code().equals(Rules.DISTORTED);
+  }
+
+  private Outcome failed(String reason) throws IOException {
+    return outcome(Outcome.Kind.FAILED, verdict.symptom().orElseThrow().label(), reason, 0)
+        .signed(Signature.of(verdict, layout));
+  }
+
+  private Outcome unclear(String reason) throws IOException {
+    List<String> signature = new ArrayList<>(Signature.of(verdict, layout));
+    signature.add("unclear: " + verdict.code());
+    return outcome(Outcome.Kind.DOUBT, "unclear", sentence(reason), 0).signed(signature);
+  }
+
+  private Outcome back() throws IOException {
+    long millis = backMillis();
+    String time = Math.max(1, Math.ceilDiv(millis, 1_000)) + " s";
+
+    Occasion occasion = Occasions.until(facts, Long.MAX_VALUE);
+    String opening =
+        occasion instanceof Occasion.Plain
+            ? "No fault had an effect, and "
+            : new HeadlineText(facts.wording()).opening(occasion);
+    String wait = SlowComeback.explain(facts, facts.clearedNanos(), millis);
+    String restarts =
+        facts.evidence().all(Exit.class).stream()
+            .filter(Exit::isRestarted)
+            .map(
+                exit ->
+                    " "
+                        + layout.service(exit.node()).name()
+                        + " exited and was started again by its restart policy.")
+            .distinct()
+            .collect(Collectors.joining());
+    return outcome(
+        Outcome.Kind.BACK,
+        "back in " + time + (failures() == 0 ? "" : " (" + failures() + ")"),
+        opening + "the system was back in " + time + "." + restarts + warnings() + wait,
+        millis);
+  }
+
+  /** Returns what was wrong without being a violation, in sentences that each follow a blank. */
+  private String warnings() {
+    return Stream.of(ForgottenTerms.describe(facts), InvalidAnswers.describe(facts))
+        .flatMap(Optional::stream)
+        .map(it -> " But " + facts.wording().of(it) + ".")
+        .collect(Collectors.joining());
+  }
+
+  private String names(FaultBegun fault) {
+    return String.join(
+        " and ", victims(fault).stream().map(it -> layout.service(it).name()).toList());
+  }
+
+  /**
+   * A fault of the network reports both ends of its links, so a named node is taken at its word.
+   */
+  private List<String> victims(FaultBegun fault) {
+    return layout.services().stream()
+        .filter(each -> each.selector().equals(moves.get(fault.index()).nodes()))
+        .findFirst()
+        .map(each -> List.of(each.node()))
+        .orElse(fault.nodes());
+  }
+
+  private static boolean metNoTraffic(FaultOutcome fault) {
+    return fault.traffic().isPresent() && !fault.hasActed() && fault.doubt().isEmpty();
+  }
+
+  /** The time that the passing test would have taken anyway is not part of the outage. */
+  private long backMillis() {
+    if (tests.isEmpty() || TestsWorkload.runsOnce(facts.history().history())) {
+      return facts
+          .evidence()
+          .last(Recovery.Healed.class)
+          .map(healed -> millis(healed.time() - facts.clearedNanos()) + healed.recovery().millis())
+          .orElse(0L);
+    }
+    return Math.max(
+        0,
+        millis(firstUndisturbed().endNanos() - facts.clearedNanos())
+            - pace.map(Pace::usualMillis).orElse(0L));
+  }
+
+  /**
+   * Returns the run by which the system was back. That is the last one, unless it had to wait its
+   * turn behind a run of a slow suite which passed, and then took no longer than usual. Nor is it a
+   * second pass after the faults, which only ends a wait for lost work.
+   */
+  private Operation firstUndisturbed() {
+    Operation last = tests.getLast();
+    long tookMillis = millis(last.endNanos() - last.callNanos());
+    boolean isUsual =
+        pace.filter(it -> it.outlastsOutage() && tookMillis < it.usualMillis() * 5 / 4).isPresent();
+    Operation before = tests.get(Math.max(0, tests.size() - 2));
+    boolean wasBack = hasPassed(before) && before.endNanos() > facts.clearedNanos();
+    return wasBack && (isUsual || Phase.AFTER.has(before)) ? before : last;
+  }
+
+  private long failures() {
+    if (moves.isEmpty() && !tests.isEmpty()) {
+      // A run that waits for another to release a lock fails only before its first pass. One that
+      // has lost a connection to its own cluster was not disturbed by another run.
+      return tests.stream()
+          .map(TestEnd::of)
+          .filter(
+              end -> !Set.of(TestEnd.PASSED, TestEnd.CANCELLED, TestEnd.UNREACHABLE).contains(end))
+          .count();
+    }
+    return tests.isEmpty()
+        ? operations().filter(each -> each.outcome() != Operation.Outcome.OK).count()
+        : afterSetup().filter(test -> !hasPassed(test)).count();
+  }
+
+  private Outcome outcome(Outcome.Kind kind, String text, String reason, long backMillis)
+      throws IOException {
+    List<String> victims = faults.begun().stream().flatMap(it -> victims(it).stream()).toList();
+    // A trial that came back has a story if a test failed in a way that may still be a bug.
+    boolean isGood =
+        (kind == Outcome.Kind.BACK && result.story().isEmpty()) || kind == Outcome.Kind.IDLE;
+    JsonObject commands = new JsonObject(result.arguments());
+    String slowWait =
+        kind == Outcome.Kind.BACK
+            ? SlowComeback.explain(facts, facts.clearedNanos(), backMillis)
+            : "";
+    Outcome.Run run =
+        new Outcome.Run(
+            result.folder().path().getFileName().toString(),
+            commands.text("command"),
+            isGood ? List.of() : details(commands, false),
+            victims,
+            leads(),
+            Optional.empty(),
+            new Outcome.Notes(
+                isGood ? List.of() : details(commands, true),
+                slowWait,
+                !warnings().isEmpty(),
+                verdict.errors().lasting(),
+                facts.evidence().all(Cued.Stormed.class)));
+    return new Outcome(kind, verdict.symptom(), text, reason, run, failures(), backMillis);
+  }
+
+  private List<String> details(JsonObject commands, boolean isBrief) throws IOException {
+    List<String> lines = new ArrayList<>(isBrief ? result.told() : result.toldInFull());
+    if (!RunSpec.unneeded(commands).isEmpty()) {
+      lines.add(
+          "variables that were set, and may matter: "
+              + String.join(", ", RunSpec.unneeded(commands)));
+    }
+    if (!isBrief && commands.has("data_command")) {
+      lines.add("start on its data: " + commands.text("data_command"));
+    }
+    if (!isBrief && commands.has("data_problem")) {
+      lines.add(facts.named(commands.text("data_problem")));
+    }
+    return lines;
+  }
+
+  private List<Outcome.Lead> leads() {
+    List<Outcome.Lead> leads = new ArrayList<>();
+    if (!faults.begun().isEmpty() && (verdict.symptom().isPresent() || failures() > 0)) {
+      FaultBegun last = faults.begun().getLast();
+      for (String node : victims(last)) {
+        Stream.concat(last.near().orElse(List.of()).stream(), underWay(last, node))
+            .distinct()
+            .forEach(
+                point ->
+                    leads.add(new Outcome.Lead(moves.get(last.index()).outage(), node, point)));
+      }
+    }
+    return leads;
+  }
+
+  /**
+   * Returns the messages that a node first sent after an outage at no point had begun. They belong
+   * to the requests that met the outage, if it struck before the tests had used the node.
+   */
+  private Stream<String> underWay(FaultBegun fault, String node) {
+    if (tests.isEmpty() || fault.near().isEmpty()) {
+      return Stream.empty();
+    }
+    return facts.evidence().all(PointReached.class).stream()
+        .filter(it -> it.node().equals(node) && it.point().kind() == Point.Kind.MESSAGE)
+        .filter(it -> it.time() > fault.time())
+        .sorted(Comparator.comparingLong(PointReached::time))
+        .map(it -> it.point().name())
+        .limit(MAX_UNDER_WAY);
+  }
+
+  private static String sentence(String text) {
+    return text.endsWith(".") ? text : text + ".";
+  }
+
+  private static long millis(long nanos) {
+    return nanos / 1_000_000;
+  }
+}

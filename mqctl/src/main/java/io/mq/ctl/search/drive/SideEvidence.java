@@ -1,0 +1,189 @@
+package io.mq.ctl.search.drive;
+
+import io.mq.ctl.chaos.drive.run.UserSources;
+import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.LoggedError;
+import io.mq.ctl.chaos.judge.Facts;
+import io.mq.ctl.chaos.judge.ForgottenTerms;
+import io.mq.ctl.chaos.store.TimedLogs;
+import io.mq.ctl.chaos.words.FaultSpan;
+import io.mq.ctl.checker.workload.TestEnd;
+import io.mq.ctl.checker.workload.TestsWorkload;
+import io.mq.ctl.search.model.NodeError;
+import io.mq.ctl.search.model.Observed;
+import io.mq.ctl.support.Excerpt;
+import io.mq.shared.history.Operation;
+import io.mq.shared.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Reads from the folder of a run what it has shown beside its verdict; see {@link Observed}. */
+public record SideEvidence(Facts facts) {
+  /** A healthy replica that has been away needs a few seconds, and the polls add one. */
+  private static final long LONG_LAG_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** A replica is behind if it lacks what another one had applied so long before. */
+  private static final long USUAL_LAG_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /** A shorter silence is part of almost any outage. */
+  private static final long LONG_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** How far a node had got at some time. */
+  public record Applied(long nanos, String node, long index) {}
+
+  /**
+   * Reads it.
+   *
+   * @param isViolation whether the story of the run already quotes its errors
+   */
+  Observed read(boolean isViolation) throws IOException {
+    List<FaultSpan> faults =
+        FaultSpan.of(facts.history().history().faults(), facts.faults(), facts.evidence());
+    return new Observed(
+        isViolation ? List.of() : errors(faults),
+        lags(
+            polls(), (from, to) -> faults.stream().anyMatch(it -> it.overlaps(from, to)), folder()),
+        silence(faults),
+        facts.raftCoverage(),
+        isViolation ? Optional.empty() : forgotten());
+  }
+
+  private Optional<Observed.Forgotten> forgotten() {
+    return ForgottenTerms.forgetting(facts)
+        .map(it -> new Observed.Forgotten(facts.wording().of(it) + ".", folder(), 1));
+  }
+
+  private String folder() {
+    return facts.folder().path().getFileName().toString();
+  }
+
+  private List<NodeError> errors(List<FaultSpan> faults) throws IOException {
+    long unharmedNanos =
+        facts.evidence().last(Course.EarlierFaults.class).isPresent()
+            ? Long.MIN_VALUE
+            : faults.stream().mapToLong(FaultSpan::fromNanos).min().orElse(Long.MAX_VALUE);
+    Map<String, List<LoggedError>> byKind =
+        TimedLogs.read(facts.folder()).values().stream()
+            .flatMap(log -> LoggedError.all(log).stream())
+            .sorted(Comparator.comparingLong(LoggedError::nanos))
+            .collect(
+                Collectors.groupingBy(LoggedError::kind, LinkedHashMap::new, Collectors.toList()));
+    Predicate<String> isSource = new UserSources(Path.of(""));
+    List<NodeError> errors = new ArrayList<>();
+    byKind.forEach(
+        (kind, alike) -> {
+          LoggedError first = alike.getFirst();
+          errors.add(
+              new NodeError(
+                  kind,
+                  first.isException(),
+                  first.messages().stream().map(it -> Excerpt.of(it.strip())).toList(),
+                  first.isException() ? first.firstFrame(isSource).map(Excerpt::of).orElse("") : "",
+                  alike.stream().map(LoggedError::node).distinct().sorted().toList(),
+                  alike.size(),
+                  1,
+                  first.nanos() < unharmedNanos,
+                  folder() + "/logs/" + first.node() + ".log"));
+        });
+    return errors;
+  }
+
+  private List<Applied> polls() throws IOException {
+    List<Applied> polls = new ArrayList<>();
+    for (JsonObject event : facts.events()) {
+      if (event.text("type", "").equals("state") && event.number("applied", -1) >= 0) {
+        polls.add(new Applied(event.number("time"), event.text("node"), event.number("applied")));
+      }
+    }
+    return polls;
+  }
+
+  /**
+   * Returns each time that a node stayed behind for long while no fault was active, and caught up.
+   *
+   * @param hasFault tests whether a fault was active at some moment between two times
+   */
+  public static List<Observed.Lag> lags(
+      List<Applied> polls, BiPredicate<Long, Long> hasFault, String folder) {
+    record Behind(Applied since, long goal, long lastNanos, long faultlessNanos) {}
+    List<Observed.Lag> lags = new ArrayList<>();
+    Map<String, Behind> behind = new HashMap<>();
+    Map<String, Long> earlier = new HashMap<>();
+    int old = 0;
+    for (Applied poll : polls) {
+      for (; polls.get(old).nanos() < poll.nanos() - USUAL_LAG_NANOS; old++) {
+        earlier.put(polls.get(old).node(), polls.get(old).index());
+      }
+      long goal =
+          earlier.entrySet().stream()
+              .filter(it -> !it.getKey().equals(poll.node()))
+              .mapToLong(Map.Entry::getValue)
+              .max()
+              .orElse(0);
+      Behind was = behind.remove(poll.node());
+      if (poll.index() < goal && was == null) {
+        behind.put(poll.node(), new Behind(poll, goal, poll.nanos(), 0));
+      } else if (poll.index() < goal) {
+        boolean isExcused = hasFault.test(was.lastNanos(), poll.nanos());
+        long nanos = was.faultlessNanos() + (isExcused ? 0 : poll.nanos() - was.lastNanos());
+        behind.put(poll.node(), new Behind(was.since(), was.goal(), poll.nanos(), nanos));
+      } else if (was != null
+          && was.faultlessNanos() >= LONG_LAG_NANOS
+          && poll.index() >= was.goal()) {
+        lags.add(
+            new Observed.Lag(
+                poll.node(),
+                was.faultlessNanos() / 1_000_000,
+                was.since().index(),
+                was.goal(),
+                folder));
+      }
+    }
+    return lags;
+  }
+
+  /** Only a run that was stopped has no verdict on its silence. */
+  private Optional<Observed.Silence> silence(List<FaultSpan> faults) {
+    Optional<Course.Interrupt> stop = facts.evidence().last(Course.Interrupt.class);
+    if (stop.isEmpty()) {
+      return Optional.empty();
+    }
+    long endNanos = stop.get().time();
+    long sinceNanos =
+        facts.history().history().operations().stream()
+            .filter(this::hasSucceeded)
+            .mapToLong(Operation::endNanos)
+            .max()
+            .orElse(0);
+    // A slow suite may just not have got to its end.
+    boolean hasFailedSince =
+        !facts.isOfTests()
+            || facts.history().history().operations().stream()
+                .filter(it -> TestsWorkload.TEST.is(it) && TestEnd.of(it) != TestEnd.CANCELLED)
+                .anyMatch(it -> it.endNanos() > sinceNanos);
+    if (endNanos - sinceNanos < LONG_SILENCE_NANOS || !hasFailedSince) {
+      return Optional.empty();
+    }
+    long clearedNanos = faults.stream().mapToLong(FaultSpan::toNanos).reduce(sinceNanos, Math::max);
+    return Optional.of(
+        new Observed.Silence(
+            (endNanos - sinceNanos) / 1_000_000, Math.max(0, endNanos - clearedNanos) / 1_000_000));
+  }
+
+  private boolean hasSucceeded(Operation operation) {
+    return facts.isOfTests()
+        ? TestsWorkload.TEST.is(operation) && TestEnd.of(operation) == TestEnd.PASSED
+        : operation.outcome() == Operation.Outcome.OK;
+  }
+}

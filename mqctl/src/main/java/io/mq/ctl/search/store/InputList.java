@@ -1,0 +1,128 @@
+package io.mq.ctl.search.store;
+
+import io.mq.ctl.support.LocalFiles;
+import io.mq.shared.json.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The {@link Inputs} of a search one by one, so that a later call can say which has changed. It has
+ * nothing from which the value of a variable or the contents of a file could be guessed.
+ *
+ * @param folder the current one
+ * @param settings the command, the options and the images
+ * @param variables the names of those that are set, and that the programs mention
+ */
+public record InputList(
+    String folder, List<Setting> settings, List<String> variables, List<Source> files) {
+
+  static final String FILE = "inputs.json";
+
+  /** Begins the name of a setting that is no option. */
+  static final String IMAGE = "the image of ";
+
+  private static final int MAX_NAMED = 3;
+
+  /** A name for people, such as {@code --confirm}, and a digest of the value. */
+  public record Setting(String name, String digest) {}
+
+  /** A file, and when it was last modified. */
+  public record Source(String path, long bytes, long millis) {}
+
+  /** Returns true if two searches have the same command line, whatever else differs. */
+  boolean hasOptionsOf(InputList other) {
+    return settings.stream()
+        .allMatch(it -> it.name().startsWith(IMAGE) || other.settings.contains(it));
+  }
+
+  void write(Path search) throws IOException {
+    LocalFiles.writeResult(search.resolve(FILE), Json.write(Json.fields(this)));
+  }
+
+  /** Returns that of a search; empty if it is damaged or missing. */
+  static Optional<InputList> read(Path search) {
+    try {
+      return Optional.of(Json.parse(Files.readString(search.resolve(FILE))).as(InputList.class));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Returns a clause that says how an earlier search differs; empty if these lists do not show it.
+   *
+   * @param hasSameCommand whether the digests of the options, the folder and the variables match
+   */
+  Optional<String> describeChange(InputList old, boolean hasSameCommand) {
+    List<String> changes = settingsChangedSince(old);
+    if (changes.isEmpty() && !hasSameCommand && folder.equals(old.folder) && !variables.isEmpty()) {
+      // A hash of each single value would tell which, but make it easier to guess.
+      String which = variables.size() == 1 ? "the variable " : "one of the variables ";
+      return Optional.of(which + String.join(", ", variables) + " has another value");
+    }
+    return Optional.of(changes.isEmpty() ? filesChangedSince(old) : changes)
+        .filter(all -> !all.isEmpty())
+        .map(InputList::join);
+  }
+
+  /** Returns a clause for each setting that differs, and each variable that came or went. */
+  private List<String> settingsChangedSince(InputList old) {
+    List<String> changes = new ArrayList<>();
+    settings.stream()
+        .distinct()
+        .filter(it -> !old.settings.contains(it))
+        .forEach(it -> changes.add(it.name() + " has changed"));
+    if (changes.isEmpty()) { // Another command may well mention other variables.
+      variables.stream()
+          .filter(name -> !old.variables.contains(name))
+          .forEach(name -> changes.add("the variable " + name + " is new"));
+      old.variables.stream()
+          .filter(name -> !variables.contains(name))
+          .forEach(name -> changes.add("the variable " + name + " is gone"));
+    }
+    return changes;
+  }
+
+  /** Returns a clause for each file that is seen to differ, the latest first. */
+  private List<String> filesChangedSince(InputList old) {
+    Map<String, Source> before = old.byPath();
+    Map<String, Source> now = byPath();
+    // In a new checkout, all times differ.
+    boolean timesTell = files.stream().anyMatch(it -> it.equals(before.get(it.path())));
+    List<String> changes = new ArrayList<>();
+    for (Source file :
+        files.stream().sorted(Comparator.comparingLong(Source::millis).reversed()).toList()) {
+      Source was = before.get(file.path());
+      if (was == null) {
+        changes.add(file.path() + " is new");
+      } else if (was.bytes() != file.bytes() || (timesTell && was.millis() != file.millis())) {
+        changes.add(file.path() + " has changed");
+      }
+    }
+    old.files.stream()
+        .filter(file -> !now.containsKey(file.path()))
+        .forEach(file -> changes.add(file.path() + " is gone"));
+    return changes;
+  }
+
+  private Map<String, Source> byPath() {
+    return files.stream().collect(Collectors.toMap(Source::path, Function.identity(), (a, _) -> a));
+  }
+
+  private static String join(List<String> changes) {
+    int more = changes.size() - MAX_NAMED;
+    return Stream.concat(
+            changes.stream().limit(MAX_NAMED),
+            Stream.of("and " + more + " more").filter(_ -> more > 0))
+        .collect(Collectors.joining(", "));
+  }
+}

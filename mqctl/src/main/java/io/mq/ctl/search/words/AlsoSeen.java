@@ -1,0 +1,208 @@
+package io.mq.ctl.search.words;
+
+import io.mq.ctl.search.loop.Observations;
+import io.mq.ctl.search.loop.Observations.FailedStart;
+import io.mq.ctl.search.loop.Observations.Stopped;
+import io.mq.ctl.search.model.Layout;
+import io.mq.ctl.search.model.NodeError;
+import io.mq.ctl.search.model.Observed;
+import io.mq.ctl.support.Excerpt;
+import io.mq.shared.json.Json;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Words what a search has observed without judging it.
+ *
+ * @param folder of the search
+ */
+record AlsoSeen(Observations seen, Layout layout, Path folder) {
+  static final String HEADING = "Also seen, and not judged:";
+
+  private static final int BRIEF_ERRORS = 3;
+  private static final int BRIEF_OTHERS = 3;
+
+  /**
+   * One observation.
+   *
+   * @param kind its name for programs
+   * @param quotes lines that a node has written
+   * @param path of the file or the run that shows it, within the folder of the search
+   * @param fields its other fields for programs
+   */
+  record Item(
+      String kind, String sentence, List<String> quotes, String path, Map<String, Object> fields) {}
+
+  /** Returns all observations, in the order in which people should read them. */
+  List<Item> items() {
+    return Stream.of(
+            seen.forgotten().stream().map(this::item),
+            seen.failedStarts().stream().map(this::item),
+            seen.stopped().stream().map(this::item),
+            seen.lags().stream().map(this::item),
+            seen.errors().stream().map(this::item))
+        .flatMap(some -> some)
+        .toList();
+  }
+
+  /** Returns a heading and indented lines; none if nothing was seen that deserves a terminal. */
+  List<String> lines(boolean isVerbose) {
+    List<Item> shown = isVerbose ? items() : brief();
+    List<String> lines = new ArrayList<>();
+    for (Item item : shown) {
+      lines.add("  " + item.sentence());
+      item.quotes().forEach(it -> lines.add("    | " + it));
+      lines.add(
+          "    "
+              + (item.path().endsWith(".log") ? "log: " : "trial: ")
+              + folder.resolve(item.path()));
+    }
+    List<String> quiet =
+        seen.stopped().stream().filter(it -> !it.hasSeenSomething()).map(Stopped::trial).toList();
+    if (!isVerbose && !quiet.isEmpty()) {
+      lines.add("  Stopped without a result: " + Words.some(quiet) + ".");
+    }
+    int more = isVerbose ? 0 : items().size() - shown.size() - quiet.size();
+    if (!lines.isEmpty() && more > 0) {
+      lines.add("  The report lists " + more + " more.");
+    }
+    if (isVerbose && seen.hasMoreErrors()) {
+      lines.add("  The logs have further kinds of errors.");
+    }
+    if (!lines.isEmpty()) {
+      lines.addFirst(HEADING);
+    }
+    return lines;
+  }
+
+  private List<Item> brief() {
+    return Stream.of(
+            seen.forgotten().stream().map(this::item),
+            seen.failedStarts().stream().limit(BRIEF_OTHERS).map(this::item),
+            seen.stopped().stream()
+                .filter(Stopped::hasSeenSomething)
+                .limit(BRIEF_OTHERS)
+                .map(this::item),
+            seen.lags().stream().limit(1).map(this::item),
+            seen.errors().stream()
+                .filter(it -> !it.isRoutine())
+                .limit(BRIEF_ERRORS)
+                .map(this::item))
+        .flatMap(some -> some)
+        .toList();
+  }
+
+  private Item item(Observed.Forgotten lapse) {
+    return new Item(
+        "forgotten_state",
+        lapse.sentence()
+            + (lapse.runs() > 1 ? " Nodes forgot something in " + lapse.runs() + " runs." : ""),
+        List.of(),
+        lapse.folder() + "/report.html",
+        Json.object("runs", (long) lapse.runs()));
+  }
+
+  private Item item(FailedStart start) {
+    return new Item(
+        "failed_start",
+        "A cluster failed %s%s: %s"
+            .formatted(
+                Words.times(start.count()),
+                start.wasSupervised() ? " while mqctl traced its files" : "",
+                start.problem()),
+        start.output(),
+        start.file(),
+        Json.object("count", (long) start.count()));
+  }
+
+  private Item item(Stopped run) {
+    return new Item(
+        "stopped_trial",
+        "The trial %s was stopped before its end.%s"
+            .formatted(
+                run.trial(),
+                run.failure()
+                    .map(it -> " It had shown a failure: " + it)
+                    .or(() -> run.silence().map(this::words))
+                    .orElse("")),
+        List.of(),
+        run.folder() + "/report.html",
+        Json.object(
+            "trial", run.trial(),
+            "failure", run.failure().orElse(null),
+            "silent_ms", run.silence().map(Observed.Silence::millis).orElse(null)));
+  }
+
+  private String words(Observed.Silence silence) {
+    long seconds = silence.faultlessMillis() / 1_000;
+    String faults = seconds == 0 ? "" : ", the last " + seconds + " s of them without a fault";
+    return " %s for %d s%s."
+        .formatted(
+            layout.hasTests() ? "The tests had not passed" : "No request had succeeded",
+            silence.millis() / 1_000,
+            silence.faultlessMillis() == 0 ? ", and a fault was still active" : faults);
+  }
+
+  private Item item(Observed.Lag lag) {
+    return new Item(
+        "lagging_replica",
+        "%s stayed behind for %d s without a fault, and then caught up. It had applied %d when another node had applied %d."
+            .formatted(name(lag.node()), lag.millis() / 1_000, lag.applied(), lag.othersApplied()),
+        List.of(),
+        lag.folder() + "/report.html",
+        Json.object("nodes", List.of(name(lag.node())), "behind_ms", lag.millis()));
+  }
+
+  private Item item(NodeError error) {
+    List<String> nodes = error.nodes().stream().map(this::name).toList();
+    List<String> quotes = new ArrayList<>(error.messages());
+    if (!error.frame().isEmpty()) {
+      quotes.add(error.frame());
+    }
+    return new Item(
+        error.isException() ? "exception" : "error",
+        "%s logged %s %s, in %s%s:"
+            .formatted(
+                Excerpt.and(nodes),
+                error.isException() ? "an exception" : "an error",
+                Words.times(error.count()),
+                Words.count(error.runs(), "run"),
+                error.cameWithoutFault() ? ", also without any fault" : ""),
+        quotes,
+        error.log(),
+        Json.object(
+            "nodes",
+            nodes,
+            "count",
+            error.count(),
+            "runs",
+            (long) error.runs(),
+            "without_fault",
+            error.cameWithoutFault(),
+            "frame",
+            error.frame().isEmpty() ? null : error.frame()));
+  }
+
+  private String name(String node) {
+    return layout.service(node).name();
+  }
+
+  /** Returns them all for programs. The names are stable. */
+  List<Map<String, Object>> asMaps() {
+    List<Map<String, Object>> maps = new ArrayList<>();
+    for (Item item : items()) {
+      Map<String, Object> map =
+          Json.object(
+              "kind", item.kind(),
+              "text", item.sentence(),
+              "lines", item.quotes(),
+              "path", folder.resolve(item.path()).toString());
+      map.putAll(item.fields());
+      maps.add(map);
+    }
+    return maps;
+  }
+}

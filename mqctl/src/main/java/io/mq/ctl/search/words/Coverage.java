@@ -1,0 +1,238 @@
+package io.mq.ctl.search.words;
+
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.os.point.Points;
+import io.mq.ctl.search.judge.Ledger.State;
+import io.mq.ctl.search.judge.Ledger.Tally;
+import io.mq.ctl.search.loop.Progress;
+import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.KnownPoint;
+import io.mq.ctl.search.model.Outcome;
+import io.mq.shared.json.Json;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What a search has covered at points, in words and tables. */
+final class Coverage {
+
+  private static final List<String> COLUMNS =
+      List.of("nodes", "point", "count", "first seen", "status", "faults", "occasion");
+
+  /** A point counts as tried only if a fault has struck there, and a check has followed. */
+  private enum Standing {
+    TRIED("tried"),
+    LEFT("left"),
+    UNREACHED("not reached again"),
+    SKIPPED("skipped");
+
+    final String words;
+
+    Standing(String words) {
+      this.words = words;
+    }
+  }
+
+  /** A point, and how many other calls of a loop it stands for. */
+  private record Row(Progress.Place place, String nodes, long folded) {
+
+    String name() {
+      return place.point().point().name();
+    }
+
+    Standing standing() {
+      if (place.wasTried()) {
+        return Standing.TRIED;
+      }
+      if (place.left() > 0 || place.tallies().stream().anyMatch(it -> it.state() != State.MISSED)) {
+        return Standing.LEFT;
+      }
+      return place.tallies().isEmpty() && place.point().origin() != KnownPoint.Origin.FIRST_USE
+          ? Standing.SKIPPED
+          : Standing.UNREACHED;
+    }
+
+    /** A point at which one fault has been tried is still left for the others. */
+    boolean is(Standing other) {
+      return standing() == other || (other == Standing.LEFT && place.left() > 0);
+    }
+
+    List<String> cells() {
+      return List.of(
+          nodes,
+          name(),
+          Long.toString(place.point().count()),
+          place.point().origin().words,
+          standing().words,
+          place.tallies().stream()
+              .map(it -> it.outage().word() + " " + word(it.state()))
+              .distinct()
+              .collect(Collectors.joining(", ")),
+          place.point().occasion().words
+              + (folded == 0 ? "" : ", in a loop over " + (folded + 2) + " kinds of files"));
+    }
+
+    private static String word(State state) {
+      return (state == State.STARVED ? State.UNCLEAR : state).name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  private final Progress progress;
+  private final List<Row> rows;
+  private final long left;
+  private final long trials;
+
+  /** Takes the number of the trials at points that are left. */
+  Coverage(Progress progress, long left) {
+    this.progress = progress;
+    Collection<String> loops = progress.catalog().folded().values();
+    rows =
+        progress.places().stream()
+            .map(
+                place ->
+                    new Row(
+                        place,
+                        names(place.point().nodes()),
+                        Collections.frequency(loops, place.point().key())))
+            .sorted(Comparator.comparing(Row::nodes).thenComparing(Row::name))
+            .toList();
+    this.left = left;
+    List<String> storms = progress.storms().stream().map(Attempt::key).toList();
+    trials =
+        progress.tallies().stream()
+            .filter(it -> !it.isCell() && !storms.contains(it.attempt()))
+            .mapToLong(Tally::runs)
+            .sum();
+  }
+
+  private String names(List<String> nodes) {
+    return String.join(
+        " ", nodes.stream().map(it -> progress.layout().service(it).name()).toList());
+  }
+
+  private static long count(List<Row> some, Standing standing) {
+    return some.stream().filter(row -> row.is(standing)).count();
+  }
+
+  long passed() {
+    return rows.stream()
+        .filter(
+            it ->
+                it.place().wasTried()
+                    && it.place().tallies().stream()
+                        .allMatch(
+                            tally ->
+                                tally.state() == State.PASSED || tally.state() == State.MISSED))
+        .count();
+  }
+
+  boolean hasTried() {
+    return count(rows, Standing.TRIED) > 0;
+  }
+
+  /** Returns true if no trial at a point is left, and no run that may show more of them. */
+  boolean isComplete() {
+    return !progress.needsBaseline() && left == 0;
+  }
+
+  /** Returns the names of the points at which no fault has struck, not even in a stopped trial. */
+  List<String> untried(Set<String> stoppedAt) {
+    return rows.stream()
+        .filter(row -> !row.is(Standing.TRIED) && !stoppedAt.contains(row.place().point().key()))
+        .map(Row::name)
+        .distinct()
+        .toList();
+  }
+
+  /** Returns a sentence such as {@code Faults were tried at 21 of 23 points ...} */
+  String sentence() {
+    if (rows.isEmpty()) {
+      return "mqctl saw no request or file operation at which to inject a fault.";
+    }
+    long unreached = count(rows, Standing.UNREACHED);
+    long skipped = count(rows, Standing.SKIPPED);
+    return "Faults were tried at %d of %d points (single requests or file operations), in %s%s%s."
+        .formatted(
+            count(rows, Standing.TRIED),
+            rows.size(),
+            Words.count(trials, "trial"),
+            unreached == 0 ? "" : "; " + unreached + " did not occur again",
+            skipped == 0 ? "" : "; " + skipped + " skipped");
+  }
+
+  /** Returns a doubt if there were too many points to count them all. */
+  Optional<Outcome> cutOff() {
+    String reason =
+        "There are more than " + Points.MAX_OF_KIND + " points, so some were not tried.";
+    return Optional.of(
+            Outcome.without(Outcome.Kind.DOUBT, "unclear", reason)
+                .signed(List.of("unclear: TOO_MANY_POINTS")))
+        .filter(_ -> progress.catalog().isCutOff());
+  }
+
+  /**
+   * Returns a sentence with the outages that were not aimed at points, because they always fail.
+   */
+  Optional<String> notAimed() {
+    List<String> words = progress.notAimed().stream().map(Outage::word).sorted().toList();
+    return Optional.of(
+            "These faults were not tried at some points, because they already fail as plain"
+                + " outages: "
+                + String.join(", ", words)
+                + ".")
+        .filter(_ -> !words.isEmpty());
+  }
+
+  /** Returns the headings, and then a row for each group of nodes. Empty without points. */
+  List<List<String>> summary() {
+    List<List<String>> table = new ArrayList<>();
+    rows.stream()
+        .collect(Collectors.groupingBy(Row::nodes, TreeMap::new, Collectors.toList()))
+        .forEach(
+            (nodes, own) -> {
+              List<String> row = new ArrayList<>(List.of(nodes, Integer.toString(own.size())));
+              Stream.of(Standing.values()).forEach(it -> row.add(Long.toString(count(own, it))));
+              table.add(row);
+            });
+    if (!table.isEmpty()) {
+      Stream<String> words = Stream.of(Standing.values()).map(standing -> standing.words);
+      table.addFirst(Stream.concat(Stream.of("nodes", "points"), words).toList());
+    }
+    return table;
+  }
+
+  /** Returns the headings, and then a row for each point. No cell has a tab or a line break. */
+  List<List<String>> table() {
+    return Stream.concat(Stream.of(COLUMNS), rows.stream().map(Row::cells)).toList();
+  }
+
+  /** Returns everything for programs. The names are stable. */
+  Map<String, Object> asMap(List<Map<String, Object>> findings) {
+    return Json.object(
+        "seen",
+        (long) rows.size(),
+        "tried",
+        count(rows, Standing.TRIED),
+        "not_reached_again",
+        count(rows, Standing.UNREACHED),
+        "skipped",
+        count(rows, Standing.SKIPPED),
+        "trials",
+        trials,
+        "trials_left",
+        left,
+        "kinds_of_log_lines",
+        (long) progress.catalog().logLines().size(),
+        "findings",
+        findings);
+  }
+}

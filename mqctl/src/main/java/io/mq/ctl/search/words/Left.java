@@ -1,0 +1,99 @@
+package io.mq.ctl.search.words;
+
+import io.mq.ctl.search.judge.Suspicion;
+import io.mq.ctl.search.loop.Cell;
+import io.mq.ctl.search.loop.Progress;
+import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.support.Excerpt;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * What a search would still do if it were continued.
+ *
+ * @param names of the outages and storms among that
+ * @param unsettled the findings that need more runs
+ * @param ofPoints what is left at points, in words
+ * @param millis an estimate of the time for all trials
+ */
+record Left(
+    long storms,
+    long outages,
+    long atPoints,
+    List<String> names,
+    List<Suspicion> unsettled,
+    List<String> ofPoints,
+    OptionalLong millis) {
+  private static final long MINUTE_MILLIS = 60_000;
+
+  static Left of(Progress progress) {
+    List<Attempt> open = progress.open();
+    long storms = open.stream().filter(Attempt::isStorm).count();
+    long outages = open.stream().filter(Attempt::isCell).count();
+    long atPoints = open.size() - storms - outages;
+    boolean hasPlan = progress.pace().isPresent();
+    List<String> ofPoints = new ArrayList<>();
+    if (progress.seeksPoints() && !hasPlan) {
+      ofPoints.add("all points");
+    }
+    if (atPoints > 0) {
+      ofPoints.add(Words.count(atPoints, "trial") + " at points");
+    }
+    if (progress.seeksPoints() && hasPlan && progress.needsBaseline()) {
+      ofPoints.add("a longer run without faults");
+    }
+    List<String> names =
+        hasPlan
+            ? open.stream()
+                .filter(it -> it.isCell() || it.isStorm())
+                .map(it -> it.place() + it.manner())
+                .distinct()
+                .toList()
+            : progress.cells().stream().map(Cell::name).toList();
+    return new Left(
+        storms, outages, atPoints, names, progress.unsettled(), ofPoints, progress.leftMillis());
+  }
+
+  /** Returns a list for people. A violation that lacks some repeats is confirmed already. */
+  List<String> list() {
+    return list(it -> it.isProven() ? "more repeats of " : "confirming ");
+  }
+
+  List<String> list(Function<Suspicion, String> verb) {
+    return Stream.of(
+            names.stream(),
+            unsettled.stream().map(it -> verb.apply(it) + it.subject().place()),
+            ofPoints.stream())
+        .flatMap(some -> some)
+        .toList();
+  }
+
+  /** Returns a sentence with the numbers of the trials and their time; empty if none is left. */
+  Optional<String> sentence() {
+    List<String> parts = new ArrayList<>();
+    if (storms > 0) {
+      parts.add(Words.count(storms, "storm trial"));
+    }
+    if (outages > 0) {
+      parts.add(Words.count(outages, "outage"));
+    }
+    if (atPoints > 0) {
+      parts.add(Words.count(atPoints, "trial") + " at points");
+    }
+    return parts.isEmpty()
+        ? Optional.empty()
+        : Optional.of("Left: " + Excerpt.and(parts) + time().map(it -> ", " + it).orElse("") + ".");
+  }
+
+  /** Returns a text such as {@code about 5 minutes}. */
+  Optional<String> time() {
+    return millis.stream()
+        .mapToObj(all -> Math.max(1, (all + MINUTE_MILLIS / 2) / MINUTE_MILLIS))
+        .map(minutes -> minutes == 1 ? "about a minute" : "about " + minutes + " minutes")
+        .findFirst();
+  }
+}

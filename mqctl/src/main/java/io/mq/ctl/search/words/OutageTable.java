@@ -1,0 +1,165 @@
+package io.mq.ctl.search.words;
+
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.faults.OutagePart.Lasts;
+import io.mq.ctl.chaos.judge.Symptom;
+import io.mq.ctl.cluster.config.Durations;
+import io.mq.ctl.search.loop.Cell;
+import io.mq.ctl.search.model.Layout;
+import io.mq.ctl.search.model.Options;
+import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Pace;
+import io.mq.ctl.search.model.Service;
+import io.mq.ctl.support.finding.ResultText;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The table of a search, with a row for each outage and a column for each service. */
+public record OutageTable(List<Cell> cells, Layout layout, Optional<Pace> pace, Options options) {
+  private static final int BRIEF_ROWS = 5;
+
+  private static String mark(Cell cell) {
+    if (cell.twin().isPresent() || cell.isAccepted()) {
+      return cell.isAccepted()
+          ? "(accepted): it has an entry, and does not fail the job"
+          : "as NAME: tried on that equal replica";
+    }
+    return switch (cell.outcome().kind()) {
+      case BACK -> "back in: from the end of the outage; (N): test runs or requests that failed";
+      case FAILED -> cell.isViolation() ? "CAPITALS: a violation" : "?: seen, but not confirmed";
+      case DOUBT ->
+          cell.isOdd() ? "?: seen, but not confirmed" : "unclear: the trial proved nothing";
+      case IDLE, BLOCKED -> cell.text() + ": " + cell.outcome().reason();
+      case UNTRIED -> cell.text() + ": the same command continues";
+    };
+  }
+
+  /** Returns the table, a wide one in parts; or only its worst rows and columns. */
+  public List<String> lines(boolean isVerbose) {
+    if (isEmpty()) {
+      return List.of();
+    }
+    List<Cell> worst =
+        cells.stream()
+            .sorted(
+                Comparator.comparingInt((Cell it) -> it.is(Outcome.Kind.UNTRIED) ? 1 : -it.weight())
+                    .thenComparing(Cell::outage))
+            .toList();
+    List<Outage> outages =
+        worst.stream()
+            .map(Cell::outage)
+            .distinct()
+            .limit(isVerbose ? cells.size() : BRIEF_ROWS)
+            .toList();
+    List<Service> left =
+        (isVerbose ? cells : worst).stream().map(Cell::service).distinct().toList();
+    List<String> lines = new ArrayList<>();
+    do {
+      int count = left.size();
+      while (count > 1
+          && ResultText.rows(part(left.subList(0, count), outages)) > outages.size() + 1) {
+        count--;
+      }
+      lines.addAll(part(left.subList(0, count), outages));
+      left = left.subList(count, left.size());
+    } while (isVerbose && !left.isEmpty());
+    lines.addAll(isVerbose ? legend() : List.of());
+    return lines;
+  }
+
+  private List<String> part(List<Service> services, List<Outage> outages) {
+    return ResultText.table(
+        rows(layout.services().stream().filter(services::contains).toList(), outages).stream()
+            .map(row -> row.stream().map(SearchPage.Cell::text).toList())
+            .toList());
+  }
+
+  /** Returns true if the search has ended before its first cell. */
+  public boolean isEmpty() {
+    return cells.stream().allMatch(cell -> cell.is(Outcome.Kind.UNTRIED));
+  }
+
+  /** Returns the headings, and then the rows. */
+  public List<List<SearchPage.Cell>> rows() {
+    return rows(
+        cells.stream().map(Cell::service).distinct().toList(),
+        cells.stream().map(Cell::outage).toList());
+  }
+
+  private List<List<SearchPage.Cell>> rows(List<Service> services, List<Outage> outages) {
+    List<List<SearchPage.Cell>> rows = new ArrayList<>();
+    rows.add(
+        Stream.concat(Stream.of("outage"), services.stream().map(Service::name))
+            .map(SearchPage.Cell::plain)
+            .toList());
+    for (Outage outage : outages.stream().distinct().sorted().toList()) {
+      rows.add(
+          Stream.concat(
+                  Stream.of(SearchPage.Cell.plain(outage.word())),
+                  services.stream().map(service -> shown(service, outage)))
+              .toList());
+    }
+    return rows;
+  }
+
+  private SearchPage.Cell shown(Service service, Outage outage) {
+    for (Cell cell : cells) {
+      if (cell.service().equals(service) && cell.outage() == outage) {
+        boolean isDoubt =
+            !cell.isAccepted() && (cell.is(Outcome.Kind.DOUBT) || cell.finding().isPresent());
+        return new SearchPage.Cell(
+            cell.twin().map(twin -> "as " + twin.name()).orElse(text(cell)),
+            cell.outcome().run().folder(),
+            cell.isViolation()
+                ? SearchPage.Look.VIOLATION
+                : isDoubt ? SearchPage.Look.UNDECIDED : look(cell));
+      }
+    }
+    return new SearchPage.Cell("-", "", SearchPage.Look.UNTRIED);
+  }
+
+  /** The label alone would suggest that a service is down, although all of them answer. */
+  private static String text(Cell cell) {
+    return cell.text()
+        + (cell.outcome().shows(Symptom.Kind.KEEPS_FAILING::equals) && !cell.isAccepted()
+            ? " (tests keep failing)"
+            : "");
+  }
+
+  private static SearchPage.Look look(Cell cell) {
+    if (cell.isAccepted()) {
+      return SearchPage.Look.PLAIN;
+    }
+    return cell.is(Outcome.Kind.BACK) ? SearchPage.Look.PASSED : SearchPage.Look.UNTRIED;
+  }
+
+  /** Returns short lines that explain the marks which occur, and the times. */
+  public List<String> legend() {
+    List<String> lines = new ArrayList<>(cells.stream().map(OutageTable::mark).distinct().toList());
+    String ofLong =
+        has(it -> it.has(Lasts.OVER_A_MINUTE))
+            ? ", a long one " + Durations.format(options.longMillis())
+            : "";
+    pace.ifPresent(
+        it -> lines.add("Each fault lasted " + Durations.format(it.forMillis()) + ofLong + "."));
+    if (options.backWithinMillis() > 0) {
+      lines.add(
+          "The limit for coming back was "
+              + Durations.format(options.backWithinMillis())
+              + (has(Outage::isSlowToEnd) && options.patientMillis() > options.backWithinMillis()
+                  ? ", or "
+                      + Durations.format(options.patientMillis())
+                      + " where clients are slow to notice."
+                  : "."));
+    }
+    return lines;
+  }
+
+  private boolean has(Predicate<Outage> test) {
+    return cells.stream().map(Cell::outage).anyMatch(test);
+  }
+}

@@ -1,0 +1,159 @@
+package io.mq.ctl.search.words;
+
+import io.mq.ctl.support.Escape;
+import io.mq.ctl.support.LocalFiles;
+import io.mq.ctl.support.finding.Finding;
+import io.mq.shared.page.PageFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The report of a search: its verdict with its story, its tables, and its other findings.
+ *
+ * @param storms a table that comes first; empty unless the system elects a leader
+ * @param rows the headings first
+ * @param sections the verdict first
+ * @param tables further ones, each with its headings first
+ */
+public record SearchPage(
+    List<List<String>> storms,
+    List<List<Cell>> rows,
+    List<String> legend,
+    List<Finding> sections,
+    List<AlsoSeen.Item> seen,
+    List<List<List<String>>> tables) {
+  /** The class of a cell in the page's style. */
+  public enum Look {
+    PLAIN,
+    PASSED,
+    /** No fault has acted there, so nothing is known. */
+    UNTRIED,
+    UNDECIDED,
+    VIOLATION
+  }
+
+  /** A cell of the table, with the folder of its trial if it has one. */
+  public record Cell(String text, String folder, Look look) {
+    public static Cell plain(String text) {
+      return new Cell(text, "", Look.PLAIN);
+    }
+  }
+
+  static SearchPage of(Summary summary) {
+    return new SearchPage(
+        summary.storms.table(),
+        summary.table.rows(),
+        Stream.of(
+                summary.table.legend(),
+                List.of(summary.untried.sentence()),
+                summary.notes(),
+                summary.raftRules(),
+                summary.triage.review().notes())
+            .flatMap(List::stream)
+            .toList(),
+        summary.all(),
+        summary.seen.items(),
+        Stream.of(summary.pointCounts(), summary.points()).filter(it -> it.size() > 1).toList());
+  }
+
+  /** Writes the page, which works offline. */
+  void write(Path file) throws IOException {
+    StringBuilder html = new StringBuilder(section(sections.getFirst()) + table(storms));
+    html.append("<div class=\"sides\"><div><table>\n<tr>");
+    rows.getFirst().forEach(cell -> html.append(element("th", cell.text())));
+    for (List<Cell> row : rows.subList(1, rows.size())) {
+      html.append("</tr>\n<tr>");
+      row.forEach(
+          cell ->
+              html.append(
+                  "<td class=\""
+                      + cell.look()
+                      + "\">"
+                      + link(cell.text(), cell.folder())
+                      + "</td>"));
+    }
+    html.append("</tr>\n</table>\n");
+    legend.forEach(line -> html.append(element("p", line)));
+    html.append("</div><div>\n");
+    sections.stream().skip(1).map(this::section).forEach(html::append);
+    html.append("</div></div>").append(alsoSeen());
+    tables.forEach(table -> html.append(table(table)));
+    LocalFiles.writeResult(
+        file,
+        PageFile.of("search.html", Map.of())
+            .replace(
+                "{question}", storms.isEmpty() ? "Does it come back?" : "Do the replicas agree?")
+            .replace("<table></table>", html));
+  }
+
+  private String alsoSeen() {
+    StringBuilder html = new StringBuilder(seen.isEmpty() ? "" : element("h2", AlsoSeen.HEADING));
+    for (AlsoSeen.Item item : seen) {
+      html.append(
+          "\n<p>%s <a href=\"%s\">%s</a></p>"
+              .formatted(
+                  Escape.html(item.sentence()),
+                  Escape.url(item.path()),
+                  item.path().endsWith(".log") ? "log" : "trial"));
+      if (!item.quotes().isEmpty()) {
+        html.append(element("pre", String.join("\n", item.quotes())));
+      }
+    }
+    return html.toString();
+  }
+
+  private static String table(List<List<String>> table) {
+    StringBuilder html = new StringBuilder();
+    for (List<String> row : table) {
+      String tag = html.isEmpty() ? "th" : "td";
+      html.append("\n<tr>");
+      row.forEach(text -> html.append(element(tag, text)));
+      html.append("</tr>");
+    }
+    return table.isEmpty() ? "" : "\n<table>" + html + "\n</table>";
+  }
+
+  private String section(Finding finding) {
+    Finding.Evidence evidence = finding.evidence();
+    StringBuilder html = new StringBuilder(heading(finding));
+    if (!evidence.brief().isEmpty()) {
+      html.append(
+          element(
+              "pre",
+              String.join("\n", evidence.brief()) + "\n" + String.join("\n", evidence.repeat())));
+    }
+    if (!evidence.folder().isEmpty()) {
+      html.append(
+          "<p>"
+              + link("The trial, with its timeline and the logs of all nodes", evidence.folder())
+              + "</p>\n");
+    }
+    if (!finding.details().isEmpty()) {
+      html.append(
+          "<details><summary>All evidence</summary>"
+              + element("pre", String.join("\n", finding.details()))
+              + "</details>\n");
+    }
+    return html.toString();
+  }
+
+  private String heading(Finding section) {
+    return "<h2><b class=\"%s\">%1$s</b> %s</h2>\n"
+        .formatted(
+            section.label(sections.getFirst().status()).replace(":", ""),
+            Escape.html(section.reason()));
+  }
+
+  private static String link(String text, String folder) {
+    return folder.isEmpty()
+        ? Escape.html(text)
+        : "<a href=\"" + Escape.url(folder + "/report.html") + "\">" + Escape.html(text) + "</a>";
+  }
+
+  private static String element(String name, String text) {
+    return "<" + name + ">" + Escape.html(text) + "</" + name + ">";
+  }
+}

@@ -1,0 +1,164 @@
+package io.mq.ctl.search.words;
+
+import io.mq.ctl.chaos.judge.RaftCoverage;
+import io.mq.ctl.search.judge.Suspicion;
+import io.mq.ctl.search.loop.Cell;
+import io.mq.ctl.search.loop.Progress;
+import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.Options;
+import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Pace;
+import io.mq.ctl.support.finding.Finding;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * All that a search has shown, counted once from the records of its trials. Each form of the result
+ * is made from this, and none reads those records itself.
+ */
+final class Summary {
+  static final String UNFINISHED = "UNFINISHED";
+
+  final Path folder;
+  final boolean isFinished;
+
+  /** Whether the system has failed without any fault, which ends a search. */
+  final boolean hasObstacle;
+
+  final Optional<Pace> pace;
+
+  /** Says why the call has ended, and how to go on. It has no full stop. */
+  final String ending;
+
+  /** The cells of the table, row by row. */
+  final List<Cell> cells;
+
+  final OutageTable table;
+  final Outages outages;
+  final StormReport storms;
+
+  /** Empty unless the search has looked for points. */
+  final Optional<Coverage> coverage;
+
+  final Untried untried;
+  final Left left;
+  final Triage triage;
+  final FailureList failures;
+  final AlsoSeen seen;
+
+  /** Which rules of Raft were checked; empty if the nodes report too little for any. */
+  final Optional<RaftCoverage> raft;
+
+  /** The findings that no cell shows. */
+  final List<Suspicion> otherFindings;
+
+  /** What the tests say nothing about, the services first. */
+  final List<String> blindSpots;
+
+  /** The notes that a terminal always shows, and those that it shows if it has room. */
+  final List<String> warnings;
+
+  final List<String> remarks;
+
+  /** The verdict of the search first, and then all else that is not well. */
+  final List<Finding> entries;
+
+  /** The findings and doubts that the team has accepted, with its reasons. */
+  final List<Finding> accepted;
+
+  Summary(Path folder, Progress progress, Options options, TrialKeys keys, String ending) {
+    this.folder = folder;
+    this.ending = ending;
+    isFinished = progress.isFinished();
+    hasObstacle = progress.obstacle().isPresent();
+    pace = progress.pace();
+    left = Left.of(progress);
+    seen = new AlsoSeen(progress.observations(), progress.layout(), folder);
+    raft = progress.observations().raft();
+    List<Attempt> stopped =
+        progress.observations().stopped().stream().flatMap(it -> it.struck().stream()).toList();
+    storms = StormReport.of(progress, stopped);
+    coverage =
+        progress.seeksPoints() && pace.isPresent()
+            ? Optional.of(new Coverage(progress, left.atPoints()))
+            : Optional.empty();
+    triage = new Triage(keys, progress, options.selection(), coverage.flatMap(Coverage::cutOff));
+    cells = progress.cells().stream().map(cell -> marked(cell, stopped)).toList();
+    // Answers in HTTP say nothing about consensus.
+    table =
+        new OutageTable(
+            cells.stream()
+                .filter(
+                    it ->
+                        storms.isEmpty()
+                            || it.outage().status().isEmpty()
+                            || it.finding().isPresent())
+                .toList(),
+            progress.layout(),
+            pace,
+            options);
+    outages = Outages.of(cells, progress.layout());
+    untried = Untried.of(progress, coverage, stopped);
+    failures = new FailureList(progress);
+    otherFindings =
+        progress.allFindings().stream()
+            .filter(
+                finding ->
+                    cells.stream().noneMatch(it -> it.finding().equals(Optional.of(finding))))
+            .sorted(Comparator.comparing(finding -> !finding.isAtPoint()))
+            .toList();
+    accepted = triage.findings().stream().filter(it -> it.accepted().isPresent()).toList();
+    blindSpots = Notes.blindSpots(progress);
+    warnings = Notes.warnings(progress);
+    Verdicts verdicts = new Verdicts(this, progress, options);
+    remarks = Stream.concat(Notes.all(progress).stream(), verdicts.acceptedGap().stream()).toList();
+    entries = verdicts.entries();
+  }
+
+  private Cell marked(Cell cell, List<Attempt> stopped) {
+    if (triage.of(cell.outcome()).accepted().isPresent()) {
+      return cell.accepted();
+    }
+    boolean isStopped =
+        cell.is(Outcome.Kind.UNTRIED)
+            && stopped.stream()
+                .anyMatch(
+                    it ->
+                        it.isCell()
+                            && it.outage() == cell.outage()
+                            && it.nodes().contains(cell.service().node()));
+    return isStopped ? cell.stopped() : cell;
+  }
+
+  Finding verdict() {
+    return entries.getFirst();
+  }
+
+  /** Returns the entries, and then what is accepted. */
+  List<Finding> all() {
+    return Stream.concat(entries.stream(), accepted.stream()).toList();
+  }
+
+  /** Returns what the user should know about how the tests were run and judged. */
+  List<String> notes() {
+    return Stream.of(warnings, remarks, failures.lines()).flatMap(List::stream).toList();
+  }
+
+  /** Returns a line that names the rules of Raft that were checked, and one for each gap. */
+  List<String> raftRules() {
+    return raft.map(RaftCoverage::sentences).orElse(List.of());
+  }
+
+  /** Returns the headings and rows of a table that counts the points; empty without any. */
+  List<List<String>> pointCounts() {
+    return coverage.map(Coverage::summary).orElse(List.of());
+  }
+
+  /** Returns the headings and a row for each point; empty if none was looked for. */
+  List<List<String>> points() {
+    return coverage.map(Coverage::table).orElse(List.of());
+  }
+}

@@ -1,0 +1,235 @@
+package io.mq.ctl.search.words;
+
+import io.mq.ctl.chaos.judge.Symptom;
+import io.mq.ctl.chaos.words.Repeat;
+import io.mq.ctl.search.judge.Journal;
+import io.mq.ctl.search.judge.Ledger.State;
+import io.mq.ctl.search.judge.Ledger.Tally;
+import io.mq.ctl.search.judge.Oddities;
+import io.mq.ctl.search.judge.Proof;
+import io.mq.ctl.search.judge.Site;
+import io.mq.ctl.search.judge.Suspicion;
+import io.mq.ctl.search.loop.Progress;
+import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Selection;
+import io.mq.ctl.search.model.Service;
+import io.mq.ctl.support.NodeNames;
+import io.mq.ctl.support.finding.AcceptReview;
+import io.mq.ctl.support.finding.Finding;
+import io.mq.ctl.support.finding.FindingKey;
+import io.mq.ctl.support.finding.Status;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Turns what the trials of a search have shown into findings: one for each bug, and each entry. */
+final class Triage {
+
+  /** What has gone wrong at one place. */
+  private record Item(FindingKey key, Outcome outcome, Optional<Suspicion> suspicion) {
+
+    boolean covers(Item other) {
+      return (suspicion.isPresent() && other.suspicion.isPresent())
+          ? suspicion.get().hasCauseOf(other.suspicion.get())
+          : outcome.covers(other.outcome);
+    }
+  }
+
+  private static final int MAX_FAILURES = 3;
+
+  private final TrialKeys keys;
+  private final Journal journal;
+  private final NodeNames names;
+  private final List<Item> items = new ArrayList<>();
+  private final List<Finding> findings;
+  private final AcceptReview review;
+
+  /**
+   * Takes a search.
+   *
+   * @param cutOff the doubt that there were too many points
+   */
+  Triage(TrialKeys keys, Progress progress, Selection selection, Optional<Outcome> cutOff) {
+    this.keys = keys;
+    journal = progress.journal();
+    names =
+        new NodeNames(
+            progress.layout().services().stream()
+                .collect(Collectors.toMap(Service::node, Service::name)));
+    // Wrong answers and exits come before expired limits, and what has shown most before the rest.
+    progress.allFindings().stream()
+        .sorted(
+            Comparator.comparing((Suspicion it) -> !it.isProven())
+                .thenComparing(it -> it.outcome().shows(Symptom.Kind::dependsOnTime))
+                .thenComparingInt(it -> -it.outcome().signature().size())
+                .thenComparing(it -> !it.subject().isCell())
+                .thenComparing(it -> !it.isAtPoint())
+                .thenComparing(it -> it.subject().outage()))
+        .forEach(
+            it ->
+                items.add(
+                    new Item(
+                        keys.key(progress.site(it), it.outcome()), it.outcome(), Optional.of(it))));
+    for (Tally tally : progress.tallies()) {
+      tally
+          .outcome()
+          .filter(it -> tally.state() == State.FAILED && it.kind() == Outcome.Kind.FAILED)
+          .ifPresent(it -> items.add(new Item(keys.key(Site.of(tally), it), it, Optional.empty())));
+    }
+    Stream.concat(
+            progress.doubts().stream(),
+            cutOff.stream().map(it -> new Oddities.Doubt(Optional.empty(), it)))
+        .forEach(it -> items.add(new Item(keys.key(it), it.outcome(), Optional.empty())));
+    List<List<Item>> groups = new ArrayList<>();
+    for (Item item : items) {
+      groups.stream()
+          .filter(
+              group ->
+                  group.getFirst().covers(item)
+                      && keys.reason(group.getFirst().key()).equals(keys.reason(item.key())))
+          .findFirst()
+          .ifPresentOrElse(
+              group -> group.add(item), () -> groups.add(new ArrayList<>(List.of(item))));
+    }
+    findings = groups.stream().map(this::finding).toList();
+    review =
+        keys.file()
+            .review(
+                findings.stream().map(Finding::keys).toList(), keys.wasTried(progress, selection));
+  }
+
+  AcceptReview review() {
+    return review;
+  }
+
+  Tries tries(Suspicion finding) {
+    return Tries.of(finding, journal);
+  }
+
+  List<Finding> findings() {
+    return findings;
+  }
+
+  /** Returns a finding for each place, except for those with these outcomes. */
+  List<Finding> apartFrom(List<Outcome> outcomes) {
+    return items.stream()
+        .filter(
+            it ->
+                !outcomes.contains(it.outcome())
+                    && (it.suspicion().isPresent() || it.outcome().kind() != Outcome.Kind.FAILED))
+        .map(it -> finding(List.of(it)))
+        .toList();
+  }
+
+  /** Returns what one run has shown by itself. */
+  Finding of(Outcome outcome) {
+    Status status =
+        outcome.kind() == Outcome.Kind.BACK
+            ? Status.OK
+            : outcome.shows(Symptom.Kind::isWrongResult) ? Status.VIOLATION : Status.UNDECIDED;
+    return items.stream()
+        .filter(it -> it.outcome().equals(outcome))
+        .findFirst()
+        .map(it -> finding(List.of(it)))
+        .orElseGet(
+            () ->
+                new Finding(
+                    code(outcome),
+                    status,
+                    outcome.reason(),
+                    List.of(),
+                    evidence(outcome, outcome.notes().brief(), Optional.empty()),
+                    Optional.empty()));
+  }
+
+  private Finding finding(List<Item> alike) {
+    Item first = alike.getFirst();
+    Outcome outcome = first.outcome();
+    List<FindingKey> all = alike.stream().map(Item::key).distinct().toList();
+    Optional<String> accepted = keys.reason(first.key());
+    if (accepted.isPresent()) {
+      String places = Words.some(all.stream().map(FindingKey::place).distinct().toList());
+      return new Finding(
+          code(outcome),
+          Status.OK,
+          places + ": " + accepted.get() + " (" + outcome.reason() + ")",
+          all,
+          evidence(outcome, List.of(), first.suspicion()),
+          accepted);
+    }
+    List<String> brief = new ArrayList<>(outcome.notes().brief());
+    List<String> failures =
+        FindingKey.failures(List.of(first.key())).stream().filter(it -> it.contains(": ")).toList();
+    if (failures.size() > 1
+        && outcome.symptom().isPresent()
+        && !outcome.shows(Symptom.Kind.WRONG_RESULT::equals)) {
+      // The headline quotes only one.
+      failures.stream().limit(MAX_FAILURES).forEach(it -> brief.add("failure: " + it));
+      if (failures.size() > MAX_FAILURES) {
+        brief.add(
+            "and " + (failures.size() - MAX_FAILURES) + " more failures, which search.json lists");
+      }
+    }
+    return new Finding(
+        code(outcome),
+        first.suspicion().filter(Suspicion::isProven).isPresent()
+            ? Status.VIOLATION
+            : Status.UNDECIDED,
+        first
+            .suspicion()
+            .map(it -> it.reason() + (it.isProven() ? "" : " " + whyOpen(it)))
+            .orElse(names.in(outcome.reason())),
+        all,
+        evidence(outcome, brief, first.suspicion()),
+        accepted);
+  }
+
+  private static String code(Outcome outcome) {
+    return outcome.symptom().map(Symptom::code).orElse(outcome.kind().name());
+  }
+
+  private Finding.Evidence evidence(
+      Outcome outcome, List<String> brief, Optional<Suspicion> finding) {
+    Outcome.Run run = outcome.run();
+    if (finding.isEmpty()
+        && outcome.kind() != Outcome.Kind.FAILED
+        && outcome.kind() != Outcome.Kind.DOUBT) {
+      return new Finding.Evidence(brief, run.details(), run.command(), run.folder());
+    }
+    List<String> repeat =
+        finding
+            .map(it -> tries(it).lines(run.command(), names.in(it.subject().place())))
+            .orElse(Repeat.uncounted(run.command()));
+    return new Finding.Evidence(brief, run.details(), run.command(), run.folder(), repeat);
+  }
+
+  /** Returns a sentence with what a finding still lacks to be a violation. */
+  private String whyOpen(Suspicion finding) {
+    Proof proof = finding.proof();
+    if (proof.tries() == 0) {
+      return "This is not confirmed, because it has not been tried on a new cluster.";
+    }
+    if (proof.repeats() == 0) {
+      return "It did not show again on "
+          + Words.count(proof.tries(), "new cluster")
+          + "."
+          + (tries(finding).wasStarved()
+              ? " mqctl was short of processor time in its trial, so load may have caused it."
+              : "");
+    }
+    String again =
+        tries(finding).shown() > 1
+            ? "It happened again on a new cluster, but "
+            : "The system has failed on two clusters, in different ways, but ";
+    if (proof.isShort() && proof.watchedMillis() == 0) {
+      return again + "no cluster has had the full time to recover.";
+    }
+    return again
+        + (proof.controlMillis() > 0 && finding.mayBeChance()
+            ? "a flaky test could also fail that often."
+            : "a run without faults has yet to pass, for comparison.");
+  }
+}

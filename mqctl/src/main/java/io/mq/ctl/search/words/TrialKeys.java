@@ -1,0 +1,151 @@
+package io.mq.ctl.search.words;
+
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.search.judge.Ledger.State;
+import io.mq.ctl.search.judge.Ledger.Tally;
+import io.mq.ctl.search.judge.Oddities;
+import io.mq.ctl.search.judge.Site;
+import io.mq.ctl.search.loop.Progress;
+import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.Layout;
+import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Selection;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.finding.AcceptedEntry;
+import io.mq.ctl.support.finding.AcceptedFindings;
+import io.mq.ctl.support.finding.FindingKey;
+import io.mq.shared.text.Suggestions;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Names the findings and doubts of a search as the entries of a team's file do. */
+public record TrialKeys(AcceptedFindings file, Layout layout) {
+
+  private static final String BEFORE = " before ";
+  private static final Pattern CELL = Pattern.compile("([^ :]+):([^ ]+)");
+  private static final List<String> ROLES = List.of("leader", "follower");
+
+  /**
+   * Checks the places of the entries.
+   *
+   * @throws ClusterException if one names no outage
+   */
+  public TrialKeys {
+    List<String> outages = Outage.ofTable().stream().map(Outage::word).toList();
+    for (AcceptedEntry entry : file.entries()) {
+      Matcher cell = CELL.matcher(entry.place());
+      String start = file.file() + ", line " + entry.line() + ": ";
+      if (cell.matches() && !outages.contains(cell.group(2))) {
+        throw ClusterException.usage(
+            start
+                + "there is no outage \""
+                + cell.group(2)
+                + '"'
+                + Suggestions.ending(Suggestions.of(cell.group(2), outages)));
+      }
+      if (!cell.matches() && !entry.place().matches(".*[^:] .*")) {
+        throw ClusterException.usage(
+            start
+                + "expected a cell such as db:failover, or a point; got \""
+                + entry.place()
+                + "\".");
+      }
+    }
+  }
+
+  /** Returns a text that changes with the findings that the entries name. */
+  public String digest() {
+    return Integer.toHexString(
+        file.entries().stream().map(it -> List.of(it.place(), it.failures())).toList().hashCode());
+  }
+
+  public boolean accepts(Site site, Outcome outcome) {
+    return !file.entries().isEmpty() && reason(key(site, outcome)).isPresent();
+  }
+
+  Optional<String> reason(FindingKey key) {
+    return file.reason(key);
+  }
+
+  FindingKey key(Site site, Outcome outcome) {
+    return new FindingKey(place(site), outcome.signature());
+  }
+
+  FindingKey key(Oddities.Doubt doubt) {
+    return new FindingKey(
+        doubt.site().map(this::place).orElse(AcceptedEntry.ANY_TRIAL), doubt.outcome().signature());
+  }
+
+  private String place(Site site) {
+    if (site.point().isEmpty()) {
+      return withGroup(Attempt.firstKey(site.attempt()));
+    }
+    String[] point = site.point().split(":", 2);
+    return (point[0].isEmpty() ? "" : point[0] + ":")
+        + site.outage().word()
+        + BEFORE
+        + point[1].replace("|start", " (starting)").replace("|long", " (catching up)");
+  }
+
+  /** Any of its replicas may stand for a service. */
+  private String withGroup(String attempt) {
+    return layout.services().stream()
+        .filter(it -> it.isContainer() && attempt.startsWith(it.name() + ":"))
+        .findFirst()
+        .map(it -> it.group() + attempt.substring(it.name().length()))
+        .orElse(attempt);
+  }
+
+  /** Returns a test of whether the finding of an entry has had its chance to show. */
+  Predicate<AcceptedEntry> wasTried(Progress progress, Selection selection) {
+    Set<String> open =
+        progress.open().stream()
+            .map(it -> place(new Site(it.key(), it.point(), it.outage())))
+            .collect(Collectors.toSet());
+    Set<String> struck =
+        Stream.concat(
+                progress.tallies().stream().filter(TrialKeys::hasActed).map(Site::of),
+                progress.allFindings().stream().map(progress::site))
+            .map(this::place)
+            .collect(Collectors.toSet());
+    boolean isWhole =
+        progress.isFinished()
+            && progress.obstacle().isEmpty()
+            && selection.equals(new Selection(List.of(), List.of()));
+    boolean hasSeenAllPoints = isWhole && progress.seeksPoints() && progress.notAimed().isEmpty();
+    return entry ->
+        lacksService(entry)
+            || (struck.contains(entry.place()) && !open.contains(entry.place()))
+            || (isWhole && entry.place().equals(AcceptedEntry.ANY_TRIAL))
+            || (hasSeenAllPoints && lacksPoint(entry, progress));
+  }
+
+  /** The fix of a bug often removes its point. */
+  private static boolean lacksPoint(AcceptedEntry entry, Progress progress) {
+    return entry.place().contains(BEFORE)
+        && progress.catalog().points().stream()
+            .noneMatch(it -> entry.place().contains(BEFORE + it.point().name()));
+  }
+
+  private static boolean hasActed(Tally tally) {
+    return tally.state() == State.FAILED
+        || (tally.state() == State.PASSED
+            && tally.outcome().filter(it -> it.kind() == Outcome.Kind.IDLE).isEmpty());
+  }
+
+  /** No search of this system can ever match such an entry. */
+  private boolean lacksService(AcceptedEntry entry) {
+    Matcher cell = CELL.matcher(entry.place());
+    return cell.lookingAt()
+        && !ROLES.contains(cell.group(1))
+        && layout.services().stream()
+            .map(it -> it.isContainer() ? it.group() : it.name())
+            .noneMatch(cell.group(1)::equals);
+  }
+}

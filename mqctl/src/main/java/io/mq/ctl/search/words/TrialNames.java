@@ -1,0 +1,82 @@
+package io.mq.ctl.search.words;
+
+import io.mq.ctl.chaos.events.Cued;
+import io.mq.ctl.search.judge.Round;
+import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.Layout;
+import io.mq.ctl.search.model.Service;
+import io.mq.ctl.search.model.Task;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+
+/** Names the jobs of a search, for people and for their folders. */
+public final class TrialNames {
+  private TrialNames() {}
+
+  /** Returns the name of a job, for its folder. */
+  public static String ofFolder(Task task) {
+    return switch (task) {
+      case Task.Start _, Task.Baseline _ -> "learn";
+      case Task.Pair _ -> "pair";
+      case Task.Repeat _ -> "repeat";
+      case Task.Watch _ -> "watch";
+      case Task.Control _ -> "control";
+      case Task.Try it -> {
+        Attempt first = it.attempts().getFirst();
+        if (it.attempts().size() > 1) {
+          yield "round";
+        }
+        yield first.isCell() || first.isStorm()
+            ? first.place().replaceAll("[: ]", "-")
+            : first.outage().word();
+      }
+    };
+  }
+
+  /** Returns the name of a job that has not ended, such as {@code db:kill}. */
+  public static String of(Task task, Layout layout) {
+    List<Attempt> attempts = task.attempts();
+    String what =
+        Set.copyOf(attempts).size() == 1
+            ? place(attempts.getFirst(), attempts.getFirst().nodes(), 1, layout)
+            : "a round of " + attempts.size() + " trials";
+    return switch (task) {
+      case Task.Start _ -> "the start of a cluster";
+      case Task.Baseline _, Task.Pair _, Task.Control _ -> "a run without faults";
+      case Task.Watch _ -> "a longer wait for a recovery";
+      case Task.Try _ -> what;
+      case Task.Repeat _ -> what + " on a new cluster";
+    };
+  }
+
+  /**
+   * Returns the name of the only attempt of a run, with the node and the faults that it really had.
+   */
+  static String of(Round round, Layout layout) {
+    Attempt attempt = round.attempts().getFirst();
+    // It may have waited for whichever node came to the point.
+    List<String> nodes =
+        round.result().faults().begun().stream()
+            .filter(it -> it.index() == attempt.aimed())
+            .findFirst()
+            .map(Cued.FaultBegun::nodes)
+            .orElse(attempt.nodes());
+    return place(attempt, nodes, round.result().faults().timesOfLast(), layout);
+  }
+
+  private static String place(Attempt attempt, List<String> nodes, int strikes, Layout layout) {
+    String place = attempt.place() + attempt.manner(strikes);
+    if (attempt.aimed() >= 0) {
+      return String.join(" or ", nodes.stream().map(it -> layout.service(it).name()).toList())
+          + ": "
+          + place.replace(" to n*", "");
+    }
+    for (Service each : attempt.isCell() ? List.<Service>of() : layout.services()) {
+      place =
+          place.replaceAll(
+              "(?<= )" + each.node() + "(?=,|$)", Matcher.quoteReplacement(each.name()));
+    }
+    return place;
+  }
+}

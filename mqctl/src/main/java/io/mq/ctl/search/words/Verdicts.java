@@ -1,0 +1,149 @@
+package io.mq.ctl.search.words;
+
+import io.mq.ctl.search.judge.Suspicion;
+import io.mq.ctl.search.loop.Cell;
+import io.mq.ctl.search.loop.Progress;
+import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.Layout;
+import io.mq.ctl.search.model.Options;
+import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.support.finding.Finding;
+import io.mq.ctl.support.finding.FindingKey;
+import io.mq.ctl.support.finding.Status;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides the verdict of a search, and words it.
+ *
+ * @param summary all of it but its entries and its remarks, which come from here
+ */
+record Verdicts(Summary summary, Progress progress, Options options) {
+  /** Returns the verdict of the search first, and then all else that is not well. */
+  List<Finding> entries() {
+    List<Finding> entries = new ArrayList<>();
+    progress.obstacle().map(summary.triage::of).ifPresent(entries::add);
+    if (!summary.isFinished) {
+      List<String> left = summary.left.list();
+      entries.add(
+          Finding.of(
+              Summary.UNFINISHED,
+              Status.UNDECIDED,
+              summary.outages.soFar()
+                  + summary.ending
+                  + summary.left.time().map(it -> ", for " + it + ".").orElse(".")
+                  + (left.isEmpty() ? "" : " Left: " + Words.some(left) + ".")
+                  + summary.coverage.map(it -> " " + it.sentence()).orElse("")));
+    }
+    if (!progress.formerFailures().isEmpty()) {
+      entries.add(
+          Finding.of(
+              "NOT_RETRIED",
+              Status.UNDECIDED,
+              "These failed before the last change, and have not been tried since: "
+                  + Words.some(
+                      progress.formerFailures().stream().map(Attempt::place).distinct().toList())
+                  + "."));
+    }
+    summary.triage.findings().stream().filter(it -> it.accepted().isEmpty()).forEach(entries::add);
+    if (!areNotAimedAccepted() && progress.findings().stream().noneMatch(Suspicion::isProven)) {
+      summary.coverage.flatMap(Coverage::notAimed).ifPresent(it -> entries.add(untested(it)));
+    }
+    entries.sort(Comparator.comparing(entry -> entry.status() != Status.VIOLATION));
+    if (!entries.isEmpty()) {
+      return List.copyOf(entries);
+    }
+    Finding good = ofGoodTable();
+    return List.of(
+        good.status() == Status.OK && progress.layout().load() == Layout.Load.TESTS
+            ? ok(good.reason() + " " + summary.failures.questions())
+            : good);
+  }
+
+  /** Returns a note on the outages that were not aimed at points, if they are accepted to fail. */
+  Optional<String> acceptedGap() {
+    return areNotAimedAccepted() ? summary.coverage.flatMap(Coverage::notAimed) : Optional.empty();
+  }
+
+  private boolean areNotAimedAccepted() {
+    List<String> places = acceptedPlaces();
+    return progress.notAimed().stream()
+        .allMatch(
+            it -> places.stream().anyMatch(place -> place.endsWith(":" + it.unaimed().word())));
+  }
+
+  private List<String> acceptedPlaces() {
+    return summary.triage.review().accepted().stream().map(FindingKey::place).distinct().toList();
+  }
+
+  private Finding ofGoodTable() {
+    StormReport storms = summary.storms;
+    int back = summary.outages.back().size();
+    long failed = summary.outages.accepted();
+    List<String> idle =
+        summary.cells.stream()
+            .filter(it -> it.is(Outcome.Kind.IDLE) && !progress.unreached().contains(it.service()))
+            .filter(it -> back == 0 || it.outage().status().isEmpty())
+            .map(Cell::name)
+            .toList();
+    String accepted =
+        acceptedPlaces().isEmpty() ? "" : " Accepted: " + Words.some(acceptedPlaces()) + ".";
+    String points =
+        (storms.sentence().orElse("")
+                + " "
+                + summary.coverage.map(Coverage::sentence).orElseGet(this::whyNoPoints))
+            .strip();
+    if (back == 0 && failed > 0) {
+      return ok(("Only what is accepted went wrong." + accepted + " " + points).strip());
+    }
+    if (back == 0 && !progress.unreached().isEmpty()) {
+      return untested(summary.blindSpots.getFirst());
+    }
+    if (back == 0 && (summary.coverage.isPresent() || !storms.isEmpty())) {
+      return storms.hasReachedAny() || summary.coverage.filter(Coverage::hasTried).isPresent()
+          ? ok(points + accepted)
+          : untested(points + accepted);
+    }
+    if (back == 0) {
+      return untested(
+          summary.cells.isEmpty()
+              ? "Storms need nodes that report one leader."
+              : "No fault had anything to act on: " + Words.some(idle) + ".");
+    }
+    return ok(
+        "The system came back from %s, %s%s"
+                .formatted(
+                    faults(back, failed),
+                    summary.outages.within(),
+                    idle.isEmpty() ? "" : " These had nothing to act on: " + Words.some(idle) + ".")
+            + accepted
+            + (progress.unreached().isEmpty() ? "" : " " + summary.blindSpots.getFirst())
+            + (points.isEmpty() ? "" : " " + points));
+  }
+
+  private String whyNoPoints() {
+    if (!options.selection().hasPoints() || progress.seeksPoints()) {
+      return "";
+    }
+    return progress.passesOnce()
+        ? "Points need tests that can run again, and were not tried."
+        : "Points need sandbox: true in a cluster file, and were not tried.";
+  }
+
+  static Finding ok(String reason) {
+    return Finding.of(Status.OK.name(), Status.OK, reason);
+  }
+
+  static Finding untested(String reason) {
+    return Finding.of("UNTESTED", Status.UNDECIDED, reason);
+  }
+
+  private static String faults(int back, long accepted) {
+    if (accepted > 0) {
+      return back + " of " + (back + accepted) + " faults";
+    }
+    return back == 1 ? "the fault" : "all " + back + " faults";
+  }
+}

@@ -1,0 +1,210 @@
+package io.mq.ctl.search.drive;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.chaos.drive.system.Need;
+import io.mq.ctl.chaos.drive.system.Offers;
+import io.mq.ctl.chaos.drive.system.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.os.point.Point;
+import io.mq.ctl.search.loop.Cell;
+import io.mq.ctl.search.loop.Loop;
+import io.mq.ctl.search.loop.Saved;
+import io.mq.ctl.search.model.FaultVariant;
+import io.mq.ctl.search.model.Layout;
+import io.mq.ctl.search.model.Move;
+import io.mq.ctl.search.model.Options;
+import io.mq.ctl.search.model.Selection;
+import io.mq.ctl.search.model.Service;
+import io.mq.ctl.search.order.Lanes;
+import io.mq.ctl.support.ClusterException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Which cells a search has. */
+class GridTest {
+
+  private static final Offers PLAIN = Offers.of(Need.PROCESSES, Need.PAUSE, Need.NETWORK);
+  private static final Offers SANDBOX = PLAIN.with(Need.SANDBOX, Need.DISKS);
+  private static final Set<Outage> WITHOUT_DISK =
+      Stream.of(Outage.values()).filter(it -> !it.needsDisk()).collect(Collectors.toSet());
+  private static final List<Service> NODES =
+      List.of(
+          new Service("n1", "db", "db", "db", true, Set.of(Outage.values()), false),
+          new Service("n2", "web-1", "web", "web-1", true, WITHOUT_DISK, false),
+          new Service("n3", "web-2", "web", "web-2", true, WITHOUT_DISK, false));
+
+  private static Grid grid(int nodes, Offers offers, boolean keepsData) {
+    return Grid.of(
+        new Nodes(NODES.subList(0, nodes), false, true),
+        new Traits(nodes, offers, keepsData),
+        Layout.Load.TESTS,
+        false);
+  }
+
+  private static String cells(Grid grid, String only, String skip) {
+    Selection selection = grid.check(new Selection(words(only), words(skip)));
+    Options options = new Options(selection, 0, 0, 1, 0, 0, false);
+    return new Loop(grid.layout(), options, new Lanes.Capacity(1, true), Saved.START)
+        .progress().cells().stream()
+            .sorted(Comparator.comparing(Cell::outage))
+            .map(Cell::name)
+            .collect(Collectors.joining(" "));
+  }
+
+  private static List<String> words(String text) {
+    return text.isEmpty() ? List.of() : List.of(text.split(",", -1));
+  }
+
+  @Test
+  void options_choose_services_faults_and_single_cells() {
+    Grid grid = grid(3, SANDBOX, true);
+
+    assertEquals("web-1:kill web-2:kill", cells(grid, "web,kill", ""));
+    assertEquals("db:kill web-2:slow", cells(grid, "db,kill,web-2:slow", ""));
+    assertEquals("db:kill web-2:kill db:slow", cells(grid, "kill,db:slow", "web-1"));
+    assertEquals("db:pause", cells(grid, "kill,pause", "web,db:kill"));
+  }
+
+  @Test
+  void a_name_that_matches_nothing_is_refused_with_the_known_ones() {
+    Grid grid = grid(3, SANDBOX, true);
+
+    for (String wrong : List.of("dB", "db:explode", "kill:db", ":", "db,")) {
+      String message =
+          assertThrows(ClusterException.class, () -> cells(grid, "", wrong)).getMessage();
+      assertTrue(message.startsWith("--skip takes a service (db, web, web-1, web-2)"), message);
+    }
+    assertThrows(ClusterException.class, () -> cells(grid, "web:power-loss", ""));
+  }
+
+  @Test
+  void a_wrong_fault_gets_the_nearest_outage_that_fits() {
+    Grid plain = grid(3, PLAIN, true);
+
+    for (String wrong : List.of("split", "db:disconect", "vansh", "failover", "hang", "lag")) {
+      String message =
+          assertThrows(ClusterException.class, () -> cells(plain, wrong, "")).getMessage();
+      String suggested = message.replaceAll(".*[Dd]id you mean |\\?$", "");
+      assertTrue(cells(plain, suggested, "").contains("db:" + suggested), message);
+    }
+  }
+
+  @Test
+  void names_of_points_choose_among_points_and_leave_out_the_table() {
+    List<Service> services = grid(3, SANDBOX, true).layout().services();
+    Point sync = Point.named("sync wal/#.log after write");
+    Selection chosen = new Selection(words("sync wal/*"), words("kill before sync *,web"));
+
+    assertEquals("", cells(grid(3, SANDBOX, true), "sync wal/*", ""));
+    assertTrue(chosen.includes(services.getFirst(), Outage.DISK_FAIL, sync));
+    assertFalse(chosen.includes(services.getFirst(), Outage.KILL, sync));
+    assertFalse(chosen.includes(services.getLast(), Outage.DISK_FAIL, sync));
+    assertFalse(
+        chosen.includes(services.getFirst(), Outage.PAUSE, Point.named("sync . after rename")));
+    assertFalse(new Selection(words("db:kill"), words("")).hasPoints());
+    assertThrows(ClusterException.class, () -> cells(grid(3, SANDBOX, true), "fsync log", ""));
+  }
+
+  @Test
+  void only_the_faults_that_fit_are_tried() {
+    assertEquals("db:power-loss", cells(grid(3, SANDBOX, true), "power-loss", ""));
+    assertEquals("db:kill db:restart db:pause", cells(grid(1, PLAIN, true), "", ""));
+    assertEquals("db:pause", cells(grid(1, PLAIN, false), "", ""));
+  }
+
+  @Test
+  void a_service_is_cut_off_from_the_other_services_and_from_the_tests() {
+    Move cell = cell(Outage.CUT_OFF, "db");
+
+    assertEquals(List.of("isolate db", "client-cut db"), faults(grid(3, SANDBOX, true), cell));
+    assertEquals(List.of("client-cut db"), faults(grid(1, SANDBOX, true), cell));
+    assertEquals(List.of("isolate db"), faults(grid(3, PLAIN, true), cell));
+  }
+
+  @Test
+  void a_reset_lets_requests_in_so_that_a_waiting_consumer_meets_it() {
+    assertEquals(
+        List.of("reset db {direction=out}", "lost-reply db"),
+        faults(grid(3, SANDBOX, true), cell(Outage.RESET, "db")));
+  }
+
+  @Test
+  void all_faults_of_a_cell_hit_the_node_that_led_when_the_first_began() {
+    Grid.Plan plan =
+        grid(3, SANDBOX, true)
+            .plan(List.of(cell(Outage.CUT_OFF, "leader"), cell(Outage.KILL, "db")), 0, 0);
+
+    assertEquals(
+        List.of("isolate leader", "client-cut same", "kill db"),
+        plan.schedule().faults().stream()
+            .map(fault -> fault.name() + " " + fault.nodes())
+            .toList());
+    assertEquals(List.of(0, 0, 1), plan.moves());
+  }
+
+  @Test
+  void the_form_of_a_disk_error_reaches_its_fault() {
+    assertFalse(failedSync(FaultVariant.DROPS_BYTES).contains("cached"));
+    assertTrue(failedSync(FaultVariant.KEEPS_BYTES).contains("bytes=cached"));
+  }
+
+  private static String failedSync(FaultVariant manner) {
+    Move.Aim aim = new Move.Aim("sync log", 1, 0, 1_000, manner);
+    Move move =
+        new Move(
+            Outage.DISK_FAIL,
+            "db",
+            false,
+            0,
+            Optional.of(aim),
+            50,
+            Move.Form.PLAIN,
+            Optional.empty(),
+            Optional.empty());
+    return faults(grid(1, SANDBOX, true), move).getFirst();
+  }
+
+  private static Move cell(Outage outage, String nodes) {
+    return new Move(
+        outage,
+        nodes,
+        false,
+        100,
+        Optional.empty(),
+        3_000,
+        Move.Form.WHOLE,
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  private static List<String> faults(Grid grid, Move move) {
+    return grid.plan(List.of(move), 0, 0).schedule().faults().stream()
+        .map(PlannedFault::describe)
+        .toList();
+  }
+
+  @Test
+  void only_and_skip_take_the_names_of_schedules_unless_a_service_has_that_name() {
+    List<Service> services =
+        List.of(new Service("n1", "delay", "delay", "n1", true, Set.of(), false));
+    Selection typed =
+        new Selection(
+            List.of("isolate", "delay", "delay:terminate", "failed-sync before sync *"),
+            List.of("restart", "long-cut", "client-delay"));
+    assertEquals(
+        new Selection(
+            List.of("cut-off", "delay", "delay:restart", "disk-fail before sync *"),
+            List.of("restart", "long-cut", "slow")),
+        typed.among(services, Grid::outageWith));
+  }
+}

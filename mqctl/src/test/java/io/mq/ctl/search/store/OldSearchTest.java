@@ -1,0 +1,76 @@
+package io.mq.ctl.search.store;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.mq.ctl.search.Model;
+import io.mq.ctl.search.judge.Oddities;
+import io.mq.ctl.search.judge.Oddities.Standing;
+import io.mq.ctl.search.model.Outcome;
+import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonObject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A question that got lost in the conversion would let an old search end as OK. */
+class OldSearchTest {
+
+  private static final String OUTCOME =
+      """
+      {"kind": "DOUBT", "text": "doubt", "reason": "In the trial kill of n1, the test failed.",
+       "run": {"folder": "trial", "command": "repeat", "details": ["got 2"]}}
+      """;
+
+  @TempDir Path folder;
+
+  private List<Oddities.Seen> read(String oddities) throws IOException {
+    try (InputStream in = OldSearchTest.class.getResourceAsStream("0.6-points.json")) {
+      JsonObject state = Json.parse(in.readAllBytes());
+      state.object("search").fields().put("oddities", Json.parseAny(oddities));
+      Model model = new Model("bank", 150).nodes(1);
+      return OldSearch.read(Json.write(state.fields()), folder, model.layout()).oddities().seen();
+    }
+  }
+
+  private static void assertIsTheQuestion(Oddities.Seen seen) {
+    assertEquals(Standing.UNEXPLAINED, seen.standing());
+    assertEquals("kill of n1", seen.place());
+    Outcome doubt = seen.doubts().getFirst().outcome();
+    assertEquals("In the trial kill of n1, the test failed.", doubt.reason());
+    assertEquals(List.of("got 2"), doubt.notes().brief());
+  }
+
+  @Test
+  void a_question_of_release_0_7_stays_one() throws IOException {
+    List<Oddities.Seen> seen =
+        read(
+            """
+            {"usual": ["refused"], "odd": [{"cause": "got #", "outcome": %s}]}
+            """
+                .formatted(OUTCOME));
+
+    assertEquals(1, seen.size());
+    assertIsTheQuestion(seen.getFirst());
+  }
+
+  @Test
+  void a_question_of_release_0_8_stays_one_and_what_it_explained_is_not_judged()
+      throws IOException {
+    List<Oddities.Seen> seen =
+        read(
+            """
+            {"seen": [
+              {"failure": %1$s, "standing": "UNEXPLAINED", "place": "kill of n1", "outcome": %2$s},
+              {"failure": %1$s, "standing": "EXPLAINED", "place": "pause of n1"}]}
+            """
+                .formatted(
+                    "{\"quote\": \"got 2\", \"sign\": \"ANSWERED\", \"absence\": \"NONE\"}",
+                    OUTCOME));
+
+    assertIsTheQuestion(seen.getFirst());
+    assertEquals(Standing.SHOWN, seen.getLast().standing());
+  }
+}
