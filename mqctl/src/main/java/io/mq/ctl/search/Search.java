@@ -99,7 +99,7 @@ public final class Search implements AutoCloseable {
    * Begins a search, or continues the unfinished one of the same command and files.
    *
    * @param choices of a temporary system, without faults
-   * @throws ClusterException if the settings are wrong, or the first cluster does not start
+   * @throws ClusterException if the settings are wrong
    */
   public static SearchResult run(
       ChaosLauncher launcher,
@@ -235,9 +235,10 @@ public final class Search implements AutoCloseable {
         Observations.FailedStart start = folder.keep(problem.getMessage(), job.isSupervised());
         if (!loop.notStarted(job, start, report.millis())) {
           if (loop.progress().pace().isEmpty()) {
-            narrator.says(
-                "The error below is also in " + folder.path().resolve(start.file()) + ".");
-            throw problem;
+            if (problem.kind() == ClusterException.Kind.USAGE) {
+              throw problem;
+            }
+            narrator.cannotStart(problem.getMessage());
           }
           return Optional.of("A cluster failed (" + start.problem() + ")");
         }

@@ -75,6 +75,6 @@ class SuiteAndServicesIT {
         search(2, "[ $1 = n1 ] || while sleep 0.3; do " + ASK + "; done &", "n1:kill,n2:kill", ASK);
 
     assertEquals(0, search.status(), search.toString());
-    assertTrue(search.out().contains("No test reaches n2"), search.toString());
+    assertTrue(search.out().contains("seen no test reach n2"), search.toString());
   }
 }

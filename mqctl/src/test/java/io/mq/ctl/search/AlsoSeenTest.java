@@ -9,10 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.judge.RaftCoverage;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.drive.SideEvidence;
 import io.mq.ctl.search.loop.Observations;
+import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.NodeError;
 import io.mq.ctl.search.model.Observed;
 import io.mq.ctl.search.model.Outcome;
@@ -72,6 +74,19 @@ class AlsoSeenTest {
         1,
         isWithoutFault,
         "run/logs/n2.log");
+  }
+
+  @Test
+  void an_error_that_only_reports_the_injected_fault_is_left_out() {
+    List<Move> fullDisk = List.of(Move.after(0, Outage.DISK_FULL, "db", 0));
+    List<Move> kill = List.of(Move.after(0, Outage.KILL, "db", 0));
+    List<String> noSpace = List.of("ERROR cannot save", "Caused by: No space left on device");
+
+    assertTrue(NodeError.isInjected(noSpace, fullDisk));
+    assertTrue(NodeError.isInjected(List.of("Error: connect ECONNREFUSED"), kill));
+    assertFalse(NodeError.isInjected(noSpace, kill));
+    assertFalse(NodeError.isInjected(List.of("NullPointerException"), fullDisk));
+    assertFalse(NodeError.isInjected(List.of("Error: connect ECONNREFUSED"), List.of()));
   }
 
   @Test

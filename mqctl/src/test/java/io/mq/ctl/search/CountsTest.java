@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Each count and sentence of a search agrees with the runs that it has made. */
@@ -56,6 +57,59 @@ class CountsTest {
         result.faults().haveActed()
             ? (left.size() > 1 ? left.remove() : left.element()).apply(result)
             : result;
+  }
+
+  @Test
+  void a_finding_of_several_trials_is_never_said_to_have_shown_once() {
+    SimulatedSearch search =
+        search(soundShop(), "db,kill,restart,pause", "points")
+            .distorting(inTurn(it -> failing(it, Symptom.Kind.WRONG_RESULT, "LOST")))
+            .call(HOURS);
+
+    assertTrue(screen(search).contains("tries (db:kill), and in 2 other trials"), screen(search));
+  }
+
+  @Test
+  void the_progress_counts_down_the_trials_that_the_result_calls_left() {
+    List<String> lines = new ArrayList<>();
+    SimulatedSearch search = search(soundShop(), "", "points").narrating(lines::add).call(HOURS);
+
+    List<Integer> left =
+        lines.stream()
+            .filter(it -> it.matches("\\[\\d+ outage trials? left.*"))
+            .map(it -> Integer.parseInt(it.substring(1, it.indexOf(' '))))
+            .toList();
+    long trials = search.jobs.stream().filter(it -> !it.job().task().attempts().isEmpty()).count();
+    assertEquals(IntStream.range(0, (int) trials).boxed().toList().reversed(), left);
+  }
+
+  @Test
+  void the_simplest_trial_tells_a_finding_although_it_came_later() {
+    SimulatedSearch search =
+        search(soundShop(), "db,kill,pause", "points")
+            .rewriting(
+                (script, it) -> {
+                  if (!it.faults().haveActed()) {
+                    return it;
+                  }
+                  Result lost = failing(it, Symptom.Kind.WRONG_RESULT, "LOST");
+                  return script.moves().getFirst().outage().stopsNodes()
+                      ? lost
+                      : beforeAnyFault(lost);
+                })
+            .call(HOURS);
+
+    assertEquals("VIOLATION No fault needed.", search.verdict());
+  }
+
+  private static Result beforeAnyFault(Result result) {
+    Outcome old = result.outcome();
+    Outcome.Notes notes = new Outcome.Notes(List.of(), "", false, List.of(), List.of(), true);
+    Outcome.Run run =
+        new Outcome.Run(
+            old.run().folder(), "", List.of(), List.of(), List.of(), Optional.empty(), notes);
+    return result.with(
+        new Outcome(old.kind(), old.symptom(), old.text(), "No fault needed.", run, 0, 0));
   }
 
   @Test

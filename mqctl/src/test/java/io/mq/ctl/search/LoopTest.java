@@ -444,7 +444,9 @@ class LoopTest {
             .narrating(lines::add)
             .call(HOURS);
 
-    assertTrue(lines.contains("[1/2] db:kill: KEEPS_FAILING? (to be confirmed)"), lines.toString());
+    assertTrue(
+        lines.contains("[1 outage trial left] db:kill: KEEPS_FAILING? (to be confirmed)"),
+        lines.toString());
     assertEquals(1, lines.stream().filter(it -> it.contains("VIOLATION")).count());
     assertEquals(1, search.result().entries().size());
   }

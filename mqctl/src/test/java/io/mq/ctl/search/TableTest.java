@@ -112,10 +112,24 @@ class TableTest {
     assertTrue(
         search
             .verdict()
-            .startsWith("OK The system came back from the fault, within 2 s. No test reaches web,"),
+            .startsWith(
+                "OK The system came back from the fault, within 2 s. mqctl has seen no test reach"
+                    + " web,"),
         search.verdict());
     assertEquals(3, search.result().blindSpots().size());
     assertEquals(Status.UNDECIDED, search(model, "web:kill", "").call(HOURS).status());
+  }
+
+  @Test
+  void a_service_whose_outage_fails_the_tests_is_not_said_to_be_out_of_their_reach() {
+    Topology unseen =
+        new Topology(List.of(), List.of("n1"), List.of(), List.of(), false, List.of(), List.of());
+    Model model = shop(Effect.DAMAGE, (hit, _, _) -> hit.stops()).with(it -> it.topology = unseen);
+
+    SimulatedSearch search = search(model, "db:kill", "").call(HOURS);
+
+    assertEquals(Status.VIOLATION, search.status());
+    assertEquals(List.of(), search.result().blindSpots());
   }
 
   @Test
@@ -134,7 +148,8 @@ class TableTest {
     assertEquals(List.of("web", "BACK"), column(missed, 1));
     assertEquals(List.of(), missed.result().blindSpots());
     assertEquals(List.of("web", "no test"), column(notMissed, 1));
-    assertTrue(notMissed.verdict().contains("No test reaches web,"), notMissed.verdict());
+    assertTrue(
+        notMissed.verdict().contains("mqctl has seen no test reach web,"), notMissed.verdict());
   }
 
   @Test

@@ -23,9 +23,14 @@ public final class Repeat {
    * @param trial the name of the trial, as {@code --only} takes it
    * @param tries on new clusters, after that trial
    * @param repeats how many of them have shown it
+   * @param others how many other trials have shown it
    */
-  public static List<String> ofSearch(String command, String trial, int tries, int repeats) {
-    String shown = shown(repeats + 1, tries + 1) + " (" + trial + ")";
+  public static List<String> ofSearch(
+      String command, String trial, int tries, int repeats, long others) {
+    String own =
+        tries == 0 && others > 0 ? "It has shown in the only try" : shown(repeats + 1, tries + 1);
+    String more = ", and in " + others + (others == 1 ? " other trial" : " other trials");
+    String shown = own + " (" + trial + ")" + (others == 0 ? "" : more);
     return lines(command, shown, repeats == tries && tries + 1 >= RELIABLE);
   }
 

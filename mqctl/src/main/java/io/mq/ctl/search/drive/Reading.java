@@ -153,7 +153,7 @@ public final class Reading {
             ended,
             empty,
             Reach.of(evidence, layout)),
-        new SideEvidence(facts).read(outcome.symptom().isPresent()));
+        new SideEvidence(facts, moves).read(outcome.symptom().isPresent()));
   }
 
   /** A server may talk long before it serves, if only to say that it is starting. */
@@ -465,7 +465,11 @@ public final class Reading {
                 slowWait,
                 !warnings().isEmpty(),
                 verdict.errors().lasting(),
-                facts.evidence().all(Cued.Stormed.class)));
+                facts.evidence().all(Cued.Stormed.class),
+                verdict
+                    .accusation()
+                    .filter(it -> it.headline().occasion() == Occasion.Plain.NO_FAULT)
+                    .isPresent()));
     return new Outcome(kind, verdict.symptom(), text, reason, run, failures(), backMillis);
   }
 

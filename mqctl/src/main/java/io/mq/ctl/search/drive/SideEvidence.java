@@ -9,6 +9,7 @@ import io.mq.ctl.chaos.store.TimedLogs;
 import io.mq.ctl.chaos.words.FaultSpan;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
+import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.NodeError;
 import io.mq.ctl.search.model.Observed;
 import io.mq.ctl.support.Excerpt;
@@ -29,7 +30,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Reads from the folder of a run what it has shown beside its verdict; see {@link Observed}. */
-public record SideEvidence(Facts facts) {
+public record SideEvidence(Facts facts, List<Move> moves) {
   /** A healthy replica that has been away needs a few seconds, and the polls add one. */
   private static final long LONG_LAG_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -51,7 +52,7 @@ public record SideEvidence(Facts facts) {
     List<FaultSpan> faults =
         FaultSpan.of(facts.history().history().faults(), facts.faults(), facts.evidence());
     return new Observed(
-        isViolation ? List.of() : errors(faults),
+        isViolation ? List.of() : errors(),
         lags(
             polls(), (from, to) -> faults.stream().anyMatch(it -> it.overlaps(from, to)), folder()),
         silence(faults),
@@ -68,14 +69,14 @@ public record SideEvidence(Facts facts) {
     return facts.folder().path().getFileName().toString();
   }
 
-  private List<NodeError> errors(List<FaultSpan> faults) throws IOException {
-    long unharmedNanos =
-        facts.evidence().last(Course.EarlierFaults.class).isPresent()
-            ? Long.MIN_VALUE
-            : faults.stream().mapToLong(FaultSpan::fromNanos).min().orElse(Long.MAX_VALUE);
+  private List<NodeError> errors() throws IOException {
+    // The record of a fault does not bound its effects: a late start stops nodes before it begins.
+    boolean isUnharmed =
+        moves.isEmpty() && facts.evidence().last(Course.EarlierFaults.class).isEmpty();
     Map<String, List<LoggedError>> byKind =
         TimedLogs.read(facts.folder()).values().stream()
             .flatMap(log -> LoggedError.all(log).stream())
+            .filter(error -> !NodeError.isInjected(error.messages(), moves))
             .sorted(Comparator.comparingLong(LoggedError::nanos))
             .collect(
                 Collectors.groupingBy(LoggedError::kind, LinkedHashMap::new, Collectors.toList()));
@@ -93,7 +94,7 @@ public record SideEvidence(Facts facts) {
                   alike.stream().map(LoggedError::node).distinct().sorted().toList(),
                   alike.size(),
                   1,
-                  first.nanos() < unharmedNanos,
+                  isUnharmed,
                   folder() + "/logs/" + first.node() + ".log"));
         });
     return errors;

@@ -231,7 +231,9 @@ public final class Findings {
   private static boolean explains(Suspicion best, Suspicion other) {
     boolean isAsGood = best.isAtPoint() || !other.isAtPoint();
     boolean isBetter =
-        !isPinned(other) || best.isAtPoint() != other.isAtPoint() || best.id() < other.id();
+        !isPinned(other)
+            || best.isAtPoint() != other.isAtPoint()
+            || Suspicion.SIMPLEST_FIRST.thenComparingInt(Suspicion::id).compare(best, other) < 0;
     return hasOneCause(best, other) && isPinned(best) && isAsGood && isBetter;
   }
 

@@ -121,6 +121,7 @@ public final class Judge {
         known.findings.of(attempts.getLast()).map(it -> it.outcome().signature()).orElse(List.of());
     known.oddities.tried(
         attempts.getLast(),
+        known.layout.place(attempts.getLast()),
         result,
         it ->
             isOpen
@@ -328,7 +329,7 @@ public final class Judge {
     Result result = round.result();
     Attempt attempt = round.attempts().get(index);
     State state = round.state(index);
-    Outcome outcome = state == State.PASSED ? result.outcome() : round.doubt(index);
+    Outcome outcome = state == State.PASSED ? result.outcome() : round.doubt(index, known.layout);
     known.ledger.record(attempt, state, outcome, wasFair, result.tookMillis() / round.reached());
     if (attempt.isCell() && state == State.PASSED) {
       known.trust.rodeOut(attempt, result.tests());
@@ -354,7 +355,7 @@ public final class Judge {
       outcome =
           outcome.doubted(
               "After %s, the system came back, but broke before the next fault: %s"
-                  .formatted(all.getLast().place(), outcome.reason()));
+                  .formatted(known.layout.place(all.getLast()), outcome.reason()));
     }
     Suspicion.Sighting sighting =
         new Suspicion.Sighting(
@@ -391,7 +392,11 @@ public final class Judge {
                 Outcome.Kind.FAILED,
                 Optional.of(symptom),
                 symptom.label(),
-                "In the trial " + round.attempts().getLast().place() + ", " + clause + ".",
+                "In the trial "
+                    + known.layout.place(round.attempts().getLast())
+                    + ", "
+                    + clause
+                    + ".",
                 passed.run(),
                 passed.failures(),
                 0)

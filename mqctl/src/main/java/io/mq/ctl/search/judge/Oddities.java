@@ -105,7 +105,7 @@ public final class Oddities {
   }
 
   /** Takes a trial that has ended with an attempt. */
-  void tried(Attempt last, Result result, Predicate<SeenFailure> isQuestion) {
+  void tried(Attempt last, String place, Result result, Predicate<SeenFailure> isQuestion) {
     asked = asked.plus(result.tests().asked());
     Optional<Site> site = Optional.of(new Site(last.key(), last.point(), last.outage()));
     for (SeenFailure it : result.tests().failures()) {
@@ -113,7 +113,7 @@ public final class Oddities {
         Outcome doubt =
             result
                 .outcome()
-                .doubted("In the trial " + last.place() + ", " + it.question())
+                .doubted("In the trial " + place + ", " + it.question())
                 .signed(lines("doubt", it));
         add(new Seen(it, Standing.UNEXPLAINED, last.place(), List.of(new Doubt(site, doubt))));
       } else {

@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.events.Cued.FaultBegun;
 import io.mq.ctl.chaos.events.Cued.FaultMissed;
 import io.mq.ctl.search.judge.Ledger.State;
 import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Result;
 import java.util.ArrayList;
@@ -80,7 +81,7 @@ public record Round(List<Attempt> attempts, Result result) {
   }
 
   /** Returns the outcome of an attempt that proves nothing. */
-  Outcome doubt(int attempt) {
+  Outcome doubt(int attempt, Layout layout) {
     String why =
         missed(attempt)
             .filter(_ -> result.isWell())
@@ -90,7 +91,7 @@ public record Round(List<Attempt> attempts, Result result) {
         result
             .outcome()
             .doubted(
-                attempts.get(attempt).place()
+                layout.place(attempts.get(attempt))
                     + " proves nothing: "
                     + why
                     + (result.isStarved() ? " The machine was too busy to time it." : ""));

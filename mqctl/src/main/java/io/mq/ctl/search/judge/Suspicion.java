@@ -2,6 +2,7 @@ package io.mq.ctl.search.judge;
 
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Recipe;
@@ -9,6 +10,7 @@ import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Task;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -39,6 +41,12 @@ public record Suspicion(
     Proof proof,
     int cursor,
     List<String> also) {
+
+  /** The fewer faults a finding needs, the less there is to understand. */
+  public static final Comparator<Suspicion> SIMPLEST_FIRST =
+      Comparator.comparing((Suspicion it) -> !it.outcome.notes().needsNoFault())
+          .thenComparing(it -> it.recipe.steps().stream().anyMatch(Attempt::isStorm))
+          .thenComparingInt(it -> it.recipe.moves().stream().mapToInt(Move::times).sum());
 
   private static final long MIN_CONTROL_MILLIS = 5_000;
   private static final long MAX_EXTRA_MILLIS = 30_000;
@@ -260,13 +268,20 @@ public record Suspicion(
         : with(proof, cursor + 1);
   }
 
-  /** A run on a new cluster has had no other fault, so it explains best. A wrong result stays. */
+  /**
+   * A run on a new cluster has had no other fault, so it explains best. A wrong result stays, and
+   * so does a failure that came before any fault.
+   */
   private Suspicion adopting(Recipe shown, Result result, Proof counted) {
     boolean staysWrong =
         isProven()
             && outcome.shows(Symptom.Kind::isWrongResult)
             && !result.outcome().shows(Symptom.Kind::isWrongResult);
-    Outcome best = staysWrong ? outcome : result.outcome();
+    boolean isSimpler =
+        outcome.notes().needsNoFault()
+            && !result.outcome().notes().needsNoFault()
+            && isLike(result.outcome());
+    Outcome best = staysWrong || isSimpler ? outcome : result.outcome();
     return new Suspicion(id, best, result.mayBeChance(), shown, first, counted, 0, also).judged();
   }
 

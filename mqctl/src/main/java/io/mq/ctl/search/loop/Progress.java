@@ -194,10 +194,15 @@ public final class Progress {
 
   /**
    * Returns the services that faults can hit, and that no test has reached, or missed in an outage.
+   * Traffic is not the only way to a service, so a finding there outweighs it.
    */
   public List<Service> unreached() {
     return known.layout.targets().stream()
         .filter(it -> topology().isUnseen(it.node()) && !known.baseline.hasEnded(it.node()))
+        .filter(
+            it ->
+                allFindings().stream()
+                    .noneMatch(finding -> finding.subject().nodes().equals(List.of(it.node()))))
         .filter(
             it ->
                 topology().unreached().contains(it.node())

@@ -5,6 +5,7 @@ import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.search.model.KnownPoint.Origin;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * One thing to try: the outage of a cell, a fault at a point with what leads there and what
@@ -173,11 +174,28 @@ public record Attempt(
 
   /** Returns a text such as {@code kill before write log after sync}, as --skip takes it. */
   public String place() {
+    return place(UnaryOperator.identity());
+  }
+
+  /** Returns the same, with other names for the selectors of its moves. */
+  public String place(UnaryOperator<String> names) {
     if (aimed() >= 0) {
       return outage().word() + " before " + aim().point();
     }
-    // A finding may turn out not to need the point at which it was first seen.
-    return point.isEmpty() ? firstKey(key) : outage().word() + " " + moves.getLast().nodes();
+    if (!point.isEmpty()) {
+      // A finding may turn out not to need the point at which it was first seen.
+      return outage().word() + " " + names.apply(moves.getLast().nodes());
+    }
+    return isCell() || isStorm() || !key.equals(sequence(share, moves, it -> it))
+        ? firstKey(key)
+        : sequence(share, moves, names);
+  }
+
+  /** Returns the name of some plain outages in a row, such as {@code long kill db, isolate web}. */
+  public static String sequence(Share share, List<Move> moves, UnaryOperator<String> names) {
+    return moves.stream()
+        .map(move -> move.outage().faults().getFirst().kind() + " " + names.apply(move.nodes()))
+        .collect(Collectors.joining(", ", share != Share.RECOVERY ? "long " : "", ""));
   }
 
   /** Returns the origin of the points that first appear during it. */

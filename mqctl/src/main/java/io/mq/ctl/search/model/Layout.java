@@ -46,6 +46,11 @@ public record Layout(
         .orElseGet(() -> new Service(node, node, node, node, false, Set.of(), false));
   }
 
+  /** Returns the place of an attempt for people, who know its nodes by their names. */
+  public String place(Attempt attempt) {
+    return attempt.place(selector -> service(selector).name());
+  }
+
   /** Returns true if the user's own commands run, which share one working directory. */
   public boolean hasTests() {
     return load != Load.WORKLOAD;

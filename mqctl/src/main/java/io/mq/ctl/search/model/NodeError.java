@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * @param frame its first one in the user's code, or else its first one; empty without a trace
  * @param nodes the ids of those that logged it
  * @param runs in how many it came
- * @param cameWithoutFault whether a node logged it on a cluster that had not had any fault
+ * @param cameWithoutFault whether it came in a run without faults, on a cluster that had had none
  * @param log the file with its first occurrence, within the folder of the search
  */
 public record NodeError(
@@ -33,6 +33,25 @@ public record NodeError(
       Pattern.compile(
           "(?i)connect|timeout|timed out|deadline|refused|reset|broken pipe|closed|unreachable"
               + "|unavailable|socket|\\bEOF|\\bECONN|no route|unknownhost");
+
+  /** What the kernel answers to a call that a fault fails, in the words of libc or by its code. */
+  private static final Pattern OF_DISK_FAULT =
+      Pattern.compile("(?i)no space left on device|input/output error|\\b(ENOSPC|EIO)\\b");
+
+  private static final Pattern OF_LOST_PEER =
+      Pattern.compile(
+          "(?i)connection (refused|reset)|broken pipe|\\bE(CONNREFUSED|CONNRESET|PIPE)\\b");
+
+  /** Returns true if an error only reports what the moves of its run did on purpose. */
+  public static boolean isInjected(List<String> messages, List<Move> moves) {
+    String text = String.join("\n", messages);
+    return moves.stream()
+        .anyMatch(
+            it ->
+                (it.outage().error().isPresent() ? OF_DISK_FAULT : OF_LOST_PEER)
+                    .matcher(text)
+                    .find());
+  }
 
   /** Exceptions come first, and among them those that a broken connection does not explain. */
   public static final Comparator<NodeError> MOST_NOTABLE_FIRST =

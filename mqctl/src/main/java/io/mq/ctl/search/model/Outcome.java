@@ -89,7 +89,7 @@ public record Outcome(
           victims,
           leads,
           Optional.empty(),
-          new Notes(details, "", false, List.of(), List.of()));
+          new Notes(details, "", false, List.of(), List.of(), false));
     }
   }
 
@@ -101,13 +101,15 @@ public record Outcome(
    * @param forgotTerm whether its reason warns of a forgotten term, or of answers that broke the
    *     API. Saved searches have this name
    * @param lastingErrors the kinds of those that services went on logging after the faults
+   * @param needsNoFault whether it failed before its cluster had had any fault
    */
   public record Notes(
       List<String> brief,
       String slowWait,
       boolean forgotTerm,
       List<String> lastingErrors,
-      List<Cued.Stormed> storms) {}
+      List<Cued.Stormed> storms,
+      boolean needsNoFault) {}
 
   public Notes notes() {
     return run.notes();
@@ -210,7 +212,7 @@ public record Outcome(
 
   /** Returns the same run for a service of which the tests say nothing by passing. */
   public Outcome unseen(String service) {
-    String why = service + " runs, but no test reaches it, so it may no longer work.";
+    String why = service + " runs, but mqctl has seen no test reach it, so it may no longer work.";
     return new Outcome(Kind.IDLE, symptom, "no test", why, run, failures, backMillis);
   }
 

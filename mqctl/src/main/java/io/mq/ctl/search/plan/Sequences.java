@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -159,10 +158,6 @@ record Sequences(Knowledge known, Plan plan) {
   }
 
   private static Attempt attempt(Share share, List<Move> moves, List<String> nodes) {
-    String key =
-        moves.stream()
-            .map(move -> move.outage().faults().getFirst().kind() + " " + move.nodes())
-            .collect(Collectors.joining(", ", share != Share.RECOVERY ? "long " : "", ""));
-    return new Attempt(key, "", share, moves, nodes, "");
+    return new Attempt(Attempt.sequence(share, moves, it -> it), "", share, moves, nodes, "");
   }
 }

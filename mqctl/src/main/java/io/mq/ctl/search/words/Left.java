@@ -79,7 +79,7 @@ record Left(
       parts.add(Words.count(storms, "storm trial"));
     }
     if (outages > 0) {
-      parts.add(Words.count(outages, "outage"));
+      parts.add(ofOutages());
     }
     if (atPoints > 0) {
       parts.add(Words.count(atPoints, "trial") + " at points");
@@ -87,6 +87,11 @@ record Left(
     return parts.isEmpty()
         ? Optional.empty()
         : Optional.of("Left: " + Excerpt.and(parts) + time().map(it -> ", " + it).orElse("") + ".");
+  }
+
+  /** A cell of the table may need several trials or none, so these are never called outages. */
+  String ofOutages() {
+    return Words.count(outages, "outage trial");
   }
 
   /** Returns a text such as {@code about 5 minutes}. */

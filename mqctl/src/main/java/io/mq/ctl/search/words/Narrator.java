@@ -8,7 +8,6 @@ import io.mq.ctl.search.judge.Ledger;
 import io.mq.ctl.search.judge.Oddities;
 import io.mq.ctl.search.judge.Round;
 import io.mq.ctl.search.judge.Suspicion;
-import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Job;
@@ -64,6 +63,11 @@ public final class Narrator {
   public void says(String line) {
     saidMillis = clockMillis.getAsLong();
     log.steps().accept(line);
+  }
+
+  /** Shows the whole error of the first cluster, of which the result quotes only a line. */
+  public void cannotStart(String error) {
+    error.lines().forEach(log.news());
   }
 
   public void begins(Job job, Progress progress) {
@@ -184,14 +188,13 @@ public final class Narrator {
     Outcome outcome = round.result().outcome();
     String name = TrialNames.of(round, progress.layout());
     if (attempt.isCell()) {
-      List<Cell> cells = progress.cells();
-      long done = cells.stream().filter(cell -> !cell.is(Outcome.Kind.UNTRIED)).count();
+
       boolean isUnasked =
           progress.unasked().stream().anyMatch(it -> it.attempt().equals(attempt.key()));
       boolean isUnseen =
           outcome.kind() == Outcome.Kind.BACK
               && attempt.nodes().stream().allMatch(progress.topology()::isUnseen);
-      return (isUnasked ? "[for comparison] " : "[%d/%d] ".formatted(done, cells.size()))
+      return (isUnasked ? "[for comparison] " : "[" + Left.of(progress).ofOutages() + " left] ")
           + name
           + ": "
           + (isUnseen ? "no test" : suspected(outcome, progress))

@@ -30,9 +30,9 @@ final class Notes {
     List<String> notes = new ArrayList<>();
     if (!unreached.isEmpty()) {
       notes.add(
-          "No test reaches "
+          "mqctl has seen no test reach "
               + Words.some(unreached)
-              + ", so only an exit or a failed start would show there.");
+              + ", so the tests may miss a failure there.");
     }
     if (!unreached.isEmpty() && progress.topology().startsContainers()) {
       notes.add(

@@ -10,10 +10,9 @@ import io.mq.ctl.search.judge.Proof;
 import io.mq.ctl.search.judge.Site;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Progress;
+import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Selection;
-import io.mq.ctl.search.model.Service;
-import io.mq.ctl.support.NodeNames;
 import io.mq.ctl.support.finding.AcceptReview;
 import io.mq.ctl.support.finding.Finding;
 import io.mq.ctl.support.finding.FindingKey;
@@ -22,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Turns what the trials of a search have shown into findings: one for each bug, and each entry. */
@@ -42,7 +40,7 @@ final class Triage {
 
   private final TrialKeys keys;
   private final Journal journal;
-  private final NodeNames names;
+  private final Layout layout;
   private final List<Item> items = new ArrayList<>();
   private final List<Finding> findings;
   private final AcceptReview review;
@@ -55,16 +53,14 @@ final class Triage {
   Triage(TrialKeys keys, Progress progress, Selection selection, Optional<Outcome> cutOff) {
     this.keys = keys;
     journal = progress.journal();
-    names =
-        new NodeNames(
-            progress.layout().services().stream()
-                .collect(Collectors.toMap(Service::node, Service::name)));
+    layout = progress.layout();
     // Wrong answers and exits come before expired limits, and what has shown most before the rest.
     progress.allFindings().stream()
         .sorted(
             Comparator.comparing((Suspicion it) -> !it.isProven())
                 .thenComparing(it -> it.outcome().shows(Symptom.Kind::dependsOnTime))
                 .thenComparingInt(it -> -it.outcome().signature().size())
+                .thenComparing(Suspicion.SIMPLEST_FIRST)
                 .thenComparing(it -> !it.subject().isCell())
                 .thenComparing(it -> !it.isAtPoint())
                 .thenComparing(it -> it.subject().outage()))
@@ -141,7 +137,7 @@ final class Triage {
                     status,
                     outcome.reason(),
                     List.of(),
-                    evidence(outcome, outcome.notes().brief(), Optional.empty()),
+                    evidence(outcome, outcome.notes().brief(), Optional.empty(), 0),
                     Optional.empty()));
   }
 
@@ -149,15 +145,16 @@ final class Triage {
     Item first = alike.getFirst();
     Outcome outcome = first.outcome();
     List<FindingKey> all = alike.stream().map(Item::key).distinct().toList();
+    List<String> places = all.stream().map(FindingKey::place).distinct().toList();
     Optional<String> accepted = keys.reason(first.key());
     if (accepted.isPresent()) {
-      String places = Words.some(all.stream().map(FindingKey::place).distinct().toList());
+
       return new Finding(
           code(outcome),
           Status.OK,
-          places + ": " + accepted.get() + " (" + outcome.reason() + ")",
+          Words.some(places) + ": " + accepted.get() + " (" + outcome.reason() + ")",
           all,
-          evidence(outcome, List.of(), first.suspicion()),
+          evidence(outcome, List.of(), first.suspicion(), places.size() - 1),
           accepted);
     }
     List<String> brief = new ArrayList<>(outcome.notes().brief());
@@ -181,9 +178,9 @@ final class Triage {
         first
             .suspicion()
             .map(it -> it.reason() + (it.isProven() ? "" : " " + whyOpen(it)))
-            .orElse(names.in(outcome.reason())),
+            .orElse(outcome.reason()),
         all,
-        evidence(outcome, brief, first.suspicion()),
+        evidence(outcome, brief, first.suspicion(), places.size() - 1),
         accepted);
   }
 
@@ -192,7 +189,7 @@ final class Triage {
   }
 
   private Finding.Evidence evidence(
-      Outcome outcome, List<String> brief, Optional<Suspicion> finding) {
+      Outcome outcome, List<String> brief, Optional<Suspicion> finding, int otherTrials) {
     Outcome.Run run = outcome.run();
     if (finding.isEmpty()
         && outcome.kind() != Outcome.Kind.FAILED
@@ -201,7 +198,7 @@ final class Triage {
     }
     List<String> repeat =
         finding
-            .map(it -> tries(it).lines(run.command(), names.in(it.subject().place())))
+            .map(it -> tries(it).lines(run.command(), layout.place(it.subject()), otherTrials))
             .orElse(Repeat.uncounted(run.command()));
     return new Finding.Evidence(brief, run.details(), run.command(), run.folder(), repeat);
   }

@@ -4,11 +4,9 @@ import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.search.judge.Round;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Layout;
-import io.mq.ctl.search.model.Service;
 import io.mq.ctl.search.model.Task;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Matcher;
 
 /** Names the jobs of a search, for people and for their folders. */
 public final class TrialNames {
@@ -66,17 +64,13 @@ public final class TrialNames {
   }
 
   private static String place(Attempt attempt, List<String> nodes, int strikes, Layout layout) {
-    String place = attempt.place() + attempt.manner(strikes);
+    String place = layout.place(attempt) + attempt.manner(strikes);
     if (attempt.aimed() >= 0) {
       return String.join(" or ", nodes.stream().map(it -> layout.service(it).name()).toList())
           + ": "
           + place.replace(" to n*", "");
     }
-    for (Service each : attempt.isCell() ? List.<Service>of() : layout.services()) {
-      place =
-          place.replaceAll(
-              "(?<= )" + each.node() + "(?=,|$)", Matcher.quoteReplacement(each.name()));
-    }
+
     return place;
   }
 }

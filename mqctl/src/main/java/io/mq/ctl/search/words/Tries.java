@@ -54,9 +54,10 @@ record Tries(
     return all - 1;
   }
 
-  /** Returns the command that repeats it, and these counts. */
-  List<String> lines(String command, String trial) {
-    List<String> lines = new ArrayList<>(Repeat.ofSearch(command, trial, all - 1, shown - 1));
+  /** Returns the command that repeats it, these counts, and that of the other trials. */
+  List<String> lines(String command, String trial, long otherTrials) {
+    List<String> lines =
+        new ArrayList<>(Repeat.ofSearch(command, trial, all - 1, shown - 1, otherTrials));
     List<String> others = new ArrayList<>();
     if (!otherFailures.isEmpty()) {
       others.add(
