@@ -179,6 +179,26 @@ class ImportRulesTest {
   }
 
   @Test
+  void the_judge_of_a_crash_is_pure_and_only_results_are_put_into_words() {
+    neverUses("..crash.[events|judge|plan]..", resideInAPackage("..crash.[drive|store|words].."));
+    neverUses("..crash.drive..", resideInAPackage("..crash.words"));
+    neverUses("..crash.words", resideInAPackage("..crash.[drive|store].."));
+    noClasses()
+        .that()
+        .resideInAPackage("..crash.[events|judge]..")
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching(
+            "java.lang.(Thread|Process.*)|java.nio.file.Files|java.io.(?!.*IOException).*"
+                + "|java.time.(Clock|Instant)|java.util.concurrent.(?!ConcurrentHashMap).*|.*[.]CommandInput")
+        .orShould()
+        .callMethod(System.class, "nanoTime")
+        .orShould()
+        .callMethod(System.class, "currentTimeMillis")
+        .check(MAIN);
+  }
+
+  @Test
   void the_checker_of_transactions_is_pure() {
     usesOnly(
         "io.mq.ctl.checker.txn",

@@ -18,8 +18,10 @@ import io.mq.ctl.crash.plan.Event;
 import io.mq.ctl.crash.plan.Ignored;
 import io.mq.ctl.crash.plan.Places;
 import io.mq.ctl.crash.store.SavedStates;
+import io.mq.ctl.crash.words.CrashJson;
 import io.mq.ctl.crash.words.CrashPage;
 import io.mq.ctl.crash.words.CrashText;
+import io.mq.ctl.crash.words.DoubtText;
 import io.mq.ctl.os.disk.FileSystemKind;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Escape;
@@ -411,10 +413,10 @@ final class ChaosCrashCommand extends BaseCommand {
   }
 
   private void print(CrashResult result, Path folder) {
-    result.warnings().forEach(warning -> warn("warning: " + warning + "."));
+    DoubtText.warnings(result).forEach(warning -> warn("warning: " + warning + "."));
     if (!isTable()) {
       Map<String, Object> record = Json.object("folder", folder.toString());
-      record.putAll(CrashText.fields(result, rebuild(folder)));
+      record.putAll(CrashJson.fields(result, rebuild(folder)));
       printer().record(record);
       return;
     }
@@ -436,9 +438,7 @@ final class ChaosCrashCommand extends BaseCommand {
       after.add("");
       after.addAll(ResultText.table(CrashText.table(result)));
     }
-    result.doubts().stream()
-        .skip(result.verdict() == Status.VIOLATION ? 0 : 1)
-        .forEach(it -> after.add("Also, " + it + "."));
+    after.addAll(CrashText.furtherDoubts(result));
     after.addAll(CrashText.summary(result));
     after.addAll(result.review().offer(folder, isVerbose()));
     after.add("Report: " + folder.resolve("report.html"));
@@ -456,7 +456,8 @@ final class ChaosCrashCommand extends BaseCommand {
     String name = String.join(" ", command);
     if (result.verdict() != Status.VIOLATION) {
       Outcome outcome = Outcome.valueOf(result.verdict().name());
-      junit.add(new Case(name, outcome, result.reason(), lines(result, folder), result.time()));
+      junit.add(
+          new Case(name, outcome, CrashText.reason(result), lines(result, folder), result.time()));
     }
     int number = result.verdict() == Status.VIOLATION ? 1 : 0;
     for (Finding finding : findings(result, folder)) {

@@ -14,8 +14,9 @@ import io.mq.ctl.crash.events.Recorded;
 import io.mq.ctl.crash.events.Recording;
 import io.mq.ctl.crash.events.Untested;
 import io.mq.ctl.crash.judge.CrashResult;
+import io.mq.ctl.crash.judge.Warning;
 import io.mq.ctl.crash.judge.model.Agenda;
-import io.mq.ctl.crash.judge.rule.Answers;
+import io.mq.ctl.crash.judge.model.Doubt;
 import io.mq.ctl.crash.plan.CommandInput;
 import io.mq.ctl.crash.plan.CrashPlan;
 import io.mq.ctl.crash.plan.InputRelay;
@@ -31,7 +32,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** One test of a command: records it on this machine, and hands the record to a {@link Judge}. */
+/**
+ * One test of a command: records it on this machine, and hands the record to an {@link
+ * Examination}.
+ */
 public final class CrashRun {
 
   /** Each run that the test's mounts stop, or that moves in unseen files, is repeated. */
@@ -46,8 +50,8 @@ public final class CrashRun {
   private final CrashPlan plan;
   private final Progress progress;
   private final List<LiveWorker> workers = new ArrayList<>();
-  private final List<String> doubts = new ArrayList<>();
-  private final List<String> warnings = new ArrayList<>();
+  private final List<Doubt> doubts = new ArrayList<>();
+  private final List<Warning> warnings = new ArrayList<>();
   private final long began = System.nanoTime();
   private long deadline;
   private String ending;
@@ -88,25 +92,25 @@ public final class CrashRun {
     Folder real = LiveWorker.read(() -> Originals.survey(stage.roots()), plan.places().text());
     Recording recording = record(stage, setUp(stage, real));
     boolean isUsable = isUsable(recording, stage);
-    Judge.FirstRun first =
-        new Judge.FirstRun(recording, commandNanos, recordedAt, ending, ofSetup, ofCommand);
-    Judge judge = new Judge(plan, workers, first, progress, deadline);
-    judge.note(doubts, warnings);
-    if (!isUsable || !judge.prepare()) {
-      return new End(judge.result(began), Optional.empty());
+    Examination.FirstRun first =
+        new Examination.FirstRun(recording, commandNanos, recordedAt, ending, ofSetup, ofCommand);
+    Examination examination = new Examination(plan, workers, first, progress, deadline);
+    examination.note(doubts, warnings);
+    if (!isUsable || !examination.prepare()) {
+      return new End(examination.result(began), Optional.empty());
     }
     Set<Path> read = stage.withoutOwn(recording.outside().read());
-    Checkpoint.Digests test = Checkpoint.digests(plan, real, read, judge.rule());
+    Checkpoint.Digests test = Checkpoint.digests(plan, real, read, examination.rule());
     Optional<Checkpoint> earlier =
         plan.earlierRuns().isPresent()
             ? Checkpoint.find(plan.earlierRuns().get(), test.toFind(plan.input()))
             : Optional.empty();
     Recorded clean = Recorded.of(recording, Optional.empty());
     long fingerprint = Agenda.fingerprint(clean.log());
-    Set<Long> passed = judge.examine(passedEarlier(earlier, fingerprint, clean));
+    Set<Long> passed = examination.examine(passedEarlier(earlier, fingerprint, clean));
     String digest = test.toSave(plan.input(), earlier);
     return new End(
-        judge.result(began),
+        examination.result(began),
         Optional.of(new Checkpoint(digest, clean.first().identity(), fingerprint, passed)));
   }
 
@@ -122,10 +126,7 @@ public final class CrashRun {
       Workers.each(workers.subList(0, Math.min(2, workers.size())), it -> it.prepare(real));
     }
     if (!ofSetup.isEmpty()) {
-      warnings.add(
-          ofSetup.changedBy("setup")
-              + ", which was discarded, because it is unreadable or more than 256 MiB or 20,000"
-              + " files");
+      warnings.add(new Warning.SetupDiscarded(ofSetup));
     }
     return start;
   }
@@ -191,14 +192,10 @@ public final class CrashRun {
   /** Returns false, after noting the doubt, if no state can be made from a recording. */
   private boolean isUsable(Recording recording, Stage stage) throws IOException {
     int exitCode = recording.exitCode();
-    for (String way : recording.refused()) {
-      doubts.add(
-          "the command asked for %s, whose writes mqctl cannot see, and was refused; turn that off"
-              .formatted(way));
-    }
+    recording.refused().forEach(way -> doubts.add(new Doubt.Refused(way)));
     warnOfLinks(recording.log().last());
     if (recording.end() == Recording.End.LEFT_PROCESSES) {
-      warnings.add("the command left processes running, which were killed after 2s");
+      warnings.add(Warning.Plain.LEFT_PROCESSES);
     }
     boolean isIdle =
         recording.log().calls().stream()
@@ -209,19 +206,16 @@ public final class CrashRun {
                 && recording.log().last().identity() == recording.log().initial().identity());
     Optional<Path> mount = stage.innerMountOf(recording.log());
     if (recording.gap().isPresent()) {
-      doubts.add(recording.gap().get());
+      doubts.add(new Doubt.Gap(recording.gap().get(), false));
     } else if (recording.end() == Recording.End.TIMED_OUT) {
-      doubts.add(
-          "the command did not end within %s; raise --time".formatted(Answers.words(plan.time())));
+      doubts.add(Doubt.Plain.TIMED_OUT);
     } else if (hasFailed && recording.refused().isEmpty()) {
       throw ClusterException.usage(
           "the command must succeed without a crash, but it " + ending + ofSetup.hint("setup"));
     } else if (mount.isPresent()) {
-      doubts.add(
-          "the command changes %s, a mount of its own, which the copy lacks; give --data for folders with no mount inside"
-              .formatted(mount.get()));
+      doubts.add(new Doubt.InnerMount(mount.get()));
     } else if (isIdle) {
-      doubts.add("the command changed nothing in " + plan.places().text());
+      doubts.add(Doubt.Plain.IDLE);
     } else {
       return exitCode == 0 || recording.refused().isEmpty();
     }
@@ -234,8 +228,7 @@ public final class CrashRun {
       if (entry.inode() instanceof Inode.Symlink(String target)
           && !roots.contains(
               roots.base().resolve(entry.path()).resolveSibling(target).normalize())) {
-        warnings.add(
-            entry.path() + " leads out of the folder; what is written there is not tested");
+        warnings.add(new Warning.LinkLeadsOut(entry.path()));
         return;
       }
     }

@@ -1,24 +1,24 @@
 package io.mq.ctl.crash.drive;
 
-import io.mq.ctl.crash.drive.worker.Experiments;
 import io.mq.ctl.crash.drive.worker.Worker;
 import io.mq.ctl.crash.events.Call;
 import io.mq.ctl.crash.events.Failure;
 import io.mq.ctl.crash.events.Intervention;
 import io.mq.ctl.crash.events.Recorded;
 import io.mq.ctl.crash.events.Recording;
-import io.mq.ctl.crash.judge.CrashResult;
 import io.mq.ctl.crash.judge.CrashResult.Coverage;
 import io.mq.ctl.crash.judge.CrashResult.Tally;
+import io.mq.ctl.crash.judge.Rejected;
+import io.mq.ctl.crash.judge.Warning;
 import io.mq.ctl.crash.judge.model.Agenda;
 import io.mq.ctl.crash.judge.model.Agenda.Item;
 import io.mq.ctl.crash.judge.model.CrashState;
 import io.mq.ctl.crash.judge.model.CrashStates;
+import io.mq.ctl.crash.judge.model.Damage;
+import io.mq.ctl.crash.judge.model.Doubt;
 import io.mq.ctl.crash.judge.model.Findings.Answer;
-import io.mq.ctl.crash.judge.rule.Answers;
 import io.mq.ctl.crash.plan.CrashPlan;
 import io.mq.ctl.crash.plan.Event;
-import io.mq.ctl.os.point.StableText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -51,9 +51,6 @@ final class Search {
 
   private static final int BYTES_OF_CALL = 200;
 
-  /** A run, and those of its states that the check has rejected, with the reasons. */
-  record Rejected(Recorded run, Map<CrashState, String> states) {}
-
   private final CrashPlan plan;
   private final Answers answers;
   private final Recorded clean;
@@ -69,8 +66,8 @@ final class Search {
   private final List<Rejected> rejected = new ArrayList<>();
   private final Set<Event> failing = EnumSet.noneOf(Event.class);
   private final Set<Event> unexplained = EnumSet.noneOf(Event.class);
-  private final Set<String> doubts = new LinkedHashSet<>();
-  private final Set<String> warnings = new LinkedHashSet<>();
+  private final Set<Doubt> doubts = new LinkedHashSet<>();
+  private final Set<Warning> warnings = new LinkedHashSet<>();
   private final List<Item<Failure>> missed = new ArrayList<>();
 
   /** A run that is repeated takes the write lock, so that nothing else can disturb it. */
@@ -119,9 +116,9 @@ final class Search {
     anyState = possible.getFirst();
     List<CrashState> all =
         possible.stream().filter(state -> plan.events().covers(eventOf(state))).toList();
-    List<CrashState> binding = all.stream().filter(state -> !isNote(state)).toList();
+    List<CrashState> binding = all.stream().filter(state -> !plan.isNote(state)).toList();
     atEnd = binding.stream().filter(CrashState::isAtEnd).toList();
-    notes = new Backlog<>(Agenda.ofStates(all.stream().filter(this::isNote).toList()), earlier);
+    notes = new Backlog<>(Agenda.ofStates(all.stream().filter(plan::isNote).toList()), earlier);
     List<Item<Failure>> calls = Agenda.ofFailures(clean.log());
     for (Event event : Event.values()) {
       spent.put(event, 0L);
@@ -142,10 +139,6 @@ final class Search {
 
   private static Event eventOf(CrashState state) {
     return Event.of(state, Optional.empty());
-  }
-
-  private boolean isNote(CrashState state) {
-    return state.isOnlyPosix() && !plan.isPosixBinding();
   }
 
   /** Does tasks until none or no time is left. */
@@ -207,7 +200,7 @@ final class Search {
         spent.merge(event, System.nanoTime() - began, Long::sum);
         finish(backlog, item, answer);
         answer.reason().ifPresent(reason -> rejected.getFirst().states().put(item.work(), reason));
-        if (answer.reason().isPresent() && !isNote(item.work())) {
+        if (answer.reason().isPresent() && !plan.isNote(item.work())) {
           failing.add(event);
         }
       }
@@ -258,7 +251,7 @@ final class Search {
     turn.lockInterruptibly();
     try {
       long began = System.nanoTime();
-      long patience = Experiments.patience(plan, commandNanos);
+      long patience = Reruns.patience(plan, commandNanos);
       boolean hasTime = deadline - began > patience;
       if (began - deadline >= 0) {
         return Optional.of(Answer.UNKNOWN);
@@ -268,9 +261,9 @@ final class Search {
               clean.first(), new Intervention.Fail(failure), hasTime ? began + patience : deadline);
       boolean isStuck = run.end() == Recording.End.TIMED_OUT;
       synchronized (this) {
-        run.gap().ifPresent(gap -> doubts.add("in a run with a failed call, " + gap));
+        run.gap().ifPresent(gap -> doubts.add(new Doubt.Gap(gap, true)));
         if (isStuck && hasTime && run.isHit()) {
-          warnings.add("the command did not end after a failed call, and was killed");
+          warnings.add(Warning.Plain.HUNG_AFTER_FAILURE);
         }
       }
       if (run.gap().isPresent() || (isStuck && !hasTime)) {
@@ -324,7 +317,7 @@ final class Search {
   private Optional<Answer> checkAfterFailure(Worker worker, Recorded run)
       throws IOException, InterruptedException {
     Event event = Event.of(run.failure().orElseThrow());
-    Map<CrashState, String> bad = new LinkedHashMap<>();
+    Map<CrashState, Damage> bad = new LinkedHashMap<>();
     boolean isKnown = true;
     for (CrashState state : CrashStates.of(run.log(), plan.fileSystems(), plan.isPosixBinding())) {
       boolean isSkipped =
@@ -362,7 +355,7 @@ final class Search {
    * After a failed call, the command is also stopped where it prints. If that does harm without the
    * failure too, as by a stale lock, the failure is not to blame.
    */
-  private boolean isKillAloneHarmful(Worker worker, Recorded run, CrashState state, String harm)
+  private boolean isKillAloneHarmful(Worker worker, Recorded run, CrashState state, Damage harm)
       throws IOException, InterruptedException {
     int prints = prints(run).indexOf(state.point() - 1);
     List<Integer> ofClean = prints(clean);
@@ -370,7 +363,7 @@ final class Search {
       return false;
     }
     CrashState kill = anyState.killedAt(ofClean.get(prints) + 1);
-    Optional<String> reason = answers.of(worker, clean, kill.in(clean), deadline).reason();
+    Optional<Damage> reason = answers.of(worker, clean, kill.in(clean), deadline).reason();
     synchronized (this) {
       if (reason.isPresent() && plan.events().covers(Event.KILL) && failing.add(Event.KILL)) {
         rejected.getFirst().states().put(kill, reason.get());
@@ -378,10 +371,7 @@ final class Search {
     }
     // The harm of the kill may be accepted, and must then not stand for another.
     return reason
-        .filter(
-            it ->
-                plan.accepted().entries().isEmpty()
-                    || StableText.of(it).equals(StableText.of(harm)))
+        .filter(it -> plan.accepted().entries().isEmpty() || it.identity().equals(harm.identity()))
         .isPresent();
   }
 
@@ -450,31 +440,24 @@ final class Search {
     return Set.copyOf(passed);
   }
 
-  synchronized List<String> doubts() {
-    List<String> all = new ArrayList<>(doubts);
+  synchronized List<Doubt> doubts() {
+    List<Doubt> all = new ArrayList<>(doubts);
     answers.rule().doubt().ifPresent(all::add);
     if (!unexplained.isEmpty() && !plan.accepted().entries().isEmpty()) {
-      all.add(
-          "too many runs damaged files to compare them all with the accepted findings; fix some of"
-              + " those first");
+      all.add(Doubt.Plain.TOO_MANY_TO_ACCEPT);
     }
     missed.stream()
         .filter(item -> !failures.get(Event.of(item.work())).covers(item))
         .mapToInt(item -> item.work().call())
         .min()
-        .ifPresent(
-            call ->
-                all.add(
-                    ("call %d (%s) could not be made to fail, because three further runs made other"
-                            + " calls; let the command do the same in each run")
-                        .formatted(call + 1, clean.log().calls().get(call).text())));
+        .ifPresent(call -> all.add(new Doubt.NeverFailed(call)));
     return all;
   }
 
-  synchronized List<String> warnings() {
-    List<String> all = new ArrayList<>(warnings);
+  synchronized List<Warning> warnings() {
+    List<Warning> all = new ArrayList<>(warnings);
     if (!missed.isEmpty()) {
-      all.add(CrashResult.counted(missed.size(), "call") + " that should fail did not occur again");
+      all.add(new Warning.MissedCalls(missed.size()));
     }
     return all;
   }

@@ -2,7 +2,6 @@ package io.mq.ctl.crash.drive;
 
 import io.mq.ctl.crash.drive.worker.Checker;
 import io.mq.ctl.crash.drive.worker.Worker;
-import io.mq.ctl.crash.events.Call;
 import io.mq.ctl.crash.events.Intervention;
 import io.mq.ctl.crash.events.Question;
 import io.mq.ctl.crash.events.Recorded;
@@ -10,8 +9,8 @@ import io.mq.ctl.crash.events.Recording;
 import io.mq.ctl.crash.events.Untested;
 import io.mq.ctl.crash.judge.CrashResult.Found;
 import io.mq.ctl.crash.judge.CrashResult.RealKill;
+import io.mq.ctl.crash.judge.model.Doubt;
 import io.mq.ctl.crash.judge.model.Findings.Answer;
-import io.mq.ctl.crash.judge.rule.Answers;
 import io.mq.ctl.crash.judge.rule.OldOrNew;
 import io.mq.ctl.os.disk.Loss;
 import java.io.IOException;
@@ -26,15 +25,12 @@ import java.util.Set;
 /** Verifies each finding while nothing else runs. */
 final class Verifier {
 
-  private static final String OUT_OF_TIME =
-      "the time ran out before a finding was verified; raise --time";
-
   private final Worker worker;
   private final Answers answers;
   private final boolean writesOutside;
   private final long deadline;
   private final Duration grace;
-  private final Set<String> doubts = new LinkedHashSet<>();
+  private final Set<Doubt> doubts = new LinkedHashSet<>();
 
   /**
    * Creates a verifier for one list of findings.
@@ -50,7 +46,7 @@ final class Verifier {
     this.grace = grace;
   }
 
-  List<String> doubts() {
+  List<Doubt> doubts() {
     return List.copyOf(doubts);
   }
 
@@ -73,20 +69,16 @@ final class Verifier {
               found.question(),
               kept.isEmpty() ? afterGrace() : deadline);
       if (again.isKnown() && again.reason().isEmpty()) {
-        doubts.add(
-            "the check rejected a state (%s), but passed it when it ran alone; try --jobs 1"
-                .formatted(found.finding().reason()));
+        doubts.add(new Doubt.PassedAlone(found.finding().reason()));
       } else if (!again.isKnown() && kept.isEmpty()) {
-        doubts.add(OUT_OF_TIME);
+        doubts.add(Doubt.Plain.NOT_VERIFIED);
       } else if ((again.isKnown() || doubts.isEmpty())
           && failsWithFilesOutside(found, kept.isEmpty())) {
         found.confirm(isOfPlainKill(found) ? kill(found) : Optional.empty());
         if (found.realKill().filter(it -> it.isSameState() && it.reason().isEmpty()).isEmpty()) {
           kept.add(found);
         } else {
-          doubts.add(
-              "the check rejected a state (%s), but passed it after a real kill; let it depend only on the files and the output"
-                  .formatted(found.finding().reason()));
+          doubts.add(new Doubt.PassedAfterKill(found.finding().reason()));
         }
       }
     }
@@ -122,11 +114,9 @@ final class Verifier {
     if (!answer.isKnown() && !isFirst) {
       return true; // The verdict rests on the first finding.
     } else if (!answer.isKnown()) {
-      doubts.add(OUT_OF_TIME);
+      doubts.add(Doubt.Plain.NOT_VERIFIED);
     } else if (answer.reason().isEmpty()) {
-      doubts.add(
-          "the check rejected a state (%s), but passed it with the command's changes to %s; name their folder with --data"
-              .formatted(found.finding().reason(), outside.text(3)));
+      doubts.add(new Doubt.PassedWithOutside(found.finding().reason(), outside));
     }
     return answer.reason().isPresent();
   }
@@ -148,17 +138,17 @@ final class Verifier {
     // Without a gap, the log has been compared with the real folder.
     Recorded killed = Recorded.of(run, Optional.empty());
     Answer answer = answers.ask(worker.checker(), killed, killed.atEnd(), afterGrace());
-    List<Call> calls = run.log().calls();
-    String after = calls.isEmpty() ? "the start" : calls.getLast().text();
+
     Question asked = found.question();
     boolean isSameState =
         killed.last().identity() == asked.folder().identity()
             && Arrays.equals(killed.atEnd().said(), asked.said())
             && asked.exit().isEmpty();
-    return Optional.of(new RealKill(calls.size(), after, answer.reason(), isSameState))
-        // Files with a time or an id in them count as new in the run that wrote them, even if torn.
-        .filter(
-            it -> isSameState || it.reason().isPresent() || !(answers.rule() instanceof OldOrNew))
-        .filter(_ -> answer.isKnown());
+    // Files with a time or an id in them count as new in the run that wrote them, even if torn.
+    boolean isTelling =
+        isSameState || answer.reason().isPresent() || !(answers.rule() instanceof OldOrNew);
+    return isTelling && answer.isKnown()
+        ? Optional.of(new RealKill(run.log().calls(), answer.reason(), isSameState))
+        : Optional.empty();
   }
 }

@@ -1,9 +1,9 @@
 /**
- * Job: tests every crash of one command. {@code CrashRun} records the command, and a {@code Judge}
- * takes over. Its {@code Search} checks the states of the model, and fails the command's calls.
- * {@code Grouping} and {@code Verifier} turn what was rejected into findings.
+ * Job: runs a test. {@code CrashRun} records the command, and an {@code Examination} takes over.
+ * Its {@code Search} checks the states of the model, and fails the command's calls. It runs what
+ * the judge asks for, and the {@code Verifier} repeats each finding.
  *
  * <p>Import rule: the JDK, {@code shared}, the wings below this one, and the rest of {@code
- * ctl.crash}.
+ * ctl.crash} except {@code words}.
  */
 package io.mq.ctl.crash.drive;

@@ -1,5 +1,6 @@
 package io.mq.ctl.crash.events;
 
+import java.io.IOException;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,13 @@ public sealed interface Inode {
    *
    * @param origin the path of the real file that has them
    */
-  record Unread(String origin, long size, int mode, FileTime modified) implements Inode {
+  record Unread(String origin, long size, int mode, FileTime modified, Source source)
+      implements Inode {
+
+    /** Answers when the judge asks for the contents. */
+    public interface Source {
+      Bytes read(Unread file) throws IOException;
+    }
 
     @Override
     public long hash() {

@@ -60,6 +60,10 @@ public final class Recorded {
     return failure.isEmpty() ? exit.isPresent() : exit.equals(OptionalInt.of(0));
   }
 
+  public boolean hasSucceededAt(Question question) {
+    return question.exit().isPresent() && hasSucceeded();
+  }
+
   /** Returns true if a call has failed for lack of space, and a later one has found some. */
   public boolean hasRegainedSpace(int point) {
     return failure.filter(it -> it.errno() == Failure.Errno.ENOSPC && !it.lasts()).isPresent()

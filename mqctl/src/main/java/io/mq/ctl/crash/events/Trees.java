@@ -124,6 +124,21 @@ public final class Trees {
     return folder.link(parentOf(folder, path).orElseThrow(), nameOf(path), number);
   }
 
+  /** Returns a folder without some of its paths. */
+  public static Folder without(Folder folder, List<String> paths) {
+    Folder rest = folder;
+    for (String path : paths) {
+      rest = link(rest, path, Folder.NONE);
+    }
+    return rest;
+  }
+
+  /** Returns a folder in which a file has other contents. */
+  public static Folder withBytes(Folder folder, String path, Bytes bytes) {
+    int number = find(folder, path).orElseThrow().number();
+    return folder.with(number, new Inode.File(bytes, folder.mode(number)));
+  }
+
   /** Returns true if a path is free, and lies in a directory of the folder. */
   public static boolean hasPlaceFor(Folder folder, String path) {
     return parentOf(folder, path).isPresent()

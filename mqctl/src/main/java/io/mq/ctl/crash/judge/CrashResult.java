@@ -1,5 +1,6 @@
 package io.mq.ctl.crash.judge;
 
+import io.mq.ctl.crash.events.Call;
 import io.mq.ctl.crash.events.CallLog;
 import io.mq.ctl.crash.events.Question;
 import io.mq.ctl.crash.events.Recorded;
@@ -7,12 +8,12 @@ import io.mq.ctl.crash.events.Trees;
 import io.mq.ctl.crash.events.Untested;
 import io.mq.ctl.crash.judge.CrashResult.Count;
 import io.mq.ctl.crash.judge.model.CrashState;
+import io.mq.ctl.crash.judge.model.Damage;
+import io.mq.ctl.crash.judge.model.Doubt;
 import io.mq.ctl.crash.judge.model.Explanation;
-import io.mq.ctl.crash.judge.rule.Answers;
-import io.mq.ctl.crash.judge.rule.Harm;
+import io.mq.ctl.crash.judge.model.Harm;
 import io.mq.ctl.crash.plan.CrashPlan;
 import io.mq.ctl.crash.plan.Event;
-import io.mq.ctl.support.Excerpt;
 import io.mq.ctl.support.finding.AcceptReview;
 import io.mq.ctl.support.finding.FindingKey;
 import io.mq.ctl.support.finding.Status;
@@ -30,7 +31,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The outcome of a crash test. Its sentences lack a full stop.
+ * The outcome of a crash test.
  *
  * @param log the run in which nothing failed
  * @param exitCode of that run
@@ -44,8 +45,8 @@ public record CrashResult(
     int exitCode,
     Coverage coverage,
     List<Found> findings,
-    List<String> doubts,
-    List<String> warnings,
+    List<Doubt> doubts,
+    List<Warning> warnings,
     Untested untested,
     Buffering buffering,
     AcceptReview review,
@@ -63,11 +64,6 @@ public record CrashResult(
 
     Count plus(Count other) {
       return new Count(done + other.done, total + other.total);
-    }
-
-    /** Returns words such as "240 of 595 states", or "595 states" if none is left. */
-    public String of(String noun) {
-      return (isComplete() ? "" : done + " of ") + counted(total, noun);
     }
   }
 
@@ -138,25 +134,16 @@ public record CrashResult(
     public boolean isComplete() {
       return !isEmpty() && all().work().isComplete();
     }
-
-    public String text() {
-      if (states().total() == 0) {
-        return "checked " + failedCalls().of("failed call");
-      }
-      return "checked %s that %s can leave".formatted(states().of("state"), counted(calls, "call"))
-          + (failedCalls().total() == 0 ? "" : ", and " + failedCalls().of("failed call"));
-    }
   }
 
   /**
    * A further run that got SIGKILL.
    *
-   * @param calls how many calls it had made
-   * @param after the last of them
+   * @param calls those that it had made
    * @param reason empty if the check passed what it left
    * @param isSameState whether it left the state of the finding
    */
-  public record RealKill(int calls, String after, Optional<String> reason, boolean isSameState) {}
+  public record RealKill(List<Call> calls, Optional<Damage> reason, boolean isSameState) {}
 
   /** One kind of damage to one file, or to several with one cause. */
   public static final class Found {
@@ -169,7 +156,7 @@ public record CrashResult(
     private final Set<Event> events = EnumSet.noneOf(Event.class);
     private final SortedSet<String> otherFiles = new TreeSet<>();
     private final Set<FindingKey> keys = new LinkedHashSet<>();
-    private final Set<String> otherReasons = new LinkedHashSet<>();
+    private final Set<Damage> otherReasons = new LinkedHashSet<>();
 
     /** By their events, the rejected states, or the runs with a failed call. */
     private final Map<Event, Set<Object>> evidence = new EnumMap<>(Event.class);
@@ -222,7 +209,7 @@ public record CrashResult(
     }
 
     /** Returns what else the user's process has said of states with this cause. */
-    public Set<String> otherReasons() {
+    public Set<Damage> otherReasons() {
       return otherReasons;
     }
 
@@ -245,6 +232,10 @@ public record CrashResult(
 
     public void accept(String reason) {
       acceptedBecause = Optional.of(reason);
+    }
+
+    public long failedCalls() {
+      return log().calls().stream().filter(Call.Failed.class::isInstance).count();
     }
 
     public boolean needsSpaceBack() {
@@ -282,18 +273,6 @@ public record CrashResult(
     /** Returns what the check saw. */
     public Question question() {
       return finding.state().in(run);
-    }
-
-    /** Returns words such as "after a kill (4 states): the file is empty". */
-    public String title() {
-      return "after %s (%s): %s"
-              .formatted(
-                  finding.event(),
-                  counted(states(), event().failsCalls() ? "failed call" : "state"),
-                  finding.reason())
-          + (otherFiles.isEmpty()
-              ? ""
-              : "; the same for " + counted(otherFiles.size(), "more file"));
     }
 
     /** Takes in a finding with the same cause. */
@@ -334,39 +313,5 @@ public record CrashResult(
     return !coverage.isEmpty() && tally.shapes().isComplete() && !tally.isInDoubt()
         ? Status.OK
         : Status.UNDECIDED;
-  }
-
-  /** Returns the words that follow the verdict. */
-  public String reason() {
-    Count shapes = coverage.all().shapes();
-    List<String> accepted = review.accepted().stream().map(FindingKey::place).toList();
-    return switch (verdict()) {
-      case VIOLATION -> findings.getFirst().title();
-      case OK ->
-          coverage.text()
-              + (coverage.isComplete()
-                  ? ""
-                  : ", including an example of each of their " + shapes.of("kind"))
-              + (plan.criterion().kind() == CrashPlan.Kind.OLD_OR_NEW && accepted.isEmpty()
-                  ? "; each file is old or new"
-                  : "")
-              + (accepted.isEmpty() ? "" : "; accepted: " + Excerpt.some(accepted, 3))
-              + (exitCode == 0 ? "" : "; the command exits with " + exitCode)
-              + (buffering == Buffering.LIKELY ? "; the output may have been buffered" : "")
-              + (untested.isEmpty() ? "" : "; not tested: " + untested.text(1));
-      case UNDECIDED ->
-          doubts.isEmpty()
-              ? "%s when %s, which covers %s; run the same command to continue%s"
-                  .formatted(
-                      coverage.text(),
-                      wasInterrupted ? "it was interrupted" : "the time ran out",
-                      shapes.of("kind") + " of them",
-                      wasInterrupted ? "" : ", or raise --time from " + Answers.words(plan.time()))
-              : doubts.getFirst();
-    };
-  }
-
-  public static String counted(int number, String noun) {
-    return number + " " + noun + (number == 1 ? "" : "s");
   }
 }

@@ -3,14 +3,13 @@ package io.mq.ctl.crash.judge;
 import io.mq.ctl.crash.events.Recorded;
 import io.mq.ctl.crash.events.Trees;
 import io.mq.ctl.crash.judge.model.CrashState;
+import io.mq.ctl.crash.judge.model.Damage;
+import io.mq.ctl.crash.judge.model.Harm;
 import io.mq.ctl.crash.judge.rule.Contents;
-import io.mq.ctl.crash.judge.rule.Damage;
-import io.mq.ctl.crash.judge.rule.Harm;
 import io.mq.ctl.crash.judge.rule.OldOrNew;
 import io.mq.ctl.crash.plan.CrashPlan;
 import io.mq.ctl.crash.plan.Event;
 import io.mq.ctl.os.point.StableText;
-import io.mq.ctl.support.Excerpt;
 import io.mq.ctl.support.finding.AcceptReview;
 import io.mq.ctl.support.finding.AcceptedEntry;
 import io.mq.ctl.support.finding.FindingKey;
@@ -96,18 +95,20 @@ public final class DamageKeys {
   private List<FindingKey> keys(Recorded run, CrashState state, Damage damage) {
     String event = Event.of(state, run.failure()) + ": ";
     String harm = damage.harm() == Harm.DAMAGE ? "" : " (" + damage.harm().label() + ")";
-    if (!damage.file().isEmpty()) {
+    if (!(damage instanceof Damage.OfProcess process)) {
       String what = event + damage.kind();
       List<String> failures = new ArrayList<>();
-      damage
-          .broken()
-          .forEach(
-              (path, lack) -> failures.add(what + ", and " + name(path) + " is " + lack + harm));
+      if (damage instanceof Damage.OfSource source) {
+        source
+            .broken()
+            .forEach(
+                (path, lack) -> failures.add(what + ", and " + name(path) + " is " + lack + harm));
+      }
       return List.of(
           new FindingKey(
               name(damage.file()), failures.isEmpty() ? List.of(what + harm) : failures));
     }
-    String said = stable(damage.sentence()) + harm;
+    String said = stable(process.said()) + harm;
     List<String> hit = files.tornFiles(run, state.folder());
     if (hit.isEmpty() && Contents.file(clean.first(), state.file()).isPresent()) {
       hit = List.of(state.file());
@@ -154,10 +155,10 @@ public final class DamageKeys {
    * Returns warnings of entries that seem to mean a file of this test, but name it in another way.
    * Other unknown files may belong to another test.
    */
-  public List<String> misplaced() {
+  public List<Warning> misplaced() {
     List<String> unaccepted =
         review(false).open().stream().map(FindingKey::place).limit(MAX_WARNINGS).toList();
-    List<String> warnings = new ArrayList<>();
+    List<Warning> warnings = new ArrayList<>();
     for (AcceptedEntry entry : plan.accepted().entries()) {
       String place = entry.place();
       if (warnings.size() < MAX_WARNINGS
@@ -168,12 +169,7 @@ public final class DamageKeys {
                     .filter(it -> place.endsWith("/" + it) || it.endsWith("/" + place)),
                 Suggestions.of(place, unaccepted).stream())
             .findFirst()
-            .ifPresent(
-                it ->
-                    warnings.add(
-                        "%s, line %d, names %s, which is not in the tested folders; write %s if you mean that"
-                            .formatted(
-                                plan.accepted().file(), entry.line(), Excerpt.of(place), it)));
+            .ifPresent(it -> warnings.add(new Warning.MisplacedEntry(entry, it)));
       }
     }
     return warnings;

@@ -1,5 +1,6 @@
 package io.mq.ctl.crash.plan;
 
+import io.mq.ctl.crash.judge.model.CrashState;
 import io.mq.ctl.os.disk.FileSystemKind;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Excerpt;
@@ -43,6 +44,11 @@ public record CrashPlan(
 
   public CrashPlan {
     requireEvents(accepted);
+  }
+
+  /** Returns true if a rejection of the state is no violation, because only POSIX allows it. */
+  public boolean isNote(CrashState state) {
+    return state.isOnlyPosix() && !isPosixBinding;
   }
 
   /** How states are judged. */
@@ -98,6 +104,13 @@ public record CrashPlan(
 
   /** The place in an entry that accepts the doubt about a command that fails. */
   public static final String EXIT_PLACE = "exit code";
+
+  /** Returns a time as its option takes it. */
+  public static String text(Duration time) {
+    return time.toMillis() < 10_000 && time.toMillisPart() > 0
+        ? time.toMillis() + "ms"
+        : time.toSeconds() + "s";
+  }
 
   /** Throws a usage error for an entry whose failure does not begin with an event. */
   private static void requireEvents(AcceptedFindings file) {

@@ -30,11 +30,6 @@ public enum Event {
     return this == FULL_DISK || this == FAILED_SYNC;
   }
 
-  /** Returns words such as "a full disk". */
-  public String words() {
-    return "a " + toString().replace('-', ' ');
-  }
-
   /** Returns the name for options and JSON, such as "full-disk". */
   @Override
   public String toString() {

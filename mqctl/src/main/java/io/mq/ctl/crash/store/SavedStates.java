@@ -12,7 +12,7 @@ import io.mq.ctl.crash.judge.CrashResult;
 import io.mq.ctl.crash.judge.CrashResult.Found;
 import io.mq.ctl.crash.plan.Places;
 import io.mq.ctl.crash.plan.Roots;
-import io.mq.ctl.crash.words.CrashText;
+import io.mq.ctl.crash.words.CrashJson;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.shared.json.Json;
@@ -51,7 +51,7 @@ public record SavedStates(Path path) {
     if (checkpoint.isPresent()) {
       checkpoint.get().write(path);
     }
-    Files.writeString(verdict(), Json.writePretty(CrashText.fields(result, rebuild)) + "\n");
+    Files.writeString(verdict(), Json.writePretty(CrashJson.fields(result, rebuild)) + "\n");
   }
 
   private static void write(Folder state, Places places, Path folder) throws IOException {

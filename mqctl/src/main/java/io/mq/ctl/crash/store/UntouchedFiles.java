@@ -93,7 +93,8 @@ public final class UntouchedFiles {
                 origin.toString(),
                 Files.size(origin),
                 (int) listed.number("mode", 0, 07777),
-                Files.getLastModifiedTime(origin));
+                Files.getLastModifiedTime(origin),
+                Originals.SOURCE);
         numbers.putIfAbsent(origin.toString(), first + numbers.size());
         int number = numbers.get(origin.toString());
         state = Trees.link(state.with(number, file), path, number);

@@ -5,6 +5,7 @@ import io.mq.ctl.crash.judge.CrashResult;
 import io.mq.ctl.crash.judge.CrashResult.Found;
 import io.mq.ctl.crash.judge.model.Explanation.Line;
 import io.mq.ctl.crash.plan.CrashPlan;
+import io.mq.ctl.crash.plan.Event;
 import io.mq.ctl.support.Escape;
 import io.mq.ctl.support.LocalFiles;
 import io.mq.ctl.support.finding.Finding;
@@ -60,7 +61,7 @@ public final class CrashPage {
   private void addVerdict(CrashResult result) {
     boolean isViolation = result.verdict() == Status.VIOLATION;
     add("h1", isViolation ? "bad" : "", result.verdict().name());
-    add("p", "named", sentence(result.reason()));
+    add("p", "named", sentence(CrashText.reason(result)));
     addCode(
         "Command", String.join(" ", result.plan().command().stream().map(Escape::shell).toList()));
     CrashPlan.Criterion criterion = result.plan().criterion();
@@ -69,18 +70,22 @@ public final class CrashPage {
     }
     if (!result.coverage().isEmpty()) {
       html.append("<table class=\"events\">\n");
-      for (List<String> row : CrashText.table(result)) {
-        html.append(row.contains("VIOLATION") ? "<tr class=\"bad\">" : "<tr>");
-        row.forEach(cell -> add("td", "", cell));
+      List<List<String>> rows = CrashText.table(result);
+      for (int i = 0; i < rows.size(); i++) {
+        Event event = i == 0 ? null : Event.values()[i - 1];
+        boolean isBad =
+            event != null
+                && result.plan().events().isChosen(event)
+                && result.verdict(event) == Status.VIOLATION;
+        html.append(isBad ? "<tr class=\"bad\">" : "<tr>");
+        rows.get(i).forEach(cell -> add("td", "", cell));
         html.append("</tr>\n");
       }
       html.append("</table>\n");
     }
     CrashText.summary(result).forEach(sentence -> add("p", "soft", sentence));
-    result.doubts().stream()
-        .filter(doubt -> !doubt.equals(result.reason()))
-        .forEach(doubt -> add("p", "", "Also, " + doubt + "."));
-    result.warnings().forEach(warning -> add("p", "", "Warning: " + warning + "."));
+    CrashText.furtherDoubts(result).forEach(sentence -> add("p", "", sentence));
+    DoubtText.warnings(result).forEach(warning -> add("p", "", "Warning: " + warning + "."));
     if (!result.review().open().isEmpty()) {
       add(
           "pre",
@@ -107,7 +112,7 @@ public final class CrashPage {
     Map<Integer, String> remarks = new HashMap<>();
     SortedSet<Integer> listed = new TreeSet<>();
     for (Line line : found.finding().lines()) {
-      remarks.put(line.call(), line.remark());
+      remarks.put(line.call(), FindingText.remark(found.finding(), line));
       listed.addAll(around(line.call(), calls.size()));
     }
     listed.addAll(around(point - 1, calls.size()));
@@ -117,7 +122,7 @@ public final class CrashPage {
       html.append(CallTimeline.svg(calls, from, to, lost, point));
     }
     addCalls(calls, listed, remarks, lost, point);
-    add("p", "named", found.finding().advice());
+    add("p", "named", FindingText.advice(found.finding(), calls));
     CrashText.remarks(found).forEach(sentence -> add("p", "", sentence));
     if (!finding.evidence().command().isEmpty()) {
       addCode("Debug", finding.evidence().command());

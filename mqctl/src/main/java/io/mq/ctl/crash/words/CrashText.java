@@ -1,8 +1,6 @@
 package io.mq.ctl.crash.words;
 
-import io.mq.ctl.crash.events.Bytes;
 import io.mq.ctl.crash.events.Folder;
-import io.mq.ctl.crash.events.Inode;
 import io.mq.ctl.crash.events.Trees;
 import io.mq.ctl.crash.judge.Buffering;
 import io.mq.ctl.crash.judge.CrashResult;
@@ -13,26 +11,21 @@ import io.mq.ctl.crash.judge.CrashResult.RealKill;
 import io.mq.ctl.crash.judge.CrashResult.Tally;
 import io.mq.ctl.crash.judge.model.Explanation;
 import io.mq.ctl.crash.judge.rule.Contents;
-import io.mq.ctl.crash.judge.rule.Harm;
 import io.mq.ctl.crash.plan.CrashPlan;
 import io.mq.ctl.crash.plan.Event;
 import io.mq.ctl.crash.store.SavedStates;
 import io.mq.ctl.os.disk.FileSystemKind;
 import io.mq.ctl.support.Excerpt;
 import io.mq.ctl.support.finding.Finding;
+import io.mq.ctl.support.finding.FindingKey;
 import io.mq.ctl.support.finding.Status;
-import io.mq.shared.json.Json;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
-/** A result in lines for people, and in fields for programs. Calls are numbered from 1. */
+/** A result in lines for people. Calls are numbered from 1. */
 public final class CrashText {
 
   private static final int MAX_COLUMN = 70;
@@ -50,10 +43,80 @@ public final class CrashText {
   public static List<Finding> findings(CrashResult result, String rebuild) {
     List<Finding> all = new ArrayList<>();
     if (result.verdict() != Status.VIOLATION) {
-      all.add(Finding.of(result.verdict().name(), result.verdict(), result.reason()));
+      all.add(Finding.of(result.verdict().name(), result.verdict(), reason(result)));
     }
     all.addAll(ofStates(result, rebuild));
     return all;
+  }
+
+  /** Returns the words that follow the verdict. */
+  public static String reason(CrashResult result) {
+    Coverage coverage = result.coverage();
+    String kinds = count(coverage.all().shapes(), "kind");
+    List<String> accepted = result.review().accepted().stream().map(FindingKey::place).toList();
+    boolean isOfFiles = result.plan().criterion().kind() == CrashPlan.Kind.OLD_OR_NEW;
+    String more = ", or raise --time from " + CrashPlan.text(result.plan().time());
+    return switch (result.verdict()) {
+      case VIOLATION -> title(result.findings().getFirst());
+      case OK ->
+          covered(coverage)
+              + (coverage.isComplete() ? "" : ", including an example of each of their " + kinds)
+              + (isOfFiles && accepted.isEmpty() ? "; each file is old or new" : "")
+              + (accepted.isEmpty() ? "" : "; accepted: " + Excerpt.some(accepted, 3))
+              + (result.exitCode() == 0 ? "" : "; the command exits with " + result.exitCode())
+              + (result.buffering() == Buffering.LIKELY
+                  ? "; the output may have been buffered"
+                  : "")
+              + (result.untested().isEmpty() ? "" : "; not tested: " + result.untested().text(1));
+      case UNDECIDED ->
+          result.doubts().isEmpty()
+              ? "%s when %s, which covers %s of them; run the same command to continue%s"
+                  .formatted(
+                      covered(coverage),
+                      result.wasInterrupted() ? "it was interrupted" : "the time ran out",
+                      kinds,
+                      result.wasInterrupted() ? "" : more)
+              : DoubtText.doubts(result).getFirst();
+    };
+  }
+
+  /** Returns a sentence for each doubt that is not the reason of the verdict. */
+  public static List<String> furtherDoubts(CrashResult result) {
+    return DoubtText.doubts(result).stream()
+        .skip(result.verdict() == Status.VIOLATION ? 0 : 1)
+        .map(it -> "Also, " + it + ".")
+        .toList();
+  }
+
+  private static String covered(Coverage coverage) {
+    String calls = count(coverage.failedCalls(), "failed call");
+    if (coverage.states().total() == 0) {
+      return "checked " + calls;
+    }
+    return "checked %s that %s can leave"
+            .formatted(count(coverage.states(), "state"), counted(coverage.calls(), "call"))
+        + (coverage.failedCalls().total() == 0 ? "" : ", and " + calls);
+  }
+
+  /** Returns words such as "240 of 595 states", or "595 states" if none is left. */
+  private static String count(Count count, String noun) {
+    return (count.isComplete() ? "" : count.done() + " of ") + counted(count.total(), noun);
+  }
+
+  static String counted(int number, String noun) {
+    return number + " " + noun + (number == 1 ? "" : "s");
+  }
+
+  /** Returns words such as "after a kill (4 states): the file is empty". */
+  private static String title(Found found) {
+    String states = counted(found.states(), found.event().failsCalls() ? "failed call" : "state");
+    int others = found.otherFiles().size();
+    return "after %s (%s): %s"
+            .formatted(
+                FindingText.event(found.finding()),
+                states,
+                FindingText.of(found.finding().reason()))
+        + (others == 0 ? "" : "; the same for " + counted(others, "more file"));
   }
 
   /** Returns the findings without the verdict. */
@@ -73,7 +136,7 @@ public final class CrashText {
           new Finding(
               found.harm().name(),
               found.isViolation() ? Status.VIOLATION : Status.OK,
-              found.title(),
+              title(found),
               List.copyOf(found.keys()),
               new Finding.Evidence(brief, full, command, ""),
               found.acceptedBecause()));
@@ -84,21 +147,30 @@ public final class CrashText {
   /** Returns the calls of a finding, its advice, and its remarks. */
   public static List<String> details(Found found) {
     Explanation finding = found.finding();
-    int width = finding.lines().stream().mapToInt(line -> shortened(line).length()).max().orElse(1);
+    int width =
+        finding.lines().stream().mapToInt(line -> shortened(found, line).length()).max().orElse(1);
     int digits = Integer.toString(found.log().calls().size()).length();
     String format = "%" + digits + "d  %-" + Math.clamp(width, 1, MAX_COLUMN) + "s  %s";
     List<String> lines = new ArrayList<>();
     for (Explanation.Line line : finding.lines()) {
-      lines.add(format.formatted(line.call() + 1, shortened(line), line.remark()).stripTrailing());
+      lines.add(
+          format
+              .formatted(line.call() + 1, shortened(found, line), FindingText.remark(finding, line))
+              .stripTrailing());
     }
-    lines.add(finding.advice());
+    lines.add(FindingText.advice(finding, found.log().calls()));
     lines.addAll(remarks(found));
     return lines;
   }
 
   /** Files that are named after a digest would push the remarks off the screen. */
-  private static String shortened(Explanation.Line line) {
-    return line.text().replaceAll("([0-9a-f]{12})[0-9a-f]{20,}", "$1...");
+  private static String shortened(Found found, Explanation.Line line) {
+    return found
+        .log()
+        .calls()
+        .get(line.call())
+        .text()
+        .replaceAll("([0-9a-f]{12})[0-9a-f]{20,}", "$1...");
   }
 
   /** Returns where else a finding's cause shows, what a real kill did, and why it is a note. */
@@ -119,11 +191,12 @@ public final class CrashText {
           found.needsSpaceBack()
               ? "The disk was full for that one call only, and then space came back. A disk that"
                   + " stays full may not show this."
-              : "The disk stayed full from that call on: no space came back.");
+              : "The disk stayed full from %s call on: no space came back."
+                  .formatted(found.failedCalls() > 1 ? "the first failed" : "that"));
     }
     found.otherReasons().stream()
         .limit(MAX_OTHER_FILES)
-        .forEach(it -> lines.add("With the same cause: " + it));
+        .forEach(it -> lines.add("With the same cause: " + FindingText.of(it)));
     if (!found.otherFiles().isEmpty()) {
       lines.add(
           "The same happens to "
@@ -132,7 +205,7 @@ public final class CrashText {
     }
     for (Event event : Event.values()) {
       if (event.failsCalls() && event != found.event() && found.follows(event)) {
-        lines.add("The same happens after " + event.words() + ".");
+        lines.add("The same happens after " + "a " + event.toString().replace('-', ' ') + ".");
       }
     }
     found.realKill().map(CrashText::sentence).ifPresent(lines::add);
@@ -143,37 +216,12 @@ public final class CrashText {
     return lines;
   }
 
-  /** Says first how to let the program decide about a damage from which it may recover. */
-  public static String doubt(Found found, CrashPlan plan) {
-    Path file =
-        Path.of("").toAbsolutePath().relativize(plan.places().roots().base().resolve(found.file()));
-    if (found.harm() == Harm.OLD_BACKUP && found.finding().isFixTried()) {
-      return "a sync is missing, although %s may only be a backup: after %s, %s"
-          .formatted(found.file(), found.finding().event(), found.finding().reason());
-    }
-    if (found.harm() == Harm.OLD_BACKUP) {
-      return "is %s only a backup? If so, add --ignore for it. If not, write a new file and rename it. After %s, %s"
-          .formatted(found.file(), found.finding().event(), found.finding().reason());
-    }
-    Inode magic =
-        new Inode.File(Bytes.of("SQLite format 3".getBytes(StandardCharsets.US_ASCII)), 0);
-    boolean isSqlite =
-        file.toString().matches("[\\w./][\\w./-]*")
-            && Contents.file(found.run().last(), found.file())
-                .filter(it -> Contents.startsWith(it, magic))
-                .isPresent();
-    return "add --read %s, since only the program can tell whether data is lost: after %s, %s"
-        .formatted(
-            isSqlite ? "'sqlite3 " + file + " .dump'" : "CMD with a command that prints the data",
-            found.finding().event(),
-            found.finding().reason());
-  }
-
   /** Says what a real kill did. */
   private static String sentence(RealKill kill) {
-    String where = "after call %d (%s)".formatted(kill.calls(), kill.after());
+    String last = kill.calls().isEmpty() ? "the start" : kill.calls().getLast().text();
+    String where = "after call %d (%s)".formatted(kill.calls().size(), last);
     return kill.reason()
-        .map(reason -> "Confirmed with a real kill " + where + ": " + reason)
+        .map(reason -> "Confirmed with a real kill " + where + ": " + FindingText.of(reason))
         .orElse("In another run, a real kill " + where + " left another state, which passed.");
   }
 
@@ -191,7 +239,7 @@ public final class CrashText {
                   : List.of(
                       event.toString(),
                       result.verdict(event).name(),
-                      tally.work().of(event.failsCalls() ? "failed call" : "state"),
+                      count(tally.work(), event.failsCalls() ? "failed call" : "state"),
                       tally.shapes().done() + " of " + tally.shapes().total(),
                       Excerpt.some(
                           numbers(result, event).stream().map(Object::toString).toList(),
@@ -201,7 +249,7 @@ public final class CrashText {
   }
 
   /** Returns the numbers of the violations that an event can cause. */
-  private static List<Integer> numbers(CrashResult result, Event event) {
+  static List<Integer> numbers(CrashResult result, Event event) {
     List<Found> all = result.findings();
     return IntStream.rangeClosed(1, all.size())
         .filter(number -> all.get(number - 1).isViolation() && all.get(number - 1).follows(event))
@@ -216,7 +264,7 @@ public final class CrashText {
     if (!coverage.isEmpty()) {
       lines.addAll(rule(result));
       if (result.verdict() == Status.VIOLATION || !result.doubts().isEmpty()) {
-        lines.add("The test " + coverage.text() + ".");
+        lines.add("The test " + covered(coverage) + ".");
       }
       lines.add(scope(result));
       if (coverage.all().earlier() > 0) {
@@ -279,18 +327,16 @@ public final class CrashText {
         > 1;
   }
 
-  /** Returns what was covered beyond {@link Coverage#text}. */
+  /** Returns what was covered beyond {@link #covered}. */
   private static String scope(CrashResult result) {
     Coverage coverage = result.coverage();
     Count posix = coverage.posixStates();
     List<String> more = new ArrayList<>();
     if (coverage.statesAfterFailedCalls() > 0) {
-      more.add(
-          CrashResult.counted(coverage.statesAfterFailedCalls(), "state")
-              + " after the failed calls");
+      more.add(counted(coverage.statesAfterFailedCalls(), "state") + " after the failed calls");
     }
     if (posix.total() > 0) {
-      more.add(posix.of("state") + " that only POSIX allows");
+      more.add(count(posix, "state") + " that only POSIX allows");
     }
     return "The simulated file system is "
         + (result.plan().isPosixBinding()
@@ -308,156 +354,5 @@ public final class CrashText {
             files ->
                 "Not tested: the command also changed %s. To test a file, name its folder with --data."
                     .formatted(files.text(MAX_UNTESTED)));
-  }
-
-  private static List<String> texts(List<Path> paths) {
-    return paths.stream().map(Path::toString).toList();
-  }
-
-  /** Returns the fields of {@code verdict.json}. */
-  public static Map<String, Object> fields(CrashResult result, String rebuild) {
-    CrashPlan plan = result.plan();
-    Coverage coverage = result.coverage();
-    List<Map<String, Object>> findings = new ArrayList<>();
-    result.findings().forEach(found -> findings.add(fields(findings.size() + 1, found)));
-    Map<String, Object> fields =
-        Json.object(
-            "verdict",
-            result.verdict().name(),
-            "reason",
-            result.reason(),
-            "folders",
-            texts(plan.places().data()),
-            "writable",
-            texts(plan.places().writable()),
-            "command",
-            plan.command(),
-            "check",
-            plan.criterion().isCheck() ? plan.criterion().line() : "",
-            "check_stays",
-            plan.criterion().stays(),
-            "calls",
-            coverage.calls(),
-            "states",
-            Json.fields(coverage.states()),
-            "posix_states",
-            Json.fields(coverage.posixStates()),
-            "failed_calls",
-            Json.fields(coverage.failedCalls()),
-            "states_after_failed_calls",
-            coverage.statesAfterFailedCalls(),
-            "findings",
-            findings,
-            "not_tested",
-            texts(result.untested().files()),
-            "doubts",
-            result.doubts(),
-            "warnings",
-            result.warnings(),
-            "millis",
-            result.time().toMillis());
-    fields.putAll(fieldsOfScope(result));
-    fields.putAll(result.review().asMap());
-    fields.put("diagnostics", Finding.asMaps(findings(result, rebuild)));
-    return fields;
-  }
-
-  private static Map<String, Object> fieldsOfScope(CrashResult result) {
-    CrashPlan.Criterion criterion = result.plan().criterion();
-    List<Map<String, Object>> events = new ArrayList<>();
-    for (Event event : Event.values()) {
-      Tally tally = result.coverage().of(event::includes);
-      if (result.plan().events().isChosen(event)) {
-        events.add(
-            Json.object(
-                "event",
-                event.toString(),
-                "verdict",
-                result.verdict(event).name(),
-                "checked",
-                Json.fields(tally.work()),
-                "shapes",
-                Json.fields(tally.shapes()),
-                "findings",
-                numbers(result, event)));
-      }
-    }
-    return Json.object(
-        "rule",
-        label(criterion.isCheck() ? CrashPlan.Kind.CHECK : criterion.kind()),
-        "read",
-        criterion.isCheck() ? "" : criterion.line(),
-        "ignored",
-        result.plan().ignored().globs(),
-        "exit_code",
-        result.exitCode(),
-        "durable",
-        criterion.isDurable(),
-        "events",
-        events,
-        "shapes",
-        Json.fields(result.coverage().all().shapes()),
-        "complete",
-        result.coverage().isComplete(),
-        "passed_earlier",
-        result.coverage().all().earlier(),
-        "interrupted",
-        result.wasInterrupted(),
-        "buffering",
-        label(result.buffering()));
-  }
-
-  public static String label(Enum<?> value) {
-    return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
-
-  private static Map<String, Object> fields(int number, Found found) {
-    Explanation finding = found.finding();
-    List<Map<String, Object>> calls =
-        finding.lines().stream()
-            .map(l -> Json.object("call", l.call() + 1, "text", l.text(), "remark", l.remark()))
-            .toList();
-    return Json.object(
-        "number",
-        number,
-        "kind",
-        found.isViolation()
-            ? "violation"
-            : found.acceptedBecause().isPresent() ? "accepted" : "note",
-        "accepted_because",
-        found.acceptedBecause().orElse(""),
-        "event",
-        finding.event(),
-        "loss",
-        finding.state().loss().label(),
-        "file_systems",
-        finding.state().fileSystems().stream().sorted().map(FileSystemKind::label).toList(),
-        "harm",
-        found.harm().label(),
-        "file",
-        found.file(),
-        "exit_code",
-        found.run().exit().stream().boxed().findFirst().orElse(null),
-        "space_came_back",
-        found.needsSpaceBack(),
-        "other_reasons",
-        List.copyOf(found.otherReasons()),
-        "other_files",
-        List.copyOf(found.otherFiles()),
-        "reason",
-        finding.reason(),
-        "states",
-        found.states(),
-        "calls",
-        calls,
-        "advice",
-        finding.advice(),
-        "fix_tried",
-        finding.isFixTried(),
-        "real_kill",
-        found
-            .realKill()
-            .map(kill -> kill.reason().isPresent() ? "confirmed" : "not-confirmed")
-            .orElse("not-tried"));
   }
 }

@@ -1,7 +1,7 @@
 /**
- * Job: the result of a crash test, its page, and what it saves for debugging and for the next call.
+ * Job: turns the result of a test into text, once, for the terminal, the page, JSON and JUnit XML.
  *
- * <p>Import rule: the JDK, {@code shared}, the wings below this one, and {@code ctl.crash.rule} and
- * what that uses.
+ * <p>Import rule: the JDK, {@code shared}, the wings below this one, and the plan, the events and
+ * the judge of {@code ctl.crash}.
  */
 package io.mq.ctl.crash.words;

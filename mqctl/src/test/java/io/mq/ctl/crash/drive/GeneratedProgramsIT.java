@@ -62,7 +62,9 @@ class GeneratedProgramsIT {
   private static List<Object> facts(CrashResult result) {
     return List.of(
         result.log().calls().stream().map(Call::text).toList(),
-        result.coverage().text(),
+        result.coverage().calls(),
+        result.coverage().states(),
+        result.coverage().failedCalls(),
         CrashText.table(result).stream().map(row -> row.get(1)).toList(),
         result.verdict());
   }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.Cases;
 import io.mq.ctl.crash.drive.Habits.Drawn;
 import io.mq.ctl.crash.judge.CrashResult;
+import io.mq.ctl.crash.words.CrashText;
 import io.mq.ctl.support.finding.AcceptedEntry;
 import io.mq.ctl.support.finding.AcceptedFindings;
 import io.mq.ctl.support.finding.FindingKey;
@@ -35,7 +36,9 @@ class GeneratedProgramsTest {
       CrashResult result = SimulatedWorker.test(drawn.script(), drawn.jobs());
       table.merge((drawn.isSound() ? "sound " : "buggy ") + result.verdict(), 1, Integer::sum);
       if (result.verdict() == (drawn.isSound() ? Status.VIOLATION : Status.OK)) {
-        wrong.add("seed %d, %s: %s %s".formatted(seed, drawn, result.verdict(), result.reason()));
+        wrong.add(
+            "seed %d, %s: %s %s"
+                .formatted(seed, drawn, result.verdict(), CrashText.reason(result)));
       } else if (result.verdict() == Status.UNDECIDED) {
         undecided.merge((drawn.habit() + " " + drawn.bug()).strip(), 1, Integer::sum);
       }
@@ -76,7 +79,7 @@ class GeneratedProgramsTest {
       }
       if (!entries.isEmpty()) {
         CrashResult result = accepting(drawn, entries);
-        assertEquals(Status.OK, result.verdict(), drawn + ": " + result.reason());
+        assertEquals(Status.OK, result.verdict(), drawn + ": " + CrashText.reason(result));
         assertEquals(List.of(), result.review().stale(), drawn::toString);
 
         entries.remove(seed % entries.size());

@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.crash.judge.CrashResult;
-import io.mq.ctl.crash.judge.rule.Harm;
+import io.mq.ctl.crash.judge.model.Harm;
+import io.mq.ctl.crash.plan.Event;
 import io.mq.ctl.crash.words.CrashText;
+import io.mq.ctl.crash.words.DoubtText;
+import io.mq.ctl.crash.words.FindingText;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.finding.AcceptedEntry;
 import io.mq.ctl.support.finding.AcceptedFindings;
@@ -34,7 +37,7 @@ class JudgeTest {
 
   private static void assertSays(String pattern, Script script) throws Exception {
     CrashResult result = SimulatedWorker.test(script, 1);
-    String line = result.verdict() + " " + result.reason();
+    String line = result.verdict() + " " + CrashText.reason(result);
     assertTrue(line.matches(pattern), line);
   }
 
@@ -106,7 +109,7 @@ class JudgeTest {
         List.of(
             "a.yaml, line 7, names d/f, which is not in the tested folders; write f if you mean"
                 + " that"),
-        accepting(script, entry("d/f", "kill: is empty")).warnings());
+        DoubtText.warnings(accepting(script, entry("d/f", "kill: is empty"))));
     assertEquals(
         List.of(), accepting(script, entry("of-another-test", "kill: is empty")).warnings());
   }
@@ -178,11 +181,32 @@ class JudgeTest {
     CrashResult result = SimulatedWorker.test(script("-mkdir old; move f old; move g old"), 1);
 
     assertEquals(
-        "mkdir old fails with ENOSPC",
-        result.findings().getFirst().finding().lines().getFirst().text());
+        "mkdir old fails with ENOSPC", listedCalls(result.findings().getFirst()).getFirst());
     assertEquals(
         List.of("VERDICT", "OK", "VIOLATION", "OK", "-"),
         CrashText.table(result).stream().map(row -> row.get(1)).toList());
+  }
+
+  private static List<String> listedCalls(CrashResult.Found found) {
+    return found.finding().lines().stream()
+        .map(it -> found.log().calls().get(it.call()).text())
+        .toList();
+  }
+
+  @Test
+  void a_full_disk_shows_the_write_that_failed_and_not_only_a_harmless_call_before_it()
+      throws Exception {
+    CrashResult result =
+        SimulatedWorker.test(script("let x copy new; -write hint x; write f x"), 1);
+
+    assertEquals(Status.VIOLATION, result.verdict(Event.FULL_DISK));
+    for (CrashResult.Found found : result.findings()) {
+      if (found.event() == Event.FULL_DISK) {
+        assertTrue(
+            listedCalls(found).contains("write to f fails with ENOSPC"),
+            listedCalls(found).toString());
+      }
+    }
   }
 
   @Test
@@ -211,7 +235,7 @@ class JudgeTest {
     CrashResult.Found found = SimulatedWorker.test(script, 1).findings().getFirst();
 
     assertEquals(Harm.CUT_APPEND, found.harm());
-    assertTrue(
-        found.finding().advice().startsWith("Fix: sync the file `t`"), found.finding().advice());
+    String advice = FindingText.advice(found.finding(), found.log().calls());
+    assertTrue(advice.startsWith("Fix: sync the file `t`"), advice);
   }
 }

@@ -31,7 +31,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 
-/** Gives the real {@link Judge} what a {@link Script} would leave, without any process. */
+/** Gives the real {@link Examination} what a {@link Script} would leave, without any process. */
 final class SimulatedWorker implements Worker, Checker {
 
   private static final Duration TIME = Duration.ofMinutes(10);
@@ -94,14 +94,15 @@ final class SimulatedWorker implements Worker, Checker {
     Recording recording =
         workers.getFirst().record(SimulatedKernel.folderOf(script), new Intervention.None(), now);
     // The scripts' clock ticks whenever it is read, so no run has to wait for the next second.
-    Judge.FirstRun first =
-        new Judge.FirstRun(
+    Examination.FirstRun first =
+        new Examination.FirstRun(
             recording, 0, now - TIME.toNanos(), "exited with 1", Untested.NONE, Untested.NONE);
-    Judge judge = new Judge(plan, workers, first, Progress.NONE, now + TIME.toNanos());
-    if (judge.prepare()) {
-      var _ = judge.examine(Set.of());
+    Examination examination =
+        new Examination(plan, workers, first, Progress.NONE, now + TIME.toNanos());
+    if (examination.prepare()) {
+      var _ = examination.examine(Set.of());
     }
-    return judge.result(now);
+    return examination.result(now);
   }
 
   @Override

@@ -131,7 +131,8 @@ public final class FolderReader {
       throws IOException {
     Inode.Unread known = unread.get(name);
     if (isSurvey && Files.isReadable(path)) {
-      return new Inode.Unread(path.toString(), real.size(), mode, real.lastModifiedTime());
+      return new Inode.Unread(
+          path.toString(), real.size(), mode, real.lastModifiedTime(), Originals.SOURCE);
     } else if (known != null && known.mode() == mode && Originals.isCopy(path, real, known)) {
       return known;
     }

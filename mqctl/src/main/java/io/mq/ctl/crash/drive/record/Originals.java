@@ -27,6 +27,9 @@ public final class Originals {
 
   private static final long READ_BYTES = 4 << 20;
 
+  /** One instance, so that unread files with the same origin are equal. */
+  public static final Inode.Unread.Source SOURCE = file -> FolderReader.contents(of(file));
+
   private Originals() {}
 
   /** Returns what the real folders hold, with most files of a large one unread. */
@@ -67,10 +70,6 @@ public final class Originals {
     return real.isRegularFile()
         && real.size() == file.size()
         && (real.lastModifiedTime().equals(file.modified()) || Files.mismatch(path, of(file)) < 0);
-  }
-
-  public static Bytes contents(Inode.Unread file) throws IOException {
-    return FolderReader.contents(of(file));
   }
 
   /**

@@ -6,7 +6,7 @@
  * each call. At the end, the replayed log must equal the real folder. Whatever it could not follow
  * is part of the {@code Recording}, so that no verdict rests on an incomplete log.
  *
- * <p>Import rule: the JDK, {@code ctl.crash.model}, {@code ctl.os.disk}, {@code ctl.os.trace} and
- * {@code ctl.os.linux}.
+ * <p>Import rule: the JDK, {@code ctl.crash.events} and {@code plan}, {@code ctl.os.disk}, {@code
+ * ctl.os.trace} and {@code ctl.os.linux}.
  */
 package io.mq.ctl.crash.drive.record;

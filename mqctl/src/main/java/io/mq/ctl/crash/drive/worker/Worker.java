@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
 
-/** Runs the user's programs for one thread. All that a {@link Judge} sees comes from here. */
+/** Runs the user's programs for one thread. All that the judge sees comes from here. */
 public interface Worker extends AutoCloseable {
 
   interface Task<W extends Worker> {

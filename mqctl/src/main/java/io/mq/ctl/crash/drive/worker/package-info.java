@@ -4,6 +4,6 @@
  * discards what is written elsewhere. So there is nothing to restore, however mqctl ends.
  *
  * <p>Import rule: the JDK, {@code shared}, the wings below this one, and {@code ctl.crash.plan},
- * {@code record} and {@code model}.
+ * {@code events}, {@code drive.record} and {@code judge.model}.
  */
 package io.mq.ctl.crash.drive.worker;

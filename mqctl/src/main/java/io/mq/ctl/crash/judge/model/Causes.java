@@ -29,10 +29,6 @@ final class Causes {
     return scope(state) + "no sync after: " + state.replay().shape(fix.call());
   }
 
-  static String ofFailure(CrashState state) {
-    return state.replay().shape(state.replay().failures().getFirst());
-  }
-
   /** Returns true if a file has only some of what was written to it. */
   static boolean isTorn(CrashState state) {
     return List.of(Loss.CUT_WRITE, Loss.LATER_PAGES, Loss.OLD_PAGE, Loss.TORN_PAGE)

@@ -35,6 +35,11 @@ public final class Findings {
       return true;
     }
 
+    /** Returns the file that a rejected state has damaged, or an empty text. */
+    default String file(CrashState state) {
+      return "";
+    }
+
     /** Returns a key that is equal for rejected states with the same kind of damage. */
     default String kind(CrashState state) {
       return "";
@@ -47,11 +52,11 @@ public final class Findings {
    * @param isKnown false if there was no time left to ask
    * @param reason why the state fails
    */
-  public record Answer(boolean isKnown, Optional<String> reason) {
+  public record Answer(boolean isKnown, Optional<Damage> reason) {
     public static final Answer PASSED = new Answer(true, Optional.empty());
     public static final Answer UNKNOWN = new Answer(false, Optional.empty());
 
-    public static Answer failed(String reason) {
+    public static Answer failed(Damage reason) {
       return new Answer(true, Optional.of(reason));
     }
   }
@@ -103,7 +108,7 @@ public final class Findings {
    *
    * @param failed the states of {@link CrashStates#of} for the log that failed, with the reasons
    */
-  public static List<Explanation> of(CallLog log, Map<CrashState, String> failed, Check check) {
+  public static List<Explanation> of(CallLog log, Map<CrashState, Damage> failed, Check check) {
     Findings findings = new Findings(check);
     failed.forEach((state, reason) -> findings.answers.put(state.key(), Answer.failed(reason)));
     Map<CrashState, Boolean> early = new HashMap<>();
@@ -135,8 +140,8 @@ public final class Findings {
           all.addAll(
               hasFailedCall
                   ? List.of(
-                      new Wording(alike.getFirst(), failed.get(alike.getFirst()), true)
-                          .ofFailure()
+                      new Explainer(alike.getFirst(), failed.get(alike.getFirst()), true)
+                          .ofFailure(check.file(alike.getFirst()))
                           .withStates(alike))
                   : findings.causesOf(alike));
         });
@@ -188,11 +193,12 @@ public final class Findings {
   private Group explain(CrashState state) {
     isOutOfTime = false;
     CrashState smallest = Shrinker.shrink(state, this::fails);
-    Wording wording =
-        new Wording(smallest, answers.get(smallest.key()).reason().orElseThrow(), check.hasKills());
+    Explainer explainer =
+        new Explainer(
+            smallest, answers.get(smallest.key()).reason().orElseThrow(), check.hasKills());
     if (smallest.loss() == Loss.KILL) {
       Group known = byCause.get(Causes.ofKill(smallest));
-      return known != null ? known : add(wording.ofKill(harmlessPointAfter(smallest)), null);
+      return known != null ? known : add(explainer.ofKill(harmlessPointAfter(smallest)), null);
     }
     // Where pages of a file cannot even be lost in order, a sync between two of them is no cure.
     Group known = byCause.get(Causes.withoutFix(smallest));
@@ -203,29 +209,29 @@ public final class Findings {
     List<Integer> places = placesForSync(smallest);
     for (int call : places.subList(0, Math.min(places.size(), MAX_PLACES))) {
       if (fixes >= MAX_FIXES || fixes * smallest.replay().end() > MAX_REPLAYED_CALLS) {
-        return add(wording.unfinished("Too many causes to try a fix for each."), null);
+        return add(explainer.unfinished(Advice.Plain.TOO_MANY_CAUSES), null);
       }
       fixes++;
       Fix fix = new Fix(smallest.replay(), call);
       if (isCured(fix.again(smallest)) && passesWith(fix, smallest)) {
         if (passesWith(fix, state)) {
-          return add(isOutOfTime ? wording.outOfTime() : wording.ofFix(fix), fix);
+          return add(
+              isOutOfTime ? explainer.unfinished(Advice.Plain.OUT_OF_TIME) : explainer.ofFix(fix),
+              fix);
         }
         partial = partial.or(() -> Optional.of(fix));
       }
     }
     if (isOutOfTime) {
-      return add(wording.outOfTime(), null);
+      return add(explainer.unfinished(Advice.Plain.OUT_OF_TIME), null);
     } else if (partial.isPresent()) {
       // The larger state has a second cause, which its own smaller states show.
-      return add(wording.ofFix(partial.get()), partial.get());
+      return add(explainer.ofFix(partial.get()), partial.get());
     }
     return add(
         places.size() > MAX_PLACES
-            ? wording.unfinished(
-                "A sync was tried at %d of %d places, and helps at none of those."
-                    .formatted(MAX_PLACES, places.size()))
-            : wording.withoutFix(),
+            ? explainer.unfinished(new Advice.PartlyTried(MAX_PLACES, places.size()))
+            : explainer.withoutFix(),
         null);
   }
 

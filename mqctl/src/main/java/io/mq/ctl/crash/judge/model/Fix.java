@@ -98,15 +98,13 @@ final class Fix {
     return fixed.state(crash.withFiles(files).withNames(isOutOfOrder ? names : List.of()));
   }
 
-  /** Returns what to sync, such as "the directory `.`". */
-  String target() {
-    List<String> paths =
+  Advice advice() {
+    return new Advice.Sync(
+        call,
+        isOfFile(),
         syncsAfter(call).stream()
-            .map(sync -> replay.roles().describe(sync.inode(), sync.path(), call))
-            .toList();
-    String noun =
-        isOfFile() ? "the file " : paths.size() == 1 ? "the directory " : "the directories ";
-    return noun + String.join(" and ", paths);
+            .map(sync -> replay.roles().target(sync.inode(), sync.path()))
+            .toList());
   }
 
   boolean isOfFile() {

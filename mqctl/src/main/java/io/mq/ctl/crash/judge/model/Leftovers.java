@@ -56,7 +56,7 @@ public final class Leftovers {
           new ArrayList<>(all.stream().limit(MAX_SINGLE_FILES).map(List::of).toList());
       choices.addAll(all.size() > 1 ? List.of(all) : List.of());
       for (List<String> paths : choices) {
-        if (attempts++ < MAX_ATTEMPTS && passes.test(state, without(folder, paths))) {
+        if (attempts++ < MAX_ATTEMPTS && passes.test(state, Trees.without(folder, paths))) {
           harmful.addAll(shapes(paths));
           break;
         }
@@ -73,7 +73,7 @@ public final class Leftovers {
 
   /** Returns a state without them. */
   public Folder removedFrom(Folder state) {
-    return without(state, in(state));
+    return Trees.without(state, in(state));
   }
 
   private List<String> temporary(Folder state) {
@@ -90,13 +90,5 @@ public final class Leftovers {
 
   private static Set<String> shapes(List<String> paths) {
     return paths.stream().map(Shapes::of).collect(Collectors.toSet());
-  }
-
-  private static Folder without(Folder state, List<String> paths) {
-    Folder rest = state;
-    for (String path : paths) {
-      rest = Trees.link(rest, path, Folder.NONE);
-    }
-    return rest;
   }
 }

@@ -23,7 +23,6 @@ import java.util.stream.Stream;
 final class Roles {
 
   private static final Pattern EXTENSION = Pattern.compile("(?<=[^/])\\.[A-Za-z][A-Za-z0-9]{0,5}$");
-  private static final Pattern DIGEST = Pattern.compile("(\\b[0-9a-f]{2}/)?[0-9a-f]{16,}");
 
   /** A name that a programmer chose: short words, such as "t" or ".new". */
   private static final Pattern PLAIN =
@@ -136,16 +135,13 @@ final class Roles {
 
   /**
    * Names a file or directory so that it can be found in the program, which a random name cannot.
-   *
-   * @param index a call on it, at which it has this path
    */
-  String describe(int inode, String path, int index) {
+  Advice.Target target(int inode, String path) {
     String last =
         names.containsKey(inode) ? names.get(inode) : pathAt(replay.end(), inode).orElse(path);
-    if (isLasting(path) || isPlain(path, last)) {
-      return quoted(path);
-    }
-    return isLasting(last) ? "that becomes " + quoted(last) : "of call " + (index + 1);
+    return isLasting(path) || isPlain(path, last)
+        ? new Advice.Target(path, false)
+        : new Advice.Target(isLasting(last) ? last : "", true);
   }
 
   private boolean isLasting(String path) {
@@ -163,9 +159,5 @@ final class Roles {
         && (slash < 0
             || isLasting(path.substring(0, slash))
             || isPlain(path.substring(0, slash), "."));
-  }
-
-  private static String quoted(String path) {
-    return "`" + DIGEST.matcher(path).replaceAll("*") + "`";
   }
 }

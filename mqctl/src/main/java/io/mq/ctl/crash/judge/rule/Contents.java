@@ -1,6 +1,5 @@
 package io.mq.ctl.crash.judge.rule;
 
-import io.mq.ctl.crash.drive.record.Originals;
 import io.mq.ctl.crash.events.Bytes;
 import io.mq.ctl.crash.events.Folder;
 import io.mq.ctl.crash.events.Folder.Entry;
@@ -88,7 +87,7 @@ public final class Contents {
     try {
       return switch (inode) {
         case Inode.File file -> file.bytes();
-        case Inode.Unread file -> Originals.contents(file);
+        case Inode.Unread file -> file.source().read(file);
         case Inode.Symlink _, Inode.Directory _ -> inode;
       };
     } catch (IOException e) {

@@ -4,7 +4,6 @@ import static io.mq.ctl.crash.judge.rule.Contents.isSame;
 import static io.mq.ctl.crash.judge.rule.Contents.size;
 import static io.mq.ctl.crash.judge.rule.Contents.startsWith;
 
-import io.mq.ctl.crash.drive.worker.Experiments;
 import io.mq.ctl.crash.events.Call;
 import io.mq.ctl.crash.events.CallLog;
 import io.mq.ctl.crash.events.Failure;
@@ -14,8 +13,12 @@ import io.mq.ctl.crash.events.Inode;
 import io.mq.ctl.crash.events.Question;
 import io.mq.ctl.crash.events.Recorded;
 import io.mq.ctl.crash.events.Trees;
+import io.mq.ctl.crash.judge.model.Damage;
+import io.mq.ctl.crash.judge.model.Damage.Condition;
+import io.mq.ctl.crash.judge.model.Doubt;
 import io.mq.ctl.crash.judge.model.FileHistory;
 import io.mq.ctl.crash.judge.model.Findings.Answer;
+import io.mq.ctl.crash.judge.model.Harm;
 import io.mq.ctl.crash.judge.rule.Replacement.Target;
 import io.mq.ctl.crash.plan.Ignored;
 import java.io.IOException;
@@ -31,6 +34,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -204,7 +208,7 @@ public final class OldOrNew implements Rule {
   private static Answer worst(List<Damage> all) {
     return all.stream()
         .min(Comparator.comparing(Damage::harm))
-        .map(it -> Answer.failed(it.sentence()))
+        .map(Answer::failed)
         .orElse(Answer.PASSED);
   }
 
@@ -232,12 +236,7 @@ public final class OldOrNew implements Rule {
         (path, link) -> {
           if (Contents.file(state, link).equals(Contents.file(clean.last(), link))
               && file(state, path).filter(it -> isNew(run, path, it)).isEmpty()) {
-            damages.add(
-                Damage.of(
-                    Harm.MAY_RECOVER,
-                    path,
-                    "is incomplete",
-                    ", although " + link + " already leads to it"));
+            damages.add(new Damage.Unready(Harm.MAY_RECOVER, path, link));
           }
         });
     return damages;
@@ -285,64 +284,44 @@ public final class OldOrNew implements Rule {
             && !replacements.isReused(path);
     Target target = Collections.max(broken, Comparator.comparing(Target::tie));
     Optional<Inode> found = file(state, target.path());
-    Map<String, String> lacks = new TreeMap<>();
+    Map<String, Condition> lacks = new TreeMap<>();
     for (Target each : broken) {
       lacks.put(
           each.path(),
           file(state, each.path())
-              .map(it -> size(it) == 0 ? "empty" : "incomplete")
-              .orElse("missing"));
+              .map(it -> size(it) == 0 ? Condition.EMPTY : Condition.INCOMPLETE)
+              .orElse(Condition.MISSING));
     }
-    String kind =
-        "is "
-            + file(state, path).map(it -> size(it) == 0 ? "emptied" : "overwritten").orElse("gone");
+    Condition is =
+        file(state, path)
+            .map(it -> size(it) == 0 ? Condition.EMPTIED : Condition.OVERWRITTEN)
+            .orElse(Condition.GONE);
     // Only such a target is known to get the data. Any other may just be written at the same time.
     boolean replaces = isLost && target.tie() == Replacement.Tie.NEEDED;
     boolean isOld = found.isPresent() && isSame(found, file(run.first(), target.path()));
-    String sentence =
-        "%s %s, and %s, which %s it, is %s"
-            .formatted(
-                path,
-                kind,
-                target.path(),
-                replaces ? "replaces" : "the command writes after reading",
-                isOld ? "still old" : lacks.get(target.path()));
+
     Inode old = file(run.first(), path).orElseThrow();
     Harm harm = found.filter(it -> startsWith(it, old)).isPresent() ? Harm.CUT_APPEND : Harm.DAMAGE;
-    return Optional.of(new Damage(isLost ? harm : Harm.MAY_RECOVER, path, kind, sentence, lacks));
+    return Optional.of(
+        new Damage.OfSource(
+            isLost ? harm : Harm.MAY_RECOVER, path, is, lacks, target.path(), replaces, isOld));
   }
 
   private Damage ofFile(String path, Inode old, Folder state, Contents contents) {
     Optional<Inode> found = file(state, path);
     Inode last = file(clean.last(), path).orElseThrow();
-    Condition is =
-        found.map(file -> describe(path, file, old)).orElse(new Condition("is missing", ""));
-    Optional<String> copy = contents.holding(old).filter(it -> isSpare(it, old));
-    Optional<String> original = replacements.originalOf(path);
-    Optional<String> journal = journals.of(path, state);
-    if (copy.isPresent()) {
-      return Damage.of(
-          Harm.COPY_REMAINS,
-          path,
-          is.kind(),
-          is.details() + "; its old contents are in " + copy.get());
-    } else if (original.isPresent()) {
-      return Damage.of(
-          Harm.OLD_BACKUP,
-          path,
-          is.kind(),
-          is.details() + "; the command was overwriting it with the data of " + original.get());
-    } else if (journal.isPresent()) {
-      return Damage.of(
-          Harm.MAY_RECOVER,
-          path,
-          is.kind(),
-          is.details() + "; " + journal.get() + " may be its journal");
-    } else if (startsWith(last, old) && found.filter(it -> startsWith(it, old)).isPresent()) {
-      return Damage.of(
-          Harm.CUT_APPEND, path, "has its old contents", ", but only a part of what was appended");
-    }
-    return Damage.of(Harm.DAMAGE, path, is.kind(), is.details());
+    Condition is = found.map(file -> condition(file, old)).orElse(Condition.MISSING);
+    BiFunction<Harm, String, Damage> damage =
+        (harm, related) -> new Damage.OfFile(harm, path, is, found, size(old), size(last), related);
+    boolean isAppend = startsWith(last, old) && found.filter(it -> startsWith(it, old)).isPresent();
+    return contents
+        .holding(old)
+        .filter(it -> isSpare(it, old))
+        .map(it -> damage.apply(Harm.COPY_REMAINS, it))
+        .or(() -> replacements.originalOf(path).map(it -> damage.apply(Harm.OLD_BACKUP, it)))
+        .or(() -> journals.of(path, state).map(it -> damage.apply(Harm.MAY_RECOVER, it)))
+        .orElse(
+            isAppend ? new Damage.CutAppend(Harm.CUT_APPEND, path) : damage.apply(Harm.DAMAGE, ""));
   }
 
   /** A file that happens to hold the same on its way to other contents is no copy. */
@@ -364,21 +343,13 @@ public final class OldOrNew implements Rule {
         .toList();
   }
 
-  private record Condition(String kind, String details) {}
-
-  private Condition describe(String path, Inode found, Inode old) {
-    long last = size(file(clean.last(), path).orElseThrow());
+  private static Condition condition(Inode found, Inode old) {
     if (size(found) == 0) {
-      return new Condition("is empty", "");
-    } else if (found instanceof Inode.Symlink(String target) && !(old instanceof Inode.Symlink)) {
-      return new Condition("is a link that leads nowhere", ": " + target);
+      return Condition.EMPTY;
     }
-    return new Condition(
-        "is neither old nor new",
-        size(found) == last || size(found) == size(old)
-            ? ": it has the %s size, but other bytes".formatted(size(found) == last ? "new" : "old")
-            : ": it has %d bytes, and had %d before the command and %d after it"
-                .formatted(size(found), size(old), last));
+    return found instanceof Inode.Symlink && !(old instanceof Inode.Symlink)
+        ? Condition.A_LINK_THAT_LEADS_NOWHERE
+        : Condition.NEITHER_OLD_NOR_NEW;
   }
 
   private boolean isCovered(Recorded run, String path) {
@@ -415,16 +386,12 @@ public final class OldOrNew implements Rule {
   }
 
   @Override
-  public Optional<String> doubt() {
+  public Optional<Doubt> doubt() {
     return passed.keySet().stream()
         .filter(path -> passed.get(path) < varying.get(path))
         .sorted()
         .findFirst()
-        .map(
-            path ->
-                ("%s differs in each run, and after a failed call it has %d bytes instead of at"
-                        + " least %d, so it may be cut short; let --read or --check decide")
-                    .formatted(path, passed.get(path), varying.get(path)));
+        .map(path -> new Doubt.MayBeCut(path, passed.get(path), varying.get(path)));
   }
 
   @Override
@@ -444,19 +411,10 @@ public final class OldOrNew implements Rule {
       boolean isOld = isSame(found, old);
       if (!isSame(found, file(run.last(), path))
           || (isOld && isCovered(run, path) && !isSame(old, file(clean.last(), path)))) {
-        String state =
-            found.isEmpty()
-                ? "is missing"
-                : !isOld
-                    ? "is not as it left it"
-                    : file(clean.last(), path).isEmpty() ? "is back" : "is old";
-        damages.add(
-            new Damage(
-                Harm.BROKEN_PROMISE,
-                path,
-                state,
-                "the command had succeeded, but " + path + " " + state,
-                Map.of()));
+        Condition undone = file(clean.last(), path).isEmpty() ? Condition.BACK : Condition.OLD;
+        Condition is =
+            found.isEmpty() ? Condition.MISSING : isOld ? undone : Condition.NOT_AS_IT_LEFT_IT;
+        damages.add(new Damage.Undone(Harm.BROKEN_PROMISE, path, is));
       }
     }
     return damages;

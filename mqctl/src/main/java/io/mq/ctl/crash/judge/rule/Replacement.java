@@ -4,11 +4,11 @@ import static io.mq.ctl.crash.judge.rule.Contents.file;
 import static io.mq.ctl.crash.judge.rule.Contents.isSame;
 import static io.mq.ctl.crash.judge.rule.Contents.size;
 
-import io.mq.ctl.crash.drive.worker.Experiments;
 import io.mq.ctl.crash.events.Bytes;
 import io.mq.ctl.crash.events.Folder;
 import io.mq.ctl.crash.events.Inode;
 import io.mq.ctl.crash.events.Recorded;
+import io.mq.ctl.crash.events.Trees;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -205,7 +205,7 @@ public record Replacement(List<Target> targets, List<Inode> drafts) {
       Bytes bytes, String source, Recorded clean, Experiments experiments)
       throws IOException, InterruptedException {
     return experiments
-        .onMadeUp(Experiments.withBytes(clean.first(), source, bytes))
+        .onMadeUp(Trees.withBytes(clean.first(), source, bytes))
         .filter(run -> run.exit().equals(clean.exit()))
         .filter(run -> !isSame(file(run.last(), source), file(run.first(), source)));
   }

@@ -5,7 +5,6 @@ import static io.mq.ctl.crash.judge.rule.Contents.hasData;
 import static io.mq.ctl.crash.judge.rule.Contents.isSame;
 import static io.mq.ctl.crash.judge.rule.Contents.size;
 
-import io.mq.ctl.crash.drive.worker.Experiments;
 import io.mq.ctl.crash.events.Call;
 import io.mq.ctl.crash.events.Folder;
 import io.mq.ctl.crash.events.Folder.Entry;
@@ -157,7 +156,7 @@ public final class Replacements {
       return written;
     }
     Optional<Recorded> run =
-        experiments.onMadeUp(Experiments.withBytes(first, path, Replacement.noise(size(old))));
+        experiments.onMadeUp(Trees.withBytes(first, path, Replacement.noise(size(old))));
     return written.stream()
         .filter(
             it ->

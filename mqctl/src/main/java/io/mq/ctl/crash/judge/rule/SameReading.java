@@ -3,15 +3,14 @@ package io.mq.ctl.crash.judge.rule;
 import io.mq.ctl.crash.events.Outcome;
 import io.mq.ctl.crash.events.Question;
 import io.mq.ctl.crash.events.Recorded;
+import io.mq.ctl.crash.judge.model.Damage;
+import io.mq.ctl.crash.judge.model.Doubt;
 import io.mq.ctl.crash.judge.model.Findings.Answer;
 import java.io.IOException;
 import java.util.Optional;
 
 /** The rule of {@code --read}: it prints what it prints before the command, or after it. */
 public final class SameReading implements Rule {
-
-  /** Begins the kind of damage that only changes the output. Accepted entries have it. */
-  public static final String OTHER_OUTPUT = "--read printed";
 
   private final Outcome before;
   private final Outcome after;
@@ -22,7 +21,7 @@ public final class SameReading implements Rule {
   private volatile boolean hasGuessed;
 
   /** Takes the two outcomes. The first may be a failure, if there is no data yet. */
-  SameReading(Outcome before, Outcome after) {
+  public SameReading(Outcome before, Outcome after) {
     this.before = before;
     this.after = after;
   }
@@ -40,7 +39,7 @@ public final class SameReading implements Rule {
     } else if (found.equals(before) || found.equals(after)) {
       return Answer.PASSED;
     } else if (!found.isSuccess()) {
-      return Answer.failed(found.line());
+      return Rule.answerTo(found);
     } else if (isVarying && run.failure().isPresent()) {
       Optional<Outcome> own = probe.on(Question.of(run.last()));
       if (own.isEmpty()) {
@@ -52,10 +51,7 @@ public final class SameReading implements Rule {
         return Answer.PASSED;
       }
     }
-    String output =
-        found.bytes() == 0 ? "nothing" : "%d bytes (\"%s\")".formatted(found.bytes(), found.line());
-    return Answer.failed(
-        OTHER_OUTPUT + " " + output + ", which is neither its old nor its new output");
+    return Answer.failed(new Damage.OfProcess(Damage.Objection.OTHER_OUTPUT, found));
   }
 
   @Override
@@ -66,7 +62,7 @@ public final class SameReading implements Rule {
         .map(
             found ->
                 found.equals(before) && !found.equals(after)
-                    ? Answer.failed("the command had succeeded, but --read finds the old data")
+                    ? Answer.failed(new Damage.OfProcess(Damage.Objection.OLD_OUTPUT, found))
                     : Answer.PASSED)
         .orElse(Answer.UNKNOWN);
   }
@@ -79,10 +75,7 @@ public final class SameReading implements Rule {
   }
 
   @Override
-  public Optional<String> doubt() {
-    return Optional.of(
-            "the output of --read differs after each run of the command, so it cannot tell what is"
-                + " new after a failed call; leave out times and random ids")
-        .filter(_ -> hasGuessed);
+  public Optional<Doubt> doubt() {
+    return hasGuessed ? Optional.of(Doubt.Plain.READING_VARIES) : Optional.empty();
   }
 }

@@ -5,18 +5,24 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.crash.events.Call;
 import io.mq.ctl.crash.events.CallLog;
 import io.mq.ctl.crash.events.Failure.Errno;
+import io.mq.ctl.crash.events.Outcome;
 import io.mq.ctl.crash.judge.model.Findings.Answer;
+import io.mq.ctl.crash.judge.rule.Rule;
+import io.mq.ctl.crash.words.FindingText;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
-import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class FindingsTest {
+
+  private static final Answer REJECTED = Rule.answerTo(Outcome.failed("wrong"));
 
   /** Passes if f has a version, and none older than the last that was acknowledged. */
   private static boolean hasVersion(Map<String, String> files, String said) {
@@ -100,7 +106,7 @@ class FindingsTest {
 
           assertEquals(
               "Fix: sync the file " + target + " between 2 and 3.",
-              findings(program, FindingsTest::hasVersion).getFirst().advice());
+              advice(findings(program, FindingsTest::hasVersion)));
         });
   }
 
@@ -125,7 +131,7 @@ class FindingsTest {
                     || files.get("status").contains("\0")
                     || files.get("f").equals("v1"));
 
-    assertEquals("Fix: sync the directory `.` between 8 and 9.", findings.getFirst().advice());
+    assertEquals("Fix: sync the directory `.` between 8 and 9.", advice(findings));
   }
 
   @Test
@@ -141,12 +147,12 @@ class FindingsTest {
     Findings.Check check =
         state ->
             state.isAtEnd() && !Program.texts(state.folder()).get("f").equals("v1")
-                ? Answer.failed("undone")
+                ? REJECTED
                 : Answer.PASSED;
 
     assertEquals(
         "Fix: sync the directory `.` after 4, before the command exits.",
-        Findings.of(log, failed(log, check), check).getFirst().advice());
+        advice(Findings.of(log, failed(log, check), check)));
   }
 
   @Test
@@ -201,7 +207,7 @@ class FindingsTest {
 
     assertEquals(1, findings.size());
     assertTrue(findings.getFirst().state().isOnlyPosix());
-    assertEquals("Fix: sync the directory `.` between 1 and 2.", findings.getFirst().advice());
+    assertEquals("Fix: sync the directory `.` between 1 and 2.", advice(findings));
   }
 
   @Test
@@ -219,9 +225,8 @@ class FindingsTest {
   void every_failing_state_of_a_random_program_is_explained_by_a_state_that_fails() {
     for (int seed = 0; seed < 25; seed++) {
       CallLog log = Program.random(seed, 30).log();
-      Findings.Check check =
-          state -> state.folder().identity() % 7 == 0 ? Answer.failed("unlucky") : Answer.PASSED;
-      Map<CrashState, String> failed = failed(log, check);
+      Findings.Check check = state -> state.folder().identity() % 7 == 0 ? REJECTED : Answer.PASSED;
+      Map<CrashState, Damage> failed = failed(log, check);
 
       List<Explanation> findings = Findings.of(log, failed, check);
 
@@ -261,29 +266,41 @@ class FindingsTest {
       CallLog log, BiPredicate<Map<String, String>, String> passes) {
     return state -> {
       String said = new String(log.output(), 0, state.said(), StandardCharsets.UTF_8);
-      return passes.test(Program.texts(state.folder()), said)
-          ? Answer.PASSED
-          : Answer.failed("wrong");
+      return passes.test(Program.texts(state.folder()), said) ? Answer.PASSED : REJECTED;
     };
   }
 
-  private static Map<CrashState, String> failed(CallLog log, Findings.Check check) {
-    Map<CrashState, String> failed = new LinkedHashMap<>();
+  private static Map<CrashState, Damage> failed(CallLog log, Findings.Check check) {
+    Map<CrashState, Damage> failed = new LinkedHashMap<>();
     for (CrashState state : CrashStates.of(log, LINUX, true)) {
       check.on(state).reason().ifPresent(reason -> failed.put(state, reason));
     }
     return failed;
   }
 
+  private static List<Call> calls(Explanation finding) {
+    Replay replay = finding.state().replay();
+    return IntStream.range(0, replay.end()).mapToObj(replay::call).toList();
+  }
+
+  private static String advice(List<Explanation> findings) {
+    return FindingText.advice(findings.getFirst(), calls(findings.getFirst()));
+  }
+
   private static String text(List<Explanation> findings) {
-    return findings.stream()
-        .map(
-            finding ->
-                finding.lines().stream()
-                    .map(
-                        line -> (line.call() + 1) + " " + line.text() + ": " + line.remark() + "\n")
-                    .collect(
-                        Collectors.joining("", finding.event() + "\n", finding.advice() + "\n")))
-        .collect(Collectors.joining());
+    StringBuilder text = new StringBuilder();
+    for (Explanation finding : findings) {
+      text.append(FindingText.event(finding)).append('\n');
+      for (Explanation.Line line : finding.lines()) {
+        text.append(
+            "%d %s: %s\n"
+                .formatted(
+                    line.call() + 1,
+                    calls(finding).get(line.call()).text(),
+                    FindingText.remark(finding, line)));
+      }
+      text.append(advice(List.of(finding))).append('\n');
+    }
+    return text.toString();
   }
 }

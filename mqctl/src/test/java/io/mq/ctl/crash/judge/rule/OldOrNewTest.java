@@ -9,10 +9,12 @@ import io.mq.ctl.crash.events.Failure;
 import io.mq.ctl.crash.events.Recorded;
 import io.mq.ctl.crash.events.Trees;
 import io.mq.ctl.crash.judge.model.CrashStates;
+import io.mq.ctl.crash.judge.model.Doubt;
 import io.mq.ctl.crash.judge.model.Findings.Answer;
 import io.mq.ctl.crash.judge.model.Program;
 import io.mq.ctl.crash.plan.Ignored;
 import io.mq.ctl.crash.plan.Places;
+import io.mq.ctl.crash.words.FindingText;
 import io.mq.ctl.os.disk.FileSystemKind;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -62,6 +64,7 @@ class OldOrNewTest {
     OldOrNew rule = ruleOf(run);
     return CrashStates.of(run.log(), EnumSet.allOf(FileSystemKind.class), false).stream()
         .flatMap(state -> rule.judge(null, run, state.in(run)).reason().stream())
+        .map(FindingText::of)
         .collect(Collectors.toSet());
   }
 
@@ -125,7 +128,7 @@ class OldOrNewTest {
     Recorded shorter = run(save(old(), "saved at 10:00:0"));
 
     assertEquals(Answer.PASSED, rule.judge(null, shorter, shorter.atEnd()));
-    assertTrue(rule.doubt().orElseThrow().contains("16 bytes instead of at least 17"));
+    assertEquals(Optional.of(new Doubt.MayBeCut("f", 16, 17)), rule.doubt());
 
     rule.compare(null, run(save(old(), "saved at 10:00:3")));
 
@@ -138,7 +141,10 @@ class OldOrNewTest {
     OldOrNew rule = ruleOf(run);
     Function<Program, String> undone =
         left ->
-            rule.requireDone(null, run, run.atEnd().with(left.log().last())).reason().orElse("");
+            rule.requireDone(null, run, run.atEnd().with(left.log().last()))
+                .reason()
+                .map(FindingText::of)
+                .orElse("");
 
     assertEquals("the command had succeeded, but f is old", undone.apply(old()));
     assertEquals("the command had succeeded, but g is missing", undone.apply(save(old(), "new")));

@@ -1,23 +1,20 @@
-package io.mq.ctl.crash.drive;
+package io.mq.ctl.crash.judge;
 
-import io.mq.ctl.crash.drive.worker.Worker;
 import io.mq.ctl.crash.events.Call;
 import io.mq.ctl.crash.events.Folder;
 import io.mq.ctl.crash.events.Recorded;
 import io.mq.ctl.crash.events.Trees;
 import io.mq.ctl.crash.judge.CrashResult.Found;
-import io.mq.ctl.crash.judge.DamageKeys;
+import io.mq.ctl.crash.judge.model.Advice;
 import io.mq.ctl.crash.judge.model.CrashState;
+import io.mq.ctl.crash.judge.model.Damage;
 import io.mq.ctl.crash.judge.model.Explanation;
 import io.mq.ctl.crash.judge.model.FileHistory;
 import io.mq.ctl.crash.judge.model.Findings;
 import io.mq.ctl.crash.judge.model.Findings.Answer;
-import io.mq.ctl.crash.judge.rule.Answers;
+import io.mq.ctl.crash.judge.model.Harm;
 import io.mq.ctl.crash.judge.rule.Contents;
-import io.mq.ctl.crash.judge.rule.Damage;
-import io.mq.ctl.crash.judge.rule.Harm;
 import io.mq.ctl.crash.judge.rule.OldOrNew;
-import io.mq.ctl.crash.judge.rule.SameReading;
 import io.mq.ctl.crash.plan.CrashPlan;
 import io.mq.ctl.crash.plan.Event;
 import io.mq.ctl.os.point.StableText;
@@ -41,7 +38,7 @@ import java.util.stream.Stream;
  * Turns the rejected states of all runs into findings. Each damage to each file is explained by
  * itself. Only then are those with one cause joined, under the worst of them.
  */
-final class Grouping {
+public final class Grouping {
   /** Beyond so many changed files, those that get the same calls are explained together. */
   private static final int FEW_FILES = 40;
 
@@ -54,36 +51,31 @@ final class Grouping {
   private record Candidate(Found found, String cause, String pattern, String kind, int loss) {}
 
   private final CrashPlan plan;
-  private final Answers answers;
+
   private final OldOrNew files;
   private final Recorded clean;
   private final Diagnosis diagnosis;
   private final DamageKeys acceptance;
-  private final long end;
+  private List<Inquiry> inquiries = List.of();
+  private Optional<CrashState> ofClean = Optional.empty();
   private final Map<String, Object> treatments = new HashMap<>();
 
-  Grouping(
-      CrashPlan plan,
-      Worker worker,
-      Answers answers,
-      OldOrNew files,
-      Recorded clean,
-      DamageKeys acceptance,
-      long end) {
+  public Grouping(CrashPlan plan, OldOrNew files, Recorded clean, DamageKeys acceptance) {
+
     this.plan = plan;
-    this.answers = answers;
+
     this.files = files;
     this.clean = clean;
     this.acceptance = acceptance;
-    this.end = end;
-    diagnosis = new Diagnosis(worker, answers, files, clean);
+
+    diagnosis = new Diagnosis(plan.criterion(), files, clean);
   }
 
   /** The states of one run with one subject. As a check, it rejects no others. */
   private final class Inquiry implements Findings.Check {
     final Recorded run;
     final Subject subject;
-    final Map<CrashState, String> states = new LinkedHashMap<>();
+    final Map<CrashState, Damage> states = new LinkedHashMap<>();
 
     /** The files with each kind of damage, by the event. */
     final Map<List<Object>, Set<String>> hit = new HashMap<>();
@@ -99,13 +91,13 @@ final class Grouping {
     }
 
     void add(CrashState state, Damage damage) {
-      states.putIfAbsent(state, damage.sentence());
+      states.putIfAbsent(state, damage);
       String kind = damage.kind();
       kinds.add(kind);
       damages.putIfAbsent(state.key(), damage);
       hit.computeIfAbsent(List.of(Event.of(state, run.failure()), kind), _ -> new HashSet<>())
           .add(damage.file());
-      if (!isNote(state)) {
+      if (!plan.isNote(state)) {
         keys.computeIfAbsent(
                 List.of(Event.of(state, run.failure()), kind), _ -> new LinkedHashSet<>())
             .addAll(acceptance.note(run, state, damage));
@@ -126,14 +118,14 @@ final class Grouping {
 
     @Override
     public Answer on(CrashState state) {
-      Answer answer = diagnosis.ask(answers, run, state.in(run));
+      Answer answer = diagnosis.ask(run, state.in(run));
       answer.reason().stream()
           .flatMap(reason -> diagnosis.of(run, state, reason).stream())
           .filter(it -> subjectOf(run, state, it).equals(subject))
           .findFirst()
           .ifPresent(it -> damages.putIfAbsent(state.key(), it));
       return damage(state) != null
-          ? Answer.failed(damage(state).sentence())
+          ? Answer.failed(damage(state))
           : answer.isKnown() ? Answer.PASSED : answer;
     }
 
@@ -145,11 +137,20 @@ final class Grouping {
     /** A process that does not say what is wrong treats a file that is wiped out like a trifle. */
     @Override
     public String kind(CrashState state) {
-      String kind = damage(state).kind();
       boolean isVague =
-          !diagnosis.isOfFiles()
-              && (kinds.size() == 1 || kind.startsWith(SameReading.OTHER_OUTPUT));
-      return kind + (isVague && files.wipedFile(run, state.folder()).isPresent());
+          damage(state) instanceof Damage.OfProcess it
+              && (kinds.size() == 1 || it.objection() == Damage.Objection.OTHER_OUTPUT);
+      return damage(state).kind() + (isVague && files.wipedFile(run, state.folder()).isPresent());
+    }
+
+    @Override
+    public String file(CrashState state) {
+      return damage(state).file().isEmpty()
+          ? files
+              .wipedFile(run, state.folder())
+              .or(() -> files.tornFiles(run, state.folder()).stream().findFirst())
+              .orElse("")
+          : damage(state).file();
     }
   }
 
@@ -164,45 +165,43 @@ final class Grouping {
   }
 
   private Optional<String> reasonToAccept(Recorded run, CrashState state, Damage damage) {
-    return acceptance.reason(run, state, damage).filter(_ -> !isNote(state));
+    return plan.isNote(state) ? Optional.empty() : acceptance.reason(run, state, damage);
   }
 
-  private boolean isNote(CrashState state) {
-    return state.isOnlyPosix() && !plan.isPosixBinding();
-  }
-
-  /**
-   * Returns the violations, the doubts, what is accepted, and then the notes.
-   *
-   * @param runs that without a failed call first
-   * @param atEnd the states that a crash can leave once the command has ended
-   */
-  List<Found> of(List<Search.Rejected> runs, List<CrashState> atEnd) {
-    // Sorting the states may take a check for each, and must leave time to explain them.
-    diagnosis.until(end - (end - System.nanoTime()) / 2);
+  /** Sorts the rejected states by their damage. The run without a failed call comes first. */
+  public void sort(List<Rejected> runs, Readings readings) {
+    diagnosis.use(readings);
     diagnosis.learnLeftovers(runs.getFirst());
-    List<Inquiry> inquiries =
+    inquiries =
         runs.stream()
             .flatMap(this::inquiries)
             .sorted(Comparator.comparing(it -> it.subject.harm()))
             .toList();
-    diagnosis.until(end);
-    Optional<CrashState> ofClean = runs.getFirst().states().keySet().stream().findFirst();
+    ofClean = runs.getFirst().states().keySet().stream().findFirst();
+  }
+
+  /**
+   * Explains what was sorted. Returns the violations, the doubts, what is accepted, and the notes.
+   *
+   * @param atEnd the states that a crash can leave once the command has ended
+   */
+  public List<Found> findings(List<CrashState> atEnd, Readings readings) {
+    diagnosis.use(readings);
     List<Candidate> candidates = new ArrayList<>();
     for (Inquiry inquiry : inquiries) {
-      explain(inquiry).forEach(it -> candidates.add(candidate(inquiry, it, ofClean)));
+      explain(inquiry).forEach(it -> candidates.add(candidate(inquiry, it)));
     }
     List<Found> all = joined(candidates);
     if (!plan.criterion().isCheck()
         && !plan.criterion().isDurable()
         && all.stream()
             .allMatch(it -> it.isNote() && !it.isDoubt() && it.acceptedBecause().isEmpty())) {
-      undone(atEnd).ifPresent(all::addFirst);
+      undone(atEnd, readings).ifPresent(all::addFirst);
     }
     return all;
   }
 
-  private Stream<Inquiry> inquiries(Search.Rejected rejected) {
+  private Stream<Inquiry> inquiries(Rejected rejected) {
     Map<Subject, Inquiry> all = new LinkedHashMap<>();
     rejected
         .states()
@@ -239,17 +238,13 @@ final class Grouping {
     return List.of(
         switch (inquiry.subject.harm()) {
           case LEFTOVER -> finding.withAdvice(diagnosis.adviceOnLeftovers(states));
-          case CUT_APPEND ->
-              withFixOr(
-                  finding,
-                  "No old data is lost. If the file's readers cope with a partial append, accept"
-                      + " this finding.");
-          default -> withFixOr(finding, "Only the program can tell whether data is lost.");
+          case CUT_APPEND -> withFixOr(finding, Advice.Plain.ACCEPT_APPEND);
+          default -> withFixOr(finding, Advice.Plain.ASK_PROGRAM);
         });
   }
 
   /** A sync that is known to remove the damage is better advice than living with it. */
-  private static Explanation withFixOr(Explanation finding, String advice) {
+  private static Explanation withFixOr(Explanation finding, Advice advice) {
     return finding.isFixTried() ? finding : finding.withAdvice(advice);
   }
 
@@ -257,13 +252,13 @@ final class Grouping {
     return harm.compareTo(Harm.LEFTOVER) >= 0;
   }
 
-  private Candidate candidate(Inquiry inquiry, Explanation finding, Optional<CrashState> ofClean) {
+  private Candidate candidate(Inquiry inquiry, Explanation finding) {
     Recorded run = inquiry.run;
     CrashState state = finding.state();
     Damage damage = inquiry.damage(state);
     Optional<String> wiped = files.wipedFile(run, state.folder());
     String file = damage.file().isEmpty() ? wiped.orElse(state.file()) : damage.file();
-    boolean isNote = isNote(state);
+    boolean isNote = plan.isNote(state);
     Harm harm =
         damage.harm() == Harm.DAMAGE && diagnosis.passesWithoutPromise(run, state)
             ? Harm.BROKEN_PROMISE
@@ -273,8 +268,8 @@ final class Grouping {
             finding.states().stream()
                 .filter(it -> isNote || plan.isPosixBinding() || !it.isOnlyPosix())
                 .toList());
-    Found found = new Found(reworded(run, counted, file), run, file, harm, isNote);
-    if (inquiry.subject.isAccepted() || inquiry.states.keySet().stream().allMatch(this::isNote)) {
+    Found found = new Found(withDiscard(run, counted, file), run, file, harm, isNote);
+    if (inquiry.subject.isAccepted() || inquiry.states.keySet().stream().allMatch(plan::isNote)) {
       // A smaller state may stand for the same folder, but belong to another event.
       CrashState listed = inquiry.states.keySet().iterator().next();
       reasonToAccept(run, state, damage)
@@ -321,7 +316,9 @@ final class Grouping {
             // Lost bytes are beyond repair, unlike whole files that do not fit each other.
             .thenComparingInt(it -> -it.loss())
             .thenComparing(it -> it.found().needsSpaceBack())
-            .thenComparing(it -> it.found().event()));
+            .thenComparing(it -> it.found().event())
+            // The run with the fewest failed calls is the simplest example.
+            .thenComparing(it -> it.found().failedCalls()));
     Map<String, Found> byKey = new LinkedHashMap<>();
     Map<Found, Set<String>> kinds = new HashMap<>();
     for (Candidate each : candidates) {
@@ -379,7 +376,7 @@ final class Grouping {
    * After a failed call, the damage is done by another: one that removes, replaces or cuts the
    * file.
    */
-  private Explanation reworded(Recorded run, Explanation finding, String file) {
+  private Explanation withDiscard(Recorded run, Explanation finding, String file) {
     if (run.failure().isEmpty()) {
       return finding;
     }
@@ -392,9 +389,7 @@ final class Grouping {
       if (inode != Folder.NONE
           && (next.paths(inode).isEmpty()
               || Contents.size(next.inode(inode)) < Contents.size(folder.inode(inode)))) {
-        more =
-            finding.with(
-                new Explanation.Line(call, calls.get(call).text(), "discards the old contents"));
+        more = finding.with(new Explanation.Line(call, Explanation.Plain.DISCARDS_OLD));
       }
       if (inode == Folder.NONE || next.paths(inode).isEmpty()) {
         inode = Trees.find(next, file).map(Folder.Entry::number).orElse(Folder.NONE);
@@ -405,11 +400,11 @@ final class Grouping {
   }
 
   /** Returns the note that a power loss can undo the finished command. */
-  private Optional<Found> undone(List<CrashState> atEnd) {
-    Findings.Check check = state -> diagnosis.ask(answers.durable(), clean, state.in(clean));
-    Map<CrashState, String> undone = new LinkedHashMap<>();
+  private Optional<Found> undone(List<CrashState> atEnd, Readings readings) {
+    Findings.Check check = state -> readings.of(clean, state.in(clean), true);
+    Map<CrashState, Damage> undone = new LinkedHashMap<>();
     atEnd.stream()
-        .filter(state -> diagnosis.ask(answers, clean, state.in(clean)).equals(Answer.PASSED))
+        .filter(state -> diagnosis.ask(clean, state.in(clean)).equals(Answer.PASSED))
         .forEach(state -> check.on(state).reason().ifPresent(reason -> undone.put(state, reason)));
     return undone.keySet().stream()
         .max(Comparator.comparingInt(state -> state.fileSystems().size()))

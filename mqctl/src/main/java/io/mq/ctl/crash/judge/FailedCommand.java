@@ -1,26 +1,25 @@
-package io.mq.ctl.crash.drive;
+package io.mq.ctl.crash.judge;
 
-import static io.mq.ctl.crash.drive.worker.Experiments.withBytes;
+import static io.mq.ctl.crash.events.Trees.withBytes;
 import static io.mq.ctl.crash.judge.rule.Contents.file;
 import static io.mq.ctl.crash.judge.rule.Contents.hasData;
 import static io.mq.ctl.crash.judge.rule.Contents.isSame;
 
-import io.mq.ctl.crash.drive.worker.Experiments;
-import io.mq.ctl.crash.drive.worker.Worker;
 import io.mq.ctl.crash.events.Bytes;
 import io.mq.ctl.crash.events.Folder;
 import io.mq.ctl.crash.events.Inode;
 import io.mq.ctl.crash.events.Recorded;
+import io.mq.ctl.crash.events.Recording;
 import io.mq.ctl.crash.events.Trees;
-import io.mq.ctl.crash.judge.rule.Answers;
 import io.mq.ctl.crash.judge.rule.Contents;
+import io.mq.ctl.crash.judge.rule.Experiments;
+import io.mq.ctl.crash.judge.rule.Rule;
 import io.mq.ctl.crash.judge.rule.SameReading;
 import io.mq.ctl.crash.plan.CrashPlan;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Looks for evidence that a command has done its work although it exits with an error.
@@ -31,58 +30,44 @@ import java.util.concurrent.TimeUnit;
  * the command succeeds once nothing is wrong with its files. A log, a counter or a file with a pid
  * changes again, and a new or removed file proves nothing.
  */
-final class FailedCommand {
+public final class FailedCommand {
 
   private final CrashPlan plan;
-  private final Worker worker;
-  private final Answers answers;
+  private final Rule rule;
+  private final Rule.Probe probe;
   private final Recorded clean;
   private final Set<Integer> read;
   private final Experiments experiments;
-  private final long deadline;
 
-  FailedCommand(
-      CrashPlan plan, Worker worker, Answers answers, Judge.FirstRun first, long deadline) {
+  public FailedCommand(
+      CrashPlan plan, Recording first, Rule rule, Rule.Probe probe, Experiments experiments) {
     this.plan = plan;
-    this.worker = worker;
-    this.answers = answers;
-    this.deadline = deadline;
-    clean = Recorded.of(first.recording(), Optional.empty());
-    read = first.recording().reads().keySet();
-    experiments = new Experiments(plan, worker, first.nanos(), deadline);
+    this.rule = rule;
+    this.probe = probe;
+    this.experiments = experiments;
+    clean = Recorded.of(first, Optional.empty());
+    read = first.reads().keySet();
   }
 
-  /** Returns the doubt about a command without such evidence, given how it has ended. */
-  static String doubt(String exit) {
-    return "the command may have failed before it did its work, since without any crash it "
-        + exit
-        + "; fix that, or if it is expected, give --read a command that prints the data that it"
-        + " changes";
-  }
-
-  /** Takes the end of the first run, by {@link System#nanoTime}. */
-  boolean hasDoneItsWork(long recordedAt) throws IOException, InterruptedException {
-    if (answers.rule() instanceof SameReading reading) {
+  public boolean hasDoneItsWork() throws IOException, InterruptedException {
+    if (rule instanceof SameReading reading) {
       return !reading.isConstant();
     } else if (!plan.criterion().isCheck()) {
-      return !mended(recordedAt).isEmpty();
+      return !mended().isEmpty();
     } else if (isRejected(clean.first())) {
       return true; // The check itself requires the change once the command has ended.
     }
-    List<String> mended = mended(recordedAt);
+    List<String> mended = mended();
     return !mended.isEmpty()
-        && (isRejected(emptied(clean.last(), mended)) || isRejected(without(clean.last(), mended)));
+        && (isRejected(emptied(clean.last(), mended))
+            || isRejected(Trees.without(clean.last(), mended)));
   }
 
   private boolean isRejected(Folder folder) throws IOException, InterruptedException {
-    long until = Math.min(deadline, System.nanoTime() + answers.limit().toNanos() * 2);
-    return answers
-        .ask(worker.checker(), clean, clean.atEnd().with(folder), until)
-        .reason()
-        .isPresent();
+    return rule.judge(probe, clean, clean.atEnd().with(folder)).reason().isPresent();
   }
 
-  private List<String> mended(long recordedAt) throws IOException, InterruptedException {
+  private List<String> mended() throws IOException, InterruptedException {
     List<String> rewritten =
         Trees.differingPaths(clean.first(), clean.last()).stream()
             .filter(this::isRewritten)
@@ -97,8 +82,7 @@ final class FailedCommand {
       start = withBytes(start, path, bytes);
     }
     // A file with the time of day must change again.
-    TimeUnit.NANOSECONDS.sleep(recordedAt + TimeUnit.SECONDS.toNanos(1) - System.nanoTime());
-    Optional<Recorded> again = experiments.on(start);
+    Optional<Recorded> again = experiments.inLaterSecond(start);
     List<String> stable = rewritten.stream().filter(path -> endsAlike(again, path)).toList();
     if (stable.isEmpty() || isDone(again)) {
       return stable;
@@ -120,8 +104,8 @@ final class FailedCommand {
             .toList();
     boolean lists =
         plan.criterion().isCheck()
-            ? hasOutput || worker.hasPrintedAnError()
-            : hasOutput && !worker.hasPrintedAnError();
+            ? hasOutput || experiments.hasPrintedAnError()
+            : hasOutput && !experiments.hasPrintedAnError();
     List<String> others =
         Trees.below(new Folder.Entry("", Folder.ROOT, clean.first().inode(Folder.ROOT))).stream()
             .skip(1)
@@ -174,13 +158,5 @@ final class FailedCommand {
 
   private static boolean isRegular(Folder folder, String path) {
     return file(folder, path).filter(it -> !(it instanceof Inode.Symlink)).isPresent();
-  }
-
-  private static Folder without(Folder folder, List<String> paths) {
-    Folder rest = folder;
-    for (String path : paths) {
-      rest = Trees.link(rest, path, Folder.NONE);
-    }
-    return rest;
   }
 }

@@ -1,12 +1,18 @@
-package io.mq.ctl.crash.judge.rule;
+package io.mq.ctl.crash.drive;
 
 import io.mq.ctl.crash.drive.worker.Checker;
 import io.mq.ctl.crash.drive.worker.Worker;
 import io.mq.ctl.crash.events.Outcome;
 import io.mq.ctl.crash.events.Question;
 import io.mq.ctl.crash.events.Recorded;
+import io.mq.ctl.crash.judge.Readings;
 import io.mq.ctl.crash.judge.model.Findings.Answer;
+import io.mq.ctl.crash.judge.rule.OldOrNew;
+import io.mq.ctl.crash.judge.rule.Rule;
+import io.mq.ctl.crash.plan.CrashPlan;
+import io.mq.ctl.support.ClusterException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -16,11 +22,11 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * What the rule says of states. Its process sees each once, whichever run has left it. Thread-safe.
  */
-public final class Answers {
+final class Answers {
 
   private record Key(long folder, String said, OptionalInt exit) {}
 
-  private final Map<Key, Outcome> known;
+  private final Map<Key, Outcome> known = new ConcurrentHashMap<>();
   private final Rule rule;
   private final boolean isDurable;
   private final Duration limit;
@@ -31,57 +37,54 @@ public final class Answers {
    * @param isDurable whether no crash may undo a command that has succeeded
    */
   Answers(Rule rule, boolean isDurable, Duration limit) {
-    this(new ConcurrentHashMap<>(), rule, isDurable, limit);
-  }
-
-  private Answers(Map<Key, Outcome> known, Rule rule, boolean isDurable, Duration limit) {
-    this.known = known;
     this.rule = rule;
     this.isDurable = isDurable;
     this.limit = limit;
   }
 
-  public Answers durable() {
-    return new Answers(known, rule, true, limit);
-  }
-
-  public Rule rule() {
+  Rule rule() {
     return rule;
   }
 
-  public Duration limit() {
+  Duration limit() {
     return limit;
   }
 
   /** Returns the answer for a state, which is unknown if the deadline comes first. */
-  public Answer of(Worker worker, Recorded run, Question question, long deadline)
+  Answer of(Worker worker, Recorded run, Question question, long deadline)
       throws IOException, InterruptedException {
-    if (rule instanceof OldOrNew && System.nanoTime() - deadline >= 0) {
-      return Answer.UNKNOWN;
-    }
-    return judge(probe(worker, deadline), run, question);
+    return of(worker, run, question, deadline, isDurable);
+  }
+
+  private Answer of(Worker worker, Recorded run, Question question, long deadline, boolean durable)
+      throws IOException, InterruptedException {
+    return rule instanceof OldOrNew && System.nanoTime() - deadline >= 0
+        ? Answer.UNKNOWN
+        : rule.judge(probe(worker, deadline), run, question, durable);
+  }
+
+  /** Returns the answers that the judge gets until a deadline. */
+  Readings until(Worker worker, long deadline) {
+    return (run, question, durable) -> {
+      try {
+        return of(worker, run, question, deadline, durable);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw ClusterException.failed("interrupted");
+      }
+    };
   }
 
   /** Runs the process, even if it has seen the state before. */
-  public Answer ask(Checker checker, Recorded run, Question question, long deadline)
+  Answer ask(Checker checker, Recorded run, Question question, long deadline)
       throws IOException, InterruptedException {
-    return judge(each -> run(checker, each, deadline), run, question);
-  }
-
-  private Answer judge(Rule.Probe probe, Recorded run, Question question)
-      throws IOException, InterruptedException {
-    Answer answer = rule.judge(probe, run, question);
-    return mustBeDone(run, question) && answer.equals(Answer.PASSED)
-        ? rule.requireDone(probe, run, question)
-        : answer;
-  }
-
-  public boolean mustBeDone(Recorded run, Question question) {
-    return isDurable && question.exit().isPresent() && run.hasSucceeded();
+    return rule.judge(each -> run(checker, each, deadline), run, question, isDurable);
   }
 
   /** Returns a probe that starts no process for a state that is known. */
-  public Rule.Probe probe(Worker worker, long deadline) {
+  Rule.Probe probe(Worker worker, long deadline) {
     return question -> {
       Key key =
           new Key(question.folder().identity(), Outcome.digest(question.said()), question.exit());
@@ -92,7 +95,8 @@ public final class Answers {
     };
   }
 
-  private Optional<Outcome> run(Checker checker, Question question, long deadline)
+  /** Runs the process. Returns nothing if the deadline comes first. */
+  Optional<Outcome> run(Checker checker, Question question, long deadline)
       throws IOException, InterruptedException {
     long left = deadline - System.nanoTime();
     if (left <= 0) {
@@ -107,12 +111,6 @@ public final class Answers {
   }
 
   static Outcome hangs(Duration limit) {
-    return Outcome.failed("the check did not end within " + words(limit));
-  }
-
-  public static String words(Duration time) {
-    return time.toMillis() < 10_000 && time.toMillisPart() > 0
-        ? time.toMillis() + "ms"
-        : time.toSeconds() + "s";
+    return Outcome.failed("the check did not end within " + CrashPlan.text(limit));
   }
 }

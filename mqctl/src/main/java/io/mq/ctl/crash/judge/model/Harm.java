@@ -1,4 +1,4 @@
-package io.mq.ctl.crash.judge.rule;
+package io.mq.ctl.crash.judge.model;
 
 import java.util.Locale;
 

@@ -1,6 +1,5 @@
 package io.mq.ctl.crash.drive;
 
-import io.mq.ctl.crash.drive.worker.Experiments;
 import io.mq.ctl.crash.drive.worker.Worker;
 import io.mq.ctl.crash.drive.worker.Workers;
 import io.mq.ctl.crash.events.Folder;
@@ -14,22 +13,27 @@ import io.mq.ctl.crash.judge.CrashResult;
 import io.mq.ctl.crash.judge.CrashResult.Coverage;
 import io.mq.ctl.crash.judge.CrashResult.Found;
 import io.mq.ctl.crash.judge.DamageKeys;
+import io.mq.ctl.crash.judge.FailedCommand;
+import io.mq.ctl.crash.judge.Grouping;
+import io.mq.ctl.crash.judge.Rejected;
+import io.mq.ctl.crash.judge.Warning;
+import io.mq.ctl.crash.judge.model.Damage;
+import io.mq.ctl.crash.judge.model.Doubt;
 import io.mq.ctl.crash.judge.model.Findings.Answer;
-import io.mq.ctl.crash.judge.rule.Answers;
-import io.mq.ctl.crash.judge.rule.Calibration;
+import io.mq.ctl.crash.judge.rule.Experiments;
 import io.mq.ctl.crash.judge.rule.Links;
 import io.mq.ctl.crash.judge.rule.OldOrNew;
 import io.mq.ctl.crash.judge.rule.Rule;
 import io.mq.ctl.crash.judge.rule.SameReading;
 import io.mq.ctl.crash.plan.CrashPlan;
 import io.mq.ctl.crash.plan.Event;
-import io.mq.ctl.crash.words.CrashText;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -38,8 +42,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
-/** Takes the record of a command, searches its states, and explains what the rule rejects. */
-final class Judge {
+/** Searches the states of a recorded command, and runs what the judge asks for, within the time. */
+final class Examination {
 
   /** After Ctrl-C, the findings get this long to be explained, and each step to be verified. */
   private static final Duration HURRY = Duration.ofSeconds(4);
@@ -69,8 +73,8 @@ final class Judge {
   private final OldOrNew files;
   private final Progress progress;
   private final long deadline;
-  private final List<String> doubts = new ArrayList<>();
-  private final List<String> warnings = new ArrayList<>();
+  private final List<Doubt> doubts = new ArrayList<>();
+  private final List<Warning> warnings = new ArrayList<>();
   private final DamageKeys acceptance;
   private Answers answers;
   private Coverage coverage;
@@ -78,7 +82,7 @@ final class Judge {
   private Buffering buffering = Buffering.NONE;
   private boolean wasInterrupted;
 
-  Judge(
+  Examination(
       CrashPlan plan,
       List<? extends Worker> workers,
       FirstRun first,
@@ -102,7 +106,7 @@ final class Judge {
   }
 
   /** Takes what was noticed while the command was recorded. */
-  void note(List<String> moreDoubts, List<String> moreWarnings) {
+  void note(List<Doubt> moreDoubts, List<Warning> moreWarnings) {
     doubts.addAll(moreDoubts);
     warnings.addAll(moreWarnings);
   }
@@ -111,15 +115,13 @@ final class Judge {
   boolean prepare() throws IOException, InterruptedException {
     if (plan.criterion().kind() == CrashPlan.Kind.OLD_OR_NEW) {
       long until = Math.min(deadline, System.nanoTime() + plan.time().toNanos() / 4);
-      files.learn(new Experiments(plan, workers.getFirst(), first.nanos(), until));
+      files.learn(new Reruns(plan, workers.getFirst(), first, until));
     }
     if (!calibrate()) {
       return false;
     }
     if (recording.journalsOverlap() && plan.events().isChosen(Event.POWER_LOSS)) {
-      doubts.add(
-          "the command changes folders on two file systems with no sync of the first in between,"
-              + " and not all that they can lose independently was tried; put them on one");
+      doubts.add(Doubt.Plain.JOURNALS_OVERLAP);
     }
     doubtFailure();
     return true;
@@ -152,7 +154,7 @@ final class Judge {
     coverage = isInDoubt ? coverage.inDoubt() : coverage;
     note(search.doubts(), search.warnings());
     if (coverage.all().work().total() == 0) {
-      doubts.add("none of the chosen events applies to a call of the command; choose others");
+      doubts.add(Doubt.Plain.NO_EVENT_APPLIES);
     }
     return coverage.isComplete() ? Set.of() : search.passed();
   }
@@ -197,7 +199,7 @@ final class Judge {
             : Collections.max(List.of(plan.time(), answers.limit().multipliedBy(2)));
     boolean needsOutside =
         recording.outside().isTouched() && plan.criterion().kind() != CrashPlan.Kind.OLD_OR_NEW;
-    List<Search.Rejected> rejected = search.rejected();
+    List<Rejected> rejected = search.rejected();
     List<Found> all = new ArrayList<>();
     // A check that stays may hold a port.
     workers.stream().skip(1).forEach(worker -> worker.checker().close());
@@ -209,17 +211,19 @@ final class Judge {
             return;
           }
           // A third of the time is kept for verifying, which matters more than a tried fix.
-          Grouping grouping =
-              new Grouping(plan, worker, answers, files, clean, acceptance, until - nanos / 3);
+          long end = until - nanos / 3;
+          Grouping grouping = new Grouping(plan, files, clean, acceptance);
+          // Sorting the states may take a check for each, and must leave time to explain them.
+          grouping.sort(rejected, answers.until(worker, end - (end - System.nanoTime()) / 2));
+          List<Found> found = grouping.findings(search.statesAtEnd(), answers.until(worker, end));
           Verifier verifier = new Verifier(worker, answers, needsOutside, until, grace);
-          all.addAll(verifier.verified(grouping.of(rejected, search.statesAtEnd())));
+          all.addAll(verifier.verified(found));
           doubts.addAll(0, verifier.doubts());
           // Beside a violation, which comes first, a doubt is only a note.
-          all.stream()
-              .limit(1)
-              .filter(Found::isDoubt)
-              .findFirst()
-              .ifPresent(it -> doubts.addFirst(CrashText.doubt(it, plan)));
+          if (!all.isEmpty() && all.getFirst().isDoubt()) {
+            Found worst = all.getFirst();
+            doubts.addFirst(new Doubt.MayRecover(worst.finding(), worst.file(), worst.run()));
+          }
         });
     return all;
   }
@@ -230,38 +234,28 @@ final class Judge {
     if (!plan.criterion().isCheck()) {
       return false;
     }
-    Optional<String> reason =
-        answers
-            .ask(
-                worker.checker(),
-                clean,
-                Question.of(clean.first()),
-                System.nanoTime() + grace.toNanos())
-            .reason();
-    reason.ifPresent(
-        it ->
-            doubts.addFirst(
-                "the check fails before the command's first call (%s); let it accept the old data too%s"
-                    .formatted(it, first.ofSetup().hint("setup"))));
-    return reason.isPresent();
+    long until = System.nanoTime() + grace.toNanos();
+    Answer answer = answers.ask(worker.checker(), clean, Question.of(clean.first()), until);
+    answer.reason().ifPresent(it -> doubts.addFirst(new Doubt.RejectsStart(it, first.ofSetup())));
+    return answer.reason().isPresent();
   }
 
   /** The states are still searched, because a violation among them is real. */
   private void doubtFailure() throws IOException, InterruptedException {
-    if (recording.exitCode() != 0) {
-      FailedCommand command = new FailedCommand(plan, workers.getFirst(), answers, first, deadline);
-      if (command.hasDoneItsWork(first.endedAt())) {
-        warnings.add("without any crash, the command " + first.ending());
-      } else {
-        acceptance
-            .noteExit(first.ending())
-            .ifPresentOrElse(
-                reason ->
-                    warnings.add(
-                        "the command %s, which is accepted: %s"
-                            .formatted(first.ending(), reason.replaceFirst("[.]$", ""))),
-                () -> doubts.addFirst(FailedCommand.doubt(first.ending())));
-      }
+    if (recording.exitCode() == 0) {
+      return;
+    }
+    Worker worker = workers.getFirst();
+    long patience = answers.limit().toNanos() * 2;
+    Rule.Probe probe =
+        it -> answers.run(worker.checker(), it, Math.min(deadline, System.nanoTime() + patience));
+    Experiments runs = new Reruns(plan, worker, first, deadline);
+    boolean hasWorked = new FailedCommand(plan, recording, rule(), probe, runs).hasDoneItsWork();
+    Optional<String> accepted = hasWorked ? Optional.empty() : acceptance.noteExit(first.ending());
+    if (hasWorked || accepted.isPresent()) {
+      warnings.add(new Warning.CommandFailed(first.ending(), accepted));
+    } else {
+      doubts.addFirst(new Doubt.CommandFailed(first.ending()));
     }
   }
 
@@ -280,11 +274,9 @@ final class Judge {
         && rule.isVacuous()
         && !plan.criterion().isDurable()) {
       if (recording.exitCode() != 0) {
-        doubts.add(FailedCommand.doubt(first.ending()));
+        doubts.add(new Doubt.CommandFailed(first.ending()));
       }
-      doubts.add(
-          "the command changes no file that exists before and after it, so the rule that such a"
-              + " file is old or new tests nothing; add --read, --check or --durable");
+      doubts.add(Doubt.Plain.VACUOUS_RULE);
       return false;
     }
     return true;
@@ -295,7 +287,7 @@ final class Judge {
     if (workers.size() == 1) {
       return;
     }
-    Set<String> reasons = ConcurrentHashMap.newKeySet();
+    Set<Damage> reasons = ConcurrentHashMap.newKeySet();
     Workers.each(
         workers,
         worker ->
@@ -303,9 +295,9 @@ final class Judge {
                 .ask(worker.checker(), clean, clean.atEnd(), deadline)
                 .reason()
                 .ifPresent(reasons::add));
-    if (!reasons.isEmpty()) {
-      keepOneWorker("checks", Collections.min(reasons));
-    }
+    reasons.stream()
+        .min(Comparator.comparing(Damage::kind))
+        .ifPresent(it -> keepOneWorker(new Warning.ChecksCollide(it)));
   }
 
   /** A run that finds its port taken may give up before it does the harm of a failed call. */
@@ -317,41 +309,36 @@ final class Judge {
     Workers.each(
         workers.subList(0, 2),
         worker -> {
-          Experiments runs = new Experiments(plan, worker, first.nanos(), deadline);
+          Experiments runs = new Reruns(plan, worker, first, deadline);
           if (runs.on(clean.first()).filter(it -> it.exit().equals(clean.exit())).isEmpty()) {
             collides.set(true);
           }
         });
     if (collides.get() && System.nanoTime() - deadline < 0) {
-      keepOneWorker("commands", "one of two did not end as it does alone");
+      keepOneWorker(Warning.Plain.COMMANDS_COLLIDE);
     }
   }
 
-  private void keepOneWorker(String what, String reason) {
+  private void keepOneWorker(Warning why) {
     workers.forEach(Worker::close);
     workers.subList(1, workers.size()).clear();
-    warnings.add(
-        "%s that run at once disturb each other (%s), so one runs at a time"
-            .formatted(what, reason));
+    warnings.add(why);
   }
 
   /** Looks for reasons why the check could pass what it should not. */
   private void tryBlindSpots(Worker worker) throws IOException, InterruptedException {
     boolean isCheck = plan.criterion().isCheck();
     if (answers.rule() instanceof SameReading rule && rule.isConstant()) {
-      warnings.add(
-          "--read prints the same before and after the command, so it may notice no loss of data");
+      warnings.add(Warning.Plain.CONSTANT_READING);
     }
     // Emptying a large folder would mean copying it again.
     Folder empty =
         worker.hasLargeCopy() ? Trees.withoutChanged(clean.first(), clean.last()) : Folder.empty();
     if (isCheck && ask(worker, clean.atEnd().with(empty)).equals(Answer.PASSED)) {
       warnings.add(
-          "the check passes even %s, so it may notice no loss of data"
-              .formatted(
-                  worker.hasLargeCopy()
-                      ? "without the files that the command changes"
-                      : "on an empty folder"));
+          worker.hasLargeCopy()
+              ? Warning.Plain.PASSES_WITHOUT_CHANGES
+              : Warning.Plain.PASSES_EMPTY_FOLDER);
     }
     Buffering signs = Buffering.of(clean.log());
     // Only a check that takes the output for a promise can be misled by it.

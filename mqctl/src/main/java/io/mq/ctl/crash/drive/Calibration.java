@@ -1,9 +1,12 @@
-package io.mq.ctl.crash.judge.rule;
+package io.mq.ctl.crash.drive;
 
 import io.mq.ctl.crash.drive.worker.Checker;
 import io.mq.ctl.crash.events.Outcome;
 import io.mq.ctl.crash.events.Question;
 import io.mq.ctl.crash.events.Recorded;
+import io.mq.ctl.crash.judge.rule.OldOrNew;
+import io.mq.ctl.crash.judge.rule.Rule;
+import io.mq.ctl.crash.judge.rule.SameReading;
 import io.mq.ctl.crash.plan.CrashPlan;
 import java.io.IOException;
 import java.time.Duration;
@@ -11,7 +14,7 @@ import java.util.Collections;
 import java.util.List;
 
 /** Tries the user's process on what the command leaves without a crash, and derives the rule. */
-public final class Calibration {
+final class Calibration {
 
   /** By default, a check hangs if it takes this many times as long as without a crash. */
   private static final int HANG_FACTOR = 20;
@@ -19,7 +22,7 @@ public final class Calibration {
   private static final Duration MIN_HANG = Duration.ofSeconds(10);
 
   /** The process is of no use, even without a crash. */
-  public static final class Unfit extends Exception {
+  static final class Unfit extends Exception {
     private static final long serialVersionUID = 1;
 
     Unfit(String sentence) {
@@ -36,7 +39,7 @@ public final class Calibration {
     this.checker = checker;
   }
 
-  public static Answers of(CrashPlan plan, Checker checker, Recorded clean, OldOrNew files)
+  static Answers of(CrashPlan plan, Checker checker, Recorded clean, OldOrNew files)
       throws IOException, InterruptedException, Unfit {
     Calibration trial = new Calibration(plan, checker);
     Rule rule =
@@ -60,9 +63,7 @@ public final class Calibration {
   private Rule ofRead(Recorded clean) throws IOException, InterruptedException, Unfit {
     Outcome after = run(Question.of(clean.last()));
     if (!after.isSuccess()) {
-      throw new Unfit(
-          "--read must succeed after the command, but "
-              + after.line().replaceFirst("^--read", "it"));
+      throw new Unfit("--read must succeed after the command, but " + after.line());
     }
     Outcome before = run(Question.of(clean.first()));
     if (!run(Question.of(clean.last())).equals(after)

@@ -1,0 +1,32 @@
+package io.mq.ctl.crash.judge;
+
+import io.mq.ctl.crash.events.Untested;
+import io.mq.ctl.crash.judge.model.Damage;
+import io.mq.ctl.support.finding.AcceptedEntry;
+import java.util.Optional;
+
+/** What the user should know of a test, although it does not change the verdict. */
+public sealed interface Warning {
+
+  enum Plain implements Warning {
+    LEFT_PROCESSES,
+    CONSTANT_READING,
+    PASSES_EMPTY_FOLDER,
+    PASSES_WITHOUT_CHANGES,
+    HUNG_AFTER_FAILURE,
+    COMMANDS_COLLIDE
+  }
+
+  record SetupDiscarded(Untested files) implements Warning {}
+
+  record LinkLeadsOut(String path) implements Warning {}
+
+  record CommandFailed(String ending, Optional<String> acceptedBecause) implements Warning {}
+
+  record ChecksCollide(Damage reason) implements Warning {}
+
+  record MissedCalls(int count) implements Warning {}
+
+  /** An accepted entry seems to mean a file that it names in another way. */
+  record MisplacedEntry(AcceptedEntry entry, String meant) implements Warning {}
+}
