@@ -81,13 +81,13 @@ public final class Course {
    * Why a run of the tests has failed, in its own words.
    *
    * @param op its number in the history
-   * @param otherKey the line by which a team accepts the failure, if that is not the quote
+   * @param identity the quote with the context of its cause, if that has any
    */
-  public record TestQuote(long time, long op, String quote, Optional<String> otherKey)
+  public record TestQuote(long time, long op, String quote, Optional<String> identity)
       implements Observation {
 
     public String key() {
-      return otherKey.orElse(quote);
+      return identity.orElse(quote);
     }
   }
 

@@ -2,7 +2,7 @@ package io.mq.ctl.chaos.events;
 
 import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.support.Escape;
-import io.mq.ctl.support.FailureMessage;
+import io.mq.ctl.support.Frame;
 import io.mq.shared.json.Json;
 import java.util.List;
 import java.util.Locale;
@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * @param cases the first that failed like this; none for a command without a report
  * @param quote the line that says why; empty for the failures beyond the limit of a table
  * @param count how often a case failed like this
- * @param otherKey the line by which a team accepts the failure, if that is not the quote
+ * @param identity the quote with the context of its cause, if that has any
  */
 public record SeenFailure(
     long time,
@@ -27,7 +27,7 @@ public record SeenFailure(
     Sign sign,
     Absence absence,
     int count,
-    Optional<String> otherKey)
+    Optional<String> identity)
     implements Observation {
 
   public SeenFailure(
@@ -97,7 +97,7 @@ public record SeenFailure(
 
   /** Returns the line by which a team accepts it. */
   public String key() {
-    return otherKey.orElse(quote);
+    return identity.orElse(quote);
   }
 
   /** Returns the quote without any numbers and ids. */
@@ -115,7 +115,7 @@ public record SeenFailure(
     List<String> names =
         Stream.concat(cases.stream(), more.cases.stream()).distinct().limit(MAX_CASES).toList();
     Absence met = more.absence == Absence.NONE ? Absence.NONE : absence;
-    return new SeenFailure(time, names, quote, sign, met, count + more.count, otherKey);
+    return new SeenFailure(time, names, quote, sign, met, count + more.count, identity);
   }
 
   /** Returns the quote with all its values, but without times and ids. */
@@ -150,8 +150,7 @@ public record SeenFailure(
   /** Returns the question that only the user can answer. */
   public String question() {
     // A frame would excuse unrelated failures.
-    String allowed =
-        quote.isEmpty() || FailureMessage.isFrame(quote) ? "REGEX" : Escape.shell(pattern());
+    String allowed = quote.isEmpty() || Frame.isFrame(quote) ? "REGEX" : Escape.shell(pattern());
     return "%s failed %s: %s. This may be a bug. If it is acceptable during an outage, add --tolerate %s."
         .formatted(
             cases.isEmpty()

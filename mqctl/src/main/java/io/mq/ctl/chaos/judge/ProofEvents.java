@@ -10,7 +10,7 @@ import io.mq.ctl.chaos.words.Story.Event;
 import io.mq.ctl.checker.workload.Availability;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
-import io.mq.ctl.support.ErrorLine;
+import io.mq.ctl.support.ErrorCause;
 import io.mq.ctl.support.Excerpt;
 import io.mq.ctl.support.finding.Status;
 import io.mq.shared.check.Sentence;
@@ -100,7 +100,7 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
   }
 
   private List<String> output(Operation test) {
-    List<String> lines = new ArrayList<>(ErrorLine.aroundTest(TestEnd.output(test), TEST_LINES));
+    List<String> lines = new ArrayList<>(ErrorCause.aroundTest(TestEnd.output(test), TEST_LINES));
     // The message of a case may be in its report only.
     TestSymptom.quote(test, facts)
         .filter(quote -> lines.stream().noneMatch(it -> Excerpt.of(it.strip()).contains(quote)))

@@ -7,7 +7,7 @@ import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.os.point.StableText;
-import io.mq.ctl.support.ErrorLine;
+import io.mq.ctl.support.ErrorCause;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.Operation;
 import java.util.Map;
@@ -86,12 +86,15 @@ record TestSymptom(Failure failure, Symptom symptom) {
             TimeUnit.NANOSECONDS.toMillis(Math.max(passedNanos, facts.clearedNanos()))));
   }
 
-  /** Returns the line of a test's output that most likely says what was wrong. */
+  /** Returns the identity of the cause of a failed test. */
   static Optional<String> quote(Operation test, Facts facts) {
     return facts.evidence().all(Course.TestQuote.class).stream()
         .filter(it -> it.op() == test.op())
-        .map(Course.TestQuote::quote)
+        .map(Course.TestQuote::key)
         .findFirst()
-        .or(() -> ErrorLine.ofTest(String.valueOf(test.error()).lines().skip(1).toList()));
+        .or(
+            () ->
+                ErrorCause.ofTest(String.valueOf(test.error()).lines().skip(1).toList())
+                    .map(ErrorCause::identity));
   }
 }

@@ -2,8 +2,8 @@ package io.mq.ctl.chaos.store;
 
 import io.mq.ctl.chaos.drive.system.Obstacle;
 import io.mq.ctl.chaos.events.Evidence;
-import io.mq.ctl.support.ErrorLine;
-import io.mq.ctl.support.FailureMessage;
+import io.mq.ctl.support.ErrorCause;
+import io.mq.ctl.support.Frame;
 import io.mq.shared.check.Sentence;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
@@ -43,10 +43,12 @@ final class OldEvidence {
         }
       }
       case "exit" ->
-          fields.putIfAbsent("cause", ErrorLine.of(line.texts("lastLines")).orElse(null));
+          fields.putIfAbsent(
+              "cause",
+              ErrorCause.ofExit(line.texts("lastLines")).map(ErrorCause::message).orElse(null));
       case "talks" -> fields.putIfAbsent("http", List.of());
       case "test-quote" -> {
-        return !FailureMessage.isFrame(line.text("quote"));
+        return !Frame.isFrame(line.text("quote"));
       }
       default -> {}
     }

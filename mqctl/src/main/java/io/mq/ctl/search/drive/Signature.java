@@ -14,7 +14,7 @@ import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Outcome;
-import io.mq.ctl.support.ErrorLine;
+import io.mq.ctl.support.ErrorCause;
 import io.mq.shared.history.Operation;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -143,7 +143,7 @@ final class Signature {
         .filter(it -> it.op() == test.op())
         .map(Course.TestQuote::key)
         .findFirst()
-        .or(() -> ErrorLine.keyOfTest(error.subList(1, error.size())))
+        .or(() -> ErrorCause.ofTest(error.subList(1, error.size())).map(ErrorCause::identity))
         .or(() -> EXIT_CODE.matcher(error.getFirst()).results().map(it -> it.group()).findFirst())
         .orElse("");
   }

@@ -9,7 +9,7 @@ import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.order.Lanes;
-import io.mq.ctl.support.ErrorLine;
+import io.mq.ctl.support.ErrorCause;
 import io.mq.ctl.support.Excerpt;
 import io.mq.shared.files.AtomicFile;
 import io.mq.shared.json.Json;
@@ -352,7 +352,7 @@ public final class SearchFolder implements Closeable {
             .toList();
     return new Observations.FailedStart(
         lines.stream().findFirst().orElse("").replaceFirst(" [A-Z][^.]*:$", ""),
-        ErrorLine.of(output).map(Excerpt::of).stream().toList(),
+        ErrorCause.ofExit(output).map(it -> Excerpt.of(it.message())).stream().toList(),
         FAILED_STARTS,
         wasSupervised,
         1);

@@ -1,5 +1,6 @@
 package io.mq.ctl.support.finding;
 
+import io.mq.ctl.support.Excerpt;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.Yaml;
 import java.nio.file.Path;
@@ -52,18 +53,39 @@ public record AcceptReview(
     return notes;
   }
 
+  /** Returns its lines that name no cause, unless a failure has said no more than they do. */
+  private List<String> refused(AcceptedEntry entry) {
+    return entry.failures().stream()
+        .filter(FailureMatch::namesNoCause)
+        .filter(
+            line ->
+                accepted.stream()
+                    .flatMap(key -> key.failures().stream())
+                    .noneMatch(failure -> FailureMatch.accepts(line, failure)))
+        .toList();
+  }
+
+  private String refusal(AcceptedEntry entry, String line) {
+    List<String> now =
+        FindingKey.failures(open().stream().filter(key -> entry.names(key.place())).toList());
+    List<String> alike = now.stream().filter(it -> it.startsWith(line.split(":", 2)[0])).toList();
+    List<String> quoted =
+        (alike.isEmpty() ? now : alike).stream().map(it -> '"' + it + '"').toList();
+    return "Refused entry: %s, line %d, has \"%s\", which names no cause and would hide other bugs. %s"
+        .formatted(
+            source.file(),
+            entry.line(),
+            line,
+            now.isEmpty()
+                ? "Remove it, and copy the new entry from a result that shows the finding."
+                : "If this is the finding that you have accepted, replace it with "
+                    + Excerpt.some(quoted, MAX_NEAR_MISSES)
+                    + ".");
+  }
+
   private List<String> refusals() {
     return source.entries().stream()
-        .flatMap(
-            entry ->
-                entry.failures().stream()
-                    .filter(FailureMatch::quotesLibraryFrame)
-                    .map(
-                        line ->
-                            ("Refused entry: %s, line %d, has \"%s\". That is a stack frame of a"
-                                    + " test library, so it would accept every failed assertion."
-                                    + " Replace the frame with the message of the test.")
-                                .formatted(source.file(), entry.line(), line)))
+        .flatMap(entry -> refused(entry).stream().map(line -> refusal(entry, line)))
         .distinct()
         .limit(MAX_PRINTED)
         .toList();
@@ -77,7 +99,10 @@ public record AcceptReview(
     List<String> notes = new ArrayList<>(refusals());
     notes.addAll(nearMisses().values());
     for (AcceptedEntry entry :
-        stale.stream().limit(MAX_PRINTED).filter(it -> !it.isRefused()).toList()) {
+        stale.stream()
+            .limit(MAX_PRINTED)
+            .filter(it -> !refused(it).equals(it.failures()))
+            .toList()) {
       boolean failsOtherwise = open().stream().anyMatch(key -> entry.names(key.place()));
       notes.add(
           "Stale entry: %s, line %d, matches nothing at %s%s."

@@ -153,11 +153,6 @@ public record AcceptedEntry(
                     && FailureMatch.spellsOutValues(written, failure))));
   }
 
-  /** Returns true if each of its lines quotes a frame, so that it accepts nothing. */
-  boolean isRefused() {
-    return failures.stream().allMatch(FailureMatch::quotesLibraryFrame);
-  }
-
   /** Says why it does not cover a failure, if only the place, the kind or a number differs. */
   Optional<String> nearMiss(String otherPlace, String failure) {
     for (String written : failures) {

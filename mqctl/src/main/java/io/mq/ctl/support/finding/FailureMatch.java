@@ -1,13 +1,15 @@
 package io.mq.ctl.support.finding;
 
-import io.mq.ctl.support.ErrorLine;
-import io.mq.ctl.support.FailureMessage;
+import io.mq.ctl.support.Boilerplate;
+import io.mq.ctl.support.ErrorCause;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Compares a line of an accepted entry with a failure. Any release may have printed the line, so
@@ -25,8 +27,36 @@ final class FailureMatch {
           "TEST FAILS", Set.of("doubt", "wrong answer"),
           "NOT BACK", Set.of("wrong answer"));
 
-  private static final Set<String> OF_TESTS =
-      Set.of("doubt", "TEST FAILS", "NOT BACK", "wrong answer");
+  /** The label of a line, and the name of its test or of the process of a crash test. */
+  private static final List<Pattern> BEFORE_WORDS =
+      List.of(
+          Pattern.compile("[^:]+: "),
+          Pattern.compile("[^:]+: (--read: --read exited with [^:]+|\\S+): "));
+
+  /** These are the same for each failed assertion, or each error of a class. */
+  private static final Pattern VAGUE =
+      Pattern.compile(
+          "(E )?AssertionError( \\[\\w+]: Expected values to be [\\w -]+:)?|name: '\\w+'");
+
+  /**
+   * Releases up to 0.11.0 could quote a part of a message, or a runner's own line for it.
+   *
+   * @param written has that part as its group
+   * @param before matches what the whole message has before it
+   */
+  private record OldQuote(Pattern written, String before, String after) {
+    OldQuote(String written, String before, String after) {
+      this(Pattern.compile(written), before, after);
+    }
+  }
+
+  private static final List<OldQuote> OLD_QUOTES =
+      List.of(
+          new OldQuote("(?:E|=>) (.*)", "(FAILED \\S+ - )?", ""),
+          new OldQuote("\\[ERROR] \\S+:#\\S* (.*)", "(\\S+: )?", ""),
+          new OldQuote("((?:Expected|Received): .*)", "expect\\(.* ", "( .*)?"),
+          new OldQuote("[-+] (.*)", "AssertionError.* ", "( .*)?"),
+          new OldQuote("(.*:|assertion `left (?!.* left: ).*)", "", " .*"));
 
   /** Release 0.8.0 cut lines there. */
   private static final int OLD_MAX_CHARS = 240;
@@ -57,42 +87,45 @@ final class FailureMatch {
     boolean isRelabelled =
         ALSO_ACCEPTED.getOrDefault(label(written), Set.of()).contains(label(failure));
     String line = isRelabelled ? withLabelOf(failure, written) : written;
-    return !quotesLibraryFrame(written)
-        && (hasSameWords(line, failure) || acceptsByRunnersLine(line, failure));
+    // An entry may leave out the context, as those of releases up to 0.11.0 do.
+    String message = ErrorCause.withoutContext(failure);
+    return hasSameWords(line, failure)
+        || ((hasSameWords(line, message) || isOldQuote(line, message)) && !namesNoCause(written));
   }
 
   /**
-   * Releases up to 0.10.0 could quote a frame of JUnit as the words of a test. Such a line would
-   * accept every failed assertion.
+   * Returns true if a line quotes what unrelated failures print alike, as releases up to 0.11.0
+   * could. It then accepts only a failure of which nothing else is known.
    */
-  static boolean quotesLibraryFrame(String written) {
-    return OF_TESTS.contains(label(written)) && FailureMessage.isLibraryFrame(lastPart(written));
+  static boolean namesNoCause(String written) {
+    return starts(written)
+        .map(written::substring)
+        .anyMatch(words -> Boilerplate.matches(words) || VAGUE.matcher(words).matches());
   }
 
-  /**
-   * Those releases quoted the legend of a diff for a failed comparison, and the totals of a runner
-   * for a failure without any of the words that they looked for. Such a line still accepts these
-   * failures of its test.
-   */
-  private static boolean acceptsByRunnersLine(String written, String failure) {
-    String quoted = lastPart(written);
-    boolean isLegend = FailureMessage.isDiffLegend(quoted);
-    if (!isLegend && !FailureMessage.isTotals(quoted)) {
-      return false;
-    }
-    String start = written.substring(0, written.length() - quoted.length());
-    Matcher test = Pattern.compile(FindingKey.pattern(start, "\\S*")).matcher(failure);
-    if (!test.lookingAt()) {
-      return false;
-    }
-    String words = failure.substring(test.end());
-    return isLegend
-        ? words.startsWith("AssertionError") || words.startsWith("expect(")
-        : !ErrorLine.hasWordOfFailure(words);
+  /** Returns where the program's own words may begin. A name looks like their first word. */
+  private static Stream<Integer> starts(String written) {
+    return BEFORE_WORDS.stream()
+        .map(it -> it.matcher(written))
+        .filter(Matcher::lookingAt)
+        .map(Matcher::end);
   }
 
-  private static String lastPart(String line) {
-    return line.substring(line.contains(": ") ? line.lastIndexOf(": ") + 2 : 0);
+  private static boolean isOldQuote(String written, String failure) {
+    for (int start : starts(written).toList()) {
+      for (OldQuote old : OLD_QUOTES) {
+        Matcher part = old.written().matcher(written.substring(start));
+        if (part.matches()
+            && failure.matches(
+                FindingKey.pattern(written.substring(0, start), "\\S*")
+                    + old.before()
+                    + FindingKey.pattern(part.group(1), "\\S*")
+                    + old.after())) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /** Says how a line that does not accept a failure differs from it, if that is only a little. */
@@ -131,15 +164,14 @@ final class FailureMatch {
   }
 
   /**
-   * Release 0.8.0 cut long lines sooner, quoted only the class of an error of Node.js, told unclear
-   * trials apart by its sentences, and kept other numbers.
+   * Release 0.8.0 cut long lines sooner, told unclear trials apart by its sentences, and kept other
+   * numbers.
    */
   private static boolean hasSameWords(String written, String failure) {
     if (FindingKey.matches(written, failure)) {
       return true;
     }
-    String start =
-        written.replaceFirst("name: '(\\w+)'$", "$1: ").replaceFirst("^(unclear): .* .*", "$1");
+    String start = written.replaceFirst("^(unclear): .* .*", "$1");
     if (CUT.matcher(start).find()) {
       start = start.replaceFirst("[-#0-9:.,_ \\]]+$", ""); // The cut may have split a number.
     }

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AcceptedFindingsTest {
 
@@ -318,47 +319,69 @@ class AcceptedFindingsTest {
   }
 
   private AcceptedFindings accepting(String finding) throws IOException, ConfigException {
-    return read("- {search: 'db:kill', finding: '" + finding + "', reason: Known.}", "search");
+    return read(
+        "- {search: 'db:kill', finding: '" + finding.replace("'", "''") + "', reason: Known.}",
+        "search");
   }
 
-  @Test
-  void an_entry_that_quotes_a_frame_of_junit_is_refused_and_the_result_says_why() throws Exception {
-    AcceptedFindings file =
-        accepting("TEST FAILS: org.junit.jupiter.api.Assertions.assertEquals(Assertions.java:#)");
-    FindingKey wrong = key("db:kill", "TEST FAILS: expected: <50> but was: <150>");
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "org.junit.jupiter.api.Assertions.assertEquals(Assertions.java:#)",
+        "at shop.Check.main(Check.java:#)",
+        "./smoke.go:# +#",
+        "test_pay: /shop/pay_test.go:# +#",
+        "--check: Node.js v#",
+        "--check: 1 failed in #s",
+        "--check: === 2 failed, 1 passed in #s ===",
+        "--check: FAILED (failures=1)",
+        "--check: exit status 2",
+        "--check: Aborted",
+        "--read: --read exited with code 1: Node.js v#",
+        "--check: note: run with `RUST_BACKTRACE=1` environment variable to display a backtrace",
+        "[ 1 tests failed ]",
+        "Ran all test suites.",
+        "+ expected - actual",
+        "name: 'TypeError'",
+        "AssertionError"
+      })
+  void an_entry_that_names_no_cause_is_refused_with_its_replacement(String words) throws Exception {
+    AcceptedFindings file = accepting("TEST FAILS: " + words);
+    String failure = "TEST FAILS: AssertionError [in check.py:main, assert orders]";
+    FindingKey wrong = key("db:kill", failure);
 
     List<String> notes = file.review(List.of(List.of(wrong)), _ -> true).notes();
 
     assertEquals(Optional.empty(), file.reason(wrong));
     assertEquals(1, notes.size(), notes.toString());
-    assertTrue(notes.getFirst().contains("would accept every failed assertion"), notes.toString());
+    assertTrue(notes.getFirst().endsWith("replace it with \"" + failure + "\"."), notes.toString());
   }
 
   @Test
-  void an_entry_that_quotes_a_frame_of_the_users_own_test_still_holds() throws Exception {
-    String line = "TEST FAILS: shop.PointsTest.assertBalance(PointsTest.java:#)";
+  void an_entry_with_a_place_accepts_its_message_only_there() throws Exception {
+    AcceptedFindings file = accepting("NOT BACK: KeyError: 7 [in shop.py:pay]");
 
-    assertTrue(accepting(line).reason(key("db:kill", line)).isPresent());
+    assertTrue(file.reason(key("db:kill", "NOT BACK: KeyError: 7 [in shop.py:pay]")).isPresent());
+    assertTrue(file.reason(key("db:kill", "NOT BACK: KeyError: 7 [in shop.py:ship]")).isEmpty());
   }
 
   @ParameterizedTest
-  @CsvSource({"[ 1 tests failed ]", "Ran all test suites."})
-  void an_entry_that_quotes_the_totals_of_a_runner_still_accepts_no_failed_assertion(String totals)
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          KeyError: 7 | KeyError: 7 [in shop.py:pay]
+          E assert 150 == 7 | assert 150 == 7 [in test_pay.py]
+          [ERROR] PayTest.pays:# expected: <7> | org.opentest4j.AssertionFailedError: expected: <7>
+          Expected: 7 | expect(received).toBe(expected) Expected: 7 Received: 150 [in pay.js]
+          assertion `left == right` failed: 7 | assertion `left == right` failed: 7 left: 1 right: 2
+          """)
+  void an_old_entry_that_names_a_cause_accepts_that_and_no_other(String old, String now)
       throws Exception {
-    AcceptedFindings file = accepting("NOT BACK: " + totals);
+    AcceptedFindings file = accepting("NOT BACK: " + old);
 
-    assertTrue(file.reason(key("db:kill", "NOT BACK: the ledger is closed")).isPresent());
-    assertTrue(file.reason(key("db:kill", "NOT BACK: expected 1, got 2")).isEmpty());
-    assertTrue(file.reason(key("db:kill", "app EXITS: the ledger is closed")).isEmpty());
-  }
-
-  @ParameterizedTest
-  @CsvSource({"+ expected - actual", "- Expected", "- Expected - 1"})
-  void an_entry_that_quotes_the_legend_of_a_diff_still_accepts_a_failed_comparison(String legend)
-      throws Exception {
-    AcceptedFindings file = accepting("TEST FAILS: " + legend);
-
-    assertTrue(file.reason(key("db:kill", "TEST FAILS: AssertionError: 1 !== 2")).isPresent());
-    assertTrue(file.reason(key("db:kill", "TEST FAILS: Error: the ledger is closed")).isEmpty());
+    assertTrue(file.reason(key("db:kill", "NOT BACK: " + now)).isPresent());
+    assertTrue(file.reason(key("db:kill", "NOT BACK: " + now.replace("7", "75"))).isEmpty());
   }
 }

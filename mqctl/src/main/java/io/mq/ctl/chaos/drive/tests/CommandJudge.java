@@ -152,7 +152,7 @@ final class CommandJudge {
     if (result.end() == TestEnd.FAILED) {
       List<String> failures =
           result.failures().stream()
-              .map(it -> it.name() + ": " + StableText.ofFailure(it.quote().key()))
+              .map(it -> it.name() + ": " + StableText.ofFailure(it.quote().message()))
               .toList();
       suspect = Optional.of(signs.suspect(failures));
     }
@@ -169,7 +169,9 @@ final class CommandJudge {
                     result.failures().stream()
                         .map(
                             it ->
-                                it.name().isEmpty() ? StableText.of(it.quote().key()) : it.name()))
+                                it.name().isEmpty()
+                                    ? StableText.of(it.quote().message())
+                                    : it.name()))
                 .distinct()
                 .sorted()
                 .toList());

@@ -1,15 +1,14 @@
 package io.mq.ctl.chaos.drive.tests;
 
 import io.mq.ctl.chaos.drive.tests.TestCase.Status;
-import io.mq.ctl.support.ErrorLine;
+import io.mq.ctl.support.ErrorCause;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * Why a case has failed, in its own words. Both texts may be empty.
  *
- * @param message for people
- * @param key for accepted entries; see {@link ErrorLine#keyOfTest}
+ * @param key the message with its context; see {@link ErrorCause#identity}
  */
 record Quote(String message, String key) {
 
@@ -23,14 +22,27 @@ record Quote(String message, String key) {
   static Quote of(TestCase failed, List<String> words) {
     String reported = failed.message().strip();
     if (failed.status() == Status.FAILED_CHECK && !reported.isEmpty()) {
-      return of(OutputTail.name(reported));
+      return of(OutputTail.name(reported), failed);
     }
-    String key = ErrorLine.keyOfTest(words).map(OutputTail::line).orElse("");
     // The TAP of Node.js has the class of an error in a line of its own, behind the message.
-    if (key.matches("name: '\\w+'") && !reported.isEmpty()) {
-      return of(OutputTail.name(key.split("'", -1)[1] + ": " + reported));
+    Optional<String> type =
+        words.stream().filter(it -> it.matches(" *name: '\\w*Error'")).findFirst();
+    if (type.isPresent() && !reported.isEmpty()) {
+      return of(OutputTail.name(type.get().split("'", -1)[1] + ": " + reported), failed);
     }
-    return new Quote(ErrorLine.ofTest(words).map(OutputTail::line).orElse(""), key);
+    return ErrorCause.ofTest(words)
+        .map(
+            it -> it.context().isEmpty() && !reported.isEmpty() ? of(it.message(), failed) : of(it))
+        .orElse(NONE);
+  }
+
+  private static Quote of(String message, TestCase failed) {
+    return of(ErrorCause.ofReport(message, failed.details()));
+  }
+
+  private static Quote of(ErrorCause cause) {
+    String message = OutputTail.line(cause.message());
+    return new Quote(message, new ErrorCause(message, OutputTail.line(cause.context())).identity());
   }
 
   /** Returns the same, with a text in the place of each empty one. */

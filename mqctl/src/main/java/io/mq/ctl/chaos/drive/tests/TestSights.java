@@ -5,6 +5,7 @@ import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.events.SeenFailure.Absence;
 import io.mq.ctl.chaos.store.EvidenceLog;
+import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.os.sidecar.Contact;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -97,7 +98,12 @@ final class TestSights {
             failure.absence(),
             1,
             failure.quote().otherKey());
-    List<Object> key = List.of(seen.sign(), seen.absence(), seen.shape());
+    List<Object> key =
+        List.of(
+            seen.sign(),
+            seen.absence(),
+            seen.shape(),
+            StableText.of(seen.key().substring(seen.quote().length())));
     if (failures.size() >= MAX_FAILURES && !failures.containsKey(key)) {
       seen = new SeenFailure(0, cases, "", seen.sign(), Absence.NONE, 1);
       key = List.of(seen.sign());
@@ -134,7 +140,7 @@ final class TestSights {
       Absence absence = hasLateWork ? Absence.LATE_WORK : it.absence();
       log.add(
           new SeenFailure(
-              nanos, it.cases(), it.quote(), it.sign(), absence, it.count(), it.otherKey()));
+              nanos, it.cases(), it.quote(), it.sign(), absence, it.count(), it.identity()));
     }
     log.add(
         new Course.TestReach(

@@ -6,7 +6,7 @@ import io.mq.ctl.chaos.drive.system.SystemUnderTest;
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.support.ClusterException;
-import io.mq.ctl.support.ErrorLine;
+import io.mq.ctl.support.ErrorCause;
 import io.mq.shared.id.NodeId;
 import java.time.Instant;
 import java.util.HashMap;
@@ -163,8 +163,8 @@ public final class ExitWatch {
               exit.code().orElse(Exit.UNKNOWN),
               isRestarted,
               system.hostsTests(exit.node()),
-              ErrorLine.around(lines, LAST_LINES).stream().map(String::strip).toList(),
-              ErrorLine.of(lines)));
+              ErrorCause.around(lines, LAST_LINES).stream().map(String::strip).toList(),
+              ErrorCause.ofExit(lines).map(ErrorCause::identity)));
     }
     log.accept(
         "%s ended by itself, and %s"

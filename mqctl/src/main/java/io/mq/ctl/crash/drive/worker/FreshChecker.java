@@ -12,8 +12,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Starts a process for each state. That of {@code --check} exits with 0, or its last line is the
- * reason. That of {@code --read} is known by its output.
+ * Starts a process for each state. That of {@code --check} exits with 0, or prints its reason. That
+ * of {@code --read} is known by its output.
  */
 final class FreshChecker implements Checker {
 
@@ -61,7 +61,7 @@ final class FreshChecker implements Checker {
     } else if (code == 0) {
       return Outcome.PASSED;
     }
-    String reason = Job.lastLine(output).replaceFirst("^= ", "");
+    String reason = Job.cause(output).replaceFirst("^= ", "");
     return Outcome.failed(reason.isEmpty() ? who + Job.exit(code, "") : reason);
   }
 
@@ -74,7 +74,7 @@ final class FreshChecker implements Checker {
     String line =
         code == 0
             ? start + (bytes.length > MAX_QUOTED_BYTES ? "..." : "")
-            : "--read " + Job.exit(code, Job.lastLine(errors.length() > 0 ? errors : output));
+            : "--read " + Job.exit(code, Job.cause(errors.length() > 0 ? errors : output));
     return new Outcome(code == 0, line, Outcome.digest(bytes), bytes.length);
   }
 

@@ -2,6 +2,7 @@ package io.mq.ctl.crash.drive.worker;
 
 import io.mq.ctl.os.linux.Linux;
 import io.mq.ctl.os.process.ChildProcess;
+import io.mq.ctl.support.ErrorCause;
 import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -26,7 +27,7 @@ public final class Job implements AutoCloseable {
   private static final String MARK = "MQ_CRASH_JOB";
   private static final long POLL_MILLIS = 20;
   private static final long DRAIN_MILLIS = 10_000;
-  private static final int TAIL_BYTES = 8_192;
+  private static final int TAIL_BYTES = 65_536;
   private static final int MAX_REASON_CHARS = 500;
 
   enum End {
@@ -108,14 +109,15 @@ public final class Job implements AutoCloseable {
     }
   }
 
-  /** Returns the last line of a file that is not blank, or an empty text. */
-  static String lastLine(File output) throws IOException {
+  /** Returns why a process has failed, from the end of its output; empty if it does not say. */
+  static String cause(File output) throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(output, "r")) {
       byte[] tail = new byte[(int) Math.min(file.length(), TAIL_BYTES)];
       file.seek(file.length() - tail.length);
       file.readFully(tail);
-      String text = new String(tail, StandardCharsets.UTF_8).strip();
-      return shortened(text.substring(text.lastIndexOf('\n') + 1).strip());
+      List<String> lines =
+          new String(tail, StandardCharsets.UTF_8).lines().map(Job::shortened).toList();
+      return ErrorCause.ofCheck(lines).map(ErrorCause::identity).orElse("");
     }
   }
 

@@ -98,7 +98,7 @@ public final class LiveWorker implements Worker {
             case EXITED ->
                 job.process().exitValue() == 0
                     ? ""
-                    : Job.exit(job.process().exitValue(), Job.lastLine(output));
+                    : Job.exit(job.process().exitValue(), Job.cause(output));
           };
       if (!problem.isEmpty()) {
         throw ClusterException.usage("nothing was tested, because the setup " + problem);
@@ -163,8 +163,8 @@ public final class LiveWorker implements Worker {
 
   /** Returns the last line that the command has printed in its last run, preferably an error. */
   public String lastWords() throws IOException {
-    String error = Job.lastLine(home.resolve("command.err").toFile());
-    return error.isEmpty() ? Job.lastLine(home.resolve("command.out").toFile()) : error;
+    String error = Job.cause(home.resolve("command.err").toFile());
+    return error.isEmpty() ? Job.cause(home.resolve("command.out").toFile()) : error;
   }
 
   @Override

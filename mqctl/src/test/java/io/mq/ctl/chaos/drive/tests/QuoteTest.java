@@ -73,32 +73,25 @@ class QuoteTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
-      quoteCharacter = '`',
       textBlock =
           """
-          surefire-value | [ERROR]   PointsTest.value:6 expected: <50> but was: <150>
-          unittest-list | - ['error', 50]
-          node-spec-value | AssertionError [ERR_ASSERTION]: Expected values to be strictly equal:
-          jest-value | Expected: 50
-          go-thrown | /shop/points_test.go:5 +0x25
+          go-thrown | points_test.go:balance
+          gradle-full-value | PointsTest.java:value
+          jest-thrown | jest.test.js:balance
+          junit-console-thrown | PointsTest.java:balance
+          junit-console-value | PointsTest.java:value
+          node-spec-thrown | node.js:balance
+          node-spec-value | node.js
+          node-tap-thrown | node.js:balance
+          node-tap-value | node.js
+          surefire-value | PointsTest.java:value
+          unittest-thrown | test_points.py:balance
+          vitest-thrown | vi.spec.mjs:balance
           """)
-  void an_accepted_entry_has_the_line_that_release_0_10_chose(String file, String line)
-      throws IOException {
-    assertEquals(line, judge(file, Optional.empty()).quote().key());
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "junit-console-value",
-    "junit-console-thrown",
-    "jest-thrown",
-    "mocha-value",
-    "vitest-value"
-  })
-  void an_entry_has_the_message_instead_of_a_line_that_unrelated_failures_share(String file)
+  void an_entry_has_the_message_and_the_first_frame_of_the_user(String file, String place)
       throws IOException {
     Quote quote = judge(file, Optional.empty()).quote();
 
-    assertEquals(quote.message(), quote.key());
+    assertEquals(quote.message() + " [in " + place + "]", quote.key());
   }
 }

@@ -36,6 +36,6 @@ class JobTest {
   @Test
   void the_last_line_arrives_although_a_child_keeps_the_pipe_open() throws Exception {
     assertEquals(Job.End.EXITED, run("sleep 600 & seq 50000"));
-    assertEquals("50000", Job.lastLine(folder.resolve("out").toFile()));
+    assertEquals("50000", Job.cause(folder.resolve("out").toFile()));
   }
 }

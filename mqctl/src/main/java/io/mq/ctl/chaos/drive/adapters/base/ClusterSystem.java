@@ -46,7 +46,7 @@ import io.mq.ctl.os.process.ProcessIdentity;
 import io.mq.ctl.os.sidecar.ClientProgram;
 import io.mq.ctl.os.sidecar.RaftAnswers;
 import io.mq.ctl.os.sidecar.SidecarConfig;
-import io.mq.ctl.support.ErrorLine;
+import io.mq.ctl.support.ErrorCause;
 import io.mq.ctl.support.Progress;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.Checkpoint;
@@ -401,7 +401,9 @@ public abstract class ClusterSystem implements SystemUnderTest {
 
   @Override
   public final String lastOutput(NodeId node) {
-    return ErrorLine.of(cluster.log(node).tail(0, LAST_OUTPUT_LINES)).orElse("");
+    return ErrorCause.ofExit(cluster.log(node).tail(0, LAST_OUTPUT_LINES))
+        .map(ErrorCause::message)
+        .orElse("");
   }
 
   @Override

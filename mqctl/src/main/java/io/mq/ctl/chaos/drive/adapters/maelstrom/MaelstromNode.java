@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.drive.adapters.maelstrom;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.os.process.ChildProcess;
 import io.mq.ctl.os.process.Signal;
+import io.mq.ctl.support.ErrorCause;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,7 +18,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 
 /** A process that reads messages from its standard input and writes messages to its output. */
 final class MaelstromNode {
@@ -26,9 +26,8 @@ final class MaelstromNode {
   private static final int MAX_UNREAD = 10_000;
 
   /** Most languages print the reason for a crash first, and stack traces and hints after it. */
-  private static final Pattern REASON = Pattern.compile("(?i).*(panic|error|exception).*");
-
   private static final int MAX_TRACE_LINES = 100;
+
   private static final long STOP_MILLIS = 8_000;
 
   /** A node may wait for others before it answers init, so their messages are not held longer. */
@@ -68,12 +67,9 @@ final class MaelstromNode {
 
   /** Returns the line of the node's log that probably says why it ended, or the last one. */
   String lastOutput() {
-    List<String> lines = new NodeLog(log).tail(0, MAX_TRACE_LINES);
-    return lines.stream()
-        .filter(line -> REASON.matcher(line).matches())
-        .reduce((_, last) -> last)
-        .orElse(lines.isEmpty() ? "" : lines.getLast())
-        .strip();
+    return ErrorCause.ofExit(new NodeLog(log).tail(0, MAX_TRACE_LINES))
+        .map(ErrorCause::message)
+        .orElse("");
   }
 
   /** Starts a process, under a supervisor or not. */
