@@ -3,12 +3,13 @@ package io.mq.ctl.e2e;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.drive.run.RunResult;
 import io.mq.ctl.chaos.events.Observation;
 import io.mq.ctl.chaos.judge.RecordedRuns;
-import io.mq.ctl.chaos.judge.Rules;
 import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.chaos.words.VerdictText;
 import io.mq.ctl.e2e.Tool.Ended;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ record LiveRun(Ended ended, Path folder, RunVerdict verdict) {
   /** Expects exit code 4, and one of these symptoms. */
   static LiveRun violation(Ended ended, Path runs, Symptom.Kind... symptoms) throws IOException {
     LiveRun run = of(4, ended, runs);
-    Symptom symptom = run.verdict.symptom().orElseThrow();
+    Symptom symptom = new VerdictText(run.verdict).symptom().orElseThrow();
     assertTrue(List.of(symptoms).contains(symptom.kind()), symptom + "\n" + ended);
     return run;
   }
@@ -42,9 +43,9 @@ record LiveRun(Ended ended, Path folder, RunVerdict verdict) {
   static LiveRun of(int exitCode, Ended ended, Path runs) throws IOException {
     assertEquals(exitCode, ended.status(), ended.toString());
     Path folder = runs.resolve("latest").toRealPath();
-    RunVerdict verdict = RunVerdict.judge(new RunFolder(folder), Rules.ALL);
-    assertTrue(ended.out().contains(verdict.reason()), verdict.reason() + "\n" + ended);
-    return new LiveRun(ended, folder, verdict);
+    RunResult result = RunResult.judge(new RunFolder(folder));
+    assertTrue(ended.out().contains(result.reason()), result.reason() + "\n" + ended);
+    return new LiveRun(ended, folder, result.verdict());
   }
 
   /** Expects that so many faults of a kind have had an effect. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.judge.Symptom;
+import io.mq.ctl.chaos.words.VerdictText;
 import io.mq.ctl.e2e.Tool.Ended;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -231,7 +232,9 @@ class OutagesIT {
                 Symptom.Kind.NOT_BACK,
                 Symptom.Kind.KEEPS_FAILING)
             .hasSeen(Course.BackAfterReset.class, it -> it.nodes().equals(List.of("n2")));
-    assertTrue(late.verdict().reason().contains(" only waits for Linux "), late.toString());
+    assertTrue(
+        new VerdictText(late.verdict()).reason().contains(" only waits for Linux "),
+        late.toString());
 
     // The first has an idle connection. The second resends, but does not get over the reset.
     for (String bug : List.of("never-pings", "keeps-address")) {
@@ -246,7 +249,7 @@ class OutagesIT {
   void a_reboot_a_hang_and_an_error_status_each_show_a_bug_that_a_kill_misses() throws Exception {
     length = "4s";
     assertStaysBroken("hates-silence", "reboot");
-    assertStaysBroken("waits", "hang").hasSeen(Course.TestWait.class, it -> it.node().equals("n2"));
+    assertStaysBroken("waits", "hang");
     assertStaysBroken("leaks", "overloaded");
   }
 

@@ -11,6 +11,7 @@ import io.mq.ctl.chaos.drive.tests.LateWork;
 import io.mq.ctl.chaos.events.Cued.FaultBegun;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.judge.RunVerdict;
+import io.mq.ctl.chaos.words.VerdictText;
 import io.mq.ctl.checker.workload.Availability;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.search.drive.Reading;
@@ -88,7 +89,7 @@ final class JudgedShop {
     sighting = trial.sighting();
     RunVerdict verdict = trial.judge(folder, List.of(), List.of()).verdict();
     status = verdict.status();
-    words = verdict.reason();
+    words = new VerdictText(verdict).reason();
   }
 
   /** Tries each outage that the shops can suffer, as a default search would. */

@@ -181,9 +181,6 @@ public final class Course {
     }
   }
 
-  /** A test has waited for a node from one time until another, whether or not an answer came. */
-  public record TestWait(long time, long endTime, String node) implements Observation {}
-
   /**
    * How far the tests have reached.
    *

@@ -4,7 +4,6 @@ import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.shared.fault.FaultEvidence;
-import io.mq.shared.history.Operation;
 import java.util.List;
 import java.util.Optional;
 
@@ -57,11 +56,6 @@ public record FaultOutcome(
   public Optional<String> doubt() {
     return Optional.of(traffic.map(FaultEvidence::doubt).orElse(escape))
         .filter(doubt -> !doubt.isEmpty());
-  }
-
-  /** Returns a text such as {@code isolate of n1 at 7012.00 ms}. */
-  public String describe() {
-    return name + " of " + String.join(" ", victims) + " at " + Operation.millis(time);
   }
 
   /** Returns a text such as {@code held back 12 messages}, for network faults. */

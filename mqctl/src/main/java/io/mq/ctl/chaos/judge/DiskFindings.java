@@ -3,16 +3,11 @@ package io.mq.ctl.chaos.judge;
 import io.mq.ctl.chaos.events.DiskEvents;
 import io.mq.ctl.chaos.events.Evidence;
 import io.mq.ctl.chaos.events.FaultOutcome;
+import io.mq.ctl.chaos.events.FaultSpan;
 import io.mq.ctl.chaos.events.MissingNode;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
-import io.mq.ctl.chaos.judge.InvariantChecker.Breach;
-import io.mq.ctl.chaos.words.FaultSpan;
-import io.mq.ctl.chaos.words.Headline.Occasion;
-import io.mq.ctl.chaos.words.Headline.Remark;
 import io.mq.ctl.os.disk.DiskRecord;
 import io.mq.ctl.os.disk.PowerLoss;
-import io.mq.shared.check.Sentence;
-import io.mq.shared.json.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -22,7 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What happened on the disks in a run, and what that adds to its verdict.
+ * What happened on the disks in a run.
  *
  * @param isManaged whether mqctl injects the faults of the disks, as it does for other programs
  * @param records of the nodes that ran under a supervisor, with times since the start of the run
@@ -93,93 +88,17 @@ public record DiskFindings(
     return fault.has(Impact.RESTARTS) || (fault.has(Impact.RESTARTS_OTHER_PROGRAMS) && isManaged);
   }
 
-  private long nanos(PowerLoss loss) {
+  /** Returns a time by which a loss had happened. */
+  public static long nanos(PowerLoss loss) {
     return TimeUnit.MILLISECONDS.toNanos(loss.atMillis() + 1);
   }
 
-  /**
-   * Returns the fault that caused a violation by dropping data, if one did. Among several suspects,
-   * it is the first that hit a majority of the nodes while the affected data was still unsynced.
-   */
-  Optional<Cause> blame(Scene scene, List<FaultSpan> suspects, int nodes) {
-    for (FaultSpan fault : suspects) {
-      Map<String, PowerLoss> losses = losses(fault);
-      losses.values().removeIf(loss -> nanos(loss) < scene.fromNanos());
-      long reached = losses.values().stream().filter(loss -> reaches(loss, scene)).count();
-      if (!losses.isEmpty() && (suspects.size() == 1 || 2 * reached > nodes)) {
-        return Optional.of(
-            new Cause(new Occasion.After(List.of(fault)), explain(losses, scene), details(losses)));
-      }
-    }
-    return Optional.empty();
-  }
+  /** Most replicas never sync, and have lost this. */
+  public record MissingSyncs(List<String> nodes, List<PowerLoss> losses, PowerLoss.File largest) {}
 
-  /** Names a file only if it is the one that can have held what was acknowledged. */
-  private List<Remark> explain(Map<String, PowerLoss> losses, Scene scene) {
-    if (!scene.isLoss() || scene.first().f().endsWith("read")) {
-      return List.of(); // Only an acknowledgement promises that something was written.
-    }
-    return List.of(
-        losses.entrySet().stream()
-            .filter(each -> hasOneCandidate(each.getKey(), each.getValue(), scene))
-            .<Remark>map(each -> new Remark.Unsynced(each.getKey(), each.getValue()))
-            .findFirst()
-            .orElse(new Remark.Dropped(List.copyOf(losses.values()))));
-  }
-
-  /**
-   * A file that is never synced, while its node syncs others, is as likely to be a pid file or a
-   * text log as to hold data.
-   */
-  private boolean hasOneCandidate(String node, PowerLoss loss, Scene scene) {
-    if (loss.files() == 0) {
-      return loss.names() > 0;
-    }
-    long fromMillis = TimeUnit.NANOSECONDS.toMillis(scene.fromNanos());
-    boolean hasSyncedSince =
-        records.get(node).syncs().stream()
-            .anyMatch(
-                syncs ->
-                    syncs.atMillis() + DiskRecord.PERIOD_MILLIS > fromMillis
-                        && syncs.atMillis() < loss.atMillis());
-    List<PowerLoss.File> candidates =
-        loss.listed().stream().filter(file -> isUnsynced(file, loss, scene)).toList();
-    return loss.files() == loss.listed().size()
-        && candidates.equals(List.of(loss.listed().getFirst()))
-        && !(hasSyncedSince && candidates.getFirst().unsyncedMillis() < 0);
-  }
-
-  /** Returns a line for each node, and one for each of the other files that it lost bytes of. */
-  static List<String> details(Map<String, PowerLoss> losses) {
-    List<String> lines = new ArrayList<>();
-    losses.forEach(
-        (node, loss) -> {
-          // Hints have no full stop; the report adds one.
-          lines.add(loss.describe(node).replaceFirst("\\.$", ""));
-          loss.listed().stream().skip(1).forEach(file -> lines.add("  " + file.describe()));
-        });
-    return lines;
-  }
-
-  private boolean reaches(PowerLoss loss, Scene scene) {
-    return loss.names() > 0
-        || loss.listed().stream().anyMatch(file -> isUnsynced(file, loss, scene));
-  }
-
-  /** Returns true if a file had not been synced since the first operation of the evidence ended. */
-  private boolean isUnsynced(PowerLoss.File file, PowerLoss loss, Scene scene) {
-    long millis = TimeUnit.NANOSECONDS.toMillis(nanos(loss) - scene.first().endNanos());
-    // A truncation endangers even what was synced before it.
-    return file.wasTruncated()
-        || file.unsyncedMillis() < 0
-        || file.unsyncedMillis() + ROUNDING_MILLIS >= millis;
-  }
-
-  /**
-   * Returns a hint if most replicas never sync, and had lost data by some time. Their losses add
-   * up, so no single one need be close enough to a violation to be blamed for it.
-   */
-  Optional<Sentence> missingSyncs(long millis) {
+  /** Returns the replicas that never sync, and had lost data by some time, if they are most. */
+  public Optional<MissingSyncs> missingSyncs(long nanos) {
+    long millis = TimeUnit.NANOSECONDS.toMillis(nanos);
     List<String> nodes = new ArrayList<>();
     List<PowerLoss> losses = new ArrayList<>();
     records.forEach(
@@ -201,30 +120,10 @@ public record DiskFindings(
             .flatMap(loss -> loss.listed().stream())
             .max(Comparator.comparingLong(PowerLoss.File::bytes))
             .orElseThrow();
-    return Optional.of(
-        Sentence.of(
-            "%s never synced in this run, and had lost %s by then; the largest loss was in `%s`. A"
-                + " write that must outlive a power loss needs a sync before it is acknowledged",
-            Sentence.nodes(" ", nodes), PowerLoss.total(losses), largest.name()));
+    return Optional.of(new MissingSyncs(nodes, losses, largest));
   }
 
   /** Returns what each victim of a fault has lost by it. */
-  Map<String, PowerLoss> losses(FaultSpan fault) {
-    Map<String, PowerLoss> losses = new LinkedHashMap<>();
-    records.forEach(
-        (node, record) ->
-            record.losses().stream()
-                .filter(_ -> fault.has(Impact.DROPS_UNSYNCED))
-                .filter(_ -> fault.victims().contains(node))
-                .filter(
-                    loss ->
-                        fault.overlaps(
-                            nanos(loss) - TimeUnit.MILLISECONDS.toNanos(ROUNDING_MILLIS),
-                            nanos(loss)))
-                .findFirst()
-                .ifPresent(loss -> losses.put(node, loss)));
-    return losses;
-  }
 
   /**
    * Returns true if all nodes refuse to start, although their files suffered nothing worse than
@@ -239,124 +138,6 @@ public record DiskFindings(
             .noneMatch(fault -> fault.has(Impact.DAMAGES));
   }
 
-  /** Returns the finding that no node starts, if {@link #isUnrecoverable}. */
-  Breach unrecoverable() {
-    long nanos =
-        records.values().stream()
-            .flatMap(record -> record.losses().stream())
-            .mapToLong(this::nanos)
-            .max()
-            .orElse(0);
-    return new Breach(
-        InvariantChecker.Kind.UNRECOVERABLE,
-        Sentence.of(
-            "no node starts again after a power loss, so acknowledged data can no longer be read%s",
-            logged()),
-        nanos);
-  }
-
-  /** Returns what each node that refuses to start lost last. */
-  List<String> lastLosses() {
-    Map<String, PowerLoss> last = new LinkedHashMap<>();
-    records.forEach((node, record) -> record.losses().forEach(loss -> last.put(node, loss)));
-    last.keySet().retainAll(refusing.keySet());
-    return details(last);
-  }
-
-  private Sentence logged() {
-    return lastWords()
-        .map(it -> Sentence.of("; %s logged: %s", Sentence.node(it.node()), it.line()))
-        .orElse(Sentence.EMPTY);
-  }
-
-  /** Returns what the first node said that refuses to start. */
-  Optional<Remark.LastWords> lastWords() {
-    return refusing.entrySet().stream()
-        .filter(each -> !each.getValue().isEmpty())
-        .map(each -> new Remark.LastWords(each.getKey(), each.getValue()))
-        .findFirst();
-  }
-
-  /**
-   * Returns a sentence if a node refuses to start.
-   *
-   * @param isDataWhole whether all that was acknowledged was found on the other nodes
-   */
-  Optional<String> refusal(boolean isDataWhole) {
-    if (refusing.isEmpty()) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        "%s %s to start on what the faults left of %s files: %s%s"
-            .formatted(
-                String.join(" ", refusing.keySet()),
-                refusing.size() == 1 ? "refuses" : "refuse",
-                refusing.size() == 1 ? "its" : "their",
-                isDataWhole
-                    ? "availability is lost, not data"
-                    : "availability is lost, and data may be lost too",
-                logged()));
-  }
-
-  /** Returns why the faults of the disks prove less than they should, if so. */
-  Optional<String> doubt() {
-    return records.entrySet().stream()
-        .flatMap(
-            each ->
-                each.getValue().unmodelled().stream()
-                    .map(
-                        reason ->
-                            "not all unsynced data of "
-                                + each.getKey()
-                                + " could be dropped: "
-                                + reason))
-        .findFirst()
-        .or(() -> Optional.of(problem).filter(text -> !text.isEmpty()));
-  }
-
-  /** Returns a text such as {@code the faults of the disks dropped 41 kB}, if there were any. */
-  Optional<String> summary() {
-    List<PowerLoss> all =
-        records.values().stream().flatMap(record -> record.losses().stream()).toList();
-    return all.isEmpty()
-        ? Optional.empty()
-        : Optional.of("the faults of the disks dropped " + PowerLoss.total(all));
-  }
-
-  /** Returns a line for each node. */
-  List<String> counts() {
-    List<String> lines = new ArrayList<>();
-    records.forEach(
-        (node, record) ->
-            lines.add(
-                "%s synced %d times, and lost %s in %d %s"
-                    .formatted(
-                        node,
-                        record.syncs().stream().mapToLong(DiskRecord.Syncs::count).sum(),
-                        PowerLoss.total(record.losses()),
-                        record.losses().size(),
-                        record.losses().size() == 1 ? "fault" : "faults")));
-    return lines;
-  }
-
-  /** Returns the losses for {@code verdict.json}. */
-  List<Map<String, Object>> lossesAsMaps() {
-    List<Map<String, Object>> maps = new ArrayList<>();
-    records.forEach(
-        (node, record) -> {
-          for (PowerLoss loss : record.losses()) {
-            Map<String, Object> map = Json.object("node", node, "time", nanos(loss));
-            map.putAll(
-                Json.object(
-                    "cause", loss.cause(), "bytes", loss.bytes(), "names", (long) loss.names()));
-            map.put("files", loss.listed().stream().map(PowerLoss.File::name).toList());
-            map.put("explanation", loss.describe(node));
-            maps.add(map);
-          }
-        });
-    return maps;
-  }
-
   /** Returns the pairs of a time in milliseconds and a number of syncs, by node. */
   public Map<String, Object> syncs() {
     Map<String, Object> syncs = new LinkedHashMap<>();
@@ -368,5 +149,43 @@ public record DiskFindings(
                     .map(each -> List.of(each.atMillis(), (long) each.count()))
                     .toList()));
     return syncs;
+  }
+
+  /** Returns what each victim of a fault has lost by it, if anything. */
+  public Map<String, PowerLoss> losses(FaultSpan fault) {
+    Map<String, PowerLoss> losses = new LinkedHashMap<>();
+    long rounding = TimeUnit.MILLISECONDS.toNanos(ROUNDING_MILLIS);
+    for (String node : records.keySet()) {
+      if (fault.has(Impact.DROPS_UNSYNCED) && fault.victims().contains(node)) {
+        records.get(node).losses().stream()
+            .filter(loss -> fault.overlaps(nanos(loss) - rounding, nanos(loss)))
+            .findFirst()
+            .filter(loss -> !loss.droppedNothing())
+            .ifPresent(loss -> losses.put(node, loss));
+      }
+    }
+    return losses;
+  }
+
+  /** Returns the losses of all nodes. */
+  public List<PowerLoss> losses() {
+    return records.values().stream().flatMap(record -> record.losses().stream()).toList();
+  }
+
+  long lastLossNanos() {
+    return losses().stream().mapToLong(DiskFindings::nanos).max().orElse(0);
+  }
+
+  /** Returns why the faults of the disks prove less than they should, if so. */
+  Optional<Doubt> doubt() {
+    for (String node : records.keySet()) {
+      List<String> reasons = records.get(node).unmodelled();
+      if (!reasons.isEmpty()) {
+        return Optional.of(new Doubt.IncompleteLoss(Optional.of(node), reasons.getFirst()));
+      }
+    }
+    return problem.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Doubt.IncompleteLoss(Optional.empty(), problem));
   }
 }

@@ -1,28 +1,22 @@
 package io.mq.ctl.chaos.judge;
 
 import io.mq.ctl.chaos.drive.nemesis.Recovery;
-import io.mq.ctl.chaos.drive.system.Obstacle;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Evidence;
+import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.FaultOutcome;
+import io.mq.ctl.chaos.events.FaultSpan;
 import io.mq.ctl.chaos.events.MissingNode;
+import io.mq.ctl.chaos.events.SentMessage;
 import io.mq.ctl.chaos.judge.InvariantChecker.Breach;
-import io.mq.ctl.chaos.judge.Timeline.Leader;
-import io.mq.ctl.chaos.store.EvidenceFile;
-import io.mq.ctl.chaos.store.RunFolder;
-import io.mq.ctl.chaos.store.SentMessages;
-import io.mq.ctl.chaos.words.FaultSpan;
-import io.mq.ctl.chaos.words.HeadlineText;
-import io.mq.ctl.chaos.words.Wording;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.support.NodeNames;
-import io.mq.shared.check.CheckSettings;
+import io.mq.shared.check.Violation;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.Operation;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,50 +24,57 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * What the folder of a run says: all that a {@link Rule} may know.
+ * What a run has recorded: all that a {@link Rule} may know.
  *
  * @param history with the result of the workload's checker
  * @param events of the nodes, from which the timeline is made
  * @param faults the outcome of each fault, in the order of their ends
+ * @param spans the faults that have acted, in the order of their beginnings
+ * @param messages those between the nodes, if mqctl has carried them
  */
 public record Facts(
-    RunFolder folder,
     HistoryVerdict history,
     Evidence evidence,
     List<JsonObject> events,
     Timeline timeline,
     Course.Plan plan,
     List<FaultOutcome> faults,
+    List<FaultSpan> spans,
     DiskFindings disks,
-    RaftFindings raft) {
+    RaftFindings raft,
+    Optional<List<SentMessage>> messages) {
 
-  private static final int MAX_LEADERS = 10;
+  /** A node that was behind when others were stopped may be the reason for so long. */
+  private static final long AFTERMATH_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  /**
-   * Reads a folder, and checks its history.
-   *
-   * @throws IOException if a file cannot be read
-   */
-  public static Facts read(RunFolder folder) throws IOException {
-    Evidence evidence = EvidenceFile.read(folder);
-    Course.Plan plan =
-        evidence.last(Course.Plan.class).orElseThrow(() -> evidence.damaged("it has no plan"));
-    HistoryVerdict history =
-        HistoryVerdict.check(folder.history(), CheckSettings.DEFAULT.withMinimum(plan.minimum()));
-    List<JsonObject> events = folder.readEvents();
+  /** Puts the records of a run together. */
+  public static Facts of(
+      HistoryVerdict history,
+      Evidence evidence,
+      List<JsonObject> events,
+      List<FaultSpan> spans,
+      RaftFindings raft,
+      Optional<List<SentMessage>> messages)
+      throws IOException {
     return new Facts(
-        folder,
         history,
         evidence,
         events,
         Timeline.of(events, history.history().faults()),
-        plan,
+        evidence.last(Course.Plan.class).orElseThrow(),
         evidence.all(FaultOutcome.class),
+        spans,
         DiskFindings.of(evidence),
-        RaftFindings.read(folder));
+        raft,
+        messages);
+  }
+
+  public List<Operation> operations() {
+    return history.history().operations();
   }
 
   /** Returns the breaches that the run has recorded, except for those that its states show. */
@@ -92,46 +93,16 @@ public record Facts(
     return Course.Name.all(evidence.all(Course.Name.class));
   }
 
-  /** Returns how people refer to the nodes, the keys and the times of this run. */
-  public Wording wording() {
-    return new Wording(history.history(), names(), SentMessages.started(events));
-  }
-
-  HeadlineText words() {
-    return new HeadlineText(wording());
-  }
-
   /** Returns the faults that had begun by some time. */
   List<FaultSpan> spansUntil(long nanos) {
     return spans().stream().filter(fault -> fault.fromNanos() <= nanos).toList();
-  }
-
-  /** Returns a text with the names of services in the place of n1 and n2. */
-  public String named(String text) {
-    return names().in(text);
-  }
-
-  /** Returns the result of the last wait for a recovery, if the run got that far. */
-  public Optional<Recovery> recovery() {
-    return evidence
-        .last(Recovery.Healed.class)
-        .map(Recovery.Healed::recovery)
-        .map(
-            known ->
-                partialService()
-                    .filter(_ -> known.hasStalled() && areAllUp())
-                    .map(
-                        words ->
-                            new Recovery(
-                                known.millis(), false, Optional.of(Obstacle.of(words)), false))
-                    .orElse(known));
   }
 
   /**
    * Returns how long the system took to work again after the faults. With the user's tests, that is
    * until they passed again, less the usual time of a run. Empty if they were not seen to do so.
    */
-  Optional<Long> recoveryMillis() {
+  public Optional<Long> recoveryMillis() {
     Optional<Long> ready = recovery().map(Recovery::millis);
     if (!isOfTests() || ready.isEmpty()) {
       return ready;
@@ -158,31 +129,6 @@ public record Facts(
         .mapToLong(it -> it.endNanos() - it.callNanos())
         .min()
         .orElseThrow();
-  }
-
-  /**
-   * Returns a text such as {@code add is acknowledged, but no read}, if anything was acknowledged
-   * after the faults were cleared.
-   */
-  Optional<String> partialService() {
-    long healed =
-        evidence.last(Recovery.Healed.class).map(Recovery.Healed::time).orElse(Long.MAX_VALUE);
-    Set<String> served = new TreeSet<>();
-    Set<String> unserved = new TreeSet<>();
-    history.history().operations().stream()
-        .filter(each -> each.callNanos() >= healed)
-        .forEach(
-            each -> (each.outcome() == Operation.Outcome.OK ? served : unserved).add(each.f()));
-    unserved.removeAll(served);
-    return served.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            String.join(" and ", served)
-                + (served.size() == 1 ? " is" : " are")
-                + " acknowledged, but "
-                + (unserved.isEmpty()
-                    ? "no client gets all the answers that it needs"
-                    : "no " + String.join(" or ", unserved)));
   }
 
   /** Returns when the last fault ended. A node that it had stopped is starting by then. */
@@ -214,16 +160,11 @@ public record Facts(
   }
 
   /** Returns the network faults whose traffic was counted, in the order of their beginnings. */
-  List<FaultOutcome> counted() {
+  public List<FaultOutcome> counted() {
     return faults.stream()
         .filter(fault -> fault.traffic().isPresent())
         .sorted(Comparator.comparingLong(FaultOutcome::time))
         .toList();
-  }
-
-  /** Returns the faults that have acted, each from its beginning to its end. */
-  List<FaultSpan> spans() {
-    return FaultSpan.of(history.history().faults(), faults, evidence);
   }
 
   /** Returns true if a server has kept serving although it was stopped or paused. */
@@ -231,19 +172,77 @@ public record Facts(
     return faults.stream().anyMatch(fault -> !fault.escape().isEmpty());
   }
 
-  /** Returns a line for each leader in a period. A single node has no others to lead. */
-  List<String> leaders(long from, long to) {
-    List<Leader> all = timeline.nodes().size() == 1 ? List.of() : timeline.leadersDuring(from, to);
-    List<String> lines = new ArrayList<>();
-    all.stream().limit(MAX_LEADERS).map(Leader::describe).forEach(lines::add);
-    if (all.size() > MAX_LEADERS) {
-      lines.add("and " + (all.size() - MAX_LEADERS) + " more leaders");
-    }
-    return lines;
+  /** Returns true if each node answered at the end of the run. */
+  public boolean areAllUp() {
+    return evidence.all(MissingNode.class).isEmpty();
   }
 
-  /** Returns true if each node answered at the end of the run. */
-  boolean areAllUp() {
-    return evidence.all(MissingNode.class).isEmpty();
+  /** Returns the result of the last wait for a recovery, if the run got that far. */
+  public Optional<Recovery> recovery() {
+    return evidence.last(Recovery.Healed.class).map(Recovery.Healed::recovery);
+  }
+
+  /** The kinds of request that were acknowledged after the faults, and those that never were. */
+  public record PartialService(Set<String> served, Set<String> unserved) {}
+
+  /** Returns what was served after the faults were cleared, if anything was. */
+  public Optional<PartialService> partialService() {
+    long healed =
+        evidence.last(Recovery.Healed.class).map(Recovery.Healed::time).orElse(Long.MAX_VALUE);
+    Set<String> served = new TreeSet<>();
+    Set<String> unserved = new TreeSet<>();
+    operations().stream()
+        .filter(each -> each.callNanos() >= healed)
+        .forEach(
+            each -> (each.outcome() == Operation.Outcome.OK ? served : unserved).add(each.f()));
+    unserved.removeAll(served);
+    return served.isEmpty() ? Optional.empty() : Optional.of(new PartialService(served, unserved));
+  }
+
+  /** Returns the time for coming back as the user wrote it, if the run has such a limit. */
+  Optional<String> limit() {
+    return Optional.ofNullable(history.history().header().options().get(TestsWorkload.BACK_WITHIN));
+  }
+
+  /** Returns when a failure was certain, so that no later fault can have a part in it. */
+  long provenNanos(Failure failure) {
+    return switch (failure) {
+      case Failure.WrongAnswer it -> Scene.of(it.violation(), history.history()).toNanos();
+      case Failure.OfTest it -> it.test().endNanos();
+      case Failure.Breached _, Failure.LoggedBug _, Failure.Exited _ -> failure.nanos();
+      case Failure.Stalled _, Failure.NoNodeStarts _, Failure.NotReady _, Failure.NotBack _ ->
+          Long.MAX_VALUE;
+    };
+  }
+
+  /**
+   * Returns a fault that stopped some nodes shortly before a violation while others were behind.
+   */
+  public Optional<FaultOutcome> hastyFault(Violation violation) {
+    Scene scene = Scene.of(violation, history.history());
+    return faults.stream()
+        // Stopping the node that is behind takes no further copy of the data away.
+        .filter(it -> it.hasActed() && !it.victims().containsAll(it.behind()))
+        .filter(
+            it -> it.time() <= scene.toNanos() && it.time() >= scene.fromNanos() - AFTERMATH_NANOS)
+        .findFirst();
+  }
+
+  /** Returns the exits after which a node was still down at the end of the run. */
+  public List<Exit> lastingExits() {
+    long retry = evidence.last(Course.Retry.class).map(Course.Retry::time).orElse(Long.MIN_VALUE);
+    return evidence.all(Exit.class).stream()
+        .filter(exit -> !exit.isRestarted() && exit.time() > retry)
+        .sorted(Comparator.comparingLong(Exit::time))
+        .toList();
+  }
+
+  public boolean hasClientsUnderFaults() {
+    return !plan.faults().isEmpty() && !isOfTests();
+  }
+
+  /** Returns how often the committed entries of two nodes were compared. */
+  public int comparisons() {
+    return evidence.last(Course.End.class).map(Course.End::comparisons).orElse(0);
   }
 }

@@ -3,53 +3,45 @@ package io.mq.ctl.chaos.judge;
 import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.FaultOutcome;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
-import io.mq.ctl.chaos.store.SentMessages;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
-import io.mq.shared.history.Operation;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The rules about faults that did less than they should, so that surviving them proves little. */
 final class FaultRules {
-
   private FaultRules() {}
 
   /** Is a rule of its own to come early: such a server also keeps its node from restarting. */
-  static Optional<Answer> escapedServer(Facts facts) {
-    return unprovenFault(facts).filter(_ -> facts.hasEscape());
+  static Stream<Doubt> escapedServer(Facts facts) {
+    return facts.faults().stream()
+        .filter(fault -> !fault.escape().isEmpty() && fault.doubt().isPresent())
+        .map(Doubt.EscapedServer::new);
   }
 
-  static Optional<Answer> unprovenFault(Facts facts) {
+  static Stream<Doubt> unprovenFault(Facts facts) {
     return facts.faults().stream()
-        .flatMap(
-            fault -> fault.doubt().map(why -> fault.describe() + " is unproven: " + why).stream())
-        .findFirst()
-        .map(Answer::doubt);
+        .filter(fault -> fault.doubt().isPresent())
+        .map(Doubt.UnprovenFault::new);
   }
 
   /** The rule that each fault with a cue must have happened. */
-  static Optional<Answer> missedFault(Facts facts) {
-    List<Operation> operations = facts.history().history().operations();
+  static Stream<Doubt> missedFault(Facts facts) {
     // Tests that never pass end a run before its faults, and another rule quotes them.
-    if (!operations.isEmpty()
-        && operations.stream()
+    if (!facts.operations().isEmpty()
+        && facts.operations().stream()
             .allMatch(
                 it -> TestsWorkload.Phase.BEFORE.has(it) && TestEnd.of(it) != TestEnd.PASSED)) {
-      return Optional.empty();
+      return Stream.empty();
     }
-    return facts.evidence().all(Cued.FaultMissed.class).stream()
-        .findFirst()
-        .map(missed -> Answer.doubt(missed.reason()));
+    return facts.evidence().all(Cued.FaultMissed.class).stream().map(Doubt.MissedFault::new);
   }
 
-  static Optional<Answer> incompleteLoss(Facts facts) {
-    return facts.disks().doubt().filter(_ -> facts.plan().needsDisks()).map(Answer::doubt);
+  static Stream<Doubt> incompleteLoss(Facts facts) {
+    return facts.plan().needsDisks() ? facts.disks().doubt().stream() : Stream.empty();
   }
 
-  static Optional<Answer> ineffectiveNetwork(Facts facts) throws IOException {
+  static Stream<Doubt> ineffectiveNetwork(Facts facts) {
     List<FaultOutcome> network =
         facts.faults().stream()
             .filter(fault -> fault.traffic().isPresent() || fault.has(Impact.LINKS))
@@ -57,25 +49,20 @@ final class FaultRules {
     if (facts.timeline().nodes().size() == 1
         || network.stream().anyMatch(FaultOutcome::hadEffect)
         || needsNoNetwork(facts)) {
-      return Optional.empty();
+      return Stream.empty();
     }
     return network.stream()
-        .map(
-            fault ->
-                fault.traffic().isPresent()
-                    ? "no traffic between the nodes met one"
-                    : fault.problem())
-        .filter(problem -> !problem.isEmpty())
-        .findFirst()
-        .map(problem -> Answer.doubt("no network fault had any effect: " + problem));
+        .filter(fault -> fault.traffic().isPresent() || !fault.problem().isEmpty())
+        .limit(1)
+        .map(Doubt.IneffectiveNetwork::new);
   }
 
-  static Optional<Answer> ineffectiveFaults(Facts facts) throws IOException {
+  static Stream<Doubt> ineffectiveFaults(Facts facts) {
     return facts.plan().faults().isEmpty()
             || facts.faults().stream().anyMatch(FaultOutcome::hadEffect)
             || needsNoNetwork(facts)
-        ? Optional.empty()
-        : Optional.of(Answer.doubt("no fault had any effect, so the run proves nothing"));
+        ? Stream.empty()
+        : Stream.of(new Doubt.IneffectiveFaults());
   }
 
   /**
@@ -83,20 +70,14 @@ final class FaultRules {
    * only where mqctl carries all messages. Such nodes, for example a good generator of ids, have
    * passed the test although no partition held anything back.
    */
-  private static boolean needsNoNetwork(Facts facts) throws IOException {
-    if (!Files.exists(facts.folder().messages())
-        || facts.counted().isEmpty()
-        || facts.faults().stream()
-            .anyMatch(fault -> fault.hadEffect() || !fault.name().equals("partition"))) {
-      return false;
-    }
-    List<Long> beginnings = facts.faults().stream().map(FaultOutcome::time).toList();
-    return SentMessages.read(facts.folder(), SentMessages.started(facts.events()), beginnings)
-        .sorted()
-        .stream()
-        .noneMatch(
-            sent ->
-                facts.timeline().nodes().containsAll(List.of(sent.from(), sent.to()))
-                    && !sent.from().equals(sent.to()));
+  private static boolean needsNoNetwork(Facts facts) {
+    return facts.messages().isPresent()
+        && !facts.counted().isEmpty()
+        && facts.faults().stream().allMatch(it -> !it.hadEffect() && it.name().equals("partition"))
+        && facts.messages().get().stream()
+            .noneMatch(
+                sent ->
+                    facts.timeline().nodes().containsAll(List.of(sent.from(), sent.to()))
+                        && !sent.from().equals(sent.to()));
   }
 }

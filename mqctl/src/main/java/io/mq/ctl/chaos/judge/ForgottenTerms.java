@@ -1,8 +1,8 @@
 package io.mq.ctl.chaos.judge;
 
 import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.FaultSpan;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
-import io.mq.ctl.chaos.words.FaultSpan;
 import io.mq.ctl.chaos.words.RaftText;
 import io.mq.shared.check.Sentence;
 import io.mq.shared.check.raft.Contradiction;

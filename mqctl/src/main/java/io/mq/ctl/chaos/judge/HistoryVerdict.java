@@ -1,80 +1,33 @@
 package io.mq.ctl.chaos.judge;
 
 import io.mq.ctl.checker.workload.LostWrites;
-import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.Workloads;
 import io.mq.shared.check.Accounting;
 import io.mq.shared.check.CheckReport;
 import io.mq.shared.check.CheckSettings;
-import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.History;
-import io.mq.shared.history.HistoryEvent.FaultEvent;
-import io.mq.shared.history.HistoryReader;
-import io.mq.shared.history.Operation;
-import io.mq.shared.history.Operation.Outcome;
-import io.mq.shared.json.Json;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/** A history file and the result of checking it. */
-public record HistoryVerdict(Path file, History history, CheckReport report) {
+/** A history and the result of checking it. */
+public record HistoryVerdict(History history, CheckReport report) {
 
-  private static final int MAX_EVIDENCE = Violation.MAX_SHOWN;
-
-  /**
-   * Reads and checks a file.
-   *
-   * @throws io.mq.shared.history.HistoryFormatException if it is not a history
-   * @throws IOException if it cannot be read
-   */
-  public static HistoryVerdict check(Path file, CheckSettings settings) throws IOException {
-    try (InputStream in = Files.newInputStream(file);
-        HistoryReader reader = new HistoryReader(in, file.toString())) {
-      return check(file, reader.readAll(Workloads.compactStore(reader.header())), settings);
-    }
+  public static HistoryVerdict check(History history, CheckSettings settings) {
+    return new HistoryVerdict(history, Workloads.check(history, settings));
   }
 
-  /** Checks a history that was read from a file. */
-  public static HistoryVerdict check(Path file, History history, CheckSettings settings) {
-    return new HistoryVerdict(file, history, Workloads.check(history, settings));
-  }
-
-  /** Returns {@code FILE: OK ...}, {@code FILE: VIOLATION ...} or {@code FILE: UNDECIDED ...}. */
-  public String line() {
-    Verdict verdict = worst().<Verdict>map(Verdict.Violated::new).orElse(report.verdict());
-    return file + ": " + verdict.line() + unknownOutcomes();
-  }
-
-  /** An OK proves less the more outcomes are unknown. For a test, that only means cancelled. */
-  String unknownOutcomes() {
-    boolean matters = report.verdict() instanceof Verdict.Ok && !TestsWorkload.wrote(history);
-    long unknown = matters ? count(Outcome.UNKNOWN) : 0;
-    return unknown == 0
-        ? ""
-        : "; " + unknown + (unknown == 1 ? " outcome was" : " outcomes were") + " unknown";
+  Optional<Verdict.Undecided> undecided() {
+    return report.verdict() instanceof Verdict.Undecided it ? Optional.of(it) : Optional.empty();
   }
 
   /**
    * Returns a violation of the kind that affects most messages. One that came before the first
    * fault is preferred, because it shows that the faults are not to blame.
    */
-  Optional<Violation> worst() {
+  public Optional<Violation> worst() {
     long calmNanos = history.faults().isEmpty() ? 0 : history.faults().getFirst().timeNanos();
     return commonest()
         .map(
@@ -94,17 +47,17 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
   private Optional<Violation> lostWriteBeside(Violation worst) {
     return report.violations().stream()
         .filter(it -> it.kind() == worst.kind())
-        .limit(MAX_EVIDENCE)
+        .limit(Violation.MAX_SHOWN)
         .filter(this::isLostWrite)
         .findFirst();
   }
 
-  boolean isLostWrite(Violation violation) {
+  public boolean isLostWrite(Violation violation) {
     return LostWrites.isShownBy(violation, history);
   }
 
   /** Programs know a lost write as a stale read. People get its name. */
-  String kindForPeople(Violation violation) {
+  public String kindForPeople(Violation violation) {
     return isLostWrite(violation) ? "LOST_WRITE" : violation.kind().name();
   }
 
@@ -124,180 +77,7 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
         .max(Comparator.comparingLong(violation -> affected.getOrDefault(violation.kind(), 0L)));
   }
 
-  /** Returns the operations that prove the violation, and the faults that were active then. */
-  public List<String> evidence() {
-    if (worst().isEmpty()) {
-      return testOutput();
-    }
-    Violation violation = worst().get();
-    List<String> lines = new ArrayList<>();
-    violation.cycle().stream()
-        .limit(MAX_EVIDENCE)
-        .map(edge -> edge.sentence().toString())
-        .forEach(lines::add);
-    if (violation.cycle().size() > MAX_EVIDENCE) {
-      lines.add("and more edges, which -o json lists");
-    }
-    List<Operation> shown = Violation.shown(violation.operations(), violation.subHistory());
-    shown.forEach(each -> lines.add(Workloads.describe(history, each)));
-    if (shown.size() < violation.subHistory().size()) {
-      lines.add(tally(violation.subHistory().stream().filter(each -> !shown.contains(each))));
-    }
-    shown.stream()
-        .filter(violation.operations()::contains)
-        .flatMap(operation -> history.faultsDuring(operation).stream())
-        .distinct()
-        .limit(MAX_EVIDENCE)
-        .map(HistoryVerdict::describe)
-        .forEach(lines::add);
-    Set<Violation.Kind> named = new HashSet<>(List.of(violation.kind()));
-    report.violations().stream()
-        .filter(more -> named.add(more.kind()))
-        .forEach(more -> lines.add("also " + more.kind() + ": " + more.explanation()));
-    lines.addAll(testOutput());
-    return lines;
-  }
-
-  /** Returns why the operations of the proof are a violation, and which other kinds were found. */
-  List<Sentence> reasoning() {
-    List<Sentence> lines = new ArrayList<>();
-    Set<Violation.Kind> named = new HashSet<>();
-    worst()
-        .ifPresent(
-            worst -> {
-              named.add(worst.kind());
-              if (!TestsWorkload.wrote(history)) {
-                lines.add(Sentence.of("%s: %s", kindForPeople(worst), worst.sentence()));
-              }
-              worst.cycle().stream().map(Violation.Edge::sentence).forEach(lines::add);
-              List<Operation> shown = Violation.shown(worst.operations(), worst.subHistory());
-              if (shown.size() < worst.subHistory().size()) {
-                lines.add(
-                    Sentence.data(
-                        tally(worst.subHistory().stream().filter(each -> !shown.contains(each)))));
-              }
-            });
-    report.violations().stream()
-        .filter(more -> named.add(more.kind()))
-        .forEach(more -> lines.add(Sentence.of("also %s: %s", more.kind(), more.sentence())));
-    return lines;
-  }
-
-  /** Returns a line such as {@code and more operations, which -o json lists: 40 add (ok)}. */
-  private static String tally(Stream<Operation> operations) {
-    Map<String, Integer> counts = new LinkedHashMap<>();
-    operations.forEach(
-        each ->
-            counts.merge(
-                "%s (%s)".formatted(each.f(), each.outcome().name().toLowerCase(Locale.ROOT)),
-                1,
-                Integer::sum));
-    return counts.entrySet().stream()
-        .map(count -> count.getValue() + " " + count.getKey())
-        .collect(Collectors.joining(", ", "and more operations, which -o json lists: ", ""));
-  }
-
-  /** Returns the output of the user's test that has decided the verdict, if one has. */
-  private List<String> testOutput() {
-    return report.details().get(TestsWorkload.OUTPUT) instanceof List<?> lines
-        ? lines.stream().map(line -> "| " + line).toList()
-        : List.of();
-  }
-
-  private static String describe(FaultEvent fault) {
-    return "active fault: "
-        + fault.action()
-        + (fault.node() == null ? "" : " " + fault.node())
-        + (fault.detail() == null ? "" : " (" + fault.detail() + ")")
-        + " from "
-        + Operation.millis(fault.timeNanos());
-  }
-
-  boolean isOfQueue() {
+  public boolean isOfQueue() {
     return history.header().workload().equals("queue");
-  }
-
-  /**
-   * Returns a summary of all messages, or of the operations if there are none. A missing message
-   * may still be in its topic or may have been taken by a get of unknown outcome; it counts as lost
-   * only if neither is possible.
-   */
-  public String counts() {
-    if (report.details().get(TestsWorkload.COUNTS) instanceof Map<?, ?> tests) {
-      return tests.entrySet().stream()
-          .map(count -> count.getValue() + " " + count.getKey())
-          .collect(Collectors.joining(", ", "tests: ", ""));
-    }
-    if (!isOfQueue()) {
-      return "operations done: %d, refused: %d, unknown outcomes: %d"
-          .formatted(count(Outcome.OK), count(Outcome.FAIL), count(Outcome.UNKNOWN));
-    }
-    Accounting counts = report.accounting();
-    return "puts acknowledged: %d, messages received: %d, empty gets: %d, unknown outcomes: %d; missing: %d (provably lost: %d), duplicated: %d, reordered: %d, never put to their topic: %d"
-        .formatted(
-            counts.acknowledgedPuts(),
-            counts.deliveries(),
-            counts.emptyGets(),
-            counts.unknownPuts() + counts.unknownGets(),
-            counts.unaccounted(),
-            counts.lost(),
-            counts.duplicated(),
-            counts.reordered(),
-            counts.phantoms());
-  }
-
-  private long count(Outcome outcome) {
-    return history.operations().stream().filter(o -> o.outcome() == outcome).count();
-  }
-
-  /** Returns everything for programs. The names are stable. */
-  public Map<String, Object> asMap() {
-    Map<String, Object> map = new LinkedHashMap<>();
-    map.put("file", file.toString());
-    map.put("verdict", report.verdict().name());
-    map.put("reason", report.verdict().reason() + unknownOutcomes());
-    map.put("truncated", history.truncated());
-    List<Violation> violations = new ArrayList<>(report.violations());
-    worst().ifPresent(worst -> Collections.swap(violations, 0, violations.indexOf(worst)));
-    map.put("violations", violations.stream().map(HistoryVerdict::asMap).toList());
-    map.putAll(report.details());
-    if (isOfQueue()) {
-      map.put("accounting", asMap(report.accounting()));
-    }
-    return map;
-  }
-
-  private static Map<String, Object> asMap(Violation violation) {
-    Map<String, Object> map = new LinkedHashMap<>();
-    map.put("kind", violation.kind().name());
-    map.put("topic", violation.topic());
-    map.put("explanation", violation.explanation());
-    map.put("ops", violation.operations().stream().map(Operation::op).toList());
-    map.put("sub_history", violation.subHistory().stream().map(Operation::op).toList());
-    if (!violation.cycle().isEmpty()) {
-      map.put("cycle", violation.cycle().stream().map(HistoryVerdict::asMap).toList());
-    }
-    return map;
-  }
-
-  private static Map<String, Object> asMap(Violation.Edge edge) {
-    return Json.object(
-        "from",
-        edge.from(),
-        "to",
-        edge.to(),
-        "kind",
-        edge.kind(),
-        "sentence",
-        edge.sentence().toString());
-  }
-
-  private static Map<String, Object> asMap(Accounting counts) {
-    Map<String, Object> map = new LinkedHashMap<>();
-    Json.fields(counts)
-        .forEach(
-            (name, value) ->
-                map.put(name.replaceAll("([A-Z])", "_$1").toLowerCase(Locale.ROOT), value));
-    return map;
   }
 }

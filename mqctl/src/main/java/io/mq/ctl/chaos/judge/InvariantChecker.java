@@ -6,7 +6,6 @@ import io.mq.shared.check.Sentence;
 import io.mq.shared.check.raft.ElectionSafety;
 import io.mq.shared.check.raft.RaftState;
 import io.mq.shared.check.raft.StateMachineSafety;
-import io.mq.shared.history.Operation;
 import io.mq.shared.wire.Checkpoint;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,16 +21,7 @@ import java.util.Map;
 public final class InvariantChecker {
 
   /** An invariant that did not hold at that time of the run. */
-  public record Breach(Kind kind, Sentence sentence, long time) implements Observation {
-
-    public String explanation() {
-      return sentence.toString();
-    }
-
-    String describe() {
-      return kind + " at " + Operation.millis(time) + ": " + sentence;
-    }
-  }
+  public record Breach(Kind kind, Sentence sentence, long time) implements Observation {}
 
   /** What went wrong; part of {@code verdict.json}. */
   public enum Kind {

@@ -1,10 +1,9 @@
 package io.mq.ctl.chaos.judge;
 
+import io.mq.ctl.chaos.events.FaultSpan;
 import io.mq.ctl.chaos.events.LoggedError;
 import io.mq.ctl.chaos.events.TimedLine;
-import io.mq.ctl.chaos.words.FaultSpan;
-import io.mq.ctl.chaos.words.Story;
-import io.mq.ctl.chaos.words.Story.Event;
+import io.mq.ctl.chaos.judge.Story.Event;
 import io.mq.shared.history.Operation;
 import java.util.ArrayList;
 import java.util.Collections;

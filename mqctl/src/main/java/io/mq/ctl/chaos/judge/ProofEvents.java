@@ -5,15 +5,13 @@ import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.LogEvents.BugLine;
 import io.mq.ctl.chaos.events.MissingNode;
 import io.mq.ctl.chaos.events.SeenFailure;
-import io.mq.ctl.chaos.words.Story;
-import io.mq.ctl.chaos.words.Story.Event;
+import io.mq.ctl.chaos.judge.Story.Event;
 import io.mq.ctl.checker.workload.Availability;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.support.ErrorCause;
 import io.mq.ctl.support.Excerpt;
 import io.mq.ctl.support.finding.Status;
-import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Violation;
 import io.mq.shared.check.raft.Contradiction;
 import io.mq.shared.history.Operation;
@@ -24,16 +22,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds the events that show what was wrong in a run. A story never leaves out any of them. */
 record ProofEvents(RunVerdict verdict, Facts facts) {
   private static final int TEST_LINES = 3;
+  private static final int MAX_DROPPED = 3;
 
   List<Event> all() {
     List<Event> events = new ArrayList<>(facts.isOfTests() ? tests() : operations());
     if (verdict.status() != Status.OK) {
       events.addAll(breaches());
+      events.addAll(droppedCopies());
       facts
           .evidence()
           .all(BugLine.class)
@@ -64,6 +65,21 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
     return shown.stream()
         .<Event>map(
             it -> new Story.Answered(it.endNanos(), it, hasCulprit && it.equals(scene.last())))
+        .toList();
+  }
+
+  /** Returns the messages with a missing value that a fault has dropped, if they were recorded. */
+  private List<Event> droppedCopies() {
+    Optional<Violation> loss = facts.history().worst().filter(Scene::isLoss);
+    if (loss.isEmpty()) {
+      return List.of();
+    }
+    String value = String.valueOf(loss.get().operations().getFirst().value());
+    Pattern whole = Pattern.compile("\\b" + Pattern.quote(value) + "\\b");
+    return facts.messages().orElse(List.of()).stream()
+        .filter(it -> it.isLost() && whole.matcher(it.content()).find())
+        .limit(MAX_DROPPED)
+        .<Event>map(it -> new Story.Dropped(it.nanos(), it))
         .toList();
   }
 
@@ -122,9 +138,7 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
             .rivals()
             .forEach(it -> events.add(new Story.Leads(it.fromNanos(), it.node(), it.term())));
       }
-      events.add(
-          new Story.Observed(
-              breach.time(), Sentence.of("%s: %s", breach.kind(), breach.sentence())));
+      events.add(new Story.Observed(breach.time(), breach.sentence()));
     }
     return events;
   }
@@ -156,15 +170,11 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
                 events.add(
                     new Story.Missing(
                         it.time(), it.node(), !it.hasExited(), lastUpNanos(it.node()))));
-    failedRecovery()
-        .filter(_ -> missing().isEmpty())
-        .ifPresent(
-            it ->
-                events.add(
-                    new Story.GaveUp(
-                        healedNanos() + TimeUnit.MILLISECONDS.toNanos(it.millis()),
-                        it.millis(),
-                        it.obstacle().orElseThrow().sentence())));
+    if (missing().isEmpty() && failedRecovery().isPresent()) {
+      Recovery failed = failedRecovery().get();
+      events.add(
+          new Story.GaveUp(healedNanos() + TimeUnit.MILLISECONDS.toNanos(failed.millis()), failed));
+    }
     return events;
   }
 

@@ -4,14 +4,11 @@ import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Evidence;
 import io.mq.ctl.chaos.events.RaftEvent;
 import io.mq.ctl.chaos.judge.InvariantChecker.Breach;
-import io.mq.ctl.chaos.store.RaftEventFile;
-import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.chaos.words.RaftText;
 import io.mq.shared.check.raft.Contradiction;
 import io.mq.shared.check.raft.RaftChecker;
 import io.mq.shared.check.raft.RaftRule;
 import io.mq.shared.check.raft.RaftState;
-import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -32,12 +29,6 @@ public final class RaftFindings implements Consumer<RaftEvent> {
   private final Map<String, String> notes = new TreeMap<>();
   private boolean hasLostData;
   private boolean wantsStored;
-
-  static RaftFindings read(RunFolder folder) throws IOException {
-    RaftFindings findings = new RaftFindings();
-    RaftEventFile.read(folder, findings);
-    return findings;
-  }
 
   @Override
   public void accept(RaftEvent event) {
@@ -90,7 +81,7 @@ public final class RaftFindings implements Consumer<RaftEvent> {
     return checker.map(RaftChecker::forgotten).orElse(List.of());
   }
 
-  List<RaftState> lastStates() {
+  public List<RaftState> lastStates() {
     return List.copyOf(lastStates.values());
   }
 

@@ -1,15 +1,9 @@
 package io.mq.ctl.chaos.judge;
 
-import java.io.IOException;
-import java.util.Optional;
+import java.util.stream.Stream;
 
-/** One reason why a run may not be OK. A rule never depends on the answers of others. */
+/** Looks for one kind of reason why a run is not OK. A rule never depends on other rules. */
 public interface Rule {
-
-  /**
-   * Returns its objection, if it has one.
-   *
-   * @throws IOException if a file of the run cannot be read
-   */
-  Optional<Answer> judge(Facts facts) throws IOException;
+  /** Returns its objections, the one that explains the others first. */
+  Stream<? extends Objection> judge(Facts facts);
 }

@@ -1,52 +1,56 @@
 package io.mq.ctl.chaos.judge;
 
+import io.mq.ctl.chaos.events.ClockEvents.MovedClock;
+import io.mq.ctl.chaos.events.ClockEvents.UnknownClocks;
 import io.mq.ctl.chaos.events.Course;
-import io.mq.shared.check.Verdict;
+import io.mq.ctl.chaos.events.LogEvents.UnmatchedLines;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** The rules about runs that did not take their full course. */
+/** The rules about runs that did not take their full course, or were not observed in full. */
 final class RunRules {
-
   private RunRules() {}
 
-  /** The missing evidence might have shown that mqctl itself was at fault. */
-  static Optional<Answer> unfinished(Facts facts) {
+  static Stream<Doubt> unfinished(Facts facts) {
     return facts.evidence().last(Course.End.class).isPresent()
-        ? Optional.empty()
-        : Optional.of(
-            Answer.voided(
-                "the run did not finish, so its evidence is incomplete; its history.jsonl can be"
-                    + " checked alone"));
+        ? Stream.empty()
+        : Stream.of(new Doubt.Unfinished());
   }
 
-  static Optional<Answer> ownFailure(Facts facts) {
-    return facts.evidence().last(Course.OwnFailure.class).map(own -> Answer.voided(own.reason()));
+  static Stream<Doubt> ownFailure(Facts facts) {
+    return facts.evidence().last(Course.OwnFailure.class).stream().map(Doubt.OwnFailure::new);
   }
 
-  static Optional<Answer> interrupted(Facts facts) {
-    return facts.evidence().last(Course.Interrupt.class).map(end -> Answer.doubt(end.reason()));
+  static Stream<Doubt> unfaithfulClock(Facts facts) {
+    List<Doubt> doubts = new ArrayList<>();
+    for (MovedClock clock : facts.evidence().all(MovedClock.class)) {
+      for (String problem : clock.doubts()) {
+        doubts.add(new Doubt.UnfaithfulClock(Optional.of(clock.node()), problem));
+      }
+    }
+    facts
+        .evidence()
+        .last(UnknownClocks.class)
+        .ifPresent(it -> doubts.add(new Doubt.UnfaithfulClock(Optional.empty(), it.problem())));
+    return doubts.stream();
   }
 
-  static Optional<Answer> refusedStart(Facts facts) {
-    boolean isDataWhole =
-        facts.drained().filter(drain -> drain.problem().isEmpty()).isPresent()
-            && !(facts.history().report().verdict() instanceof Verdict.Undecided);
-    return facts.disks().refusal(isDataWhole).map(Answer::doubt);
+  static Stream<Doubt> interrupted(Facts facts) {
+    return facts.evidence().last(Course.Interrupt.class).stream().map(Doubt.Interrupted::new);
   }
 
-  static Optional<Answer> failedRecovery(Facts facts) {
-    return facts
-        .recovery()
-        .filter(recovery -> !recovery.succeeded())
-        .map(recovery -> Answer.doubt("the cluster " + recovery.describe()));
+  static Stream<Doubt> uncheckedLogs(Facts facts) {
+    return facts.evidence().all(UnmatchedLines.class).stream().map(Doubt.UncheckedLogs::new);
   }
 
-  static Optional<Answer> failedDrain(Facts facts) {
-    return facts
-        .drained()
-        .map(Course.Drain::problem)
-        .filter(text -> !text.isEmpty())
-        .map(text -> InvalidAnswers.describe(facts).map(it -> it + "; " + text).orElse(text))
-        .map(Answer::doubt);
+  static Stream<Doubt> failedDrain(Facts facts) {
+    return facts.drained().filter(it -> !it.problem().isEmpty()).stream()
+        .map(Doubt.FailedDrain::new);
+  }
+
+  static Stream<Doubt> inconclusiveHistory(Facts facts) {
+    return facts.history().undecided().stream().map(Doubt.InconclusiveHistory::new);
   }
 }

@@ -10,24 +10,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
- * When and where a violation arose, as closely as the history shows it.
+ * When a violation arose, as closely as the history shows it.
  *
  * @param first the earliest operation of the evidence; for a loss, the one that proves the value
  * @param last the operation that made the violation visible
  * @param lastSeen for a loss, the last operation that still had the value; else {@code first}
- * @param isLoss whether a value existed and was missing later
- * @param operations all that show it
  */
-record Scene(
-    Operation first,
-    Operation last,
-    Operation lastSeen,
-    boolean isLoss,
-    List<Operation> operations) {
-
+record Scene(Operation first, Operation last, Operation lastSeen) {
   private static final Set<String> LOSSES = Set.of("LOST", "VANISHED", "MISSING", "LOST_WRITE");
 
   static boolean isLoss(Violation violation) {
@@ -38,9 +29,8 @@ record Scene(
     List<Operation> operations = violation.operations();
     Operation first = operations.getFirst();
     Operation last = operations.stream().max(Comparator.comparingLong(Scene::endIndex)).get();
-    boolean isLoss = isLoss(violation);
-    Scene whole = new Scene(first, last, first, isLoss, operations);
-    return isLoss ? whole.narrowed(history) : whole;
+    Scene whole = new Scene(first, last, first);
+    return isLoss(violation) ? whole.narrowed(history) : whole;
   }
 
   /**
@@ -76,7 +66,7 @@ record Scene(
             .filter(read -> Objects.equals(read.node(), holder) && !has(read, element))
             .findFirst()
             .orElse(last);
-    return new Scene(first, gone, seen, true, List.of(first, seen, gone));
+    return new Scene(first, gone, seen);
   }
 
   /** Returns an element that the first operation proves, and that is not among those left. */
@@ -91,20 +81,6 @@ record Scene(
 
   private static boolean has(Operation read, Object element) {
     return ((List<?>) read.result()).contains(element);
-  }
-
-  /** Returns true if a topic could be created again, so that its first creation was forgotten. */
-  boolean hasLostTopic() {
-    return operations.size() == 2
-        && operations.stream().allMatch(each -> each.kind() == Operation.Kind.CREATE_TOPIC);
-  }
-
-  /** Returns the nodes that answered the operations. */
-  Set<String> nodes() {
-    return operations.stream()
-        .map(Operation::node)
-        .filter(Objects::nonNull)
-        .collect(Collectors.toSet());
   }
 
   private static long endIndex(Operation operation) {

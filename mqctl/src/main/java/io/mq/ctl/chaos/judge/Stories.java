@@ -1,21 +1,13 @@
 package io.mq.ctl.chaos.judge;
 
-import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.Exit;
+import io.mq.ctl.chaos.events.FaultSpan;
 import io.mq.ctl.chaos.events.LoggedError;
+import io.mq.ctl.chaos.events.TimedLine;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
-import io.mq.ctl.chaos.store.TimedLogs;
-import io.mq.ctl.chaos.words.FaultSpan;
-import io.mq.ctl.chaos.words.FaultText;
-import io.mq.ctl.chaos.words.Headline.Occasion;
-import io.mq.ctl.chaos.words.RaftText;
-import io.mq.ctl.chaos.words.Story;
-import io.mq.ctl.chaos.words.Story.Event;
+import io.mq.ctl.chaos.judge.Story.Event;
 import io.mq.ctl.os.disk.PowerLoss;
-import io.mq.shared.check.Sentence;
-import io.mq.shared.check.raft.RaftState;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -26,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -63,19 +56,19 @@ public final class Stories {
   /**
    * Returns the story of a run; empty if nothing was seen to go wrong in it.
    *
+   * @param logs returns the lines of each node, and is asked only if there is a story
    * @param isSource see {@link LoggedError#shrunk}
    */
-  public static Optional<Story> of(RunVerdict verdict, Predicate<String> isSource)
-      throws IOException {
-    return new Stories(verdict).tell(isSource);
+  public static Optional<Story> of(
+      RunVerdict verdict, Supplier<Map<String, List<TimedLine>>> logs, Predicate<String> isSource) {
+    Stories stories = new Stories(verdict);
+    List<Event> proof = stories.proofs.all();
+    return proof.isEmpty()
+        ? Optional.empty()
+        : Optional.of(stories.tell(proof, new LogQuotes(verdict.facts(), logs.get(), isSource)));
   }
 
-  private Optional<Story> tell(Predicate<String> isSource) throws IOException {
-    List<Event> proof = proofs.all();
-    if (proof.isEmpty()) {
-      return Optional.empty();
-    }
-    LogQuotes quotes = new LogQuotes(facts, TimedLogs.read(facts.folder()), isSource);
+  private Story tell(List<Event> proof, LogQuotes quotes) {
     List<String> failed =
         Stream.concat(
                 proofs.unrecovered().stream(),
@@ -85,7 +78,7 @@ public final class Stories {
     List<Event> anchors = sorted(proof, quotes.errors(failed, proof));
     List<Event> context = context(proof);
     List<Event> events = sorted(around(anchors, context), sorted(anchors, quotes.mentions(proof)));
-    return Optional.of(new Story(events, sorted(context, proof), notes(events)));
+    return new Story(events, sorted(context, proof), randomSteps(events));
   }
 
   private static List<Event> sorted(List<Event> some, List<Event> more) {
@@ -98,20 +91,17 @@ public final class Stories {
   /** Returns all faults, elections and restarts of the run. */
   private List<Event> context(List<Event> proof) {
     List<Event> events = new ArrayList<>();
-    FaultText words = new FaultText(facts.wording());
+
     List<String> failed = proofs.unrecovered();
     for (FaultSpan fault : faults) {
       Map<String, PowerLoss> losses = facts.disks().losses(fault);
       // A node that does not start can have read only its own files.
-      losses
-          .entrySet()
-          .removeIf(
-              it ->
-                  it.getValue().droppedNothing()
-                      || !(failed.isEmpty() || failed.contains(it.getKey())));
+      if (!failed.isEmpty()) {
+        losses.keySet().retainAll(failed);
+      }
       events.add(
           new Story.FaultBegan(fault.fromNanos(), fault, losses, confirmedNanos(fault, proof)));
-      if (fault.toNanos() != Long.MAX_VALUE && words.end(fault).isPresent()) {
+      if (fault.toNanos() != Long.MAX_VALUE && !fault.isOverAtOnce()) {
         events.add(new Story.FaultEnded(fault.toNanos(), fault));
       }
     }
@@ -152,10 +142,11 @@ public final class Stories {
   private List<Event> around(List<Event> anchors, List<Event> context) {
     long first = anchors.getFirst().nanos();
     long last = anchors.getLast().nanos();
-    List<FaultSpan> blamed = blamed();
+    List<FaultSpan> earlier = verdict.earlierFaults();
+    List<FaultSpan> named = earlier.size() <= Story.MAX_NAMED_FAULTS ? earlier : List.of();
     long from =
         Stream.of(
-                blamed.stream(),
+                named.stream(),
                 faults.reversed().stream()
                     .filter(it -> it.fromNanos() <= first)
                     .limit(EARLIER_FAULTS),
@@ -186,7 +177,7 @@ public final class Stories {
         .filter(
             event ->
                 event instanceof Story.FaultBegan it
-                    && (blamed.contains(it.fault())
+                    && (named.contains(it.fault())
                         || anchors.stream()
                             .anyMatch(
                                 anchor -> it.fault().overlaps(anchor.nanos(), anchor.nanos()))))
@@ -224,75 +215,13 @@ public final class Stories {
     return events;
   }
 
-  /** Returns the faults that the headline names. */
-  private List<FaultSpan> blamed() {
-    List<FaultSpan> named =
-        switch (occasion()) {
-          case Occasion.After it -> it.faults();
-          case Occasion.During it -> it.faults();
-          case Occasion.Plain _,
-              Occasion.Storm _,
-              Occasion.RivalLeaders _,
-              Occasion.StaleLeader _ ->
-              List.of();
-        };
-    return named.size() <= FaultText.MAX_NAMED ? named : List.of();
-  }
-
-  private Occasion occasion() {
-    return verdict.accusation().map(it -> it.headline().occasion()).orElse(Occasion.Plain.UNKNOWN);
-  }
-
-  private List<Sentence> notes(List<Event> told) {
-    List<Sentence> notes = new ArrayList<>(facts.history().reasoning());
-    facts.raft().breaches().stream()
-        .filter(it -> !it.kind().name().equals(verdict.code()))
-        .forEach(it -> notes.add(Sentence.of("Also, %s.", it.sentence())));
-    if (occasion() == Occasion.Plain.NO_FAULT
-        && !faults.isEmpty()
-        && facts.evidence().last(Course.Control.class).isEmpty()) {
-      notes.add(
-          Sentence.of(
-              "This happened without any fault: the first one began at %s.",
-              facts.wording().clock(faults.getFirst().fromNanos())));
-    }
-    notes.addAll(randomSteps(told));
-    verdict
-        .story()
-        .ifPresent(it -> it.calls().forEach(call -> notes.add(Sentence.data(facts.named(call)))));
-    verdict.advice().forEach(it -> notes.add(it.plus(".")));
-    notes.addAll(lastStates());
-    return notes;
-  }
-
-  /** The story of a broken rule has the states that matter already. */
-  private List<Sentence> lastStates() {
-    List<RaftState> states = facts.raft().lastStates();
-    if (states.isEmpty() || !facts.raft().violations().isEmpty()) {
-      return List.of();
-    }
-    return Stream.concat(
-            Stream.of("The last state that each node reported:"),
-            RaftText.table(states, facts.wording()).stream().map(row -> "  " + row))
-        .map(Sentence::data)
-        .toList();
-  }
-
   /** The events show the faults of the random storm, but not the moments that it chose for them. */
-  private List<Sentence> randomSteps(List<Event> told) {
+  private List<Cued.StormStep> randomSteps(List<Event> told) {
     List<Cued.StormStep> steps =
         facts.evidence().all(Cued.StormStep.class).stream()
             .filter(
                 it -> it.time() >= told.getFirst().nanos() && it.time() <= told.getLast().nanos())
             .toList();
-    List<Sentence> lines = new ArrayList<>();
-    steps.stream()
-        .filter(it -> it.round() == steps.getLast().round())
-        .map(Cued.StormStep::sentence)
-        .forEach(it -> lines.add(Sentence.of("  %s", it)));
-    if (!lines.isEmpty()) {
-      lines.addFirst(Sentence.of("The last steps of the random storm were:"));
-    }
-    return lines;
+    return steps.stream().filter(it -> it.round() == steps.getLast().round()).toList();
   }
 }

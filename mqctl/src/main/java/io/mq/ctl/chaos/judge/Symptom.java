@@ -66,12 +66,13 @@ public record Symptom(
   }
 
   /** Returns a symptom whose clause tells it from others, apart from numbers and ids. */
-  static Symptom of(Kind kind, String label, String clause, Optional<String> node, long nanos) {
+  public static Symptom of(
+      Kind kind, String label, String clause, Optional<String> node, long nanos) {
     return new Symptom(kind, StableText.of(clause), label, clause, node, nanos / 1_000_000);
   }
 
   /** Returns the symptom for a kind of violation, such as {@code STALE_READ}. */
-  static Symptom named(Kind kind, String violation, String clause, long nanos) {
+  public static Symptom named(Kind kind, String violation, String clause, long nanos) {
     String label = violation.replace('_', ' ');
     return new Symptom(kind, violation, label, clause, Optional.empty(), nanos / 1_000_000);
   }
@@ -81,11 +82,11 @@ public record Symptom(
   }
 
   /** Returns the same symptom, with the label of another kind of violation. */
-  Symptom labelled(String violation) {
+  public Symptom labelled(String violation) {
     return new Symptom(kind, cause, violation.replace('_', ' '), clause, node, millis, isAtStart);
   }
 
-  Symptom atStart(boolean is) {
+  public Symptom atStart(boolean is) {
     return new Symptom(kind, cause, label, clause, node, millis, is);
   }
 

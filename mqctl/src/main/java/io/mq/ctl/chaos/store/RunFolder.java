@@ -1,10 +1,14 @@
 package io.mq.ctl.chaos.store;
 
+import io.mq.ctl.checker.workload.Workloads;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.LocalFiles;
+import io.mq.shared.history.History;
+import io.mq.shared.history.HistoryReader;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -173,5 +177,17 @@ public record RunFolder(Path path) {
 
   public Path findingLog() {
     return path.resolve("finding.log");
+  }
+
+  /**
+   * Reads the history.
+   *
+   * @throws io.mq.shared.history.HistoryFormatException if it is damaged
+   */
+  public History readHistory() throws IOException {
+    try (InputStream in = Files.newInputStream(history());
+        HistoryReader reader = new HistoryReader(in, history().toString())) {
+      return reader.readAll(Workloads.compactStore(reader.header()));
+    }
   }
 }

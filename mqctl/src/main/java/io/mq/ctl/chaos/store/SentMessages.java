@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.store;
 
+import io.mq.ctl.chaos.events.SentMessage;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.BufferedReader;

@@ -1,7 +1,10 @@
 package io.mq.ctl.chaos.words;
 
+import io.mq.ctl.chaos.events.FaultSpan;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
-import java.util.ArrayList;
+import io.mq.ctl.chaos.faults.Situation;
+import io.mq.ctl.chaos.judge.Occasion;
+import io.mq.ctl.chaos.judge.Story;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -9,31 +12,36 @@ import java.util.stream.Collectors;
 
 /** The words for faults, in the past tense. */
 public record FaultText(Wording wording) {
-  /** A sentence names so many different faults, and counts more. */
-  public static final int MAX_NAMED = 4;
-
   /** Clients give up in an outage of this length, so a sentence mentions it. */
   private static final long LONG_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** Returns a text such as {@code db was killed 3 times, and then api was paused}. */
-  public String sequence(List<FaultSpan> faults, String between) {
-    List<List<FaultSpan>> series = series(faults);
-    if (series.size() > MAX_NAMED) {
-      return FaultSpan.withoutTwins(faults).size() + " faults had been injected";
-    }
-    return series.stream().map(this::repeated).collect(Collectors.joining(between));
+  /** Returns the words with which a sentence begins, such as {@code "After db was killed, "}. */
+  public String opening(Occasion occasion) {
+    return switch (occasion) {
+      case Occasion.Plain.NO_FAULT -> "No fault needed: ";
+      case Occasion.Plain.EARLIER_TRIALS ->
+          "After the faults of earlier trials on the same cluster, ";
+      case Occasion.Plain.BEFORE_FIRST_TEST -> "Before the first test, ";
+      case Occasion.Plain.UNKNOWN -> "";
+      case Occasion.Preceded it -> "After " + sequence(it.faults()) + ", ";
+      case Occasion.Needed it -> "After " + sequence(it.faults()) + ", ";
+      case Occasion.Storm it ->
+          (it.hasEnded() ? "After the " : "In the ")
+              + (it.situation() == Situation.RANDOM ? "random storm" : it.situation().storm())
+              + ", ";
+    };
   }
 
-  /** Groups the faults that follow each other and are alike. */
-  public static List<List<FaultSpan>> series(List<FaultSpan> faults) {
-    List<List<FaultSpan>> series = new ArrayList<>();
-    for (FaultSpan fault : FaultSpan.withoutTwins(faults)) {
-      if (series.isEmpty() || !series.getLast().getFirst().isLike(fault)) {
-        series.add(new ArrayList<>());
-      }
-      series.getLast().add(fault);
+  /** Returns a text such as {@code db was killed 3 times, and then api was paused}. */
+  String sequence(List<FaultSpan> faults) {
+    List<List<FaultSpan>> series = FaultSpan.series(faults);
+    if (series.size() <= Story.MAX_NAMED_FAULTS) {
+      return series.stream().map(this::repeated).collect(Collectors.joining(", and then "));
     }
-    return series;
+    List<FaultSpan> all = FaultSpan.withoutTwins(faults);
+    return "%d faults had been injected (%s)"
+        .formatted(
+            all.size(), String.join(", ", all.stream().map(FaultSpan::kind).distinct().toList()));
   }
 
   private String repeated(List<FaultSpan> alike) {
@@ -62,11 +70,10 @@ public record FaultText(Wording wording) {
     String restarted = nodes + was(fault) + "started again";
     String text =
         switch (fault.catalogName()) {
-          case "transfer", "election" -> "";
           case "pause" -> nodes + was(fault) + "resumed";
           case "partition", "isolate", "one-way" -> "the cut of " + nodes + " was healed";
           case "delay" -> "the delay of " + nodes + " ended";
-          case "reset" -> fault.point().isEmpty() ? "the resets of " + nodes + " ended" : "";
+          case "reset" -> "the resets of " + nodes + " ended";
           case "new-address", "reschedule", "failover" -> restarted + ", at a new address";
           case "overloaded", "maintenance", "warming-up" -> "requests reached " + nodes + " again";
           case "membership" -> "the change of members ended";
@@ -78,7 +85,7 @@ public record FaultText(Wording wording) {
                       + (hasNodes(fault) ? " of " + nodes : "")
                       + " ended";
         };
-    return Optional.of(text).filter(it -> !it.isEmpty());
+    return fault.isOverAtOnce() ? Optional.empty() : Optional.of(text);
   }
 
   private String clause(FaultSpan fault) {

@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.words;
 
 import io.mq.ctl.chaos.events.TimedLine;
+import io.mq.ctl.chaos.judge.Story;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.OutputStreamWriter;

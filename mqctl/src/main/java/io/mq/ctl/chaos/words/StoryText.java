@@ -1,12 +1,13 @@
 package io.mq.ctl.chaos.words;
 
+import io.mq.ctl.chaos.events.SentMessage;
+import io.mq.ctl.chaos.judge.Story;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.Workloads;
 import io.mq.ctl.os.disk.PowerLoss;
 import io.mq.ctl.support.Excerpt;
 import io.mq.shared.history.Operation;
-import io.mq.shared.json.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,40 +17,6 @@ import java.util.stream.Stream;
 
 /** The words for a {@link Story}. */
 public record StoryText(Wording wording) {
-  /** As wide as a time and the blank after it. */
-  private static final String INDENT = " ".repeat(13);
-
-  /** Returns each event after its time, and then the notes. */
-  public List<String> lines(Story story) {
-    List<String> lines = new ArrayList<>();
-    for (Story.Event event : story.events()) {
-      String start = event instanceof Story.Gap ? INDENT : wording.clock(event.nanos()) + " ";
-      for (String line : of(event)) {
-        lines.add(start + line);
-        start = INDENT;
-      }
-    }
-    lines.add("");
-    story.notes().stream().map(wording::of).forEach(lines::add);
-    return lines;
-  }
-
-  /** Returns the field {@code story} of a verdict. The names are stable. */
-  public Map<String, Object> asMap(Story story) {
-    return Json.object(
-        "started",
-        wording.clock(0),
-        "events",
-        story.events().stream()
-            .map(
-                it ->
-                    Json.object(
-                        "time", it.nanos(), "clock", wording.clock(it.nanos()), "lines", of(it)))
-            .toList(),
-        "notes",
-        story.notes().stream().map(wording::of).toList());
-  }
-
   /** Returns the line of an event, and any lines that belong below it. */
   public List<String> of(Story.Event event) {
     FaultText faults = new FaultText(wording);
@@ -69,10 +36,7 @@ public record StoryText(Wording wording) {
                   + (it.showsViolation() ? "  <- the violation" : ""));
       case Story.TestEnded it ->
           above(operation(it.test()), "test | ", it.output().stream().map(Excerpt::of).toList());
-      case Story.Exited it ->
-          List.of(
-              new HeadlineText(wording).ended(it.exit())
-                  + (it.exit().isRestarted() ? ", and its restart policy started it again" : ""));
+      case Story.Exited it -> List.of(wording.exit(it.exit()));
       case Story.LastServed it ->
           List.of(wording.name(it.node()) + " acknowledged a request for the last time");
       case Story.Missing it ->
@@ -86,11 +50,15 @@ public record StoryText(Wording wording) {
           List.of(
               "mqctl stopped waiting for a recovery after %s: %s"
                   .formatted(
-                      Wording.seconds(TimeUnit.MILLISECONDS.toNanos(it.waitedMillis())),
-                      wording.of(it.problem())));
+                      Wording.seconds(TimeUnit.MILLISECONDS.toNanos(it.recovery().millis())),
+                      wording.of(it.recovery().obstacle().orElseThrow().sentence())));
       case Story.Reported it -> List.of(wording.of(RaftText.reported(it.breach(), it.state())));
       case Story.Observed it -> List.of(wording.of(it.text()));
       case Story.Logged it -> logged(it);
+      case Story.Dropped(_, SentMessage it) ->
+          List.of(
+              "a fault dropped the %s from %s to %s (%s)"
+                  .formatted(it.type(), it.from(), it.to(), it.content()));
       case Story.Gap it -> List.of("(" + it.events() + " more events are in the logs)");
     };
   }
@@ -146,7 +114,7 @@ public record StoryText(Wording wording) {
   }
 
   /** Names the files that each node has lost data of. Replicas often lose the same ones. */
-  private List<String> losses(Map<String, PowerLoss> losses) {
+  List<String> losses(Map<String, PowerLoss> losses) {
     Map<List<Object>, List<String>> alike = new LinkedHashMap<>();
     losses.forEach(
         (node, loss) ->

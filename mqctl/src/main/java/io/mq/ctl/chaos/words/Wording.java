@@ -1,5 +1,9 @@
 package io.mq.ctl.chaos.words;
 
+import io.mq.ctl.chaos.events.Exit;
+import io.mq.ctl.chaos.events.FaultOutcome;
+import io.mq.ctl.chaos.judge.Facts;
+import io.mq.ctl.chaos.store.SentMessages;
 import io.mq.ctl.support.Excerpt;
 import io.mq.ctl.support.NodeNames;
 import io.mq.shared.check.Sentence;
@@ -34,6 +38,12 @@ public final class Wording {
     this.start = start;
   }
 
+  /** Returns how people refer to the nodes, the keys and the times of a run. */
+  public static Wording of(Facts facts) {
+    return new Wording(
+        facts.history().history(), facts.names(), SentMessages.started(facts.events()));
+  }
+
   public History history() {
     return history;
   }
@@ -43,7 +53,7 @@ public final class Wording {
   }
 
   /** Returns a text such as {@code db, api and worker}. */
-  String names(List<String> some) {
+  public String names(List<String> some) {
     return Excerpt.and(some.stream().map(this::name).toList());
   }
 
@@ -87,5 +97,35 @@ public final class Wording {
 
   static String seconds(long nanos) {
     return Math.max(1, Math.round(nanos / 1e9)) + " s";
+  }
+
+  /**
+   * Returns a text that a part of mqctl has recorded with an event, with the names of its nodes.
+   * Saved runs have such texts as plain strings.
+   */
+  public String recorded(String text) {
+    return names.in(text);
+  }
+
+  /** Returns a text such as {@code isolate of n1 at 13:29:04.926}. */
+  String fault(FaultOutcome fault) {
+    return fault.name() + " of " + names(fault.victims()) + " at " + clock(fault.time());
+  }
+
+  /** Returns a text such as {@code worker exited with 1 and stayed down}. */
+  String exit(Exit exit) {
+    return name(exit.node())
+        + (exit.code() == Exit.UNKNOWN ? " ended by itself" : " exited with " + exit.code())
+        + (exit.isRestarted()
+            ? " and was started again by its restart policy"
+            : " and stayed down");
+  }
+
+  static String times(long count) {
+    return count > 1 ? " (" + count + " times)" : "";
+  }
+
+  static String capital(String text) {
+    return Character.toUpperCase(text.charAt(0)) + text.substring(1);
   }
 }

@@ -1,6 +1,6 @@
 /**
  * Job: says what happened in a run. A {@link io.mq.ctl.chaos.words.Headline} and a {@link
- * io.mq.ctl.chaos.words.Story} are data, which {@code chaos.judge} chooses. The classes whose names
+ * io.mq.ctl.chaos.judge.Story} are data, which {@code chaos.judge} chooses. The classes whose names
  * end in {@code Text} turn them into words, and the terminal, the pages and JUnit XML all show
  * those words. Nothing here decides a verdict.
  *

@@ -3,6 +3,7 @@ package io.mq.ctl.cli.chaos;
 import io.mq.ctl.chaos.drive.run.RunResult;
 import io.mq.ctl.chaos.judge.HistoryVerdict;
 import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.chaos.words.HistoryText;
 import io.mq.ctl.chaos.words.report.JunitFile.Case;
 import io.mq.ctl.chaos.words.report.JunitFile.Outcome;
 import io.mq.ctl.checker.jepsen.EdnParser;
@@ -205,11 +206,9 @@ final class ChaosCheckCommand extends JudgingCommand {
     options.keySet().forEach(option -> requireFit(option, file, history.header().workload()));
     HistoryVerdict verdict =
         HistoryVerdict.check(
-            file,
-            history,
-            CheckSettings.DEFAULT.withMinimum(Objects.requireNonNullElse(minimum, 1)));
-    print(verdict);
-    junit.add(asCase(verdict, Duration.ofNanos(System.nanoTime() - startNanos)));
+            history, CheckSettings.DEFAULT.withMinimum(Objects.requireNonNullElse(minimum, 1)));
+    print(file, verdict);
+    junit.add(asCase(file, verdict, Duration.ofNanos(System.nanoTime() - startNanos)));
     ExitCode result = ExitCode.valueOf(verdict.report().verdict().name());
     if (result == ExitCode.VIOLATION
         && WorkloadOptions.isOfTransactions(history.header().workload())
@@ -223,11 +222,12 @@ final class ChaosCheckCommand extends JudgingCommand {
     return result;
   }
 
-  private static Case asCase(HistoryVerdict verdict, Duration time) {
-    List<String> details = new ArrayList<>(verdict.evidence());
-    details.add(verdict.counts());
+  private static Case asCase(Path file, HistoryVerdict verdict, Duration time) {
+    HistoryText text = new HistoryText(verdict);
+    List<String> details = new ArrayList<>(text.evidence());
+    details.add(text.counts());
     Outcome outcome = Outcome.valueOf(verdict.report().verdict().name());
-    return new Case(verdict.file().toString(), outcome, verdict.line(), details, time);
+    return new Case(file.toString(), outcome, text.line(file), details, time);
   }
 
   private static void requireFit(String option, Path file, String workload) {
@@ -250,18 +250,19 @@ final class ChaosCheckCommand extends JudgingCommand {
     }
   }
 
-  private void print(HistoryVerdict verdict) {
+  private void print(Path file, HistoryVerdict verdict) {
+    HistoryText text = new HistoryText(verdict);
     if (verdict.history().truncated()) {
-      note(verdict.file() + " is truncated; ignored its last line.");
+      note(file + " is truncated; ignored its last line.");
     }
     if (isTable()) {
-      out().println(style().text(verdict.line()));
+      out().println(style().text(text.line(file)));
       if (!isQuiet()) {
-        verdict.evidence().forEach(line -> out().println("  " + style().text(line)));
-        out().println("  " + verdict.counts());
+        text.evidence().forEach(line -> out().println("  " + style().text(line)));
+        out().println("  " + text.counts());
       }
     } else {
-      printer().item(verdict.asMap());
+      printer().item(text.asMap(file));
     }
     out().flush();
   }

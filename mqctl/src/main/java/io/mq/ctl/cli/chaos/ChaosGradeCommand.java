@@ -284,7 +284,7 @@ final class ChaosGradeCommand extends BaseCommand {
         if (verdict.status() != Status.OK) {
           boolean failed = verdict.status() == Status.VIOLATION;
           result = (failed ? FAILED : UNDECIDED) + level;
-          finding = verdict.reason();
+          finding = worst.reason();
         }
         // A later level that passes must not replace the report of the finding.
         if (verdict.status() != Status.OK || finding.isEmpty()) {

@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.drive.launch.ChaosLauncher;
 import io.mq.ctl.chaos.drive.launch.Choices;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.judge.RunVerdict;
+import io.mq.ctl.chaos.words.VerdictText;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.FileOptions;
@@ -91,7 +92,7 @@ final class ChaosPointsCommand extends BaseCommand {
     }
     warn(
         "the list may be incomplete, because the run was %s: %s"
-            .formatted(verdict.status(), verdict.reason()));
+            .formatted(verdict.status(), new VerdictText(verdict).reason()));
     return verdict.status() == Status.VIOLATION ? ExitCode.VIOLATION : ExitCode.UNDECIDED;
   }
 }

@@ -9,7 +9,6 @@ import io.mq.ctl.chaos.drive.schedule.ScheduleFile;
 import io.mq.ctl.chaos.drive.schedule.ScheduleShrinker;
 import io.mq.ctl.chaos.drive.trial.Subject;
 import io.mq.ctl.chaos.drive.trial.Trial;
-import io.mq.ctl.chaos.judge.HistoryVerdict;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.cli.base.BaseCommand;
@@ -22,7 +21,6 @@ import io.mq.ctl.cluster.host.SharedImages;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.LocalFiles;
 import io.mq.ctl.support.finding.Status;
-import io.mq.shared.check.CheckSettings;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
@@ -151,7 +149,7 @@ final class ChaosShrinkCommand extends BaseCommand implements Destructive {
    * ends the schedule, so later faults can be dropped without trying them.
    */
   private static Schedule reached(Schedule schedule, RunFolder folder) throws IOException {
-    History history = HistoryVerdict.check(folder.history(), CheckSettings.DEFAULT).history();
+    History history = folder.readHistory();
     long endNanos =
         LongStream.concat(
                 history.operations().stream().mapToLong(Operation::endNanos),
@@ -184,6 +182,6 @@ final class ChaosShrinkCommand extends BaseCommand implements Destructive {
     }
     return result.verdict().status() == Status.VIOLATION
         && !Collections.disjoint(result.verdict().kinds(), kinds)
-        && test.map(result.verdict().failures()::contains).orElse(true);
+        && test.map(result.verdict().failedTests()::contains).orElse(true);
   }
 }

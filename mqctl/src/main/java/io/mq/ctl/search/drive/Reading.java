@@ -12,18 +12,20 @@ import io.mq.ctl.chaos.events.DiskEvents;
 import io.mq.ctl.chaos.events.Evidence;
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.FaultOutcome;
+import io.mq.ctl.chaos.events.FaultSpan;
 import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
+import io.mq.ctl.chaos.judge.Doubt;
 import io.mq.ctl.chaos.judge.Facts;
 import io.mq.ctl.chaos.judge.ForgottenTerms;
-import io.mq.ctl.chaos.judge.InvalidAnswers;
-import io.mq.ctl.chaos.judge.Occasions;
+import io.mq.ctl.chaos.judge.Occasion;
 import io.mq.ctl.chaos.judge.Rules;
 import io.mq.ctl.chaos.judge.RunVerdict;
-import io.mq.ctl.chaos.judge.SlowComeback;
+import io.mq.ctl.chaos.judge.ServiceErrors;
 import io.mq.ctl.chaos.judge.Symptom;
-import io.mq.ctl.chaos.words.Headline.Occasion;
-import io.mq.ctl.chaos.words.HeadlineText;
+import io.mq.ctl.chaos.words.FaultText;
+import io.mq.ctl.chaos.words.InvalidAnswers;
+import io.mq.ctl.chaos.words.VerdictText;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
@@ -59,6 +61,7 @@ public final class Reading {
 
   private final RunResult result;
   private final RunVerdict verdict;
+  private final VerdictText words;
   private final Facts facts;
   private final Layout layout;
   private final List<Move> moves;
@@ -85,7 +88,15 @@ public final class Reading {
       long lostMillis)
       throws IOException {
     this.result = result;
-    this.verdict = result.verdict().without(Rules.MISSED_FAULT, Rules.UNEXPLAINED_FAILURE);
+    RunVerdict judged = result.verdict().without(Rules.MISSED_FAULT, Rules.UNEXPLAINED_FAILURE);
+    // A search begins with a run without faults, which proves that a single outage is needed.
+    List<FaultSpan> earlier = judged.earlierFaults();
+    boolean isOneOutage =
+        script.moves().size() == 1
+            && script.moves().getFirst().isWhole()
+            && judged.occasion() instanceof Occasion.Preceded;
+    this.verdict = isOneOutage ? judged.needing(earlier) : judged;
+    this.words = new VerdictText(verdict);
     this.facts = verdict.facts();
     this.layout = layout;
     this.moves = script.moves();
@@ -153,7 +164,7 @@ public final class Reading {
             ended,
             empty,
             Reach.of(evidence, layout)),
-        new SideEvidence(facts, moves).read(outcome.symptom().isPresent()));
+new SideEvidence(result.folder(), facts, moves).read(outcome.symptom().isPresent()));
   }
 
   /** A server may talk long before it serves, if only to say that it is starting. */
@@ -208,7 +219,7 @@ public final class Reading {
                         it.time(),
                         origins.get(it.index()),
                         it.wasArmed(),
-                        facts.named(it.reason())))
+                        words.wording().recorded(it.reason())))
             .filter(
                 it ->
                     !moves.get(it.index()).isWhole()
@@ -275,12 +286,12 @@ public final class Reading {
    * The rules doubt a run without faults, so only its history counts. A template's proves nothing.
    */
   private Outcome withoutFaults() throws IOException {
-    if (verdict.symptom().isPresent()) {
-      Symptom symptom = verdict.symptom().get();
+    if (words.symptom().isPresent()) {
+      Symptom symptom = words.symptom().get();
       boolean wearsOut =
           symptom.node().isEmpty() && !symptom.kind().isWrongResult() && !tests.isEmpty();
       return failed(
-          verdict.reason()
+          words.reason()
               + (wearsOut ? " The tests must pass again and again on the same cluster." : ""));
     }
 
@@ -291,19 +302,18 @@ public final class Reading {
             : Optional.empty();
     return isWell() && doubt.isEmpty()
         ? outcome(Outcome.Kind.BACK, "passed", "It has passed without faults.", 0)
-        : unclear(
-            "The search cannot begin: " + (isWell() ? doubt.orElseThrow() : verdict.reason()));
+        : unclear("The search cannot begin: " + (isWell() ? doubt.orElseThrow() : words.reason()));
   }
 
   private Outcome afterFaults() throws IOException {
-    if (verdict.symptom().isPresent()) {
-      return failed(verdict.reason());
+    if (words.symptom().isPresent()) {
+      return failed(words.reason());
     }
     if (verdict.status() == Status.OK) {
       return back();
     }
     if (hasLostFiles()) {
-      return outcome(Outcome.Kind.IDLE, "no volume", sentence(verdict.reason()), 0);
+      return outcome(Outcome.Kind.IDLE, "no volume", sentence(words.reason()), 0);
     }
     if (isWell()
         && !faults.begun().isEmpty()
@@ -321,17 +331,17 @@ public final class Reading {
       String reason = "No packet of " + names(faults.begun().getLast()) + " met the fault.";
       return outcome(Outcome.Kind.IDLE, "no traffic", reason, 0);
     }
-    return unclear(verdict.reason());
+    return unclear(words.reason());
   }
 
   /** Returns true if the rules have voided a violation, because a new container began empty. */
   private boolean hasLostFiles() {
     return moves.getLast().outage().has(Returns.WITH_ONLY_VOLUMES)
-        && verdict.code().equals(Rules.DISTORTED);
+        && verdict.worst().orElse(null) instanceof Doubt.Distorted;
   }
 
   private Outcome failed(String reason) throws IOException {
-    return outcome(Outcome.Kind.FAILED, verdict.symptom().orElseThrow().label(), reason, 0)
+    return outcome(Outcome.Kind.FAILED, words.symptom().orElseThrow().label(), reason, 0)
         .signed(Signature.of(verdict, layout));
   }
 
@@ -345,12 +355,11 @@ public final class Reading {
     long millis = backMillis();
     String time = Math.max(1, Math.ceilDiv(millis, 1_000)) + " s";
 
-    Occasion occasion = Occasions.until(facts, Long.MAX_VALUE);
+    Occasion occasion = Occasion.until(facts, Long.MAX_VALUE);
     String opening =
         occasion instanceof Occasion.Plain
             ? "No fault had an effect, and "
-            : new HeadlineText(facts.wording()).opening(occasion);
-    String wait = SlowComeback.explain(facts, facts.clearedNanos(), millis);
+            : new FaultText(words.wording()).opening(occasion);
     String restarts =
         facts.evidence().all(Exit.class).stream()
             .filter(Exit::isRestarted)
@@ -364,7 +373,7 @@ public final class Reading {
     return outcome(
         Outcome.Kind.BACK,
         "back in " + time + (failures() == 0 ? "" : " (" + failures() + ")"),
-        opening + "the system was back in " + time + "." + restarts + warnings() + wait,
+        opening + "the system was back in " + time + "." + restarts + warnings(),
         millis);
   }
 
@@ -372,7 +381,7 @@ public final class Reading {
   private String warnings() {
     return Stream.of(ForgottenTerms.describe(facts), InvalidAnswers.describe(facts))
         .flatMap(Optional::stream)
-        .map(it -> " But " + facts.wording().of(it) + ".")
+        .map(it -> " But " + words.wording().of(it) + ".")
         .collect(Collectors.joining());
   }
 
@@ -448,10 +457,6 @@ public final class Reading {
     boolean isGood =
         (kind == Outcome.Kind.BACK && result.story().isEmpty()) || kind == Outcome.Kind.IDLE;
     JsonObject commands = new JsonObject(result.arguments());
-    String slowWait =
-        kind == Outcome.Kind.BACK
-            ? SlowComeback.explain(facts, facts.clearedNanos(), backMillis)
-            : "";
     Outcome.Run run =
         new Outcome.Run(
             result.folder().path().getFileName().toString(),
@@ -462,15 +467,10 @@ public final class Reading {
             Optional.empty(),
             new Outcome.Notes(
                 isGood ? List.of() : details(commands, true),
-                slowWait,
+                "",
                 !warnings().isEmpty(),
-                verdict.errors().lasting(),
-                facts.evidence().all(Cued.Stormed.class),
-                verdict
-                    .accusation()
-                    .filter(it -> it.headline().occasion() == Occasion.Plain.NO_FAULT)
-                    .isPresent()));
-    return new Outcome(kind, verdict.symptom(), text, reason, run, failures(), backMillis);
+new ServiceErrors(facts).lasting(), facts.evidence().all(Cued.Stormed.class), verdict.occasion() == Occasion.Plain.NO_FAULT));
+return new Outcome(kind, words.symptom(), text, reason, run, failures(), backMillis);
   }
 
   private List<String> details(JsonObject commands, boolean isBrief) throws IOException {
@@ -484,14 +484,14 @@ public final class Reading {
       lines.add("start on its data: " + commands.text("data_command"));
     }
     if (!isBrief && commands.has("data_problem")) {
-      lines.add(facts.named(commands.text("data_problem")));
+      lines.add(words.wording().recorded(commands.text("data_problem")));
     }
     return lines;
   }
 
   private List<Outcome.Lead> leads() {
     List<Outcome.Lead> leads = new ArrayList<>();
-    if (!faults.begun().isEmpty() && (verdict.symptom().isPresent() || failures() > 0)) {
+    if (!faults.begun().isEmpty() && (words.symptom().isPresent() || failures() > 0)) {
       FaultBegun last = faults.begun().getLast();
       for (String node : victims(last)) {
         Stream.concat(last.near().orElse(List.of()).stream(), underWay(last, node))

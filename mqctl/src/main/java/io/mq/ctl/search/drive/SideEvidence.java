@@ -2,11 +2,13 @@ package io.mq.ctl.search.drive;
 
 import io.mq.ctl.chaos.drive.run.UserSources;
 import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.FaultSpan;
 import io.mq.ctl.chaos.events.LoggedError;
 import io.mq.ctl.chaos.judge.Facts;
 import io.mq.ctl.chaos.judge.ForgottenTerms;
+import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.chaos.store.TimedLogs;
-import io.mq.ctl.chaos.words.FaultSpan;
+import io.mq.ctl.chaos.words.Wording;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.search.model.Move;
@@ -30,7 +32,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Reads from the folder of a run what it has shown beside its verdict; see {@link Observed}. */
-public record SideEvidence(Facts facts, List<Move> moves) {
+public record SideEvidence(RunFolder run, Facts facts, List<Move> moves) {
   /** A healthy replica that has been away needs a few seconds, and the polls add one. */
   private static final long LONG_LAG_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -49,8 +51,7 @@ public record SideEvidence(Facts facts, List<Move> moves) {
    * @param isViolation whether the story of the run already quotes its errors
    */
   Observed read(boolean isViolation) throws IOException {
-    List<FaultSpan> faults =
-        FaultSpan.of(facts.history().history().faults(), facts.faults(), facts.evidence());
+    List<FaultSpan> faults = facts.spans();
     return new Observed(
         isViolation ? List.of() : errors(),
         lags(
@@ -62,11 +63,11 @@ public record SideEvidence(Facts facts, List<Move> moves) {
 
   private Optional<Observed.Forgotten> forgotten() {
     return ForgottenTerms.forgetting(facts)
-        .map(it -> new Observed.Forgotten(facts.wording().of(it) + ".", folder(), 1));
+        .map(it -> new Observed.Forgotten(Wording.of(facts).of(it) + ".", folder(), 1));
   }
 
   private String folder() {
-    return facts.folder().path().getFileName().toString();
+    return run.path().getFileName().toString();
   }
 
   private List<NodeError> errors() throws IOException {
@@ -74,7 +75,7 @@ public record SideEvidence(Facts facts, List<Move> moves) {
     boolean isUnharmed =
         moves.isEmpty() && facts.evidence().last(Course.EarlierFaults.class).isEmpty();
     Map<String, List<LoggedError>> byKind =
-        TimedLogs.read(facts.folder()).values().stream()
+        TimedLogs.read(run).values().stream()
             .flatMap(log -> LoggedError.all(log).stream())
             .filter(error -> !NodeError.isInjected(error.messages(), moves))
             .sorted(Comparator.comparingLong(LoggedError::nanos))

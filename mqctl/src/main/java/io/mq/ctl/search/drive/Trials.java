@@ -12,6 +12,7 @@ import io.mq.ctl.chaos.drive.tests.TestPlan;
 import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.chaos.drive.watch.UsualErrors;
 import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.judge.FaultTrail;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.search.model.Layout;
@@ -233,7 +234,7 @@ public final class Trials {
       lostMillis = meter.lostMillis();
     }
     boolean isStopped = Thread.interrupted() || result.wasInterrupted();
-    if (result.verdict().story().isPresent() && script.keepsData()) {
+    if (!FaultTrail.of(result.verdict()).isEmpty() && script.keepsData()) {
       keptData.incrementAndGet();
     }
     Reading reading =

@@ -1,6 +1,8 @@
 package io.mq.ctl.chaos.judge;
 
+import io.mq.shared.check.CheckSettings;
 import io.mq.shared.history.History;
+import io.mq.shared.history.HistoryReader;
 import io.mq.shared.history.HistoryRecorder;
 import io.mq.shared.history.HistoryWriter;
 import io.mq.shared.history.Operation;
@@ -62,5 +64,10 @@ public final class HistoryFiles {
   private static void get(HistoryRecorder recorder, long milli, String value) {
     long op = recorder.invoke(milli * MILLI, "c2", Operation.Kind.DEQUEUE, "orders", null);
     recorder.ok((milli + 1) * MILLI, op, value, "n2", value == null ? 404 : 200);
+  }
+
+  /** Reads a file, and checks it. */
+  public static HistoryVerdict check(Path file, CheckSettings settings) throws IOException {
+    return HistoryVerdict.check(HistoryReader.read(file), settings);
   }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.words.HistoryText;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.check.Violation;
 import java.io.IOException;
@@ -20,17 +21,21 @@ class HistoryVerdictTest {
   @Test
   void ok_has_no_evidence() throws IOException {
     HistoryVerdict verdict =
-        HistoryVerdict.check(HistoryFiles.correct(folder), CheckSettings.DEFAULT);
+        HistoryFiles.check(HistoryFiles.correct(folder), CheckSettings.DEFAULT);
 
-    assertTrue(verdict.line().endsWith("right.jsonl: OK 3 operations, all linearizable"));
-    assertEquals(List.of(), verdict.evidence());
-    assertEquals("OK", verdict.asMap().get("verdict"));
-    assertEquals("3 operations, all linearizable", verdict.asMap().get("reason"));
+    assertTrue(
+        new HistoryText(verdict)
+            .line(Path.of("right.jsonl"))
+            .endsWith("right.jsonl: OK 3 operations, all linearizable"));
+    assertEquals(List.of(), new HistoryText(verdict).evidence());
+    assertEquals("OK", new HistoryText(verdict).asMap(folder).get("verdict"));
+    assertEquals(
+        "3 operations, all linearizable", new HistoryText(verdict).asMap(folder).get("reason"));
   }
 
   @Test
   void evidence_includes_operations_and_active_faults() throws IOException {
-    HistoryVerdict verdict = HistoryVerdict.check(HistoryFiles.lost(folder), CheckSettings.DEFAULT);
+    HistoryVerdict verdict = HistoryFiles.check(HistoryFiles.lost(folder), CheckSettings.DEFAULT);
 
     assertEquals(Violation.Kind.LOST, verdict.report().violations().getFirst().kind());
     assertEquals(
@@ -39,7 +44,7 @@ class HistoryVerdictTest {
             "c1 put m2 to orders on n1: 3.00 ms to 4.00 ms, ok",
             "c2 get from orders on n2: 5.00 ms to 6.00 ms, got m2",
             "active fault: isolate n1 (for 2s) from 0.00 ms"),
-        verdict.evidence());
+        new HistoryText(verdict).evidence());
   }
 
   @Test
@@ -48,16 +53,16 @@ class HistoryVerdictTest {
     String text = Files.readString(file);
     Files.writeString(file, text.substring(0, text.length() - 20));
 
-    HistoryVerdict verdict = HistoryVerdict.check(file, CheckSettings.DEFAULT);
+    HistoryVerdict verdict = HistoryFiles.check(file, CheckSettings.DEFAULT);
 
     assertTrue(verdict.history().truncated());
-    assertFalse(verdict.evidence().iterator().hasNext());
+    assertFalse(new HistoryText(verdict).evidence().iterator().hasNext());
     assertEquals("UNDECIDED 2 operations", judgeWithMinimumThree(file));
   }
 
   private static String judgeWithMinimumThree(Path file) throws IOException {
-    HistoryVerdict verdict = HistoryVerdict.check(file, new CheckSettings(3, 1, 1));
-    return verdict.asMap().get("verdict")
+    HistoryVerdict verdict = HistoryFiles.check(file, new CheckSettings(3, 1, 1));
+    return new HistoryText(verdict).asMap(file).get("verdict")
         + " "
         + (verdict.report().accounting().acknowledgedPuts()
             + verdict.report().accounting().deliveries())

@@ -32,7 +32,7 @@ class InvariantCheckerTest {
 
     Breach breach = checker.breaches().getFirst();
     assertEquals(Kind.TWO_LEADERS, breach.kind());
-    assertTrue(breach.explanation().startsWith("term 4 had two leaders, n1 and n3"));
+    assertTrue(breach.sentence().toString().startsWith("term 4 had two leaders, n1 and n3"));
   }
 
   @Test
@@ -43,7 +43,7 @@ class InvariantCheckerTest {
 
     Breach breach = checker.breaches().getFirst();
     assertEquals(Kind.STATE_DIVERGED, breach.kind());
-    assertTrue(breach.explanation().contains("after applying entry 7, n2 has state cc"));
+    assertTrue(breach.sentence().toString().contains("after applying entry 7, n2 has state cc"));
   }
 
   @Test
@@ -60,7 +60,7 @@ class InvariantCheckerTest {
     assertEquals(
         "entries 1 to 64 differ between n3 (last term 4) and n1 (last term 3, at 1.00 ms), although"
             + " they were committed",
-        breach.explanation());
+        breach.sentence().toString());
   }
 
   @Test

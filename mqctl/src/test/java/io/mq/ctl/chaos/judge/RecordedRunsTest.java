@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.judge;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.drive.run.RunResult;
 import io.mq.ctl.chaos.store.RunFolder;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,12 +35,12 @@ class RecordedRunsTest {
       List.of(
           new Words(
               "unsynced-file",
-              "^VIOLATION After n1, n2 and n3 lost power, acknowledged values are gone \\(\\d+"
-                  + " lost\\)\\. n1 had not synced `set.log` for \\d+ ms; \\d+ (bytes|kB) were"
-                  + " dropped\\."),
+              "^VIOLATION Acknowledged values are gone \\(\\d+ lost\\)\\. Before that, n1, n2 and"
+                  + " n3 lost power\\..*n1 had not synced `set.log` for \\d+ ms; \\d+ (bytes|kB)"
+                  + " were dropped\\."),
           new Words(
               "unsynced-file-of-maelstrom-node",
-              "^VIOLATION After n0 lost power, .* n0 had not synced `set.log`"),
+              "^VIOLATION .* Before that, n0 lost power.*n0 had not synced `set.log`"),
           new Words(
               "disk-faults-survived", "^OK .* 1 power-loss; the faults of the disks dropped "),
           new Words(
@@ -48,7 +49,7 @@ class RecordedRunsTest {
                   + " damaged"),
           new Words(
               "no-start-after-power-loss",
-              "^VIOLATION .*cannot recover.. No node starts again after a power loss"),
+              "^VIOLATION .*cannot recover.*\\. No node starts again after a power loss"),
           new Words("retried-sync", "^VIOLATION .*a sync fails, and its bytes are gone"),
           new Words(
               "cached-bytes",
@@ -67,8 +68,8 @@ class RecordedRunsTest {
           new Words("clock-never-read", "^UNDECIDED .*n0 read its clock during 0 of 1 faults"),
           new Words(
               "exit-for-good",
-              "^VIOLATION After n1 was killed, n2 exited with 7 and stayed down: \"error: lost"
-                  + " n1\""),
+              "^VIOLATION n2 exited with 7 and stayed down: \"error: lost n1\"\\. Before that, n1"
+                  + " was killed\\.(?!.*on-failure)"),
           new Words(
               "exit-and-restart", "n2 exited with 7 and was started again by its restart policy"),
           new Words("missed-vanishing", "^VIOLATION After bank vanished"),
@@ -87,7 +88,7 @@ class RecordedRunsTest {
               "test-fails-without-faults",
               "^VIOLATION No fault needed(?=.*It also fails without faults).*\\| <b>twice"),
           new Words("linearizable", "^OK .*all linearizable; effective faults: 1 isolate"),
-          new Words("stale-read", "^VIOLATION .*STALE_READ in k"),
+          new Words("stale-read", "^VIOLATION .*STALE_READ: "),
           new Words("faults-of-clients", "1 load, 1 client-timeout"),
           new Words("fault-without-traffic", "^OK .*1 lost-reply, 0 isolate"));
 
@@ -96,10 +97,10 @@ class RecordedRunsTest {
   void a_verdict_says_what_happened(Words words, @TempDir Path folder) throws IOException {
     RecordedRuns.unpack(words.run(), folder);
 
-    RunVerdict verdict = RunVerdict.judge(new RunFolder(folder), Rules.ALL);
+    RunResult result = RunResult.judge(new RunFolder(folder));
 
     String said =
-        verdict.status() + " " + verdict.reason() + "\n" + verdict.asMap() + verdict.counts();
+        result.verdict().status() + " " + result.reason() + "\n" + result.asMap() + result.counts();
     assertTrue(Pattern.compile(words.pattern(), Pattern.DOTALL).matcher(said).find(), said);
   }
 
@@ -124,8 +125,8 @@ class RecordedRunsTest {
   }
 
   private static List<Object> decisions(RunFolder run) throws IOException {
-    RunVerdict verdict = RunVerdict.judge(run, Rules.ALL);
-    return List.of(verdict.status(), verdict.code(), verdict.kinds(), verdict.hints().size());
+    RunVerdict verdict = RunResult.judge(run).verdict();
+    return List.of(verdict.status(), verdict.code(), verdict.kinds(), verdict.failures().size());
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.drive.nemesis.Recovery;
+import io.mq.ctl.chaos.drive.run.RunResult;
 import io.mq.ctl.chaos.drive.system.Obstacle;
 import io.mq.ctl.chaos.events.ClockEvents;
 import io.mq.ctl.chaos.events.ClockEvents.MovedClock;
@@ -18,6 +19,7 @@ import io.mq.ctl.chaos.judge.InvariantChecker.Breach;
 import io.mq.ctl.chaos.judge.InvariantChecker.Kind;
 import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.chaos.words.HistoryText;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.finding.Status;
 import io.mq.shared.check.Sentence;
@@ -30,6 +32,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -95,11 +98,11 @@ class RunVerdictTest {
     }
   }
 
-  private RunVerdict judge() throws IOException {
-    return RunVerdict.judge(folder, Rules.ALL);
+  private RunResult judge() throws IOException {
+    return RunResult.judge(folder);
   }
 
-  private RunVerdict judge(String kind, Optional<FaultEvidence> traffic, List<String> behind)
+  private RunResult judge(String kind, Optional<FaultEvidence> traffic, List<String> behind)
       throws IOException {
     finished(1, outcome(kind, traffic, behind), RECOVERED);
     return judge();
@@ -107,12 +110,12 @@ class RunVerdictTest {
 
   @Test
   void linearizable_history_with_faults_is_ok() throws IOException {
-    RunVerdict verdict = judge();
+    RunResult result = judge();
 
-    assertEquals(Status.OK, verdict.status());
+    assertEquals(Status.OK, result.verdict().status());
     assertEquals(
         "2 operations, all linearizable; effective faults: 1 kill; recovered in 40 ms",
-        verdict.reason());
+        result.reason());
   }
 
   @Test
@@ -125,7 +128,10 @@ class RunVerdictTest {
         StandardOpenOption.APPEND);
 
     assertTrue(judge().reason().endsWith("; 1 outcome was unknown"), judge().reason());
-    assertTrue(judge().history().line().endsWith("all linearizable; 1 outcome was unknown"));
+    assertTrue(
+        new HistoryText(judge().verdict().history())
+            .line(path)
+            .endsWith("all linearizable; 1 outcome was unknown"));
   }
 
   @Test
@@ -173,10 +179,10 @@ class RunVerdictTest {
     add(new Course.StoredTerms(0));
     comesBackAs(reports);
 
-    RunVerdict verdict = judge();
+    RunResult result = judge();
 
-    assertEquals(Status.OK, verdict.status());
-    assertEquals(hasForgotten, verdict.reason().contains("n1 forgot its term"), verdict.reason());
+    assertEquals(Status.OK, result.verdict().status());
+    assertEquals(hasForgotten, result.reason().contains("n1 forgot its term"), result.reason());
   }
 
   @Test
@@ -212,12 +218,16 @@ class RunVerdictTest {
         {"time":3000000000,"type":"role","node":"n2","role":"LEADER","term":1}
         """);
 
-    RunVerdict verdict = judge();
+    RunResult result = judge();
 
-    assertEquals(
-        List.of("n1 led term 1 from the start to 0.00 ms", "n2 led term 1 from 3000.00 ms"),
-        verdict.evidence());
-    assertTrue(verdict.hints().toString().contains("n2 forgot its term"), verdict.toString());
+    assertTrue(
+        result
+            .told()
+            .toString()
+            .matches(".*n1 reported that it leads term 1.*n2 reported that it leads term 1.*"),
+        result.told().toString());
+    assertTrue(
+        result.asMap().get("hints").toString().contains("n2 forgot its term"), result.toString());
   }
 
   @Test
@@ -255,10 +265,10 @@ class RunVerdictTest {
     history("a1", "never put");
     comesBackAs("LEADER 1");
 
-    String hint = judge().hints().getFirst();
+    String hint = judge().asMap().get("hints").toString();
 
     assertTrue(
-        hint.contains("leader in term 7 at 0.00 ms, and then leader in term 1 at 1000.00 ms"),
+        hint.matches(".*leader in term 7 at .*00.000, and then leader in term 1 at .*01.000.*"),
         hint);
   }
 
@@ -276,15 +286,14 @@ class RunVerdictTest {
   @Test
   void not_even_a_violation_counts_if_a_clock_could_not_be_moved_faithfully() throws IOException {
     history("a1", "never put");
-    assertEquals(Status.VIOLATION, judge().status());
+    assertEquals(Status.VIOLATION, judge().verdict().status());
     add(new MovedClock(900, "n2", 1, 1, 0, List.of("it runs a 32-bit program")));
 
-    RunVerdict verdict = judge();
+    RunResult result = judge();
 
-    assertEquals(Status.UNDECIDED, verdict.status());
+    assertEquals(Status.UNDECIDED, result.verdict().status());
     assertEquals(
-        "the clock of n2 could not be moved faithfully: it runs a 32-bit program",
-        verdict.reason());
+        "the clock of n2 could not be moved faithfully: it runs a 32-bit program", result.reason());
   }
 
   @Test
@@ -309,48 +318,47 @@ class RunVerdictTest {
                 {"index":4,\
                 """));
 
-    RunVerdict verdict = judge();
-    assertEquals(Status.OK, verdict.status());
+    RunResult result = judge();
+    assertEquals(Status.OK, result.verdict().status());
     assertEquals(
         "2 operations, all linearizable; effective faults: 1 kill; nothing was acknowledged while a"
             + " fault was active; recovered in 40 ms",
-        verdict.reason());
+        result.reason());
   }
 
   @Test
   void evidence_includes_operations_faults_and_leaders() throws IOException {
     history("a1", "ghost");
 
-    RunVerdict verdict = judge();
+    RunResult result = judge();
 
-    assertEquals(Status.VIOLATION, verdict.status());
+    assertEquals(Status.VIOLATION, result.verdict().status());
     assertEquals(
-        "After n1 was killed, messages came out that were never put (1 invented).",
-        verdict.reason());
+        "Messages came out that were never put (1 invented). Before that, n1 was killed.",
+        result.reason());
     assertEquals(
         Map.of(
             "title",
-            "After n1 was killed, messages came out that were never put.",
+            "Messages came out that were never put.",
             "detail",
-            "1 invented"),
-        verdict.asMap().get("headline"));
-    String evidence = String.join("\n", verdict.evidence());
-    assertTrue(evidence.startsWith("PHANTOM in topic q: "), evidence);
-    assertTrue(evidence.contains("c2 get from q on n2"), evidence);
-    assertTrue(evidence.contains("active fault: kill n1 (killed)"), evidence);
-    assertTrue(evidence.contains("n1 led term 3 from the start to 0.00 ms"), evidence);
-    assertTrue(verdict.kinds().contains("PHANTOM"));
+            "1 invented. Before that, n1 was killed."),
+        result.asMap().get("headline"));
+    String evidence = result.asMap().get("evidence").toString();
+    assertTrue(
+        evidence.matches(
+            ".*n1 reported that it leads term 3.*n1 was killed.*get from q on n2.*PHANTOM: .*"),
+        evidence);
+    assertTrue(result.verdict().kinds().contains("PHANTOM"));
   }
 
   @Test
   void broken_invariant_is_a_violation() throws IOException {
-    add(new Breach(Kind.STATE_DIVERGED, Sentence.of("n2 differs"), 950));
+    add(new Breach(Kind.STATE_DIVERGED, Sentence.node("n2").plus(" differs"), 950));
 
-    RunVerdict verdict = judge();
+    RunResult result = judge();
 
-    assertEquals(Status.VIOLATION, verdict.status());
-    assertEquals("After n1 was killed, n2 differs.", verdict.reason());
-    assertEquals("After n1 was killed, n2 differs.", verdict.summary().title());
+    assertEquals(Status.VIOLATION, result.verdict().status());
+    assertEquals("n2 differs. Before that, n1 was killed.", result.reason());
   }
 
   @Test
@@ -360,11 +368,11 @@ class RunVerdictTest {
             1_000,
             new Recovery(60_000, true, Optional.of(Obstacle.ofNode("n3", "is down")), false)));
 
-    RunVerdict verdict = judge();
+    RunResult result = judge();
 
-    assertEquals(Status.UNDECIDED, verdict.status());
+    assertEquals(Status.UNDECIDED, result.verdict().status());
     assertTrue(
-        verdict.reason().contains("did not recover within 60000 ms"), verdict.counts().toString());
+        result.reason().contains("did not recover within 60000 ms"), result.counts().toString());
   }
 
   @Test
@@ -372,26 +380,27 @@ class RunVerdictTest {
     Files.writeString(folder.events(), "{\"events\":1,\"nodes\":[\"n1\",\"n2\",\"n3\"]}\n");
     add(FaultOutcome.missed(0, "partition", "no traffic passes the proxies"));
 
-    RunVerdict verdict = judge();
+    RunResult result = judge();
 
-    assertEquals(Status.UNDECIDED, verdict.status());
-    assertEquals(
-        "no network fault had any effect: no traffic passes the proxies", verdict.reason());
+    assertEquals(Status.UNDECIDED, result.verdict().status());
+    assertEquals("no network fault had any effect: no traffic passes the proxies", result.reason());
   }
 
   @Test
   void a_network_fault_counts_only_if_it_held_something_back() throws IOException {
     Files.writeString(folder.events(), "{\"events\":1,\"nodes\":[\"n1\",\"n2\",\"n3\"]}\n");
 
-    RunVerdict idle = judge("isolate", Optional.of(FaultEvidence.NONE), List.of());
-    RunVerdict busy = judge("isolate", Optional.of(new FaultEvidence(0, 90, 1, "")), List.of());
+    RunResult idle = judge("isolate", Optional.of(FaultEvidence.NONE), List.of());
+    RunResult busy = judge("isolate", Optional.of(new FaultEvidence(0, 90, 1, "")), List.of());
 
-    assertEquals(Status.UNDECIDED, idle.status());
+    assertEquals(Status.UNDECIDED, idle.verdict().status());
     assertEquals(
         "no network fault had any effect: no traffic between the nodes met one", idle.reason());
-    assertEquals(Status.OK, busy.status());
+    assertEquals(Status.OK, busy.verdict().status());
     assertTrue(
-        busy.counts().contains("isolate of n1 at 0.00 ms held back 90 bytes, 1 connection attempt"),
+        busy.counts().stream()
+            .anyMatch(
+                it -> it.matches("isolate of n1 at .* held back 90 bytes, 1 connection attempt")),
         busy.counts().toString());
   }
 
@@ -399,25 +408,25 @@ class RunVerdictTest {
   void a_finding_after_a_kill_that_may_have_been_too_early_says_so() throws IOException {
     history("a1", "ghost");
 
-    RunVerdict verdict = judge("kill", Optional.empty(), List.of("n2"));
+    RunResult result = judge("kill", Optional.empty(), List.of("n2"));
 
     assertTrue(
-        verdict.reason().contains("it stopped n1 while n2 may still have been catching up"),
-        verdict.reason());
+        result.reason().contains("it stopped n1 while n2 may still have been catching up"),
+        result.reason());
     assertEquals(
-        "After n1 was killed, messages came out that were never put (1 invented).",
+        "Messages came out that were never put (1 invented). Before that, n1 was killed.",
         judge("kill", Optional.empty(), KILLED.victims()).reason());
   }
 
   @Test
   void ineffective_faults_or_few_operations_are_undecided() throws IOException {
     finished(1, FaultOutcome.missed(0, "kill", ""), RECOVERED);
-    RunVerdict idle = judge();
+    RunResult idle = judge();
     finished(3, KILLED, RECOVERED);
-    RunVerdict few = judge();
+    RunResult few = judge();
 
     assertEquals("no fault had any effect, so the run proves nothing", idle.reason());
-    assertEquals(Status.UNDECIDED, few.status());
+    assertEquals(Status.UNDECIDED, few.verdict().status());
     assertTrue(few.reason().contains("at least 3 are needed"), few.reason());
   }
 
@@ -434,15 +443,16 @@ class RunVerdictTest {
   @Test
   void a_distortion_of_the_system_casts_doubt_only_on_a_violation() throws IOException {
     add(new Course.Distortion(900, "the nodes did not share a file"));
-    assertEquals(Status.OK, judge().status());
+    assertEquals(Status.OK, judge().verdict().status());
     history("a1", "ghost");
-    assertEquals(Status.UNDECIDED, judge().status());
+    assertEquals(Status.UNDECIDED, judge().verdict().status());
     assertEquals("the nodes did not share a file", judge().reason());
   }
 
   private void assertStatusInBothOrders(Status expected) throws IOException {
-    assertEquals(expected, judge().status());
-    assertEquals(expected, RunVerdict.judge(folder, Rules.ALL.reversed()).status());
+    assertEquals(expected, judge().verdict().status());
+    assertEquals(
+        expected, RunVerdict.judge(judge().verdict().facts(), Rules.ALL.reversed()).status());
   }
 
   @Test
@@ -450,7 +460,7 @@ class RunVerdictTest {
     String evidence = Files.readString(folder.evidence());
     Files.writeString(folder.evidence(), evidence.substring(0, evidence.length() - 9));
 
-    assertEquals(Status.UNDECIDED, judge().status());
+    assertEquals(Status.UNDECIDED, judge().verdict().status());
     assertTrue(judge().reason().startsWith("the run did not finish"), judge().reason());
   }
 
@@ -493,18 +503,8 @@ class RunVerdictTest {
     add(new Course.Retry(70, 1));
 
     assertEquals(
-        "After n1 was killed, n1 exited with 2 and" + " stayed down: \"panic: no snapshot\".",
+        "n1 exited with 2 and stayed down: \"panic: no snapshot\". Before that, n1 was killed.",
         judge().reason());
-  }
-
-  @Test
-  void a_restart_policy_is_recommended_only_for_a_node_that_has_none() throws IOException {
-    finished(1, outcome("kill", Optional.empty(), List.of()), RECOVERED);
-    add(new Exit(90, "n2", 1, false, false, List.of(), Optional.empty()));
-    assertTrue(judge().hints().toString().contains("restart: on-failure"));
-
-    add(new Exit(60, "n2", 1, true, false, List.of(), Optional.empty()));
-    assertFalse(judge().hints().toString().contains("restart: on-failure"));
   }
 
   /** The names of the records are the format, so renaming one must fail here. */
@@ -530,19 +530,12 @@ class RunVerdictTest {
         {"type":"end","time":90,"comparisons":4}
         """);
 
-    RunVerdict verdict = judge();
+    RunResult result = judge();
 
-    assertEquals(List.of("UNRECOVERABLE", "TWO_LEADERS"), verdict.kinds());
+    assertEquals(List.of("UNRECOVERABLE", "TWO_LEADERS"), result.verdict().kinds());
     assertTrue(
-        verdict.reason().endsWith("can no longer be read; n1 logged \"bad log\"."),
-        verdict.reason());
-    assertTrue(verdict.summary().title().endsWith("n1 and n2."), verdict.reason());
-    assertEquals(
-        List.of("also UNRECOVERABLE"),
-        verdict.evidence().stream()
-            .filter(line -> line.startsWith("also"))
-            .map(line -> line.split(" at ", 2)[0])
-            .toList());
+        result.reason().endsWith("can no longer be read; n1 logged \"bad log\"."), result.reason());
+    assertEquals("TWO_LEADERS", result.verdict().code());
     assertEquals(
         List.of(
             "effective faults: 1 power-loss",
@@ -553,7 +546,7 @@ class RunVerdictTest {
             "did not recover within 7 ms after all faults were cleared: n1 is down",
             "answers took more than a second at 30 operations per second, without a fault",
             "drained 3 messages"),
-        verdict.counts().stream().skip(1).toList());
+        result.counts().stream().skip(1).toList());
     assertEquals(
         List.of("interrupt", "own-failure", "unknown-clocks", "control"),
         Stream.of(
@@ -563,5 +556,21 @@ class RunVerdictTest {
                 Course.Control.class)
             .map(Evidence::typeOf)
             .toList());
+  }
+
+  /** Accepted entries have these codes, so renaming a doubt must fail here. */
+  @Test
+  void each_doubt_keeps_its_code() {
+    assertEquals(
+        "distorted ended-before-faults escaped-server failed-drain failed-recovery foreign-end"
+            + " incomplete-loss inconclusive-history ineffective-faults ineffective-network"
+            + " interrupted missed-fault own-failure refused-start stayed-down unchecked-logs"
+            + " unexplained-failure unfaithful-clock unfinished unmet-faults unproven-fault",
+        Stream.of(Doubt.class.getClasses())
+            .filter(Class::isRecord)
+            .map(Evidence::typeOf)
+            .sorted()
+            .collect(Collectors.joining(" ")));
+    assertEquals("UNMET_FAULTS", new Doubt.UnmetFaults().code());
   }
 }

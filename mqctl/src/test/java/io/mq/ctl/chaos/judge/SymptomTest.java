@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.drive.nemesis.Recovery;
+import io.mq.ctl.chaos.drive.run.RunResult;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.FaultOutcome;
@@ -13,6 +14,7 @@ import io.mq.ctl.chaos.events.LogLine;
 import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.chaos.words.VerdictText;
 import io.mq.ctl.support.finding.Status;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,11 +41,13 @@ class SymptomTest {
   /** Judges a run whose test passes, and then ends in some ways during the kill and after it. */
   private Optional<Symptom> symptom(
       String options, String during, String after, Optional<Exit> exit) throws IOException {
-    return verdict(options, during, after, log -> exit.ifPresent(log::add)).symptom();
+    return new VerdictText(
+            verdict(options, during, after, log -> exit.ifPresent(log::add)).verdict())
+        .symptom();
   }
 
-  private RunVerdict verdict(
-      String options, String during, String after, Consumer<EvidenceLog> more) throws IOException {
+  private RunResult verdict(String options, String during, String after, Consumer<EvidenceLog> more)
+      throws IOException {
     RunFolder folder = new RunFolder(Files.createTempDirectory(path, "run"));
     String test = "\"process\":\"c1\",\"f\":\"test\",\"topic\":\"./test\"";
     String kill =
@@ -77,7 +81,7 @@ class SymptomTest {
       log.add(new Recovery.Healed(6_000_000, new Recovery(1, true, Optional.empty(), false)));
       log.add(new Course.End(9_000_000, 0));
     }
-    return RunVerdict.judge(folder, Rules.ALL);
+    return RunResult.judge(folder);
   }
 
   private Symptom.Kind kind(String options, String during, String after) throws IOException {
@@ -90,7 +94,7 @@ class SymptomTest {
         Optional.empty(), symptom(LIMIT, fails("failed: exit code 1"), PASSES, Optional.empty()));
   }
 
-  private RunVerdict afterFailure(SeenFailure.Sign sign, Course.Talk... calls) throws IOException {
+  private RunResult afterFailure(SeenFailure.Sign sign, Course.Talk... calls) throws IOException {
     return verdict(
         LIMIT,
         fails("failed: exit code 1"),
@@ -106,9 +110,9 @@ class SymptomTest {
   void a_wrong_answer_during_the_outage_is_a_question_unless_only_a_worker_was_away()
       throws IOException {
     Course.Talk call = new Course.Talk("n2", "n1");
-    RunVerdict wrong = afterFailure(SeenFailure.Sign.ANSWERED, call);
+    RunResult wrong = afterFailure(SeenFailure.Sign.ANSWERED, call);
 
-    assertEquals(Status.UNDECIDED, wrong.status());
+    assertEquals(Status.UNDECIDED, wrong.verdict().status());
     assertTrue(
         wrong
             .reason()
@@ -116,9 +120,10 @@ class SymptomTest {
                 "\"got 2\". This may be a bug. If it is acceptable during an outage, add --tolerate"
                     + " 'got 2'."),
         wrong.reason());
-    assertEquals(Status.OK, afterFailure(SeenFailure.Sign.HTTP_ERROR, call).status());
+    assertEquals(Status.OK, afterFailure(SeenFailure.Sign.HTTP_ERROR, call).verdict().status());
     assertEquals(
-        Status.OK, afterFailure(SeenFailure.Sign.ANSWERED, new Course.Talk("n1", "n2")).status());
+        Status.OK,
+        afterFailure(SeenFailure.Sign.ANSWERED, new Course.Talk("n1", "n2")).verdict().status());
   }
 
   @Test
@@ -189,12 +194,13 @@ class SymptomTest {
   }
 
   @Test
-  void a_finding_quotes_the_error_of_the_application_and_not_an_earlier_one_of_its_database()
+  void a_headline_quotes_an_error_that_was_thrown_or_outlasted_the_faults_and_no_other()
       throws IOException {
     LogEvents.NewError routine = logged(3, "n3", "could not receive data from client", "");
-    LogEvents.NewError plain = logged(4, "n2", "cannot send", "");
+    LogEvents.NewError plain = logged(7, "n2", "cannot send", "");
     LogEvents.NewError thrown = logged(5, "n2", "SendError", "at shop.Mailer.send(Mailer.java:48)");
 
+    assertFalse(reasonWith(routine).contains("logged"));
     assertTrue(reasonWith(routine, plain).contains("worker logged \"cannot send\""));
     assertTrue(
         reasonWith(routine, plain, thrown)

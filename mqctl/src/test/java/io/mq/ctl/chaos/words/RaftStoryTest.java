@@ -37,9 +37,9 @@ class RaftStoryTest {
             .end();
 
     assertEquals(
-        "After n1 was killed, n2 became the leader of term 9 without entries that n1 had committed"
-            + " (Leader Completeness, section 5.4 of the Raft paper).",
-        result.verdict().reason());
+        "n2 became the leader of term 9 without entries that n1 had committed (Leader Completeness,"
+            + " section 5.4 of the Raft paper). Before that, n1 was killed.",
+        result.reason());
     assertEquals("LEADER_INCOMPLETE", result.verdict().code());
     assertTrue(result.verdict().kinds().contains("STALE_READ"));
     assertTrue(
@@ -122,13 +122,10 @@ class RaftStoryTest {
             .reports("n2", "c", "follower", 6, 7, 0, false)
             .end();
 
-    assertEquals(Status.OK, result.verdict().status(), result.verdict().reason());
+    assertEquals(Status.OK, result.verdict().status(), result.reason());
     assertTrue(
-        result
-            .verdict()
-            .reason()
-            .contains("; but n2 came back without entries that it had committed"),
-        result.verdict().reason());
+        result.reason().contains("; but n2 came back without entries that it had committed"),
+        result.reason());
   }
 
   @Test
@@ -142,10 +139,8 @@ class RaftStoryTest {
             .finallyReads("n2", null)
             .end();
 
-    assertTrue(
-        result.verdict().reason().contains("an acknowledged write was lost"),
-        result.verdict().reason());
-    assertEquals("LOST WRITE", result.verdict().symptom().orElseThrow().label());
+    assertTrue(result.reason().contains("An acknowledged write was lost"), result.reason());
+    assertEquals("LOST WRITE", new VerdictText(result.verdict()).symptom().orElseThrow().label());
     assertTrue(
         told(result).contains("LOST_WRITE: ") && !told(result).contains("STALE_READ"),
         told(result));
@@ -164,7 +159,7 @@ class RaftStoryTest {
             .finallyReads("n2", null)
             .end();
 
-    assertEquals("STALE READ", result.verdict().symptom().orElseThrow().label());
+    assertEquals("STALE READ", new VerdictText(result.verdict()).symptom().orElseThrow().label());
   }
 
   @Test
@@ -178,7 +173,7 @@ class RaftStoryTest {
             .finallyReads("n1", 2L)
             .end();
 
-    assertEquals("STALE READ", result.verdict().symptom().orElseThrow().label());
+    assertEquals("STALE READ", new VerdictText(result.verdict()).symptom().orElseThrow().label());
   }
 
   @Test
@@ -186,7 +181,7 @@ class RaftStoryTest {
     RunResult result =
         run().suffers("kill", "n1").reads("n2", null).recovers(null).finallyReads("n1", null).end();
 
-    assertEquals("STALE READ", result.verdict().symptom().orElseThrow().label());
+    assertEquals("STALE READ", new VerdictText(result.verdict()).symptom().orElseThrow().label());
   }
 
   @Test

@@ -29,7 +29,7 @@ class StoryTest {
 
   private String screen() throws IOException {
     RunResult result = run.end();
-    return (result.verdict().reason() + "\n" + String.join("\n", result.told()) + "\n")
+    return (result.reason() + "\n" + String.join("\n", result.told()) + "\n")
         .replace(path + "/", "");
   }
 
@@ -47,7 +47,7 @@ class StoryTest {
 
     assertEquals(
         """
-        After n1 was cut off, a read missed an earlier write.
+        A read missed an earlier write. Before that, n1 was cut off.
         12:00:00.000 n1 reported that it leads term 1
         12:00:00.200 write 237 to k7 on n1: ok (sent by c1 at 12:00:00.100)
         12:00:00.300 n1 was cut off from the other nodes
@@ -111,19 +111,6 @@ class StoryTest {
   }
 
   @Test
-  void but_a_fault_of_a_storm_that_was_alone_during_the_proof_is_named_itself() throws IOException {
-    run.storms(
-        Situation.RANDOM,
-        () ->
-            run.suffers("kill", "n3")
-                .leads("n3", 2)
-                .during("isolate", "n2", () -> run.writes("n3", 1).reads("n2", null)));
-
-    String screen = screen();
-    assertTrue(screen.startsWith("After n2 was cut off, a read missed"), screen);
-  }
-
-  @Test
   void a_read_that_only_later_answers_show_to_be_wrong_is_not_said_to_have_missed_a_write()
       throws IOException {
     run.writesWithoutAnswer(149).reads("n1", 149L).reads("n3", null).reads("n2", null);
@@ -181,7 +168,7 @@ class StoryTest {
 
     assertEquals(
         """
-        After n2 was cut off, n2 was running, but still failed mqctl's status check after 60s.
+        n2 was running, but still failed mqctl's status check after 60s. Before that, n2 was cut off.
         12:00:00.200 n2 acknowledged a request for the last time
         12:00:00.300 n2 was cut off from the other nodes
         12:00:00.400 the cut of n2 was healed

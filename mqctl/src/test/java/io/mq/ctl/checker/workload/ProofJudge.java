@@ -1,12 +1,12 @@
 package io.mq.ctl.checker.workload;
 
 import io.mq.ctl.chaos.judge.HistoryVerdict;
+import io.mq.ctl.chaos.words.HistoryText;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.check.Findings;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.History;
 import io.mq.shared.history.Operation;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -43,8 +43,7 @@ record ProofJudge(HistoryVerdict verdict, Plant plant, Operation planted) {
   }
 
   private static HistoryVerdict check(History like, Stream<Operation> operations) {
-    return HistoryVerdict.check(
-        Path.of("history"), history(like, operations), CheckSettings.DEFAULT);
+    return HistoryVerdict.check(history(like, operations), CheckSettings.DEFAULT);
   }
 
   private static History history(History like, Stream<Operation> operations) {
@@ -56,7 +55,7 @@ record ProofJudge(HistoryVerdict verdict, Plant plant, Operation planted) {
   /** Returns what is wrong with the proof. */
   List<String> flaws() {
     List<String> flaws = new ArrayList<>();
-    if (verdict.evidence().size() > SCREEN_LINES) {
+    if (new HistoryText(verdict).evidence().size() > SCREEN_LINES) {
       flaws.add("does not fit a screen");
     }
     // Each violation of a kind is a proof of its own.
@@ -143,6 +142,9 @@ record ProofJudge(HistoryVerdict verdict, Plant plant, Operation planted) {
   public String toString() {
     return "%s: %s\n%s\n%s"
         .formatted(
-            plant, planted.describe(), verdict.line(), String.join("\n", verdict.evidence()));
+            plant,
+            planted.describe(),
+            verdict.report().verdict().line(),
+            String.join("\n", new HistoryText(verdict).evidence()));
   }
 }

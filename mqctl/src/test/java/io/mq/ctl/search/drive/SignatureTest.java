@@ -3,8 +3,8 @@ package io.mq.ctl.search.drive;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.drive.run.RunResult;
 import io.mq.ctl.chaos.judge.RecordedRuns;
-import io.mq.ctl.chaos.judge.Rules;
 import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.os.point.StableText;
@@ -40,7 +40,7 @@ class SignatureTest {
   void a_recorded_run_has_the_same_lines_in_each_release(
       String run, String lines, @TempDir Path folder) throws IOException {
     RecordedRuns.unpack(run, folder);
-    RunVerdict verdict = RunVerdict.judge(new RunFolder(folder), Rules.ALL);
+    RunVerdict verdict = RunResult.judge(new RunFolder(folder)).verdict();
     Model model = new Model("three services", 100).service("db", 1, true).service("web", 2, false);
 
     assertEquals(lines, Signature.of(verdict, model.layout()).toString());

@@ -9,8 +9,6 @@ import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.FaultOutcome;
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.judge.Rules;
-import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.checker.workload.TestEnd;
@@ -270,7 +268,7 @@ public final class ShopTrial {
     }
     return new RunResult(
         folder,
-        RunVerdict.judge(folder, Rules.ALL),
+        RunResult.judge(folder).verdict(),
         Optional.empty(),
         Optional.empty(),
         Map.of("command", "repeat"));

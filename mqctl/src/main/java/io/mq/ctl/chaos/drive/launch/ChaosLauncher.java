@@ -90,7 +90,9 @@ public final class ChaosLauncher {
         throw new InterruptedException();
       }
       try (EvidenceLog evidence = new EvidenceLog(folder)) {
-        evidence.add(TestVerdict.asEvidence(control.verdict(), result.verdict().facts()));
+        evidence.add(
+            TestVerdict.asEvidence(
+                control.verdict(), control.folder().path().toString(), result.verdict().facts()));
         control.verdict().facts().evidence().all(LogEvents.CalmErrors.class).forEach(evidence::add);
       }
       return Testbed.conclude(folder, folder.readVerdict().object("run").fields());

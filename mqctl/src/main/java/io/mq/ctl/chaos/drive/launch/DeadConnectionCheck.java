@@ -12,6 +12,8 @@ import io.mq.ctl.chaos.judge.Facts;
 import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.chaos.store.EvidenceLog;
+import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.chaos.words.Wording;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.shared.id.NodeId;
@@ -28,7 +30,7 @@ import java.util.function.Consumer;
  * Linux would give up after about 15 minutes, and runs the tests again. The run has been recorded
  * and judged by then, so nothing that happens here can change its verdict.
  */
-record DeadConnectionCheck(Trial trial, Site site, RunVerdict verdict) {
+record DeadConnectionCheck(Trial trial, Site site, RunFolder folder, RunVerdict verdict) {
 
   /** Returns true if that has brought the system back, which the evidence then says. */
   boolean run(Consumer<String> log) throws IOException, InterruptedException {
@@ -53,15 +55,14 @@ record DeadConnectionCheck(Trial trial, Site site, RunVerdict verdict) {
       return false;
     }
     log.accept(
-        facts.named(
-            "Reset the dead connections of %s, to see whether the tests pass then."
-                .formatted(String.join(" and ", nodes))));
+        "Reset the dead connections of %s, to see whether the tests pass then."
+            .formatted(Wording.of(facts).names(nodes)));
     RunClock clock = RunClock.startNow();
     if (!new Retest(tests.get(), options, site.testHost().orElseThrow(), facts.plan().seed())
         .passesSoon(usualMillis(), () -> NodeWitness.missing(system, clock).isEmpty())) {
       return false;
     }
-    try (EvidenceLog evidence = new EvidenceLog(facts.folder())) {
+    try (EvidenceLog evidence = new EvidenceLog(folder)) {
       evidence.add(new Course.BackAfterReset(endNanos(), nodes));
     }
     return true;
@@ -72,7 +73,7 @@ record DeadConnectionCheck(Trial trial, Site site, RunVerdict verdict) {
     long waitedMillis = TimeUnit.NANOSECONDS.toMillis(endNanos() - verdict.facts().clearedNanos());
     return waitedMillis >= trial.limits().patience().recoveryMillis()
         && verdict
-            .symptom()
+            .failure()
             .filter(it -> it.kind() != Symptom.Kind.LOST_WORK)
             .filter(it -> it.kind().isLateness() || it.kind() == Symptom.Kind.HANG)
             .isPresent();

@@ -18,6 +18,7 @@ import io.mq.ctl.chaos.drive.watch.PointWitness;
 import io.mq.ctl.chaos.drive.watch.UsualErrors;
 import io.mq.ctl.chaos.drive.watch.Witness;
 import io.mq.ctl.chaos.faults.SupportedFaults;
+import io.mq.ctl.chaos.judge.FaultTrail;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.chaos.words.report.Report;
 import io.mq.ctl.cluster.Cluster;
@@ -133,7 +134,8 @@ public final class Testbed implements AutoCloseable {
     Map<String, Object> arguments = spec.asMap(folder.schedule().toString());
     RunResult result = RunResult.judge(folder);
     if (use.keepsData()) {
-      KeptData.Kept kept = new KeptData(folder).keep(result.verdict().story());
+      KeptData.Kept kept =
+          new KeptData(folder).keep(FaultTrail.of(result.verdict()).stream().findFirst());
       kept.folder()
           .flatMap(spec::commandOn)
           .ifPresent(command -> arguments.put("data_command", command));
@@ -141,7 +143,8 @@ public final class Testbed implements AutoCloseable {
     }
     RunResult saved = conclude(result, arguments);
     try {
-      if (use.mayReset() && new DeadConnectionCheck(trial, site, saved.verdict()).run(log)) {
+      if (use.mayReset()
+          && new DeadConnectionCheck(trial, site, folder, saved.verdict()).run(log)) {
         return conclude(folder, arguments);
       }
     } catch (InterruptedException e) {

@@ -1,6 +1,6 @@
 package io.mq.ctl.chaos.drive.run;
 
-import io.mq.ctl.chaos.judge.FaultStory;
+import io.mq.ctl.chaos.judge.FaultTrail;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.cluster.host.FileCopy;
 import io.mq.ctl.support.ClusterException;
@@ -92,17 +92,19 @@ public final class KeptData {
     return Long.parseLong(draft.getFileName().toString());
   }
 
-  /** Keeps the copy that the fault of a story has left, if there is one, and deletes the rest. */
-  public Kept keep(Optional<FaultStory> story) throws IOException {
+  /** Keeps the copy that the fault of a trail has left, if there is one, and deletes the rest. */
+  public Kept keep(Optional<FaultTrail> trail) throws IOException {
     for (Path draft : drafts()) {
-      if (story
-          .filter(it -> nanos(draft) >= it.fromNanos() && Files.exists(draft.resolve(it.node())))
+      if (trail
+          .filter(
+              it ->
+                  nanos(draft) >= it.fault().fromNanos() && Files.exists(draft.resolve(it.node())))
           .isPresent()) {
         Files.move(draft, kept);
         break;
       }
     }
-    boolean isMissing = story.isPresent() && !Files.exists(kept) && Files.exists(gap);
+    boolean isMissing = trail.isPresent() && !Files.exists(kept) && Files.exists(gap);
     Optional<String> problem = isMissing ? Optional.of(Files.readString(gap)) : Optional.empty();
     LocalFiles.deleteTree(drafts);
     return new Kept(Optional.of(kept).filter(Files::exists), problem);

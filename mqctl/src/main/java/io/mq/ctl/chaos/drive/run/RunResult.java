@@ -1,24 +1,44 @@
 package io.mq.ctl.chaos.drive.run;
 
+import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.Evidence;
+import io.mq.ctl.chaos.events.SentMessage;
+import io.mq.ctl.chaos.events.TimedLine;
 import io.mq.ctl.chaos.judge.DiskFindings;
+import io.mq.ctl.chaos.judge.Facts;
+import io.mq.ctl.chaos.judge.HistoryVerdict;
+import io.mq.ctl.chaos.judge.RaftFindings;
 import io.mq.ctl.chaos.judge.Rules;
 import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.chaos.judge.Stories;
+import io.mq.ctl.chaos.judge.Story;
+import io.mq.ctl.chaos.store.EvidenceFile;
+import io.mq.ctl.chaos.store.RaftEventFile;
 import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.chaos.store.SavedFaults;
+import io.mq.ctl.chaos.store.SentMessages;
 import io.mq.ctl.chaos.store.TimedLogs;
+import io.mq.ctl.chaos.words.CountsText;
+import io.mq.ctl.chaos.words.EvidenceText;
 import io.mq.ctl.chaos.words.MergedLog;
 import io.mq.ctl.chaos.words.Repeat;
-import io.mq.ctl.chaos.words.Story;
-import io.mq.ctl.chaos.words.StoryText;
+import io.mq.ctl.chaos.words.VerdictJson;
+import io.mq.ctl.chaos.words.VerdictText;
+import io.mq.ctl.chaos.words.Wording;
 import io.mq.ctl.support.finding.Finding;
 import io.mq.ctl.support.finding.FindingKey;
 import io.mq.ctl.support.finding.Status;
+import io.mq.shared.check.CheckSettings;
+import io.mq.shared.history.History;
+import io.mq.shared.history.HistoryEvent.FaultEvent;
+import io.mq.shared.history.Operation;
 import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonObject;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,13 +63,58 @@ public record RunResult(
    * @throws IOException if its files cannot be read
    */
   public static RunResult judge(RunFolder folder) throws IOException {
-    RunVerdict verdict = RunVerdict.judge(folder, Rules.ALL);
+    RunVerdict verdict = RunVerdict.judge(load(folder), Rules.ALL);
     return new RunResult(
         folder,
         verdict,
-        Stories.of(verdict, new UserSources(Path.of(""))),
+        Stories.of(verdict, () -> logs(folder), new UserSources(Path.of(""))),
         MaelstromFigures.read(folder, verdict.history().history()),
         Map.of());
+  }
+
+  private static Facts load(RunFolder folder) throws IOException {
+    Evidence evidence = EvidenceFile.read(folder);
+    Course.Plan plan =
+        evidence.last(Course.Plan.class).orElseThrow(() -> evidence.damaged("it has no plan"));
+    History history = folder.readHistory();
+    HistoryVerdict checked =
+        HistoryVerdict.check(history, CheckSettings.DEFAULT.withMinimum(plan.minimum()));
+    List<JsonObject> events = folder.readEvents();
+    RaftFindings raft = new RaftFindings();
+    RaftEventFile.read(folder, raft);
+    Optional<List<SentMessage>> messages = Optional.empty();
+    if (Files.exists(folder.messages())) {
+      List<Long> moments =
+          checked
+              .worst()
+              .map(it -> it.operations().stream().map(Operation::callNanos).toList())
+              .orElse(history.faults().stream().map(FaultEvent::timeNanos).toList());
+      messages =
+          Optional.of(SentMessages.read(folder, SentMessages.started(events), moments).sorted());
+    }
+    return Facts.of(checked, evidence, events, SavedFaults.read(history, evidence), raft, messages);
+  }
+
+  private static Map<String, List<TimedLine>> logs(RunFolder folder) {
+    try {
+      return TimedLogs.read(folder);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns the same run with another verdict on its facts; see {@link RunVerdict#needing}. */
+  public RunResult with(RunVerdict other) {
+    return new RunResult(folder, other, story, figures, arguments);
+  }
+
+  /** Returns the line that follows OK, VIOLATION or UNDECIDED. */
+  public String reason() {
+    return new VerdictText(verdict).reason();
+  }
+
+  private EvidenceText text() {
+    return new EvidenceText(verdict, story, Wording.of(verdict.facts()));
   }
 
   /** Writes the files that follow from the verdict, with the arguments that repeat the run. */
@@ -60,7 +125,7 @@ public record RunResult(
     }
     if (story.isPresent()) {
       MergedLog.write(
-          folder.findingLog(), story.get(), TimedLogs.read(folder), verdict.facts().wording());
+          folder.findingLog(), story.get(), TimedLogs.read(folder), Wording.of(verdict.facts()));
     }
     RunResult saved = new RunResult(folder, verdict, story, figures, arguments);
     Map<String, Object> json = saved.asMap();
@@ -71,40 +136,25 @@ public record RunResult(
 
   /** Returns everything for programs. The names are stable. */
   public Map<String, Object> asMap() {
-    Map<String, Object> map = new LinkedHashMap<>(verdict.asMap());
+    Map<String, Object> map = VerdictJson.of(text());
     map.put("diagnostics", Finding.asMaps(List.of(finding())));
-    story.ifPresent(it -> map.put("story", new StoryText(verdict.facts().wording()).asMap(it)));
     figures.map(MaelstromFigures::asMap).ifPresent(map::putAll);
     verdict.facts().plan().version().ifPresent(text -> map.put("system_version", text));
     return map;
   }
 
-  /** Returns its story and the way to its logs, or else the evidence of its verdict. */
+  /** Returns the lines below its verdict, and the way to its logs. */
   public List<String> told() {
-    if (story.isEmpty()) {
-      return Stream.concat(verdict.evidence().stream(), verdict.hints().stream()).toList();
-    }
-    List<String> lines = new StoryText(verdict.facts().wording()).lines(story.get());
-    if (Files.exists(folder.findingLog())) {
+    List<String> lines = new ArrayList<>(text().brief());
+    if (story.isPresent() && Files.exists(folder.findingLog())) {
       lines.add("logs: " + folder.findingLog());
     }
     return lines;
   }
 
-  /**
-   * Returns the same, and then all other evidence, with the times and the keys of the history file.
-   */
+  /** Returns the same, and then all other evidence. */
   public List<String> toldInFull() {
-    List<String> lines = new ArrayList<>(told());
-    List<String> rest = new ArrayList<>(verdict.evidence());
-    rest.addAll(verdict.hints());
-    verdict
-        .story()
-        .ifPresent(
-            it -> rest.addAll(it.lines().stream().filter(line -> !rest.contains(line)).toList()));
-    rest.removeIf(line -> lines.contains(line) || lines.contains(line + "."));
-    lines.addAll(rest);
-    return lines;
+    return Stream.concat(told().stream(), text().details().stream()).toList();
   }
 
   /** Returns the verdict with its evidence, as that of a single try. */
@@ -117,7 +167,7 @@ public record RunResult(
     boolean isViolation = verdict.status() == Status.VIOLATION;
     List<String> brief = new ArrayList<>(verdict.status() == Status.OK ? List.of() : told());
     List<String> full = new ArrayList<>(verdict.status() == Status.OK ? List.of() : toldInFull());
-    brief.addAll(counts(isViolation ? verdict.mainCounts() : verdict.counts()));
+    brief.addAll(counts(isViolation));
     full.addAll(counts());
     List<FindingKey> keys =
         isViolation && !verdict.kinds().isEmpty()
@@ -127,7 +177,7 @@ public record RunResult(
     return new Finding(
         verdict.code(),
         verdict.status(),
-        verdict.reason(),
+        reason(),
         keys,
         new Finding.Evidence(brief, full, command, "", Repeat.ofRun(command, violations, tries)),
         Optional.empty());
@@ -135,11 +185,12 @@ public record RunResult(
 
   /** Returns what was counted, in lines for people. */
   public List<String> counts() {
-    return counts(verdict.counts());
+    return counts(false);
   }
 
-  private List<String> counts(List<String> ofVerdict) {
-    List<String> lines = new ArrayList<>(ofVerdict);
+  private List<String> counts(boolean isBrief) {
+    CountsText counts = new CountsText(verdict, Wording.of(verdict.facts()));
+    List<String> lines = isBrief ? counts.brief() : counts.all();
     figures.map(MaelstromFigures::lines).ifPresent(lines::addAll);
     verdict.facts().plan().version().ifPresent(text -> lines.add("version of the system: " + text));
     return lines;

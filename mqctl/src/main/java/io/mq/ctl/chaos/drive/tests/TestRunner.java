@@ -47,7 +47,6 @@ final class TestRunner implements AutoCloseable {
   private final Overlaps onHost = new Overlaps();
   private final Set<TestProcess> running = ConcurrentHashMap.newKeySet();
   private final Reports reports;
-  private final LongWaits waits = new LongWaits();
 
   private final Map<String, String> withoutCaches = ResultCache.variables(System.getenv());
   private final long earlierFailures = IN_DIRECTORY.failures();
@@ -88,7 +87,7 @@ final class TestRunner implements AutoCloseable {
   /** Adds what the runs have shown besides their results to the evidence. */
   void report(RunClock clock, EvidenceLog log) {
     long nanos = clock.nanos();
-    waits.report(clock, log);
+
     if (reports.areInDirectory()) {
       log.add(new Course.SharedReports(nanos));
     }
@@ -221,7 +220,7 @@ final class TestRunner implements AutoCloseable {
       }
       List<String> output = process.output().lines();
       Traffic traffic = host.traffic(client, fromMillis);
-      waits.add(traffic);
+
       if (traffic.mayHaveReachedNode()) {
         mayHaveReachedNode = true;
       }

@@ -4,10 +4,11 @@ import io.mq.ctl.chaos.drive.run.RunSpec;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Evidence;
 import io.mq.ctl.chaos.events.Exit;
+import io.mq.ctl.chaos.events.FaultSpan;
 import io.mq.ctl.chaos.store.EvidenceFile;
 import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.chaos.store.SavedFaults;
 import io.mq.ctl.chaos.store.SentMessages;
-import io.mq.ctl.chaos.words.FaultSpan;
 import io.mq.ctl.chaos.words.Repeat;
 import io.mq.ctl.chaos.words.StoryText;
 import io.mq.ctl.chaos.words.Wording;
@@ -59,7 +60,7 @@ record ReportData(String journal, String run) {
     SentMessages messages =
         SentMessages.read(
             folder, SentMessages.started(events), moments(findings, history.faults()));
-    List<FaultSpan> spans = FaultSpan.of(history.faults(), List.of(), evidence);
+    List<FaultSpan> spans = SavedFaults.read(history, evidence);
     String journal =
         RunJournal.write(
             withExits(events, exits), exits, history.faults(), spans, findings, messages, wording);

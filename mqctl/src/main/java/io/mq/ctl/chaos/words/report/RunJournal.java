@@ -1,12 +1,12 @@
 package io.mq.ctl.chaos.words.report;
 
 import io.mq.ctl.chaos.events.Exit;
+import io.mq.ctl.chaos.events.FaultSpan;
+import io.mq.ctl.chaos.events.SentMessage;
 import io.mq.ctl.chaos.judge.NodeReport;
-import io.mq.ctl.chaos.store.SentMessage;
+import io.mq.ctl.chaos.judge.Story;
 import io.mq.ctl.chaos.store.SentMessages;
-import io.mq.ctl.chaos.words.FaultSpan;
 import io.mq.ctl.chaos.words.FaultText;
-import io.mq.ctl.chaos.words.Story;
 import io.mq.ctl.chaos.words.StoryText;
 import io.mq.ctl.chaos.words.Wording;
 import io.mq.ctl.checker.txn.Transactions;

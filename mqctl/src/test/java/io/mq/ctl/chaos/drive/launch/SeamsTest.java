@@ -13,10 +13,12 @@ import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.chaos.drive.trial.Trial.Limits;
 import io.mq.ctl.chaos.drive.trial.Trial.Patience;
 import io.mq.ctl.chaos.drive.watch.Witness;
+import io.mq.ctl.chaos.judge.Facts;
 import io.mq.ctl.chaos.judge.Rule;
 import io.mq.ctl.chaos.judge.Rules;
 import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.chaos.words.VerdictText;
 import io.mq.ctl.support.finding.Status;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,12 +63,13 @@ class SeamsTest {
             _ -> {});
     RunFolder moved = new RunFolder(Files.move(recorded.path(), runs.resolve("elsewhere")));
 
-    RunVerdict enough = RunVerdict.judge(moved, rulesAnd(new SizeRule(5)));
-    RunVerdict tooFew = RunVerdict.judge(moved, rulesAnd(new SizeRule(7)));
+    Facts facts = RunResult.judge(moved).verdict().facts();
+    RunVerdict enough = RunVerdict.judge(facts, rulesAnd(new SizeRule(5)));
+    RunVerdict tooFew = RunVerdict.judge(facts, rulesAnd(new SizeRule(7)));
 
-    assertEquals(Status.OK, enough.status(), enough.reason());
+    assertEquals(Status.OK, enough.status(), enough.worst().toString());
     assertEquals(Status.UNDECIDED, tooFew.status());
-    assertEquals("only 5 nodes took part", tooFew.reason());
+    assertEquals("only 5 nodes took part", new VerdictText(tooFew).reason());
   }
 
   private static List<Rule> rulesAnd(Rule more) {
@@ -88,7 +91,7 @@ class SeamsTest {
     assertEquals(
         List.of(Status.OK, Status.OK, Status.UNDECIDED),
         results.stream().map(result -> result.verdict().status()).toList());
-    assertTrue(results.getLast().verdict().reason().contains("n1 does not answer"));
+    assertTrue(results.getLast().reason().contains("n1 does not answer"));
     assertTrue(results.stream().allMatch(result -> Files.exists(result.folder().report())));
   }
 }

@@ -24,6 +24,7 @@ import io.mq.ctl.chaos.events.FaultInjected;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.chaos.judge.Symptom;
+import io.mq.ctl.chaos.words.VerdictText;
 import io.mq.ctl.checker.workload.Reply;
 import io.mq.ctl.checker.workload.Request;
 import io.mq.ctl.checker.workload.TestsWorkload;
@@ -127,7 +128,7 @@ class ChaosRunTest {
 
     assertEquals(
         "After n1 was killed, n1 logged a line that matches fail_on_log: \"panic: index 7\".",
-        verdict.reason());
+        new VerdictText(verdict).reason());
     assertEquals(List.of("BUG_LOGGED"), verdict.kinds());
     assertTrue(system.isUndisturbed());
   }
@@ -148,7 +149,7 @@ class ChaosRunTest {
 
     RunResult result = run(system, 30, CUT, KILL, PlannedFault.at(20, "pause", "n2 n3", 10_000));
 
-    assertEquals(Status.OK, result.verdict().status(), result.verdict().reason());
+    assertEquals(Status.OK, result.verdict().status(), result.reason());
     assertEquals(
         "{partition=1, kill=1, pause=1}",
         result.verdict().facts().effectiveFaults().toString(),
@@ -163,7 +164,7 @@ class ChaosRunTest {
 
     RunVerdict verdict = run(system, 30, KILL).verdict();
 
-    assertEquals(List.of("LOST"), verdict.kinds(), verdict.reason());
+    assertEquals(List.of("LOST"), verdict.kinds(), new VerdictText(verdict).reason());
     assertEquals(
         verdict.history().report().accounting().unaccounted(),
         verdict.history().report().accounting().lost());
@@ -175,21 +176,21 @@ class ChaosRunTest {
 
     RunVerdict verdict = run(system, 30, KILL).verdict();
 
-    assertTrue(verdict.kinds().contains("TOPIC_CREATED_TWICE"), verdict.reason());
+    assertTrue(verdict.kinds().contains("TOPIC_CREATED_TWICE"), new VerdictText(verdict).reason());
   }
 
   @Test
   void messages_that_come_twice_are_a_violation() throws Exception {
     RunVerdict verdict = run(new FakeSystem(true, Bug.DELIVERS_TWICE), 30).verdict();
 
-    assertTrue(verdict.kinds().contains("DUPLICATE"), verdict.reason());
+    assertTrue(verdict.kinds().contains("DUPLICATE"), new VerdictText(verdict).reason());
   }
 
   @Test
   void a_drain_ends_even_if_messages_come_forever() throws Exception {
     RunVerdict verdict = run(new FakeSystem(true, Bug.DELIVERS_FOREVER), 30).verdict();
 
-    assertTrue(verdict.kinds().contains("DUPLICATE"), verdict.reason());
+    assertTrue(verdict.kinds().contains("DUPLICATE"), new VerdictText(verdict).reason());
   }
 
   @Test
@@ -199,7 +200,7 @@ class ChaosRunTest {
     RunVerdict verdict =
         run(new FakeSystem(true, Bug.STOPS_SERVING), schedule, SHORT_IDLE).verdict();
 
-    assertEquals(List.of("STALLED"), verdict.kinds(), verdict.reason());
+    assertEquals(List.of("STALLED"), verdict.kinds(), new VerdictText(verdict).reason());
     assertTrue(log.toString().contains("ending the run"), log.toString());
   }
 
@@ -210,8 +211,10 @@ class ChaosRunTest {
 
     RunVerdict verdict = run(system, schedule, new Patience(100, 60)).verdict();
 
-    assertEquals(Status.UNDECIDED, verdict.status(), verdict.reason());
-    assertTrue(verdict.reason().contains("n1 does not answer"), verdict.reason());
+    assertEquals(Status.UNDECIDED, verdict.status(), new VerdictText(verdict).reason());
+    assertTrue(
+        new VerdictText(verdict).reason().contains("n1 does not answer"),
+        new VerdictText(verdict).reason());
     assertEquals(
         "topic t-q1 no longer accepts messages: not acknowledged",
         verdict.facts().drained().orElseThrow().problem());
@@ -225,7 +228,7 @@ class ChaosRunTest {
 
     RunVerdict verdict = run(system, schedule, SHORT_IDLE).verdict();
 
-    assertEquals("no progress while draining topic t-q2", verdict.reason());
+    assertEquals("no progress while draining topic t-q2", new VerdictText(verdict).reason());
   }
 
   @Test
@@ -233,7 +236,7 @@ class ChaosRunTest {
     FakeSystem system = new FakeSystem(true, Bug.BLOCKS_A_TOPIC_AFTER_A_FAULT, Bug.ANSWERS_NULL);
     Schedule schedule = new Schedule(OptionalLong.of(1), 30, List.of(CUT));
 
-    String reason = run(system, schedule, SHORT_IDLE).verdict().reason();
+    String reason = run(system, schedule, SHORT_IDLE).reason();
 
     assertTrue(reason.matches(".* broke the API.* n1 answered a get with null; .*"), reason);
   }
@@ -243,7 +246,7 @@ class ChaosRunTest {
     Schedule schedule = new Schedule(OptionalLong.of(1), 30, List.of());
 
     String reason =
-        run(new FakeSystem(true, Bug.ALWAYS_ANSWERS_NULL), schedule, SHORT_IDLE).verdict().reason();
+        run(new FakeSystem(true, Bug.ALWAYS_ANSWERS_NULL), schedule, SHORT_IDLE).reason();
 
     assertTrue(reason.matches("No fault needed: .* stalled.* answered a get with null\\."), reason);
   }
@@ -257,7 +260,9 @@ class ChaosRunTest {
     // This variant pauses and resumes a minority, and would then depose the leader.
     RunVerdict verdict = run(system, oneRandomTry("pause", 7), new Patience(500, 250)).verdict();
 
-    assertTrue(verdict.reason().contains("does not catch up"), verdict.reason() + log);
+    assertTrue(
+        new VerdictText(verdict).reason().contains("does not catch up"),
+        new VerdictText(verdict).reason() + log);
   }
 
   @Test
@@ -272,7 +277,9 @@ class ChaosRunTest {
 
     RunVerdict verdict = run(system, schedule, new Patience(500, 250)).verdict();
 
-    assertTrue(verdict.reason().contains("does not catch up"), verdict.reason() + log);
+    assertTrue(
+        new VerdictText(verdict).reason().contains("does not catch up"),
+        new VerdictText(verdict).reason() + log);
     assertTrue(log.toString().contains("storm far-behind: 1 try"), log.toString());
   }
 
@@ -312,7 +319,7 @@ class ChaosRunTest {
 
     String steps = String.join("\n", stormSteps());
     assertTrue(steps.matches("(?s).*" + preparation + ".*" + moment + ".*"), steps);
-    assertEquals(Status.OK, verdict.status(), verdict.reason());
+    assertEquals(Status.OK, verdict.status(), new VerdictText(verdict).reason());
     assertTrue(system.isUndisturbed());
   }
 
@@ -379,7 +386,7 @@ class ChaosRunTest {
 
     RunVerdict verdict = run(system, 30, PlannedFault.at(5, "partition", "n1 | rest", 0)).verdict();
 
-    assertEquals(Status.OK, verdict.status(), verdict.reason());
+    assertEquals(Status.OK, verdict.status(), new VerdictText(verdict).reason());
     assertTrue(log.toString().contains("cannot clear partition yet: not yet"), log.toString());
     assertTrue(system.isUndisturbed());
   }
@@ -411,7 +418,7 @@ class ChaosRunTest {
 
     RunVerdict verdict = run(system, 30, PlannedFault.at(5, "kill", "all", 5), KILL).verdict();
 
-    assertEquals(Status.OK, verdict.status(), verdict.reason());
+    assertEquals(Status.OK, verdict.status(), new VerdictText(verdict).reason());
     assertEquals(2, system.mostStopped);
     assertEquals(1, verdict.facts().effectiveFaults().get("kill"), "no time to catch up");
   }
@@ -487,7 +494,8 @@ class ChaosRunTest {
     RunVerdict verdict =
         RunResult.judge(ChaosRun.record(trial, schedule, site, Witness.ALL, log::add)).verdict();
 
-    assertEquals(Symptom.Kind.WRONG_RESULT, verdict.symptom().orElseThrow().kind());
+    assertEquals(
+        Symptom.Kind.WRONG_RESULT, new VerdictText(verdict).symptom().orElseThrow().kind());
     assertTrue(verdict.facts().recovery().isEmpty());
   }
 }

@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.judge.FaultStory;
+import io.mq.ctl.chaos.events.FaultSpan;
+import io.mq.ctl.chaos.faults.FaultDetails;
+import io.mq.ctl.chaos.judge.FaultTrail;
 import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.os.disk.DiskRecord;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -27,9 +30,10 @@ class KeptDataTest {
     new KeptData(new RunFolder(run)).copy(_ -> Optional.of(data), List.of(N1), nanos);
   }
 
-  private KeptData.Kept blame(long nanos) throws IOException {
-    return new KeptData(new RunFolder(run))
-        .keep(Optional.of(new FaultStory("n1", nanos, List.of(), List.of())));
+  private KeptData.Kept keepAfterKillAt(long nanos) throws IOException {
+    FaultSpan kill = new FaultSpan("kill", List.of("n1"), nanos, nanos, "", FaultDetails.of(""));
+    DiskRecord.Trail calls = new DiskRecord.Trail(0, "", List.of(), Optional.empty());
+    return new KeptData(new RunFolder(run)).keep(Optional.of(new FaultTrail(kill, "n1", calls)));
   }
 
   @Test
@@ -38,7 +42,7 @@ class KeptDataTest {
     restartWith("as the fault left it", 30);
     restartWith("mended", 100);
 
-    KeptData.Kept kept = blame(20);
+    KeptData.Kept kept = keepAfterKillAt(20);
 
     assertEquals(
         "as the fault left it", Files.readString(kept.folder().orElseThrow().resolve("n1/log")));
@@ -56,7 +60,7 @@ class KeptDataTest {
     Files.delete(data.resolve("large"));
     restartWith("mended", 100);
 
-    KeptData.Kept kept = blame(20);
+    KeptData.Kept kept = keepAfterKillAt(20);
 
     assertEquals(Optional.empty(), kept.folder());
     assertTrue(kept.problem().orElseThrow().contains("more than 256 MiB"), kept.toString());

@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.words.report;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.mq.ctl.chaos.judge.HistoryVerdict;
+import io.mq.ctl.chaos.words.HistoryText;
 import io.mq.ctl.chaos.words.Wording;
 import io.mq.ctl.support.NodeNames;
 import io.mq.shared.check.CheckSettings;
@@ -29,17 +30,18 @@ class FindingTest {
     }
     recorder.ok(101, recorder.invoke(100, "c2", "final-read", "sum", null), 99L, "n1", 0);
     History history = builder.build();
-    HistoryVerdict verdict = HistoryVerdict.check(Path.of("sum"), history, CheckSettings.DEFAULT);
+    HistoryVerdict verdict = HistoryVerdict.check(history, CheckSettings.DEFAULT);
 
     Highlight finding =
         Highlight.read(
-                Json.parse(Json.write(verdict.asMap())),
+                Json.parse(Json.write(new HistoryText(verdict).asMap(Path.of("sum")))),
                 history,
                 new Wording(history, new NodeNames(Map.of()), Instant.EPOCH))
             .getFirst();
 
     assertEquals(List.of("final-read"), finding.operations().stream().map(Operation::f).toList());
     assertEquals(
-        "and more operations, which -o json lists: 100 add (ok)", verdict.evidence().getLast());
+        "and more operations, which -o json lists: 100 add (ok)",
+        new HistoryText(verdict).evidence().getLast());
   }
 }

@@ -1,7 +1,7 @@
-package io.mq.ctl.chaos.store;
+package io.mq.ctl.chaos.events;
 
 import io.mq.shared.json.JsonObject;
-import java.io.IOException;
+import io.mq.shared.json.JsonException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +12,6 @@ import java.util.Map;
  * @param delayNanos by which a fault has delayed it
  * @param term of the sender, 0 if the message has none
  * @param isError whether it is an error
- * @param isVote whether it grants a vote, as in the Raft of Maelstrom's course
  * @param content all other fields, shortened, for people
  */
 public record SentMessage(
@@ -24,7 +23,6 @@ public record SentMessage(
     String type,
     long term,
     boolean isError,
-    boolean isVote,
     String content) {
 
   private static final int MAX_CONTENT = 240;
@@ -39,8 +37,8 @@ public record SentMessage(
    * @param startNanos the beginning of the run in the file's time
    * @param names the names of clients that have others in the history
    */
-  static SentMessage read(JsonObject line, long startNanos, Map<String, String> names)
-      throws IOException {
+  public static SentMessage read(JsonObject line, long startNanos, Map<String, String> names)
+      throws JsonException {
     JsonObject message = line.object("message");
     JsonObject body = message.object("body");
     String type = body.text("type", "?");
@@ -64,7 +62,6 @@ public record SentMessage(
         type,
         body.number("term", 0),
         type.equals("error"),
-        body.truth("vote_granted", false),
         content.length() > MAX_CONTENT ? content.substring(0, MAX_CONTENT) + " ..." : content);
   }
 
@@ -87,11 +84,6 @@ public record SentMessage(
       }
       default -> value.toString();
     };
-  }
-
-  /** Returns true if neither a node nor a service has sent it: those have a dash in their names. */
-  public boolean isFromClient() {
-    return !from.matches("n\\d+|.*-.*");
   }
 
   /** Returns a sentence such as {@code n1 to n2: append_entries, term 3}. */

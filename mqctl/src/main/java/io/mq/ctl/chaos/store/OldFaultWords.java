@@ -1,4 +1,4 @@
-package io.mq.ctl.chaos.words;
+package io.mq.ctl.chaos.store;
 
 import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.FaultInjected;

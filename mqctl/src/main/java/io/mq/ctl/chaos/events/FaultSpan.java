@@ -1,21 +1,13 @@
-package io.mq.ctl.chaos.words;
+package io.mq.ctl.chaos.events;
 
-import io.mq.ctl.chaos.events.Cued;
-import io.mq.ctl.chaos.events.Evidence;
-import io.mq.ctl.chaos.events.FaultInjected;
-import io.mq.ctl.chaos.events.FaultOutcome;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultDetails;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
-import io.mq.shared.history.Operation;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * A fault from its beginning to its end.
@@ -31,39 +23,13 @@ public record FaultSpan(
     String point,
     FaultDetails details) {
 
-  /** Returns the faults of a run by their beginnings, except those that touched nothing. */
-  public static List<FaultSpan> of(
-      List<FaultEvent> events, List<FaultOutcome> results, Evidence evidence) {
-    Map<Long, FaultInjected> recorded = new HashMap<>();
-    evidence.all(FaultInjected.class).forEach(it -> recorded.put(it.time(), it));
-    List<Cued.FaultBegun> cued = evidence.all(Cued.FaultBegun.class);
-    Function<FaultEvent, FaultInjected> begin =
-        event ->
-            Optional.ofNullable(recorded.get(event.timeNanos()))
-                .orElseGet(() -> OldFaultWords.read(event, cued));
-    Map<Long, FaultSpan> spans = new LinkedHashMap<>();
-    for (FaultEvent event : events) {
-      spans.compute(
-          event.op(),
-          (_, begun) ->
-              begun == null ? begun(event, begin.apply(event)) : begun.until(event.timeNanos()));
-    }
-    results.stream().filter(result -> !result.hasActed()).forEach(idle -> spans.remove(idle.op()));
-    return List.copyOf(spans.values());
-  }
-
-  /** Does the same for a history without the folder of its run. */
-  public static List<FaultSpan> of(List<FaultEvent> events) {
-    return of(events, List.of(), Evidence.NONE);
-  }
-
-  private static FaultSpan begun(FaultEvent event, FaultInjected fault) {
+  public static FaultSpan begun(FaultEvent event, FaultInjected fault) {
     List<String> victims = event.node() == null ? List.of() : List.of(event.node().split(" "));
     return new FaultSpan(
         event.action(), victims, event.timeNanos(), Long.MAX_VALUE, fault.point(), fault.details());
   }
 
-  private FaultSpan until(long nanos) {
+  public FaultSpan until(long nanos) {
     return new FaultSpan(kind, victims, fromNanos, nanos, point, details);
   }
 
@@ -75,28 +41,13 @@ public record FaultSpan(
     return fromNanos <= to && toNanos >= from;
   }
 
-  /** Returns a text such as {@code kill of n1 n2}. */
-  private String name() {
-    return has(Impact.CLIENTS) || victims.isEmpty()
-        ? kind
-        : kind
-            + " of "
-            + String.join(" ", victims)
-            + (point.isEmpty() ? "" : " before \"" + point + '"');
-  }
-
-  /** Returns a text such as {@code kill of n1 n2 at 7012.00 ms}. */
-  public String describe() {
-    return name() + " at " + Operation.millis(fromNanos);
-  }
-
   /** Returns the name of its kind in the catalog; a schedule may have used an alias. */
-  String catalogName() {
+  public String catalogName() {
     return FaultCatalog.find(kind).map(FaultKind::name).orElse(kind);
   }
 
   /** Returns true if both did the same to the same nodes. */
-  public boolean isLike(FaultSpan other) {
+  private boolean isLike(FaultSpan other) {
     return kind.equals(other.kind) && victims.equals(other.victims) && point.equals(other.point);
   }
 
@@ -118,5 +69,23 @@ public record FaultSpan(
                                     && it.victims.equals(twin.victims)
                                     && it.overlaps(twin.fromNanos, twin.toNanos)))
         .toList();
+  }
+
+  /** Groups the faults that follow each other and are alike. */
+  public static List<List<FaultSpan>> series(List<FaultSpan> faults) {
+    List<List<FaultSpan>> series = new ArrayList<>();
+    for (FaultSpan fault : withoutTwins(faults)) {
+      if (series.isEmpty() || !series.getLast().getFirst().isLike(fault)) {
+        series.add(new ArrayList<>());
+      }
+      series.getLast().add(fault);
+    }
+    return series;
+  }
+
+  /** Returns true if nothing happens at its end. */
+  public boolean isOverAtOnce() {
+    return List.of("transfer", "election").contains(catalogName())
+        || (catalogName().equals("reset") && !point.isEmpty());
   }
 }

@@ -1,6 +1,10 @@
-package io.mq.ctl.chaos.words;
+package io.mq.ctl.chaos.judge;
 
+import io.mq.ctl.chaos.drive.nemesis.Recovery;
+import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.Exit;
+import io.mq.ctl.chaos.events.FaultSpan;
+import io.mq.ctl.chaos.events.SentMessage;
 import io.mq.ctl.os.disk.PowerLoss;
 import io.mq.shared.check.Sentence;
 import io.mq.shared.check.raft.Contradiction;
@@ -15,9 +19,11 @@ import java.util.OptionalLong;
  *
  * @param events the whole proof, and the faults and elections that are nearest to it
  * @param all every event of mqctl in the same period, for the merged log
- * @param notes what the checkers and the rules add, in their own words
+ * @param randomSteps those of the last round of the random storm in that period
  */
-public record Story(List<Event> events, List<Event> all, List<Sentence> notes) {
+public record Story(List<Event> events, List<Event> all, List<Cued.StormStep> randomSteps) {
+  /** A headline lists so many different faults, and its story has all of those. */
+  public static final int MAX_NAMED_FAULTS = 4;
 
   /** One line of a story. */
   public sealed interface Event {
@@ -56,7 +62,7 @@ public record Story(List<Event> events, List<Event> all, List<Sentence> notes) {
       implements Event {}
 
   /** mqctl has stopped waiting for the system to recover. */
-  public record GaveUp(long nanos, long waitedMillis, Sentence problem) implements Event {}
+  public record GaveUp(long nanos, Recovery recovery) implements Event {}
 
   /** A node has reported one of the states that break a rule of Raft together. */
   public record Reported(long nanos, Contradiction breach, RaftState state) implements Event {}
@@ -67,6 +73,9 @@ public record Story(List<Event> events, List<Event> all, List<Sentence> notes) {
   /** A node has logged some lines. Other nodes may have logged the same. */
   public record Logged(long nanos, String node, List<String> lines, List<String> others)
       implements Event {}
+
+  /** A fault has dropped a message with the value that is missing. */
+  public record Dropped(long nanos, SentMessage message) implements Event {}
 
   /** So many events that are no part of the proof are left out here. */
   public record Gap(long nanos, int events) implements Event {}

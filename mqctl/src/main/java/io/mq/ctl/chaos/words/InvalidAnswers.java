@@ -1,5 +1,6 @@
-package io.mq.ctl.chaos.judge;
+package io.mq.ctl.chaos.words;
 
+import io.mq.ctl.chaos.judge.Facts;
 import io.mq.ctl.os.sidecar.ClientProgram;
 import io.mq.shared.check.Sentence;
 import io.mq.shared.history.Operation;

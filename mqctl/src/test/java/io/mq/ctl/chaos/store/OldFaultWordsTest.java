@@ -1,4 +1,4 @@
-package io.mq.ctl.chaos.words;
+package io.mq.ctl.chaos.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

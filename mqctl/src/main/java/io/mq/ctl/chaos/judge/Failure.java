@@ -1,0 +1,140 @@
+package io.mq.ctl.chaos.judge;
+
+import io.mq.ctl.chaos.drive.nemesis.Recovery;
+import io.mq.ctl.chaos.events.Exit;
+import io.mq.ctl.chaos.events.LogEvents.BugLine;
+import io.mq.ctl.chaos.events.MissingNode;
+import io.mq.ctl.chaos.judge.InvariantChecker.Breach;
+import io.mq.ctl.checker.workload.Availability;
+import io.mq.shared.check.Violation;
+import io.mq.shared.history.Operation;
+import java.util.Optional;
+
+/**
+ * Something that the system has done wrong. It says what was seen, and nothing about which fault
+ * has caused it. A limit is the time for coming back, as the user wrote it.
+ */
+public sealed interface Failure extends Objection {
+
+  Symptom.Kind kind();
+
+  /** Returns when it began to show. */
+  long nanos();
+
+  /** Returns its kind among the {@code findings} of {@code verdict.json}, if it is listed there. */
+  default Optional<InvariantChecker.Kind> listedAs() {
+    return Optional.ofNullable(
+        switch (this) {
+          case Breached it -> it.breach().kind();
+          case LoggedBug _ -> InvariantChecker.Kind.BUG_LOGGED;
+          case Exited _ -> InvariantChecker.Kind.EXITED;
+          case Stalled _ -> InvariantChecker.Kind.STALLED;
+          case NoNodeStarts _ -> InvariantChecker.Kind.UNRECOVERABLE;
+          case WrongAnswer _, NotReady _, NotBack _, OfTest _ -> null;
+        });
+  }
+
+  /** The checker of a workload has found an answer that no correct system gives. */
+  record WrongAnswer(Violation violation, boolean isLostWrite) implements Failure {
+    @Override
+    public Symptom.Kind kind() {
+      return violation.kind().equals(Availability.UNAVAILABLE)
+          ? Symptom.Kind.UNAVAILABLE
+          : Symptom.Kind.WRONG_RESULT;
+    }
+
+    @Override
+    public long nanos() {
+      return violation.operations().stream().mapToLong(Operation::endNanos).max().orElseThrow();
+    }
+  }
+
+  /** The nodes have broken an invariant or the protocol. */
+  record Breached(Breach breach) implements Failure {
+    @Override
+    public Symptom.Kind kind() {
+      return Symptom.Kind.WRONG_RESULT;
+    }
+
+    @Override
+    public long nanos() {
+      return breach.time();
+    }
+  }
+
+  /** A node has logged a line that {@code fail_on_log} declares to mean a bug. */
+  record LoggedBug(BugLine bug) implements Failure {
+    @Override
+    public Symptom.Kind kind() {
+      return Symptom.Kind.ASSERTION;
+    }
+
+    @Override
+    public long nanos() {
+      return bug.time();
+    }
+  }
+
+  /** A node has ended and stayed down, perhaps just after a fault had restarted it. */
+  record Exited(Exit exit, boolean isAtStart) implements Failure {
+    @Override
+    public Symptom.Kind kind() {
+      return Symptom.Kind.EXIT;
+    }
+
+    @Override
+    public long nanos() {
+      return exit.time();
+    }
+  }
+
+  /** The system acknowledges nothing, or only some kinds of request, without an active fault. */
+  record Stalled(long nanos, Recovery.Healed healed) implements Failure {
+    @Override
+    public Symptom.Kind kind() {
+      return Symptom.Kind.STALLED;
+    }
+  }
+
+  /** No node starts after a power loss, even at the second attempt. */
+  record NoNodeStarts(long nanos) implements Failure {
+    @Override
+    public Symptom.Kind kind() {
+      return Symptom.Kind.NOT_BACK;
+    }
+  }
+
+  /** A node was missing when the wait for a recovery ended. */
+  record NotReady(long nanos, MissingNode node, Optional<String> limit) implements Failure {
+    @Override
+    public Symptom.Kind kind() {
+      return Symptom.Kind.NOT_BACK;
+    }
+  }
+
+  /** All nodes answered when that wait ended, but the system had not recovered. */
+  record NotBack(long nanos, Recovery recovery, Optional<String> limit) implements Failure {
+    @Override
+    public Symptom.Kind kind() {
+      return Symptom.Kind.NOT_BACK;
+    }
+  }
+
+  /**
+   * One of the user's tests or assertions has failed.
+   *
+   * @param quote the line of its output that says why
+   */
+  record OfTest(
+      Symptom.Kind kind,
+      long nanos,
+      Violation violation,
+      Optional<String> quote,
+      Optional<String> limit)
+      implements Failure {
+
+    public Operation test() {
+      return violation.operations().getLast();
+    }
+  }
+}

@@ -1,0 +1,239 @@
+package io.mq.ctl.chaos.words;
+
+import io.mq.ctl.chaos.judge.HistoryVerdict;
+import io.mq.ctl.checker.workload.TestsWorkload;
+import io.mq.ctl.checker.workload.Workloads;
+import io.mq.shared.check.Accounting;
+import io.mq.shared.check.CheckReport;
+import io.mq.shared.check.Sentence;
+import io.mq.shared.check.Verdict;
+import io.mq.shared.check.Violation;
+import io.mq.shared.history.History;
+import io.mq.shared.history.HistoryEvent.FaultEvent;
+import io.mq.shared.history.Operation;
+import io.mq.shared.history.Operation.Outcome;
+import io.mq.shared.json.Json;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The words for what the checker of a workload has found in a history. */
+public final class HistoryText {
+  private static final int MAX_EVIDENCE = Violation.MAX_SHOWN;
+
+  private final HistoryVerdict checked;
+  private final History history;
+  private final CheckReport report;
+
+  public HistoryText(HistoryVerdict checked) {
+    this.checked = checked;
+    history = checked.history();
+    report = checked.report();
+  }
+
+  /** Returns {@code FILE: OK ...}, {@code FILE: VIOLATION ...} or {@code FILE: UNDECIDED ...}. */
+  public String line(Path file) {
+    Verdict verdict = checked.worst().<Verdict>map(Verdict.Violated::new).orElse(report.verdict());
+    return file + ": " + verdict.line() + unknownOutcomes().map(it -> "; " + it).orElse("");
+  }
+
+  /** An OK proves less the more outcomes are unknown. For a test, that only means cancelled. */
+  Optional<String> unknownOutcomes() {
+    boolean matters = report.verdict() instanceof Verdict.Ok && !TestsWorkload.wrote(history);
+    long unknown = matters ? count(Outcome.UNKNOWN) : 0;
+    return unknown == 0
+        ? Optional.empty()
+        : Optional.of(unknown + (unknown == 1 ? " outcome was" : " outcomes were") + " unknown");
+  }
+
+  /** Returns the operations that prove the violation, and the faults that were active then. */
+  public List<String> evidence() {
+    if (checked.worst().isEmpty()) {
+      return testOutput();
+    }
+    Violation violation = checked.worst().get();
+    List<String> lines = new ArrayList<>();
+    violation.cycle().stream()
+        .limit(MAX_EVIDENCE)
+        .map(edge -> edge.sentence().toString())
+        .forEach(lines::add);
+    if (violation.cycle().size() > MAX_EVIDENCE) {
+      lines.add("and more edges, which -o json lists");
+    }
+    List<Operation> shown = Violation.shown(violation.operations(), violation.subHistory());
+    shown.forEach(each -> lines.add(Workloads.describe(history, each)));
+    if (shown.size() < violation.subHistory().size()) {
+      lines.add(tally(violation.subHistory().stream().filter(each -> !shown.contains(each))));
+    }
+    shown.stream()
+        .filter(violation.operations()::contains)
+        .flatMap(operation -> history.faultsDuring(operation).stream())
+        .distinct()
+        .limit(MAX_EVIDENCE)
+        .map(HistoryText::describe)
+        .forEach(lines::add);
+    Set<Violation.Kind> named = new HashSet<>(List.of(violation.kind()));
+    report.violations().stream()
+        .filter(more -> named.add(more.kind()))
+        .forEach(more -> lines.add("also " + more.kind() + ": " + more.explanation()));
+    lines.addAll(testOutput());
+    return lines;
+  }
+
+  /** Returns why the operations of the proof are a violation, and which other kinds were found. */
+  List<Sentence> reasoning() {
+    List<Sentence> lines = new ArrayList<>();
+    Set<Violation.Kind> named = new HashSet<>();
+    checked
+        .worst()
+        .ifPresent(
+            worst -> {
+              named.add(worst.kind());
+              if (!TestsWorkload.wrote(history)) {
+                lines.add(Sentence.of("%s: %s", checked.kindForPeople(worst), worst.sentence()));
+              }
+              worst.cycle().stream().map(Violation.Edge::sentence).forEach(lines::add);
+              List<Operation> shown = Violation.shown(worst.operations(), worst.subHistory());
+              if (shown.size() < worst.subHistory().size()) {
+                lines.add(
+                    Sentence.data(
+                        tally(worst.subHistory().stream().filter(each -> !shown.contains(each)))));
+              }
+            });
+    report.violations().stream()
+        .filter(more -> named.add(more.kind()))
+        .forEach(more -> lines.add(Sentence.of("also %s: %s", more.kind(), more.sentence())));
+    return lines;
+  }
+
+  /** Returns a line such as {@code and more operations, which -o json lists: 40 add (ok)}. */
+  private static String tally(Stream<Operation> operations) {
+    Map<String, Integer> counts = new LinkedHashMap<>();
+    operations.forEach(
+        each ->
+            counts.merge(
+                "%s (%s)".formatted(each.f(), each.outcome().name().toLowerCase(Locale.ROOT)),
+                1,
+                Integer::sum));
+    return counts.entrySet().stream()
+        .map(count -> count.getValue() + " " + count.getKey())
+        .collect(Collectors.joining(", ", "and more operations, which -o json lists: ", ""));
+  }
+
+  /** Returns the output of the user's test that has decided the verdict, if one has. */
+  List<String> testOutput() {
+    return report.details().get(TestsWorkload.OUTPUT) instanceof List<?> lines
+        ? lines.stream().map(line -> "| " + line).toList()
+        : List.of();
+  }
+
+  private static String describe(FaultEvent fault) {
+    return "active fault: "
+        + fault.action()
+        + (fault.node() == null ? "" : " " + fault.node())
+        + (fault.detail() == null ? "" : " (" + fault.detail() + ")")
+        + " from "
+        + Operation.millis(fault.timeNanos());
+  }
+
+  /**
+   * Returns a summary of all messages, or of the operations if there are none. A missing message
+   * may still be in its topic or may have been taken by a get of unknown outcome; it counts as lost
+   * only if neither is possible.
+   */
+  public String counts() {
+    if (report.details().get(TestsWorkload.COUNTS) instanceof Map<?, ?> tests) {
+      return tests.entrySet().stream()
+          .map(count -> count.getValue() + " " + count.getKey())
+          .collect(Collectors.joining(", ", "tests: ", ""));
+    }
+    if (!checked.isOfQueue()) {
+      return "operations done: %d, refused: %d, unknown outcomes: %d"
+          .formatted(count(Outcome.OK), count(Outcome.FAIL), count(Outcome.UNKNOWN));
+    }
+    Accounting counts = report.accounting();
+    return "puts acknowledged: %d, messages received: %d, empty gets: %d, unknown outcomes: %d; missing: %d (provably lost: %d), duplicated: %d, reordered: %d, never put to their topic: %d"
+        .formatted(
+            counts.acknowledgedPuts(),
+            counts.deliveries(),
+            counts.emptyGets(),
+            counts.unknownPuts() + counts.unknownGets(),
+            counts.unaccounted(),
+            counts.lost(),
+            counts.duplicated(),
+            counts.reordered(),
+            counts.phantoms());
+  }
+
+  private long count(Outcome outcome) {
+    return history.operations().stream().filter(o -> o.outcome() == outcome).count();
+  }
+
+  /** Returns everything for programs. The names are stable. */
+  public Map<String, Object> asMap(Path file) {
+    Map<String, Object> map = new LinkedHashMap<>();
+    map.put("file", file.toString());
+    map.put("verdict", report.verdict().name());
+    map.put(
+        "reason", report.verdict().reason() + unknownOutcomes().map(it -> "; " + it).orElse(""));
+    map.put("truncated", history.truncated());
+    map.putAll(findings());
+    return map;
+  }
+
+  /** Returns the fields that the verdict on a run has too. */
+  Map<String, Object> findings() {
+    Map<String, Object> map = new LinkedHashMap<>();
+    List<Violation> violations = new ArrayList<>(report.violations());
+    checked.worst().ifPresent(worst -> Collections.swap(violations, 0, violations.indexOf(worst)));
+    map.put("violations", violations.stream().map(HistoryText::asMap).toList());
+    map.putAll(report.details());
+    if (checked.isOfQueue()) {
+      map.put("accounting", asMap(report.accounting()));
+    }
+    return map;
+  }
+
+  private static Map<String, Object> asMap(Violation violation) {
+    Map<String, Object> map = new LinkedHashMap<>();
+    map.put("kind", violation.kind().name());
+    map.put("topic", violation.topic());
+    map.put("explanation", violation.explanation());
+    map.put("ops", violation.operations().stream().map(Operation::op).toList());
+    map.put("sub_history", violation.subHistory().stream().map(Operation::op).toList());
+    if (!violation.cycle().isEmpty()) {
+      map.put("cycle", violation.cycle().stream().map(HistoryText::asMap).toList());
+    }
+    return map;
+  }
+
+  private static Map<String, Object> asMap(Violation.Edge edge) {
+    return Json.object(
+        "from",
+        edge.from(),
+        "to",
+        edge.to(),
+        "kind",
+        edge.kind(),
+        "sentence",
+        edge.sentence().toString());
+  }
+
+  private static Map<String, Object> asMap(Accounting counts) {
+    Map<String, Object> map = new LinkedHashMap<>();
+    Json.fields(counts)
+        .forEach(
+            (name, value) ->
+                map.put(name.replaceAll("([A-Z])", "_$1").toLowerCase(Locale.ROOT), value));
+    return map;
+  }
+}
