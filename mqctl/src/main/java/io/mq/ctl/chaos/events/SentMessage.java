@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.events;
 
-import io.mq.shared.json.JsonObject;
 import io.mq.shared.json.JsonException;
+import io.mq.shared.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

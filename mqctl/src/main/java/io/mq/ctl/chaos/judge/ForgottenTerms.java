@@ -3,7 +3,6 @@ package io.mq.ctl.chaos.judge;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.FaultSpan;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
-import io.mq.ctl.chaos.words.RaftText;
 import io.mq.shared.check.Sentence;
 import io.mq.shared.check.raft.Contradiction;
 import io.mq.shared.check.raft.RaftRule;

@@ -1,7 +1,6 @@
 package io.mq.ctl.chaos.judge;
 
 import io.mq.ctl.chaos.events.Observation;
-import io.mq.ctl.chaos.words.RaftText;
 import io.mq.shared.check.Sentence;
 import io.mq.shared.check.raft.ElectionSafety;
 import io.mq.shared.check.raft.RaftState;

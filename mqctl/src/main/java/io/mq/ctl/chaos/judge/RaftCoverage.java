@@ -1,6 +1,5 @@
 package io.mq.ctl.chaos.judge;
 
-import io.mq.ctl.chaos.words.RaftText;
 import io.mq.ctl.support.Excerpt;
 import io.mq.shared.check.raft.RaftRule;
 import io.mq.shared.check.raft.RaftState;

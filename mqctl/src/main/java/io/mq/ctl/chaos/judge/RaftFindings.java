@@ -4,7 +4,6 @@ import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Evidence;
 import io.mq.ctl.chaos.events.RaftEvent;
 import io.mq.ctl.chaos.judge.InvariantChecker.Breach;
-import io.mq.ctl.chaos.words.RaftText;
 import io.mq.shared.check.raft.Contradiction;
 import io.mq.shared.check.raft.RaftChecker;
 import io.mq.shared.check.raft.RaftRule;

@@ -75,7 +75,7 @@ public record EvidenceText(RunVerdict verdict, Optional<Story> story, Wording wo
     lines.addAll(serviceErrors());
     for (Contradiction first : verdict.facts().raft().violations().stream().limit(1).toList()) {
       Stream<RaftState> states = Stream.concat(first.others().stream(), Stream.of(first.accused()));
-      lines.addAll(RaftText.table(states.toList(), wording));
+      lines.addAll(new StoryText(wording).table(states.toList()));
     }
     FaultTrail.of(verdict).stream()
         .filter(it -> !isNoted(it))
@@ -124,7 +124,7 @@ public record EvidenceText(RunVerdict verdict, Optional<Story> story, Wording wo
     // The story of a broken rule has the states that matter already.
     if (!facts.raft().lastStates().isEmpty() && facts.raft().violations().isEmpty()) {
       notes.add("The last state that each node reported:");
-      RaftText.table(facts.raft().lastStates(), wording).forEach(row -> notes.add("  " + row));
+      new StoryText(wording).table(facts.raft().lastStates()).forEach(row -> notes.add("  " + row));
     }
     return notes;
   }

@@ -1,18 +1,22 @@
 package io.mq.ctl.chaos.words;
 
 import io.mq.ctl.chaos.events.SentMessage;
+import io.mq.ctl.chaos.judge.RaftText;
 import io.mq.ctl.chaos.judge.Story;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.Workloads;
 import io.mq.ctl.os.disk.PowerLoss;
 import io.mq.ctl.support.Excerpt;
+import io.mq.ctl.support.finding.ResultText;
+import io.mq.shared.check.raft.RaftState;
 import io.mq.shared.history.Operation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The words for a {@link Story}. */
@@ -141,5 +145,24 @@ public record StoryText(Wording wording) {
 
   private static List<String> above(String first, String prefix, List<String> rest) {
     return Stream.concat(Stream.of(first), rest.stream().map(it -> prefix + it)).toList();
+  }
+
+  /** Returns a heading, and a row for each state. Leaves out the fields that none of them has. */
+  public List<String> table(List<RaftState> states) {
+    Map<String, Function<RaftState, String>> columns = new LinkedHashMap<>();
+    columns.put("time", it -> wording.clock(it.nanos()));
+    columns.put("node", it -> wording.name(it.node()));
+    columns.put("role", RaftState::role);
+    columns.put("term", it -> RaftText.number(it.term()));
+    columns.put("vote", it -> it.hasVoted() ? wording.of(RaftText.vote(it)) : RaftText.NONE);
+    columns.put("last entry", RaftText::lastEntry);
+    columns.put("commit", it -> RaftText.number(it.commit()));
+    columns.put("applied", it -> RaftText.number(it.applied()));
+    columns.put("hash", it -> it.hash().orElse(RaftText.NONE));
+    columns.values().removeIf(cell -> states.stream().map(cell).allMatch(RaftText.NONE::equals));
+    List<List<String>> rows = new ArrayList<>(List.of(List.copyOf(columns.keySet())));
+    states.forEach(
+        state -> rows.add(columns.values().stream().map(it -> it.apply(state)).toList()));
+    return ResultText.table(rows);
   }
 }

@@ -164,7 +164,7 @@ public final class Reading {
             ended,
             empty,
             Reach.of(evidence, layout)),
-new SideEvidence(result.folder(), facts, moves).read(outcome.symptom().isPresent()));
+        new SideEvidence(result.folder(), facts, moves).read(outcome.symptom().isPresent()));
   }
 
   /** A server may talk long before it serves, if only to say that it is starting. */
@@ -469,8 +469,10 @@ new SideEvidence(result.folder(), facts, moves).read(outcome.symptom().isPresent
                 isGood ? List.of() : details(commands, true),
                 "",
                 !warnings().isEmpty(),
-new ServiceErrors(facts).lasting(), facts.evidence().all(Cued.Stormed.class), verdict.occasion() == Occasion.Plain.NO_FAULT));
-return new Outcome(kind, words.symptom(), text, reason, run, failures(), backMillis);
+                new ServiceErrors(facts).lasting(),
+                facts.evidence().all(Cued.Stormed.class),
+                verdict.occasion() == Occasion.Plain.NO_FAULT));
+    return new Outcome(kind, words.symptom(), text, reason, run, failures(), backMillis);
   }
 
   private List<String> details(JsonObject commands, boolean isBrief) throws IOException {

@@ -2,9 +2,10 @@ package io.mq.ctl.chaos.words.report;
 
 import io.mq.ctl.chaos.events.RaftEvent;
 import io.mq.ctl.chaos.judge.RaftFindings;
+import io.mq.ctl.chaos.judge.RaftText;
 import io.mq.ctl.chaos.store.RaftEventFile;
 import io.mq.ctl.chaos.store.RunFolder;
-import io.mq.ctl.chaos.words.RaftText;
+import io.mq.ctl.chaos.words.StoryText;
 import io.mq.ctl.chaos.words.Wording;
 import io.mq.shared.check.raft.Contradiction;
 import io.mq.shared.check.raft.RaftRule;
@@ -99,7 +100,7 @@ final class StateTable implements Consumer<RaftEvent> {
     if (states.isEmpty()) {
       return List.of();
     }
-    List<String> lines = new ArrayList<>(RaftText.table(states, wording));
+    List<String> lines = new ArrayList<>(new StoryText(wording).table(states));
     for (int i = 0; i < states.size(); i++) {
       RaftRule rule = marks.get(states.get(i));
       lines.set(i + 1, lines.get(i + 1) + (rule == null ? "" : "  <- " + RaftText.name(rule)));

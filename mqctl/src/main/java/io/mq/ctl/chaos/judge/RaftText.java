@@ -1,20 +1,14 @@
-package io.mq.ctl.chaos.words;
+package io.mq.ctl.chaos.judge;
 
-import io.mq.ctl.support.finding.ResultText;
 import io.mq.shared.check.Sentence;
 import io.mq.shared.check.raft.Contradiction;
 import io.mq.shared.check.raft.RaftRule;
 import io.mq.shared.check.raft.RaftState;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.function.Function;
 
 /** The words for the rules of Raft, and for the states that nodes report. */
 public final class RaftText {
 
-  private static final String NONE = "-";
+  public static final String NONE = "-";
 
   private RaftText() {}
 
@@ -98,12 +92,12 @@ public final class RaftText {
     };
   }
 
-  private static Sentence vote(RaftState state) {
+  public static Sentence vote(RaftState state) {
     return Sentence.node(state.vote().orElseThrow());
   }
 
   /** Returns the line of a story for one of the states of a breach, with the fields that matter. */
-  static Sentence reported(Contradiction breach, RaftState state) {
+  public static Sentence reported(Contradiction breach, RaftState state) {
     Sentence fields =
         switch (breach.rule()) {
           case ELECTION_SAFETY, RISING_TERMS -> Sentence.EMPTY;
@@ -155,30 +149,11 @@ public final class RaftText {
     };
   }
 
-  /** Returns a heading, and a row for each state. Leaves out the fields that none of them has. */
-  public static List<String> table(List<RaftState> states, Wording wording) {
-    Map<String, Function<RaftState, String>> columns = new LinkedHashMap<>();
-    columns.put("time", it -> wording.clock(it.nanos()));
-    columns.put("node", it -> wording.name(it.node()));
-    columns.put("role", RaftState::role);
-    columns.put("term", it -> number(it.term()));
-    columns.put("vote", it -> it.hasVoted() ? wording.of(vote(it)) : NONE);
-    columns.put("last entry", RaftText::lastEntry);
-    columns.put("commit", it -> number(it.commit()));
-    columns.put("applied", it -> number(it.applied()));
-    columns.put("hash", it -> it.hash().orElse(NONE));
-    columns.values().removeIf(cell -> states.stream().map(cell).allMatch(NONE::equals));
-    List<List<String>> rows = new ArrayList<>(List.of(List.copyOf(columns.keySet())));
-    states.forEach(
-        state -> rows.add(columns.values().stream().map(it -> it.apply(state)).toList()));
-    return ResultText.table(rows);
-  }
-
-  private static String lastEntry(RaftState state) {
+  public static String lastEntry(RaftState state) {
     return number(state.lastIndex()) + (state.lastTerm() > 0 ? " of t" + state.lastTerm() : "");
   }
 
-  private static String number(long value) {
+  public static String number(long value) {
     return value == RaftState.UNKNOWN ? NONE : Long.toString(value);
   }
 }
