@@ -20,6 +20,7 @@ import io.mq.ctl.search.judge.Journal;
 import io.mq.ctl.search.judge.Judge;
 import io.mq.ctl.search.judge.Ledger;
 import io.mq.ctl.search.loop.Progress;
+import io.mq.ctl.search.model.Outcome;
 import java.util.Map;
 import java.util.Random;
 import java.util.Scanner;
@@ -225,6 +226,23 @@ class ImportRulesTest {
         .should()
         .dependOnClassesThat()
         .belongToAnyOf(Progress.class, Journal.class, Ledger.class)
+        .check(MAIN);
+  }
+
+  @Test
+  void a_search_is_worded_last() {
+    neverUses(
+        "..search.[model|judge|plan|order|loop|drive|store]", resideInAPackage("..search.words"));
+    neverUses("..search.[words|store]", resideInAPackage("..search.drive"));
+    neverUses("..search.drive", resideInAPackage("..search.store"));
+    // The words of a run are not those of its outcome, once the search has overruled that run.
+    noClasses()
+        .that()
+        .haveNameMatching(".*[.]search[.]words[.](?!OutcomeText).*")
+        .should()
+        .callMethod(Outcome.class, "text")
+        .orShould()
+        .callMethod(Outcome.class, "reason")
         .check(MAIN);
   }
 

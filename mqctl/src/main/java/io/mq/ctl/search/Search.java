@@ -25,6 +25,7 @@ import io.mq.ctl.search.store.SearchFolder;
 import io.mq.ctl.search.words.Narrator;
 import io.mq.ctl.search.words.SearchLog;
 import io.mq.ctl.search.words.SearchResult;
+import io.mq.ctl.search.words.SearchResult.Stop;
 import io.mq.ctl.search.words.TrialKeys;
 import io.mq.ctl.search.words.TrialNames;
 import io.mq.ctl.support.ClusterException;
@@ -139,7 +140,7 @@ public final class Search implements AutoCloseable {
       Loop loop = new Loop(grid.layout(), options, capacity, folder.saved());
       loop.accept(acceptance::accepts);
       Trials trials = new Trials(launcher, choices, grid, options, folder.path(), log.details());
-      Optional<String> stop;
+      Stop stop;
       try (Search search = new Search(loop, trials, capacity.most(), folder, log)) {
         stop = search.work(endNanos, settings.failsFast());
         search.takeStopped();
@@ -162,30 +163,29 @@ public final class Search implements AutoCloseable {
     }
   }
 
-  /** Returns why it has stopped early, unless that is the time. */
-  private Optional<String> work(long endNanos, boolean failsFast) throws IOException {
+  private Stop work(long endNanos, boolean failsFast) throws IOException {
     try {
       narrator.starts(loop.progress().layout());
-      Optional<String> failure = Optional.empty();
-      while (failure.isEmpty()) {
+      while (true) {
         narrator.announce(loop.progress(), failsFast);
         if (failsFast && loop.progress().findings().stream().anyMatch(Suspicion::isProven)) {
-          return Optional.of(SearchResult.FAILED_FAST);
+          return Stop.FAILED_FAST;
         }
         loop.next(millisUntil(endNanos)).forEach(this::begin);
         releaseUnused();
         if (running == 0) {
-          break;
+          return Stop.IN_ORDER;
         }
         if (loop.isOverdue(millisUntil(endNanos))) {
-          return Optional.of("The time has ended, and trials that ran far beyond it were stopped");
+          return Stop.OVERDUE;
         }
         Optional<Worker.Report> report = awaitReportOrRoom(endNanos);
-        failure = report.isPresent() ? take(report.get()) : failure;
+        if (report.isPresent() && !take(report.get())) {
+          return Stop.CLUSTER_FAILED;
+        }
       }
-      return failure;
     } catch (InterruptedException e) {
-      return Optional.of(SearchResult.INTERRUPTED);
+      return Stop.INTERRUPTED;
     }
   }
 
@@ -218,8 +218,8 @@ public final class Search implements AutoCloseable {
             new Trials.Habits(progress.pace(), progress.passesOnce()));
   }
 
-  /** Returns why the search cannot continue, if so. */
-  private Optional<String> take(Worker.Report report) throws IOException, InterruptedException {
+  /** Returns false if the search cannot continue. */
+  private boolean take(Worker.Report report) throws IOException, InterruptedException {
     running--;
     Job job = report.job();
     narrator.ends(job);
@@ -234,13 +234,11 @@ public final class Search implements AutoCloseable {
       case Worker.End.Failed(ClusterException problem) -> {
         Observations.FailedStart start = folder.keep(problem.getMessage(), job.isSupervised());
         if (!loop.notStarted(job, start, report.millis())) {
-          if (loop.progress().pace().isEmpty()) {
-            if (problem.kind() == ClusterException.Kind.USAGE) {
-              throw problem;
-            }
-            narrator.cannotStart(problem.getMessage());
+          if (problem.kind() == ClusterException.Kind.USAGE && loop.progress().pace().isEmpty()) {
+            throw problem;
           }
-          return Optional.of("A cluster failed (" + start.problem() + ")");
+          narrator.cannotStart(problem.getMessage());
+          return false;
         }
         narrator.says("A cluster failed, so the next one gets a simpler setup: " + start.problem());
       }
@@ -252,7 +250,7 @@ public final class Search implements AutoCloseable {
     }
     releaseUnused();
     folder.save(loop.saved());
-    return Optional.empty();
+    return true;
   }
 
   /** Stops the jobs that still run, and keeps what they have seen. */

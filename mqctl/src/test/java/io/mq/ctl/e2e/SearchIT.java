@@ -221,6 +221,15 @@ class SearchIT {
   }
 
   @Test
+  void a_search_whose_first_cluster_never_starts_ends_with_a_verdict() throws Exception {
+    Files.writeString(
+        folder.resolve("cluster.yaml"), REDIS.replace("--bind", "--no-such-option 1 --bind"));
+    writeTest("redis ping");
+
+    assertSays(5, "n1 exited during startup.*Verdict: UNDECIDED", search(""));
+  }
+
+  @Test
   void a_suite_that_outlasts_an_outage_runs_only_twice_before_the_first_one() throws Exception {
     writeTest("sleep 2.5; redis ping");
 

@@ -19,6 +19,7 @@ import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Task;
 import io.mq.ctl.search.model.Topology;
+import io.mq.ctl.search.words.TrialNames;
 import io.mq.ctl.support.finding.Status;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -194,7 +195,8 @@ class ApplicationTest {
     Attempt subject = search.progress().findings().getFirst().subject();
     assertEquals(Status.VIOLATION, search.status());
     assertEquals(
-        "reset before request INSERT on 5432 to n* 16 times", subject.place() + subject.manner());
+        "reset before request INSERT on 5432 to n* 16 times",
+        subject.place() + TrialNames.manner(subject, Integer.MAX_VALUE));
   }
 
   @Test
@@ -298,7 +300,7 @@ class ApplicationTest {
         trials(search)
             .map(ApplicationTest::attempt)
             .filter(it -> it.outage() == Outage.RESTART)
-            .map(it -> it.place() + it.manner())
+            .map(it -> it.place() + TrialNames.manner(it, Integer.MAX_VALUE))
             .collect(Collectors.toSet()));
   }
 

@@ -294,7 +294,7 @@ public final class SimulatedSearch {
 
   public SearchResult result(Path folder) {
     return new SearchResult(
-        folder, progress(), options, acceptance, Optional.of("60s"), Optional.empty());
+        folder, progress(), options, acceptance, Optional.of("60s"), SearchResult.Stop.IN_ORDER);
   }
 
   Status status() {

@@ -14,6 +14,7 @@ import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.Model.Effect;
 import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.Remark;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Task;
 import io.mq.ctl.search.model.Topology;
@@ -261,7 +262,11 @@ class TableTest {
                 Stories.shop(Model.Effect.DAMAGE, (hit, _, _) -> hit.stops()),
                 "db:kill,db:pause",
                 "")
-            .distorting(it -> it.accuses() ? it.with(it.outcome().blocked()) : it)
+            .distorting(
+                it ->
+                    it.accuses()
+                        ? it.with(it.outcome().remarking(Remark.Why.BLOCKED.about("")))
+                        : it)
             .call(Stories.HOURS);
 
     assertEquals(List.of("db", "tests block", "BACK"), Stories.column(search, 0));

@@ -321,7 +321,7 @@ public final class Reading {
         && moves.getLast().outage().status().isPresent()) {
       return outcome(
           Outcome.Kind.IDLE,
-          Outcome.MISFIT,
+          "does not apply",
           names(faults.begun().getLast()) + " got no request in plain HTTP/1 meanwhile.",
           0);
     }

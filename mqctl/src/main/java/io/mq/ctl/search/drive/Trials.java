@@ -18,6 +18,7 @@ import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Pace;
+import io.mq.ctl.search.model.Remark.Why;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Service;
 import io.mq.ctl.search.model.Task;
@@ -196,7 +197,9 @@ public final class Trials {
               .retest(trial(grid.equipment(false), "search", script, habits))
               .blocksItself(failed, times, habits.pace().orElseThrow().usualMillis()));
     }
-    return blocks.getOrDefault(key, false) ? result.with(result.outcome().blocked()) : result;
+    return blocks.getOrDefault(key, false)
+        ? result.with(result.outcome().remarking(Why.BLOCKED.about("")))
+        : result;
   }
 
   private List<String> nodes(Predicate<NodeId> test) {

@@ -6,6 +6,7 @@ import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Pace;
+import io.mq.ctl.search.model.Remark.Why;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Service;
 import io.mq.ctl.search.model.Task;
@@ -261,23 +262,17 @@ public final class Baseline {
   public Optional<Outcome> idle(Service service, Outage outage) {
     boolean needsDisk = outage.needsDisk();
     if (ended.contains(service.node())) {
-      return Optional.of(
-          Outcome.without(Outcome.Kind.IDLE, "done", service.name() + " is a job that has ended."));
+      return Optional.of(Outcome.of(Why.JOB_ENDED.about(service.name())));
     }
     if (outage.status().isPresent()
         && topology.withoutHttp().contains(service.node())
         && !options.selection().names(outage)) {
-      return Optional.of(
-          Outcome.without(
-              Outcome.Kind.IDLE,
-              Outcome.MISFIT,
-              "No service has sent " + service.name() + " a request in plain HTTP/1."));
+      return Optional.of(Outcome.of(Why.NO_HTTP.about(service.name())));
     }
     if (needsDisk && empty.contains(service.node())) {
-      String reason = service.name() + " has written nothing to its volumes.";
-      return Optional.of(Outcome.without(Outcome.Kind.IDLE, "no data", reason));
+      return Optional.of(Outcome.of(Why.NO_DATA.about(service.name())));
     }
-    return supervisorDoubt().filter(_ -> needsDisk && !supervisorProblem.isEmpty());
+    return needsDisk && !supervisorProblem.isEmpty() ? supervisorDoubt() : Optional.empty();
   }
 
   /** Returns true if files cannot be traced, and the user has left out all that would need it. */
@@ -291,17 +286,10 @@ public final class Baseline {
     if (doesWithoutSupervisors()) {
       return Optional.empty();
     }
-    String once =
-        "The system failed in one run without faults, and passed when that was repeated. ";
-    String always =
-        "Disk faults were not tried, because the system failed when mqctl traced its files. ";
-    String advice = " To search without them, add --skip power-loss,disk-fail,disk-full.";
     Optional<Outcome> doubt =
         supervisorProblem.isEmpty()
-            ? badRun.map(it -> it.doubted(once + it.reason()))
-            : Optional.of(
-                Outcome.without(
-                    Outcome.Kind.DOUBT, "unclear", always + supervisorProblem + advice));
+            ? badRun.map(it -> it.remarking(Why.BAD_RUN.about("")))
+            : Optional.of(Outcome.of(Why.NO_SUPERVISOR.about("")).because(supervisorProblem));
     // Accepted entries quote this line for both.
     return doubt.map(it -> it.signed(List.of("unclear: NO_SUPERVISOR")));
   }

@@ -8,7 +8,9 @@ import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Job;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Outcome.Label;
 import io.mq.ctl.search.model.Recipe;
+import io.mq.ctl.search.model.Remark.Why;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Task;
 import java.util.Collections;
@@ -31,7 +33,6 @@ public final class Judge {
     List<Attempt> missedToo(Round round);
   }
 
-  static final String TEST_FAILS = "TEST FAILS";
   private static final long RACE_MILLIS = 120_000;
 
   private final Knowledge known;
@@ -127,7 +128,7 @@ public final class Judge {
             isOpen
                 && wrong.isQuestion(it)
                 && !suspects.contains(it)
-                && !found.containsAll(Oddities.lines(TEST_FAILS, it)));
+                && !found.containsAll(Oddities.lines(Label.TEST_FAILS, it)));
   }
 
   /** Returns the failures that become a finding, although their trial has passed. */
@@ -150,7 +151,7 @@ public final class Judge {
   }
 
   public void supervisorsFailed(String problem) {
-    known.baseline.giveUpSupervisors("The cluster did not start: " + problem);
+    known.baseline.giveUpSupervisors(problem);
   }
 
   /** Gives a point new tries, because it has turned out that they waited in the wrong way. */
@@ -352,10 +353,7 @@ public final class Judge {
     Recipe own = new Recipe(begun, task.script().lingerMillis(), task.script().fragile());
     Outcome outcome = result.outcome();
     if (begun.isEmpty() && !result.accuses()) {
-      outcome =
-          outcome.doubted(
-              "After %s, the system came back, but broke before the next fault: %s"
-                  .formatted(known.layout.place(all.getLast()), outcome.reason()));
+      outcome = outcome.remarking(Why.BROKE_LATER.about(known.layout.place(all.getLast())));
     }
     Suspicion.Sighting sighting =
         new Suspicion.Sighting(
@@ -376,33 +374,27 @@ public final class Judge {
 
   /** The repeats believe the cases that have failed, and so end at the first wrong answer. */
   private Suspicion suspectAnswers(Round round, List<SeenFailure> failures, boolean wasAlone) {
-    Outcome passed = round.result().outcome();
+
     SeenFailure first = failures.getFirst();
-    String clause = first.subject() + " failed without meeting an error: " + first.quoted();
+
     Symptom symptom =
         new Symptom(
             Symptom.Kind.TEST_FAILS,
             first.shape(),
-            TEST_FAILS,
-            clause,
+            Label.TEST_FAILS.key,
+            first.quote(),
             Optional.empty(),
             round.result().tookMillis());
     Outcome outcome =
-        new Outcome(
-                Outcome.Kind.FAILED,
-                Optional.of(symptom),
-                symptom.label(),
-                "In the trial "
-                    + known.layout.place(round.attempts().getLast())
-                    + ", "
-                    + clause
-                    + ".",
-                passed.run(),
-                passed.failures(),
-                0)
+        round
+            .result()
+            .outcome()
+            .remarking(
+                Why.WRONG_ANSWER.about(known.layout.place(round.attempts().getLast()), first))
+            .suspecting(symptom)
             .signed(
                 failures.stream()
-                    .flatMap(it -> Oddities.lines(symptom.label(), it).stream())
+                    .flatMap(it -> Oddities.lines(Label.TEST_FAILS, it).stream())
                     .toList());
     List<String> names = failures.stream().flatMap(it -> it.names().stream()).distinct().toList();
     List<String> others =

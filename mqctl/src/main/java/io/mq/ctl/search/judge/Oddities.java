@@ -6,6 +6,8 @@ import io.mq.ctl.chaos.events.SeenFailure.Absence;
 import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Outcome.Label;
+import io.mq.ctl.search.model.Remark.Why;
 import io.mq.ctl.search.model.Result;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -113,8 +115,8 @@ public final class Oddities {
         Outcome doubt =
             result
                 .outcome()
-                .doubted("In the trial " + place + ", " + it.question())
-                .signed(lines("doubt", it));
+                .remarking(Why.QUESTION.about(place, it))
+                .signed(lines(Label.DOUBT, it));
         add(new Seen(it, Standing.UNEXPLAINED, last.place(), List.of(new Doubt(site, doubt))));
       } else {
         add(new Seen(it, Standing.SHOWN, last.place(), List.of()));
@@ -122,8 +124,10 @@ public final class Oddities {
     }
   }
 
-  static List<String> lines(String label, SeenFailure failure) {
-    return failure.names().stream().map(name -> Outcome.line(label, name, failure.key())).toList();
+  static List<String> lines(Label label, SeenFailure failure) {
+    return failure.names().stream()
+        .map(name -> Outcome.line(label.key, name, failure.key()))
+        .toList();
   }
 
   private void add(Seen seen) {

@@ -6,6 +6,7 @@ import io.mq.ctl.search.judge.Ledger.State;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Remark.Why;
 import io.mq.ctl.search.model.Result;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,20 +83,14 @@ public record Round(List<Attempt> attempts, Result result) {
 
   /** Returns the outcome of an attempt that proves nothing. */
   Outcome doubt(int attempt, Layout layout) {
-    String why =
-        missed(attempt)
-            .filter(_ -> result.isWell())
-            .map(missed -> missed.reason() + ".")
-            .orElse(result.outcome().reason());
-    Outcome doubt =
-        result
-            .outcome()
-            .doubted(
-                layout.place(attempts.get(attempt))
-                    + " proves nothing: "
-                    + why
-                    + (result.isStarved() ? " The machine was too busy to time it." : ""));
+    Why why = result.isStarved() ? Why.STARVED : Why.PROVES_NOTHING;
+    Outcome doubt = result.outcome().remarking(why.about(layout.place(attempts.get(attempt))));
+    if (result.isWell() && missed(attempt).isPresent()) {
+      doubt = doubt.because(missed(attempt).get().reason());
+    }
     // What a busy machine could not time stays a suspicion until another run has settled it.
-    return result.isStarved() ? doubt.suspecting(result.outcome()) : doubt;
+    return result.isStarved()
+        ? result.outcome().symptom().map(doubt::suspecting).orElse(doubt)
+        : doubt;
   }
 }

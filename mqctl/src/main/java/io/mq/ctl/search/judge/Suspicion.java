@@ -89,14 +89,6 @@ public record Suspicion(
     return recipe.steps().getLast();
   }
 
-  /** Returns its sentence. */
-  public String reason() {
-    return outcome.reason()
-        + (proof.isShort() && proof.watchedMillis() > 0
-            ? " The first cluster was still not back after " + proof.watchedMillis() / 1_000 + "s."
-            : "");
-  }
-
   /** Returns true if it has been seen only under a shortened limit, on any cluster. */
   public boolean lacksFullLimit(Options options) {
     return first.limitMillis() > 0

@@ -8,6 +8,7 @@ import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Outcome.Label;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Topology;
 import java.util.List;
@@ -71,14 +72,12 @@ record WrongAnswers(Knowledge known, List<Attempt> attempts, Result result) {
                     it.absence() == Absence.THROUGHOUT
                         && it.sign().isAnswered()
                         && !it.quote().isEmpty())
-            .flatMap(it -> Oddities.lines(Judge.TEST_FAILS, it).stream())
+            .flatMap(it -> Oddities.lines(Label.TEST_FAILS, it).stream())
             .toList();
     // A finding has either such lines, or the signature of a trial that has failed.
     return !lines.isEmpty()
         && Stream.concat(lines.stream(), result.outcome().signature().stream())
-            .anyMatch(
-                line ->
-                    line.startsWith(Judge.TEST_FAILS + ": ") && finding.signature().contains(line));
+            .anyMatch(line -> Label.TEST_FAILS.isOf(line) && finding.signature().contains(line));
   }
 
   private static boolean mayReportOutage(SeenFailure failure) {

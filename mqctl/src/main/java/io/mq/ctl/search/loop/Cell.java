@@ -3,6 +3,7 @@ package io.mq.ctl.search.loop;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Remark;
 import io.mq.ctl.search.model.Service;
 import java.util.Optional;
 
@@ -41,16 +42,6 @@ public record Cell(
     return outcome.kind() == kind;
   }
 
-  /** Returns its few words, with a question mark for a failure that is not confirmed. */
-  public String text() {
-    if (isAccepted) {
-      return outcome.text() + " (accepted)";
-    }
-    return isOdd()
-        ? "test fails?"
-        : outcome.text() + (is(Outcome.Kind.FAILED) && !isViolation() ? "?" : "");
-  }
-
   public boolean hasMetFault() {
     return is(Outcome.Kind.BACK) || is(Outcome.Kind.BLOCKED) || finding.isPresent() || isOdd();
   }
@@ -78,6 +69,6 @@ public record Cell(
 
   /** Returns true if the system came back, but a test has failed although it met no error. */
   public boolean isOdd() {
-    return is(Outcome.Kind.DOUBT) && outcome.signature().getFirst().startsWith("doubt");
+    return outcome.is(Remark.Why.QUESTION);
   }
 }

@@ -17,6 +17,7 @@ import io.mq.ctl.search.model.KnownPoint;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Pace;
+import io.mq.ctl.search.model.Remark.Why;
 import io.mq.ctl.search.model.Service;
 import io.mq.ctl.search.model.Topology;
 import io.mq.ctl.search.order.Forecast;
@@ -292,7 +293,7 @@ public final class Progress {
             .orElse(Outcome.UNTRIED);
     if (outcome.kind() == Outcome.Kind.BACK
         && attempt.nodes().stream().allMatch(topology()::isUnseen)) {
-      outcome = outcome.unseen(service.name());
+      outcome = outcome.remarking(Why.UNSEEN.about(service.name()));
     }
     if (outcome.kind() == Outcome.Kind.BACK) {
       // The system came back, but a cell is no better than its worst trial.

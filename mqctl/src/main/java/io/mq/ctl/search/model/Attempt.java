@@ -120,21 +120,6 @@ public record Attempt(
     return key.endsWith(SECOND) ? firstKey(key.substring(0, key.length() - SECOND.length())) : key;
   }
 
-  /** Returns a suffix for its name, such as " 6 times" or " for 65s"; empty for a first form. */
-  public String manner() {
-    return manner(Integer.MAX_VALUE);
-  }
-
-  /** Returns the same for a run in which it has struck at most so often. */
-  public String manner(int strikes) {
-    Move move = aimed() < 0 ? moves.getLast() : moves.get(aimed());
-    if (move.form() == Move.Form.LONG) {
-      return " for " + Math.ceilDiv(move.forMillis(), 1_000) + "s";
-    }
-    int times = Math.min(move.times(), strikes);
-    return times > 1 ? " " + times + " times" : "";
-  }
-
   /** Returns true if it has an outage after which a node must catch up. */
   public boolean isLong() {
     return share == Share.LONG_OUTAGES || share == Share.SEQUENCES;
@@ -167,9 +152,13 @@ public record Attempt(
     return moves.get(aimed()).aim().orElseThrow();
   }
 
-  /** Returns the outage that it is about; the others only lead there, or check. */
+  /** Returns the move that it is about; the others only lead there, or check. */
+  public Move mainMove() {
+    return aimed() < 0 ? moves.getLast() : moves.get(aimed());
+  }
+
   public Outage outage() {
-    return (aimed() < 0 ? moves.getLast() : moves.get(aimed())).outage();
+    return mainMove().outage();
   }
 
   /** Returns a text such as {@code kill before write log after sync}, as --skip takes it. */

@@ -32,39 +32,27 @@ public record KnownPoint(
 
   /** What brings a point about. */
   public enum Origin {
-    WORK("at work"),
+    WORK,
     /** It has come once, early in the life of a cluster. A fault waits for it only on a new one. */
-    NEW_CLUSTER("on a new cluster"),
-    RECOVERY("after a restart"),
-    LONG_OUTAGE("after a long outage"),
-    FAULT_AT_POINT("after a fault at a point"),
+    NEW_CLUSTER,
+    RECOVERY,
+    LONG_OUTAGE,
+    FAULT_AT_POINT,
     /** A third fault would be needed, so it is not tried. */
-    TWO_FAULTS("after two faults at points"),
+    TWO_FAULTS,
     /** It has come only before a fault can strike, such as a greeting. Nothing waits for it. */
-    FIRST_USE("as the load began");
-
-    public final String words;
-
-    Origin(String words) {
-      this.words = words;
-    }
+    FIRST_USE
   }
 
   /** What a node is doing when it reaches a point. */
   public enum Occasion {
-    WORK("at work"),
+    WORK,
     /** It does not serve yet, after it was stopped gracefully. */
-    STARTING("starting"),
+    STARTING,
     /** The same after a crash. */
-    RECOVERING("recovering"),
+    RECOVERING,
     /** It is back among replicas that have gone on without it. */
-    CATCHING_UP("catching up");
-
-    public final String words;
-
-    Occasion(String words) {
-      this.words = words;
-    }
+    CATCHING_UP;
 
     public boolean isOfStart() {
       return this == STARTING || this == RECOVERING;

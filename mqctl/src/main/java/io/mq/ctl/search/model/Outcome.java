@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.os.point.StableText;
+import io.mq.ctl.search.model.Remark.Why;
 import io.mq.ctl.support.finding.FindingKey;
 import java.util.Collections;
 import java.util.List;
@@ -12,14 +13,16 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * What one run has shown, as the rules of its verdict have put it.
+ * What one run has shown, as the rules of its verdict have put it, and what the search makes of
+ * that.
  *
  * @param symptom present if the run was a violation
- * @param text a few words for the table
- * @param reason one sentence
+ * @param text a few words, as the run has given them
+ * @param reason one sentence of the run; empty if there was none
  * @param run where its evidence is
  * @param failures runs of the tests, or requests, that failed until the system was back
  * @param backMillis from the end of the last fault until the system was back
+ * @param remark present if the search has overruled the run, or needed none
  */
 public record Outcome(
     Kind kind,
@@ -28,20 +31,23 @@ public record Outcome(
     String reason,
     Run run,
     long failures,
-    long backMillis) {
+    long backMillis,
+    Optional<Remark> remark) {
 
-  public static final Outcome UNTRIED =
-      without(Kind.UNTRIED, "not tried", "It has not been tried.");
+  public static final Outcome UNTRIED = of(Why.UNTRIED.about(""));
+  public static final Outcome STOPPED = of(Why.STOPPED.about(""));
 
-  public static final Outcome STOPPED =
-      without(Kind.UNTRIED, "stopped", "Its trial was stopped before its end.");
-
-  /** The text for an answer in HTTP from a service that speaks TLS or another protocol. */
-  public static final String MISFIT = "does not apply";
-
-  private static final String BLOCKED =
-      "The tests block themselves: they also fail like this if one of their runs is cut off and the"
-          + " system is left alone. Let each run clean up what an earlier one has left behind.";
+  /** Creates the outcome of a run. */
+  public Outcome(
+      Kind kind,
+      Optional<Symptom> symptom,
+      String text,
+      String reason,
+      Run run,
+      long failures,
+      long backMillis) {
+    this(kind, symptom, text, reason, run, failures, backMillis, Optional.empty());
+  }
 
   private static final int MAX_LINES = 5_000;
 
@@ -145,27 +151,56 @@ public record Outcome(
             .failures().stream()
                 .allMatch(
                     line ->
-                        own.stream().anyMatch(it -> FindingKey.matches(words(it), words(line))));
+                        own.stream()
+                            .anyMatch(it -> FindingKey.matches(Label.cut(it), Label.cut(line))));
   }
 
-  /** A test that says the same may be a doubt in one trial, and keep failing in another. */
-  private static String words(String line) {
-    return line.replaceFirst("^(NOT BACK|TEST FAILS|wrong answer|doubt):", "");
+  /**
+   * How a test has failed, as the start of a line of a signature. Teams keep such lines in their
+   * repositories, so these never change.
+   */
+  public enum Label {
+    NOT_BACK("NOT BACK"),
+    TEST_FAILS("TEST FAILS"),
+    WRONG_ANSWER("wrong answer"),
+    DOUBT("doubt");
+
+    public final String key;
+
+    Label(String key) {
+      this.key = key;
+    }
+
+    public boolean isOf(String line) {
+      return line.startsWith(key + ":");
+    }
+
+    /** A test that says the same may be a doubt in one trial, and keep failing in another. */
+    private static String cut(String line) {
+      return Stream.of(values())
+          .filter(it -> it.isOf(line))
+          .findFirst()
+          .map(it -> line.substring(it.key.length() + 1))
+          .orElse(line);
+    }
   }
 
   /** A point that a node reached just before or after an outage at no point struck it. */
   public record Lead(Outage outage, String node, String point) {}
 
-  /** Returns the outcome of a cell that has no run. */
-  public static Outcome without(Kind kind, String text, String reason) {
-    return new Outcome(
-        kind,
-        Optional.empty(),
-        text,
-        reason,
-        new Run("", "", List.of(), List.of(), List.of()),
-        0,
-        0);
+  /** Returns an outcome that needs no run, or can have none. */
+  public static Outcome of(Remark remark) {
+    return unclear("").remarking(remark);
+  }
+
+  /** Returns the outcome of a run that has left no evidence but this sentence. */
+  public static Outcome unclear(String reason) {
+    Run none = new Run("", "", List.of(), List.of(), List.of());
+    return new Outcome(Kind.DOUBT, Optional.empty(), "unclear", reason, none, 0, 0);
+  }
+
+  public boolean is(Why why) {
+    return remark.filter(it -> it.why() == why).isPresent();
   }
 
   /** Returns true if it has a symptom of such a kind. */
@@ -202,7 +237,7 @@ public record Outcome(
             run.leads(),
             Optional.of(lines.stream().distinct().sorted().limit(MAX_LINES).toList()),
             run.notes());
-    return new Outcome(kind, symptom, text, reason, signed, failures, backMillis);
+    return new Outcome(kind, symptom, text, reason, signed, failures, backMillis, remark);
   }
 
   /** Returns the same outcome, with the signature of another run of the same finding added. */
@@ -210,25 +245,26 @@ public record Outcome(
     return signed(Stream.concat(signature().stream(), other.signature().stream()).toList());
   }
 
-  /** Returns the same run for a service of which the tests say nothing by passing. */
-  public Outcome unseen(String service) {
-    String why = service + " runs, but mqctl has seen no test reach it, so it may no longer work.";
-    return new Outcome(Kind.IDLE, symptom, "no test", why, run, failures, backMillis);
-  }
-
-  /** Returns the same run, whose tests have turned out to block themselves. */
-  public Outcome blocked() {
+  /** Returns the same run, overruled. It has no symptom then. */
+  public Outcome remarking(Remark other) {
     return new Outcome(
-        Kind.BLOCKED, Optional.empty(), "tests block", BLOCKED, run, failures, backMillis);
+        other.why().kind,
+        Optional.empty(),
+        text,
+        reason,
+        run,
+        failures,
+        backMillis,
+        Optional.of(other));
   }
 
-  /** Returns the same run as one that proves nothing. */
-  public Outcome doubted(String why) {
-    return new Outcome(Kind.DOUBT, Optional.empty(), "unclear", why, run, failures, backMillis);
+  /** Returns the same outcome with another symptom, and the label of that. */
+  public Outcome suspecting(Symptom other) {
+    return new Outcome(kind, Optional.of(other), other.label(), reason, run, failures, 0, remark);
   }
 
-  /** Returns the same doubt, with the symptom of a run. */
-  public Outcome suspecting(Outcome other) {
-    return new Outcome(kind, other.symptom, text, reason, run, failures, backMillis);
+  /** Returns the same outcome with another sentence of its run. */
+  public Outcome because(String other) {
+    return new Outcome(kind, symptom, text, other, run, failures, backMillis, remark);
   }
 }

@@ -103,7 +103,7 @@ public record Result(
   /** Returns the result of a run that has left no evidence. */
   public static Result unclear(String reason) {
     return new Result(
-        Outcome.without(Outcome.Kind.DOUBT, "unclear", reason),
+        Outcome.unclear(reason),
         false,
         false,
         0,

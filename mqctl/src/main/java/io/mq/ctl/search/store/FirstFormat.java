@@ -187,8 +187,9 @@ final class FirstFormat {
     Tally old = changed(result, "outage", outage(result, "fault").name()).as(Tally.class);
     boolean isFinal = old.state().hasStruck() || old.runs() > 1;
     Optional<Outcome> doubt =
-        Optional.of(Outcome.without(Outcome.Kind.DOUBT, "unclear", result.text("reason")))
-            .filter(_ -> old.state() == State.UNCLEAR);
+        old.state() == State.UNCLEAR
+            ? Optional.of(Outcome.unclear(result.text("reason")))
+            : Optional.empty();
     tallies.add(
         new Tally(
             old.attempt(), old.point(), old.outage(), old.state(), old.runs(), isFinal, doubt, 0));

@@ -81,6 +81,15 @@ final class OldSearch {
       }
       all.add(seen.fields());
     }
+    // Only its sentence said that an outcome was such a question.
+    for (Map<String, Object> seen : all) {
+      for (JsonObject doubt : new JsonObject(seen).objects("doubts")) {
+        doubt
+            .object("outcome")
+            .fields()
+            .put("remark", Json.object("why", "QUESTION", "subject", ""));
+      }
+    }
     oddities.fields().put("seen", all);
     oddities.fields().putIfAbsent("asked", Map.of());
   }

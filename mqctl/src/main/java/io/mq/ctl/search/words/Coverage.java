@@ -1,13 +1,13 @@
 package io.mq.ctl.search.words;
 
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.os.point.Points;
 import io.mq.ctl.search.judge.Ledger.State;
 import io.mq.ctl.search.judge.Ledger.Tally;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.KnownPoint;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Remark;
 import io.mq.shared.json.Json;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -71,14 +71,35 @@ final class Coverage {
           nodes,
           name(),
           Long.toString(place.point().count()),
-          place.point().origin().words,
+          word(place.point().origin()),
           standing().words,
           place.tallies().stream()
               .map(it -> it.outage().word() + " " + word(it.state()))
               .distinct()
               .collect(Collectors.joining(", ")),
-          place.point().occasion().words
+          word(place.point().occasion())
               + (folded == 0 ? "" : ", in a loop over " + (folded + 2) + " kinds of files"));
+    }
+
+    private static String word(KnownPoint.Origin origin) {
+      return switch (origin) {
+        case WORK -> "at work";
+        case NEW_CLUSTER -> "on a new cluster";
+        case RECOVERY -> "after a restart";
+        case LONG_OUTAGE -> "after a long outage";
+        case FAULT_AT_POINT -> "after a fault at a point";
+        case TWO_FAULTS -> "after two faults at points";
+        case FIRST_USE -> "as the load began";
+      };
+    }
+
+    private static String word(KnownPoint.Occasion occasion) {
+      return switch (occasion) {
+        case WORK -> "at work";
+        case STARTING -> "starting";
+        case RECOVERING -> "recovering";
+        case CATCHING_UP -> "catching up";
+      };
     }
 
     private static String word(State state) {
@@ -171,12 +192,10 @@ final class Coverage {
 
   /** Returns a doubt if there were too many points to count them all. */
   Optional<Outcome> cutOff() {
-    String reason =
-        "There are more than " + Points.MAX_OF_KIND + " points, so some were not tried.";
-    return Optional.of(
-            Outcome.without(Outcome.Kind.DOUBT, "unclear", reason)
-                .signed(List.of("unclear: TOO_MANY_POINTS")))
-        .filter(_ -> progress.catalog().isCutOff());
+    Outcome doubt =
+        Outcome.of(Remark.Why.TOO_MANY_POINTS.about(""))
+            .signed(List.of("unclear: TOO_MANY_POINTS"));
+    return progress.catalog().isCutOff() ? Optional.of(doubt) : Optional.empty();
   }
 
   /**

@@ -50,7 +50,7 @@ record Left(
         hasPlan
             ? open.stream()
                 .filter(it -> it.isCell() || it.isStorm())
-                .map(it -> it.place() + it.manner())
+                .map(it -> it.place() + TrialNames.manner(it, Integer.MAX_VALUE))
                 .distinct()
                 .toList()
             : progress.cells().stream().map(Cell::name).toList();

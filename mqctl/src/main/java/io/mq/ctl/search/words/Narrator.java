@@ -65,7 +65,7 @@ public final class Narrator {
     log.steps().accept(line);
   }
 
-  /** Shows the whole error of the first cluster, of which the result quotes only a line. */
+  /** Shows the whole error that ends a search, of which the result quotes only a line. */
   public void cannotStart(String error) {
     error.lines().forEach(log.news());
   }
@@ -116,12 +116,10 @@ public final class Narrator {
             .accept(
                 "Confirmed VIOLATION: %s, in the trial %s%s"
                     .formatted(
-                        finding.outcome().text(),
+                        OutcomeText.label(finding.outcome()),
                         finding.subject().place(),
-                        finding
-                            .outcome()
-                            .symptom()
-                            .map(it -> ": " + it.clause() + ".")
+                        OutcomeText.clause(finding.outcome())
+                            .map(it -> ": " + it + ".")
                             .orElse(".")));
         log.news()
             .accept(
@@ -146,7 +144,8 @@ public final class Narrator {
     Round round = new Round(tried, result);
     Outcome outcome = result.outcome();
     String load = progress.layout().hasTests() ? "The tests" : "The workload";
-    String time = " for " + Math.max(1, result.tookMillis() / 1_000) + " s: " + outcome.text();
+    String time =
+        " for " + Math.max(1, result.tookMillis() / 1_000) + " s: " + OutcomeText.label(outcome);
     says(
         switch (job.task()) {
           case Task.Start _ -> throw new IllegalArgumentException("a start has no result");
@@ -209,7 +208,8 @@ public final class Narrator {
           + (outcome.kind() == Outcome.Kind.BACK ? passed : suspected(outcome, progress));
     }
     String question = question(outcome, progress);
-    String text = question.isEmpty() ? text(attempt, outcome, progress) : outcome.text();
+    String text =
+        question.isEmpty() ? text(attempt, outcome, progress) : OutcomeText.label(outcome);
     return pointCount(progress) + name + ": " + text + question;
   }
 
@@ -269,9 +269,9 @@ public final class Narrator {
   private static String suspected(Outcome outcome, Progress progress) {
     if (progress.allFindings().stream()
         .anyMatch(it -> progress.isAccepted(it) && it.outcome().equals(outcome))) {
-      return outcome.text() + " (accepted)";
+      return OutcomeText.label(outcome) + " (accepted)";
     }
-    return outcome.text()
+    return OutcomeText.label(outcome)
         + (outcome.shows(kind -> kind != Symptom.Kind.WRONG_RESULT) ? "? (to be confirmed)" : "");
   }
 }

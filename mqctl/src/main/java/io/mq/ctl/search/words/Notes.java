@@ -93,7 +93,7 @@ final class Notes {
         progress.tallies().stream()
             .flatMap(it -> it.outcome().stream())
             .filter(it -> it.kind() == Outcome.Kind.BACK && it.notes().forgotTerm())
-            .map(Outcome::reason)
+            .map(OutcomeText::reason)
             .findFirst();
     return Stream.of(
             notSeenAgain(progress),
@@ -141,7 +141,7 @@ final class Notes {
                     && cell.is(Outcome.Kind.IDLE)
                     && cell.outcome().failures() > 0)
         .filter(cell -> !progress.unreached().contains(cell.service()))
-        .map(cell -> cell.outcome().reason())
+        .map(cell -> OutcomeText.reason(cell.outcome()))
         .distinct()
         .forEach(notes::add);
     return notes;
@@ -183,7 +183,10 @@ final class Notes {
 
   private static Optional<String> unasked(Progress progress) {
     return progress.unasked().stream()
-        .map(it -> it.attempt() + it.outcome().map(run -> " (" + run.text() + ")").orElse(""))
+        .map(
+            it ->
+                it.attempt()
+                    + it.outcome().map(run -> " (" + OutcomeText.label(run) + ")").orElse(""))
         .reduce((some, more) -> some + ", " + more)
         .map(
             all ->

@@ -33,8 +33,8 @@ public record OutageTable(List<Cell> cells, Layout layout, Optional<Pace> pace, 
       case FAILED -> cell.isViolation() ? "CAPITALS: a violation" : "?: seen, but not confirmed";
       case DOUBT ->
           cell.isOdd() ? "?: seen, but not confirmed" : "unclear: the trial proved nothing";
-      case IDLE, BLOCKED -> cell.text() + ": " + cell.outcome().reason();
-      case UNTRIED -> cell.text() + ": the same command continues";
+      case IDLE, BLOCKED -> OutcomeText.label(cell) + ": " + OutcomeText.reason(cell.outcome());
+      case UNTRIED -> OutcomeText.label(cell) + ": the same command continues";
     };
   }
 
@@ -124,7 +124,7 @@ public record OutageTable(List<Cell> cells, Layout layout, Optional<Pace> pace, 
 
   /** The label alone would suggest that a service is down, although all of them answer. */
   private static String text(Cell cell) {
-    return cell.text()
+    return OutcomeText.label(cell)
         + (cell.outcome().shows(Symptom.Kind.KEEPS_FAILING::equals) && !cell.isAccepted()
             ? " (tests keep failing)"
             : "");

@@ -47,7 +47,7 @@ record ResultJson(Summary summary) {
             "service", cell.service().name(),
             "fault", cell.outage().word(),
             "verdict", cell.is(Outcome.Kind.IDLE) ? "SKIPPED" : entry.status().name(),
-            "result", cell.text(),
+            "result", OutcomeText.label(cell),
             "reason", entry.reason(),
             "same_as", cell.twin().map(Service::name).orElse(null),
             "back_ms", cell.is(Outcome.Kind.BACK) ? cell.outcome().backMillis() : null,
@@ -61,7 +61,7 @@ record ResultJson(Summary summary) {
     Map<String, Object> map =
         Json.object(
             "verdict", entry.status().name(),
-            "result", finding.outcome().text(),
+            "result", OutcomeText.label(finding.outcome()),
             "reason", entry.reason(),
             "shown_by",
                 finding.also().isEmpty() ? List.of(finding.subject().place()) : finding.also());

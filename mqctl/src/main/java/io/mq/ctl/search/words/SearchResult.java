@@ -19,18 +19,35 @@ import java.util.stream.Collectors;
 /** The result of one call of a search, for people, programs and CI servers. */
 public final class SearchResult {
 
-  public static final String INTERRUPTED = "The search was interrupted";
-  public static final String FAILED_FAST = "The search has stopped at its first violation";
+  /** Why a call has ended. */
+  public enum Stop {
+    /** The time or the work has ended. */
+    IN_ORDER("The time has ended; the same command continues"),
+    OVERDUE(
+        "The time has ended, and trials that ran far beyond it were stopped; the same command"
+            + " continues"),
+    INTERRUPTED("The search was interrupted; the same command continues"),
+    CLUSTER_FAILED("A cluster failed; the same command continues"),
+    /** The saved violation would stop an unchanged command again at once. */
+    FAILED_FAST(
+        "The search has stopped at its first violation; the same command continues after a fix, or"
+            + " without --fail-fast");
+
+    private final String ending;
+
+    Stop(String ending) {
+      this.ending = ending;
+    }
+  }
 
   private final Summary summary;
   private final Optional<String> backWithin;
-  private final Optional<String> stop;
+  private final Stop stop;
 
   /**
    * Creates the result of a call.
    *
    * @param backWithin the limit for coming back; a template has none
-   * @param stop why the call has ended, unless the time or the work has
    */
   public SearchResult(
       Path folder,
@@ -38,29 +55,20 @@ public final class SearchResult {
       Options options,
       TrialKeys acceptance,
       Optional<String> backWithin,
-      Optional<String> stop) {
+      Stop stop) {
     this.backWithin = backWithin;
     this.stop = stop;
-    String reason = stop.orElse("The time has ended");
-    // The saved violation would stop an unchanged command again at once.
-    String condition = reason.equals(FAILED_FAST) ? " after a fix, or without --fail-fast" : "";
-    summary =
-        new Summary(
-            folder,
-            progress,
-            options,
-            acceptance,
-            reason + "; the same command continues" + condition);
+    summary = new Summary(folder, progress, options, acceptance, stop.ending);
   }
 
   public boolean wasInterrupted() {
-    return stop.equals(Optional.of(INTERRUPTED));
+    return stop == Stop.INTERRUPTED;
   }
 
   /** Returns true if the time has ended, and nothing at all has gone wrong until then. */
   public boolean isOnlyUnfinished() {
     return !summary.isFinished
-        && stop.isEmpty()
+        && stop == Stop.IN_ORDER
         && summary.pace.isPresent()
         && entries().size() == 1;
   }

@@ -135,7 +135,7 @@ final class Triage {
                 new Finding(
                     code(outcome),
                     status,
-                    outcome.reason(),
+                    OutcomeText.reason(outcome),
                     List.of(),
                     evidence(outcome, outcome.notes().brief(), Optional.empty(), 0),
                     Optional.empty()));
@@ -152,7 +152,7 @@ final class Triage {
       return new Finding(
           code(outcome),
           Status.OK,
-          Words.some(places) + ": " + accepted.get() + " (" + outcome.reason() + ")",
+          Words.some(places) + ": " + accepted.get() + " (" + OutcomeText.reason(outcome) + ")",
           all,
           evidence(outcome, List.of(), first.suspicion(), places.size() - 1),
           accepted);
@@ -177,11 +177,19 @@ final class Triage {
             : Status.UNDECIDED,
         first
             .suspicion()
-            .map(it -> it.reason() + (it.isProven() ? "" : " " + whyOpen(it)))
-            .orElse(outcome.reason()),
+            .map(it -> reason(it) + (it.isProven() ? "" : " " + whyOpen(it)))
+            .orElse(OutcomeText.reason(outcome)),
         all,
         evidence(outcome, brief, first.suspicion(), places.size() - 1),
         accepted);
+  }
+
+  private static String reason(Suspicion finding) {
+    Proof proof = finding.proof();
+    return OutcomeText.reason(finding.outcome())
+        + (proof.isShort() && proof.watchedMillis() > 0
+            ? " The first cluster was still not back after " + proof.watchedMillis() / 1_000 + "s."
+            : "");
   }
 
   private static String code(Outcome outcome) {

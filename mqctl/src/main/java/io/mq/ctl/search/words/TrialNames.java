@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.search.judge.Round;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Layout;
+import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Task;
 import java.util.List;
 import java.util.Set;
@@ -63,8 +64,18 @@ public final class TrialNames {
     return place(attempt, nodes, round.result().faults().timesOfLast(), layout);
   }
 
+  /** Returns a suffix such as " 6 times" or " for 65s", for a run with at most so many strikes. */
+  public static String manner(Attempt attempt, int strikes) {
+    Move move = attempt.mainMove();
+    if (move.form() == Move.Form.LONG) {
+      return " for " + Math.ceilDiv(move.forMillis(), 1_000) + "s";
+    }
+    int times = Math.min(move.times(), strikes);
+    return times > 1 ? " " + times + " times" : "";
+  }
+
   private static String place(Attempt attempt, List<String> nodes, int strikes, Layout layout) {
-    String place = layout.place(attempt) + attempt.manner(strikes);
+    String place = layout.place(attempt) + manner(attempt, strikes);
     if (attempt.aimed() >= 0) {
       return String.join(" or ", nodes.stream().map(it -> layout.service(it).name()).toList())
           + ": "

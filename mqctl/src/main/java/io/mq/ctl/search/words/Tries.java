@@ -34,7 +34,7 @@ record Tries(
       return new Tries(
           proof.tries() + 1, proof.repeats() + 1, proof.repeats(), List.of(), 0, false);
     }
-    String label = finding.outcome().text();
+    String label = OutcomeText.label(finding.outcome());
     Predicate<Journal.Entry> shows = it -> it.isEvidence() && it.failure().equals(label);
     List<Journal.Entry> tries =
         runs.stream().filter(shows.or(it -> it.purpose() != Journal.Purpose.SHORTENING)).toList();

@@ -1,11 +1,13 @@
 package io.mq.ctl.search.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.search.Model;
 import io.mq.ctl.search.judge.Oddities;
 import io.mq.ctl.search.judge.Oddities.Standing;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Remark;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
@@ -40,6 +42,7 @@ class OldSearchTest {
     assertEquals("kill of n1", seen.place());
     Outcome doubt = seen.doubts().getFirst().outcome();
     assertEquals("In the trial kill of n1, the test failed.", doubt.reason());
+    assertTrue(doubt.is(Remark.Why.QUESTION));
     assertEquals(List.of("got 2"), doubt.notes().brief());
   }
 
