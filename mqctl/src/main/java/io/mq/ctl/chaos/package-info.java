@@ -1,6 +1,7 @@
 /**
- * Job: the wing that runs one trial and judges it. {@code launch} starts the system, {@code run}
- * injects faults while clients use it, and {@code verdict} judges what was recorded.
+ * Job: the wing that runs one trial and judges it, in three steps. {@code drive} starts the system,
+ * injects faults and records {@code events}, which {@code store} keeps in a folder. {@code judge}
+ * turns those events into typed findings, and {@code words} turns the findings into text.
  *
  * <p>Import rule: the JDK, {@code shared}, {@code ctl.support} and the wings {@code checker},
  * {@code cluster} and {@code os}; never picocli, JLine or OkHttp.

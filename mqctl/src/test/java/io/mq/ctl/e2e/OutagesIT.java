@@ -298,6 +298,6 @@ class OutagesIT {
             "charges-twice",
             "search --only 'reset before reply POST /orders on 7000 to n*' --confirm 1 --time 2m");
 
-    assertSays(4, "VIOLATION After bank had one connection reset[^\n]*expected 1 charge", run);
+    assertSays(4, "VIOLATION (?=[^\n]*bank had one connection reset)[^\n]*expected 1 charge", run);
   }
 }

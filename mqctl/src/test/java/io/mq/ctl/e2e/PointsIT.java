@@ -80,12 +80,12 @@ class PointsIT {
 
     assertSays(0, "n1 +\\d+ .* kill,reset,pause +reply POST /transfers on", shell(commands.get(0)));
     assertSays(
-        4, "VIOLATION After n1 was killed " + point + ".*add up to 9", shell(commands.get(1)));
+        4, "VIOLATION (?=.*n1 was killed " + point + ").*add up to 9", shell(commands.get(1)));
     String table = Files.readString(folder.resolve("runs/latest/points.tsv"));
     assertTrue(table.contains("\ttried\tkill failed\tat work\n"), table);
     assertEquals(
         1, table.lines().filter(row -> row.contains("rename bob.tmp after sync")).count(), table);
-    assertSays(4, "VIOLATION (After|When) n1 was killed " + point, shell(commands.get(2)));
+    assertSays(4, "VIOLATION After n1 was killed " + point, shell(commands.get(2)));
     assertSays(0, "OK Faults were tried at \\d+ of \\d+ points", shell(commands.get(3)));
     assertEquals(4, commands.size());
   }

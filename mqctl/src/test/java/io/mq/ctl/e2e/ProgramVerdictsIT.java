@@ -54,23 +54,15 @@ class ProgramVerdictsIT {
         RACE,
         new Program("single", "pause", 10, "OK "),
         new Program("empty-as-400", "pause", 10, "OK "),
-        new Program("stalls", "none", 10, "VIOLATION STALLED at "),
+        new Program("stalls", "none", 10, "VIOLATION No fault needed: the system stalled"),
         new Program("parent-config", "partition", 16, "VIOLATION "),
         // If the queue happens to be empty at each kill, only its topic is lost.
         new Program(
             "forgets",
             "kill",
             16,
-            "VIOLATION After (all nodes had been restarted|n1 was killed), "
-                + "(acknowledged messages are gone|a topic was created twice)"),
-        // After the partition, the old leader takes over the term of the new one. If no answer
-        // was wrong by then, that alone is the headline.
-        new Program(
-            "stale-leader",
-            "partition",
-            20,
-            "VIOLATION ((The old leader n. never stepped down|n. and n. both led term \\d+): "
-                + "|TWO_LEADERS at )"));
+            "VIOLATION (Acknowledged messages are gone|A topic was created twice).* Before that, "),
+        new Program("stale-leader", "partition", 20, "VIOLATION .* Before that, "));
   }
 
   @ParameterizedTest

@@ -40,7 +40,10 @@ public record StoryText(Wording wording) {
                   + (it.showsViolation() ? "  <- the violation" : ""));
       case Story.TestEnded it ->
           above(operation(it.test()), "test | ", it.output().stream().map(Excerpt::of).toList());
-      case Story.Exited it -> List.of(wording.exit(it.exit()));
+      case Story.Exited it ->
+          List.of(
+              wording.ended(it.exit())
+                  + (it.exit().isRestarted() ? ", and its restart policy started it again" : ""));
       case Story.LastServed it ->
           List.of(wording.name(it.node()) + " acknowledged a request for the last time");
       case Story.Missing it ->

@@ -114,11 +114,15 @@ public final class Wording {
 
   /** Returns a text such as {@code worker exited with 1 and stayed down}. */
   String exit(Exit exit) {
-    return name(exit.node())
-        + (exit.code() == Exit.UNKNOWN ? " ended by itself" : " exited with " + exit.code())
+    return ended(exit)
         + (exit.isRestarted()
             ? " and was started again by its restart policy"
             : " and stayed down");
+  }
+
+  String ended(Exit exit) {
+    return name(exit.node())
+        + (exit.code() == Exit.UNKNOWN ? " ended by itself" : " exited with " + exit.code());
   }
 
   static String times(long count) {

@@ -66,9 +66,6 @@ final class ChaosGradeCommand extends BaseCommand {
   private static final int MAX_SKIPPED = 10;
   private static final String FINISHED = "finished.jsonl";
   private static final String INPUTS = "inputs";
-  private static final String PASSED = "passed all";
-  private static final String FAILED = "failed ";
-  private static final String UNDECIDED = "not tested enough by ";
   private static final String CSV_HEADER = "program,passed,result,finding,seconds,report";
 
   /** The levels, in the order in which programs climb them. */
@@ -95,6 +92,34 @@ final class ChaosGradeCommand extends BaseCommand {
     @Override
     public String toString() {
       return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /**
+   * How far a program has got.
+   *
+   * @param name in the table, the CSV file and the saved grades, which scripts read
+   */
+  private record Result(Outcome outcome, String name, String words) {
+    static final Result PASSED = new Result(Outcome.OK, "passed all", "passed all levels.");
+    static final Result NO_START = new Result(Outcome.ERROR, "does not run", "does not run");
+
+    static Result failed(Level level) {
+      return new Result(Outcome.VIOLATION, "failed " + level, "failed " + level.words);
+    }
+
+    static Result undecided(Level level) {
+      return new Result(
+          Outcome.UNDECIDED, "not tested enough by " + level, "could not be judged " + level.words);
+    }
+
+    /** Returns the result of a saved grade. */
+    static Result named(String name) {
+      return Stream.of(Level.values())
+          .flatMap(level -> Stream.of(PASSED, failed(level), undecided(level)))
+          .filter(it -> it.name.equals(name))
+          .findFirst()
+          .orElse(NO_START);
     }
   }
 
@@ -270,7 +295,7 @@ final class ChaosGradeCommand extends BaseCommand {
       throws IOException, InterruptedException {
     long startNanos = System.nanoTime();
     int passed = 0;
-    String result = PASSED;
+    Result result = Result.PASSED;
     String finding = "";
     String report = "";
     try {
@@ -283,7 +308,7 @@ final class ChaosGradeCommand extends BaseCommand {
         passed += verdict.status() == Status.OK ? 1 : 0;
         if (verdict.status() != Status.OK) {
           boolean failed = verdict.status() == Status.VIOLATION;
-          result = (failed ? FAILED : UNDECIDED) + level;
+          result = failed ? Result.failed(level) : Result.undecided(level);
           finding = worst.reason();
         }
         // A later level that passes must not replace the report of the finding.
@@ -295,13 +320,13 @@ final class ChaosGradeCommand extends BaseCommand {
         }
       }
     } catch (ClusterException | ConfigException e) {
-      result = "does not run";
+      result = Result.NO_START;
       finding = e.getMessage();
     }
     Map<String, Object> grade = new LinkedHashMap<>();
     grade.put("program", file.toString());
     grade.put("passed", passed + " of " + Level.values().length);
-    grade.put("result", result);
+    grade.put("result", result.name());
     grade.put("finding", finding);
     grade.put("seconds", TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos));
     grade.put("report", report);
@@ -312,7 +337,7 @@ final class ChaosGradeCommand extends BaseCommand {
         LocalFiles.createPrivately(finished);
       }
       Files.writeString(finished, Json.write(grade) + "\n", StandardOpenOption.APPEND);
-      note(file + " " + inWords(result) + (finding.isEmpty() ? "" : ": " + finding));
+      note(file + " " + result.words() + (finding.isEmpty() ? "" : ": " + finding));
     }
     junit.add(asCase(grade));
     return null;
@@ -334,18 +359,6 @@ final class ChaosGradeCommand extends BaseCommand {
         : lines.getFirst() + (lines.size() > 2 ? " [...] " : " ") + lines.getLast().strip();
   }
 
-  /** The short form stays in the table and in the CSV file, which scripts read. */
-  private static String inWords(String result) {
-    for (Level level : Level.values()) {
-      if (result.equals(FAILED + level)) {
-        return "failed " + level.words;
-      } else if (result.equals(UNDECIDED + level)) {
-        return "could not be judged " + level.words;
-      }
-    }
-    return result.equals(PASSED) ? "passed all levels." : result;
-  }
-
   private Case asCase(Map<String, Object> grade) {
     String result = grade.get("result").toString();
     String finding = grade.get("finding").toString();
@@ -356,20 +369,10 @@ final class ChaosGradeCommand extends BaseCommand {
     }
     return new Case(
         grade.get("program").toString(),
-        outcome(result),
+        Result.named(result).outcome(),
         result + (finding.isEmpty() ? "" : ": " + finding),
         details,
         Duration.ofSeconds(((Number) grade.get("seconds")).longValue()));
-  }
-
-  private static Outcome outcome(String result) {
-    if (result.equals(PASSED)) {
-      return Outcome.OK;
-    }
-    if (result.startsWith(FAILED)) {
-      return Outcome.VIOLATION;
-    }
-    return result.startsWith(UNDECIDED) ? Outcome.UNDECIDED : Outcome.ERROR;
   }
 
   Trial trial(Subject.FromFile program, Level level) {

@@ -6,12 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.drive.run.RunResult;
 import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.DiskEvents;
+import io.mq.ctl.chaos.events.FaultInjected;
+import io.mq.ctl.chaos.faults.FaultDetails;
 import io.mq.ctl.chaos.faults.Situation;
+import io.mq.ctl.os.disk.DiskError;
+import io.mq.ctl.os.disk.DiskRecord;
 import io.mq.ctl.support.finding.Finding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -192,5 +198,52 @@ class StoryTest {
             "        It has shown once, in one try, and may depend on timing."),
         evidence.repeat());
     assertEquals("mqctl chaos run -f cluster.yaml", evidence.command());
+  }
+
+  private static DiskEvents.LastCalls calls(
+      long time, String point, String last, Optional<DiskError> error) {
+    return new DiskEvents.LastCalls(
+        time, "n1", new DiskRecord.Trail(0, point, List.of("open log", last), error));
+  }
+
+  @Test
+  void a_full_disk_shows_the_write_that_failed_although_another_fault_followed()
+      throws IOException {
+    run.during(
+            "disk-full",
+            "n1",
+            () ->
+                run.sees(time -> calls(time, "", "write log", Optional.of(DiskError.STAYS_FULL)))
+                    .writes("n1", 1))
+        .during(
+            "kill", "n1", () -> run.sees(time -> calls(time, "", "sync hint", Optional.empty())))
+        .reads("n1", null);
+
+    String screen = screen();
+
+    assertTrue(screen.contains("write log  <- failed"), screen);
+    assertFalse(screen.contains("sync hint"), screen);
+  }
+
+  @Test
+  void a_kill_at_a_point_is_listed_with_the_power_loss_after_it_and_its_calls_wait_for_verbose()
+      throws IOException {
+    RunResult result =
+        run.sees(time -> new FaultInjected(2 * time, FaultDetails.of(""), "write log"))
+            .during(
+                "kill",
+                "n1",
+                () -> run.sees(time -> calls(time, "write log", "write log", Optional.empty())))
+            .writes("n1", 1)
+            .suffers("power-loss", "n1")
+            .reads("n1", null)
+            .end();
+
+    assertEquals(
+        "A read missed an earlier write. Before that, n1 was killed before \"write log\", and then"
+            + " n1 lost power.",
+        result.reason());
+    assertFalse(result.told().toString().contains("open log"), result.told().toString());
+    assertTrue(result.toldInFull().contains("  open log"), result.toldInFull().toString());
   }
 }

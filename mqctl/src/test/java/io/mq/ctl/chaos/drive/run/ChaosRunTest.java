@@ -127,7 +127,8 @@ class ChaosRunTest {
     RunVerdict verdict = run.get().verdict();
 
     assertEquals(
-        "After n1 was killed, n1 logged a line that matches fail_on_log: \"panic: index 7\".",
+        "n1 logged a line that matches fail_on_log: \"panic: index 7\". Before that, n1 was"
+            + " killed.",
         new VerdictText(verdict).reason());
     assertEquals(List.of("BUG_LOGGED"), verdict.kinds());
     assertTrue(system.isUndisturbed());
