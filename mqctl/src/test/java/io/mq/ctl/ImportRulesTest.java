@@ -200,6 +200,20 @@ class ImportRulesTest {
   }
 
   @Test
+  void the_judge_of_the_users_tests_is_pure() {
+    usesOnly(
+        "io.mq.ctl.chaos.judge.tests",
+        resideInAnyPackage("java.lang..", "java.util", "java.util.[function|regex|stream]")
+            .and(not(belongToAnyOf(Thread.class, System.class, Timer.class, Random.class)))
+            .or(
+                resideInAnyPackage(
+                    "io.mq.ctl.chaos.events..",
+                    "io.mq.ctl.checker.workload",
+                    "io.mq.ctl.os.[point|sidecar]",
+                    "io.mq.ctl.support..")));
+  }
+
+  @Test
   void the_checker_of_transactions_is_pure() {
     usesOnly(
         "io.mq.ctl.checker.txn",

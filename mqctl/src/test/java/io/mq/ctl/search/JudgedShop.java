@@ -6,11 +6,11 @@ import static io.mq.ctl.search.shops.Shop.WORKER;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.mq.ctl.chaos.drive.run.RunResult;
-import io.mq.ctl.chaos.drive.tests.Baseline;
 import io.mq.ctl.chaos.drive.tests.LateWork;
 import io.mq.ctl.chaos.events.Cued.FaultBegun;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.judge.RunVerdict;
+import io.mq.ctl.chaos.judge.tests.Baseline;
 import io.mq.ctl.chaos.words.VerdictText;
 import io.mq.ctl.checker.workload.Availability;
 import io.mq.ctl.checker.workload.TestsWorkload;

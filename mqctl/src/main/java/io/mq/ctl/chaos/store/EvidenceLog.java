@@ -33,9 +33,9 @@ public final class EvidenceLog implements Closeable {
   }
 
   /** Saves an observation. */
-  public <T extends Record & Observation> void add(T observation) {
+  public void add(Observation observation) {
     Map<String, Object> line = Json.object(Evidence.TYPE, Evidence.typeOf(observation.getClass()));
-    line.putAll(Json.fields(observation));
+    line.putAll(Json.fields((Record) observation));
     write(line);
   }
 

@@ -42,7 +42,13 @@ public final class TestsWorkload implements Workload {
    */
   public static final String BACK_WITHIN = "back-within";
 
-  /** The option that narrows the tolerance of {@link #BACK_WITHIN} to some cases. */
+  /** The option with a pattern for the output of failures that are no violation. */
+  public static final String TOLERATE = "tolerate";
+
+  /**
+   * The option with a pattern for the names of the cases that fail under any outage. With it, the
+   * others must not fail on an answer, even before the system is back.
+   */
   public static final String FRAGILE = "fragile";
 
   /**

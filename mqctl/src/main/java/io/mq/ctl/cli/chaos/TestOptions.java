@@ -141,11 +141,12 @@ final class TestOptions {
             "--tolerate must be a regular expression; got \"%s\": %s."
                 .formatted(tolerate, e.getDescription()));
       }
-      given.add(new WorkloadPlan.Option(TestPlan.TOLERATE, tolerate));
+      given.add(new WorkloadPlan.Option(TestsWorkload.TOLERATE, tolerate));
     }
     if (fragile != null) {
       try {
-        given.add(new WorkloadPlan.Option(TestPlan.FRAGILE, Pattern.compile(fragile).pattern()));
+        given.add(
+            new WorkloadPlan.Option(TestsWorkload.FRAGILE, Pattern.compile(fragile).pattern()));
       } catch (PatternSyntaxException e) {
         throw ClusterException.usage(
             "--fragile must be a regular expression; got \"%s\": %s."

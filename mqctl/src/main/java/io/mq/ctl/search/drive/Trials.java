@@ -263,7 +263,7 @@ public final class Trials {
       long millis = habits.pace().isPresent() ? limitMillis : AGAIN_MILLIS;
       defaults.add(Option.time(TestsWorkload.ONCE_AFTER, millis));
     }
-    script.fragile().ifPresent(it -> defaults.add(new Option(TestPlan.FRAGILE, pattern(it))));
+    script.fragile().ifPresent(it -> defaults.add(new Option(TestsWorkload.FRAGILE, pattern(it))));
     Optional<Long> limit = choices.backWithinMillis.map(_ -> limitMillis);
     return choices.trial(folder, name, limit, defaults).with(schedule);
   }

@@ -2,13 +2,14 @@ package io.mq.ctl.search.shops;
 
 import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.drive.run.RunResult;
-import io.mq.ctl.chaos.drive.tests.Baseline;
 import io.mq.ctl.chaos.drive.tests.JudgedRuns;
 import io.mq.ctl.chaos.drive.tests.LateWork;
+import io.mq.ctl.chaos.drive.tests.Recovered;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.FaultOutcome;
 import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.judge.tests.Baseline;
 import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.checker.workload.TestEnd;
@@ -158,8 +159,8 @@ public final class ShopTrial {
     return this;
   }
 
-  private JudgedRuns.Recovered recovered(Services services, Fault fault, long limit) {
-    return new JudgedRuns.Recovered() {
+  private Recovered recovered(Services services, Fault fault, long limit) {
+    return new Recovered() {
       @Override
       public KeptRequests.Reply repeat(String node, int request) {
         return reads.get(request).apply(now);
@@ -179,7 +180,7 @@ public final class ShopTrial {
     };
   }
 
-  private void findLostWork(JudgedRuns.Recovered recovered) {
+  private void findLostWork(Recovered recovered) {
     judged
         .findLostWork(recovered)
         .ifPresent(
@@ -204,12 +205,12 @@ public final class ShopTrial {
     // The next run begins as if the report had taken no time, so that all looks meet equal faults.
     now = run.doneMillis() + 100;
 
-    List<io.mq.ctl.chaos.drive.tests.Outage> outages =
+    List<io.mq.ctl.chaos.events.tests.Outage> outages =
         faults.stream()
             .filter(_ -> services.fromMillis() <= run.toMillis())
             .map(
                 fault ->
-                    new io.mq.ctl.chaos.drive.tests.Outage(
+                    new io.mq.ctl.chaos.events.tests.Outage(
                         List.of(fault.victim()),
                         services.fromMillis(),
                         services.toMillis() > run.toMillis() ? Long.MAX_VALUE : services.toMillis(),

@@ -1,6 +1,6 @@
 package io.mq.ctl.chaos.drive.launch;
 
-import io.mq.ctl.chaos.drive.tests.Traffic;
+import io.mq.ctl.chaos.events.tests.Traffic;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.state.NodeRecord;

@@ -1,8 +1,8 @@
 package io.mq.ctl.chaos.drive.launch;
 
-import io.mq.ctl.chaos.drive.tests.Baseline;
 import io.mq.ctl.chaos.drive.tests.TestHost;
-import io.mq.ctl.chaos.drive.tests.Traffic;
+import io.mq.ctl.chaos.events.tests.Traffic;
+import io.mq.ctl.chaos.judge.tests.Baseline;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.Inside;

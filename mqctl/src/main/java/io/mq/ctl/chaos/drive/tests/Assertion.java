@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.drive.tests;
 
+import io.mq.ctl.chaos.events.tests.Printable;
 import io.mq.ctl.checker.workload.TestsWorkload.State;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
@@ -46,12 +47,12 @@ record Assertion(
       return Optional.empty();
     }
     String id = json.text("id", message);
-    String name = OutputTail.name(id);
+    String name = Printable.name(id);
     return Optional.of(
         new Assertion(
             type + " " + name + (name.equals(id) ? "" : " #" + Integer.toHexString(id.hashCode())),
             type,
-            OutputTail.name(message),
+            Printable.name(message),
             isHit ? state(type, json) : State.OPEN,
             location(json),
             details(json.fields().get("details"))));
@@ -77,13 +78,13 @@ record Assertion(
     return json.fields().get("location") instanceof Map<?, ?> at
             && at.get("file") instanceof String file
             && !file.isEmpty()
-        ? OutputTail.name(file + (at.get("begin_line") instanceof Long line ? ":" + line : ""))
+        ? Printable.name(file + (at.get("begin_line") instanceof Long line ? ":" + line : ""))
         : "";
   }
 
   private static String details(Object details) {
     return details == null || details.equals(Map.of())
         ? ""
-        : OutputTail.printable(Json.write(details), MAX_DETAIL_CHARS);
+        : Printable.of(Json.write(details), MAX_DETAIL_CHARS);
   }
 }

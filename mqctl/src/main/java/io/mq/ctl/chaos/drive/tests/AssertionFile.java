@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.drive.tests;
 
+import io.mq.ctl.chaos.events.tests.Printable;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
@@ -136,7 +137,7 @@ final class AssertionFile {
     } catch (JsonException e) {
       // A program that is killed may leave half a line, which matters only if it had failed.
       if (isWhole || line.matches("(?s).*(\"condition\": ?false|nreachable).*")) {
-        listener.unreadable(OutputTail.name(e.getMessage()) + ", in " + OutputTail.name(line));
+        listener.unreadable(Printable.name(e.getMessage()) + ", in " + Printable.name(line));
       }
     }
   }

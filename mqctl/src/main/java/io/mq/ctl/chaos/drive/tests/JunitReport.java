@@ -1,6 +1,9 @@
 package io.mq.ctl.chaos.drive.tests;
 
-import io.mq.ctl.chaos.drive.tests.TestCase.Status;
+import io.mq.ctl.chaos.events.tests.Printable;
+import io.mq.ctl.chaos.events.tests.TestCase;
+import io.mq.ctl.chaos.events.tests.TestCase.Status;
+import io.mq.ctl.chaos.judge.tests.TestResult;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -91,7 +94,7 @@ final class JunitReport {
 
   private static TestCase readCase(XMLStreamReader xml) throws XMLStreamException {
     String group = attribute(xml, "classname");
-    String name = OutputTail.name((group.isEmpty() ? "" : group + ".") + attribute(xml, "name"));
+    String name = Printable.name((group.isEmpty() ? "" : group + ".") + attribute(xml, "name"));
     TestCase found = TestCase.of(name, Status.PASSED);
     boolean isTodo = false;
     while (xml.next() != XMLStreamConstants.END_ELEMENT) {

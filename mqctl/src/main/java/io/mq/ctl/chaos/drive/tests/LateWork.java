@@ -1,6 +1,8 @@
 package io.mq.ctl.chaos.drive.tests;
 
-import io.mq.ctl.chaos.drive.tests.HttpAnswers.Step;
+import io.mq.ctl.chaos.judge.tests.HttpAnswers;
+import io.mq.ctl.chaos.judge.tests.HttpAnswers.Step;
+import io.mq.ctl.chaos.judge.tests.Suspect;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -19,26 +21,16 @@ public final class LateWork {
   /** Further failures are asked about in every trial that shows them. */
   private static final int MAX_LASTING = 1_000;
 
-  /**
-   * A run of the tests that has failed without meeting an error.
-   *
-   * @param failures its cases and their messages, without times and ids
-   * @param reads the last answer to each of its GET requests since the fault
-   * @param afterSleep those that it has sent after a sleep
-   */
-  record Suspect(
-      List<String> failures, HttpAnswers http, List<Step> reads, List<Step> afterSleep) {}
-
   /** Runs the tests without a fault, and returns their answers if they pass. */
   interface Control {
     Optional<HttpAnswers> pass() throws InterruptedException;
   }
 
   /** The failures whose answers have stayed the same, so that their repeats need not wait again. */
-  private final Set<List<String>> lasting = ConcurrentHashMap.newKeySet();
+  private final Set<List<List<String>>> lasting = ConcurrentHashMap.newKeySet();
 
   /** Returns true if the run may only have been too early. */
-  boolean mayExplain(Suspect run, LostWork.Recovered system, Control control, Consumer<String> log)
+  boolean mayExplain(Suspect run, Recovered system, Control control, Consumer<String> log)
       throws InterruptedException {
     if (run.reads().isEmpty() || lasting.contains(run.failures())) {
       return false;
@@ -58,12 +50,12 @@ public final class LateWork {
    * An answer also changes if it has a timestamp, or if the tests clean up. But then the answer to
    * the same request of a run that passes changes too.
    */
-  private static boolean changesByItself(Suspect run, LostWork.Recovered system, Control control)
+  private static boolean changesByItself(Suspect run, Recovered system, Control control)
       throws InterruptedException {
     List<Step> open = new ArrayList<>(run.reads());
     Optional<HttpAnswers> pass = Optional.empty();
     do {
-      List<Step> changed = open.stream().filter(it -> LostWork.hasChanged(it, system)).toList();
+      List<Step> changed = open.stream().filter(system::hasChanged).toList();
       // A test that sleeps expects work to take time, so any change is reason enough to doubt it.
       if (!Collections.disjoint(changed, run.afterSleep())) {
         return true;
@@ -78,7 +70,7 @@ public final class LateWork {
         HttpAnswers newer = pass.get();
         if (changed.stream()
             .flatMap(it -> run.http().counterpart(it, newer).stream())
-            .anyMatch(it -> LostWork.isSame(it, system))) {
+            .anyMatch(system::isSame)) {
           return true;
         }
         // Where all runs read the same URL, the control itself may have changed the answer.

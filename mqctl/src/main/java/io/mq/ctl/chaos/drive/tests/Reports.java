@@ -1,5 +1,7 @@
 package io.mq.ctl.chaos.drive.tests;
 
+import io.mq.ctl.chaos.events.tests.Printable;
+import io.mq.ctl.chaos.events.tests.TestCase;
 import io.mq.shared.text.UserText;
 import java.io.BufferedReader;
 import java.io.File;
@@ -21,7 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds the reports that one run of a command has written. Thread-safe. */
-final class Reports {
+public final class Reports {
 
   /** The variable with a folder for reports that belongs to one run of a command. */
   static final String FOLDER = "MQ_TEST_REPORTS";
@@ -40,7 +42,7 @@ final class Reports {
 
   private volatile boolean areInDirectory;
 
-  Reports(Path directory) {
+  public Reports(Path directory) {
     this.directory = directory;
   }
 
@@ -72,7 +74,7 @@ final class Reports {
    *
    * @param wasAlone whether no other command can have written to the working directory
    */
-  List<TestCase> read(
+  public List<TestCase> read(
       List<String> command, Path folder, long startMillis, boolean wasAlone, List<String> output) {
     List<TestCase> cases = read(search(List.of(folder), 0), startMillis);
     if (cases.isEmpty() && wasAlone) {
@@ -141,7 +143,7 @@ final class Reports {
 
   private static List<TestCase> tap(Path file) {
     try (BufferedReader in = open(file)) {
-      return TapReport.read(in.lines().map(OutputTail::line).toList());
+      return TapReport.read(in.lines().map(Printable::line).toList());
     } catch (IOException | UncheckedIOException e) {
       return List.of();
     }

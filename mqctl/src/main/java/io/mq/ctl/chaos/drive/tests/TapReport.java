@@ -1,6 +1,8 @@
 package io.mq.ctl.chaos.drive.tests;
 
-import io.mq.ctl.chaos.drive.tests.TestCase.Status;
+import io.mq.ctl.chaos.events.tests.Printable;
+import io.mq.ctl.chaos.events.tests.TestCase;
+import io.mq.ctl.chaos.events.tests.TestCase.Status;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Reads the Test Anything Protocol. */
-final class TapReport {
+public final class TapReport {
 
   private static final Pattern PLAN = Pattern.compile("1\\.\\.([0-9]+)( +#.*)?");
   private static final Pattern RESULT =
@@ -29,7 +31,7 @@ final class TapReport {
   private TapReport() {}
 
   /** Returns the cases in some lines; none unless they have a plan, or give up before it. */
-  static List<TestCase> read(List<String> lines) {
+  public static List<TestCase> read(List<String> lines) {
     if (lines.stream().noneMatch(PLAN.asMatchPredicate().or(BAIL_OUT.asMatchPredicate()))) {
       return List.of();
     }
@@ -100,7 +102,7 @@ final class TapReport {
             result.group(4), "test " + Objects.requireNonNullElse(result.group(3), ""));
     if (result.group(2) == null || result.group(5) != null) {
       return TestCase.of(
-          OutputTail.name(name), result.group(5) == null ? Status.PASSED : Status.SKIPPED);
+          Printable.name(name), result.group(5) == null ? Status.PASSED : Status.SKIPPED);
     }
     Map<String, String> fields = new HashMap<>();
     for (int i = 0; i < details.size(); i++) {
@@ -111,7 +113,7 @@ final class TapReport {
       }
     }
     return new TestCase(
-        OutputTail.name(name),
+        Printable.name(name),
         Status.ofFailure(fields.getOrDefault("code", ""), fields.getOrDefault("name", "")),
         fields.getOrDefault("error", fields.getOrDefault("message", "")),
         details,

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.drive.tests;
 
+import io.mq.ctl.chaos.events.tests.Printable;
 import io.mq.ctl.support.ClusterException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -73,7 +74,7 @@ record Template(
   /** Returns the template of a single command, which runs before, during and after the faults. */
   static Template of(List<String> words) {
     Command command =
-        new Command(Kind.PARALLEL_DRIVER, OutputTail.name(String.join(" ", words)), words);
+        new Command(Kind.PARALLEL_DRIVER, Printable.name(String.join(" ", words)), words);
     return new Template(
         Optional.of(command), List.of(command), List.of(), Optional.of(command), List.of());
   }
@@ -135,11 +136,11 @@ record Template(
       if (!entry.startsWith("x")) {
         throw ClusterException.usage(
             "--tests: %s in %s is not executable; use chmod +x, or rename it."
-                .formatted(OutputTail.name(path), folder));
+                .formatted(Printable.name(path), folder));
       }
       templates
           .computeIfAbsent(path.substring(0, file), _ -> new ArrayList<>())
-          .add(new Command(kind.get(), OutputTail.name(path), List.of(program)));
+          .add(new Command(kind.get(), Printable.name(path), List.of(program)));
     }
     return templates;
   }

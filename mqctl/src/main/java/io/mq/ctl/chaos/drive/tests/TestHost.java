@@ -1,5 +1,7 @@
 package io.mq.ctl.chaos.drive.tests;
 
+import io.mq.ctl.chaos.events.tests.Traffic;
+import io.mq.ctl.chaos.judge.tests.Baseline;
 import io.mq.ctl.cluster.state.AssertionFolder;
 import io.mq.ctl.os.sidecar.KeptRequests;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.mq.ctl.chaos.drive.tests;
 
-import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
@@ -23,15 +22,6 @@ public record TestPlan(List<String> command, Optional<String> template, Path dir
   public static final String TIMEOUT = "test-timeout";
 
   public static final String DEFAULT_TIMEOUT = "2m";
-
-  /** The option with a pattern for the output of failures that are no violation. */
-  public static final String TOLERATE = "tolerate";
-
-  /**
-   * The option with a pattern for the names of the cases that fail under any outage. With it, the
-   * others must not fail on an answer, even before the system is back.
-   */
-  public static final String FRAGILE = TestsWorkload.FRAGILE;
 
   /** The option with the time to wait for a node to report {@code setup_complete}. */
   public static final String AWAIT_SETUP = "await-setup";

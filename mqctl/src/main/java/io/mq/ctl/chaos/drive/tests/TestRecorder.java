@@ -2,6 +2,8 @@ package io.mq.ctl.chaos.drive.tests;
 
 import io.mq.ctl.chaos.drive.load.RunClock;
 import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.judge.tests.TestResult;
+import io.mq.ctl.chaos.words.TestText;
 import io.mq.ctl.checker.workload.Call;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
@@ -58,6 +60,7 @@ final class TestRecorder {
 
   synchronized void end(Begun test, TestResult result) {
     TestEnd end = result.end();
+    String detail = TestText.of(result.detail());
     counts.merge(end, 1, Integer::sum);
     boolean isEvidence = withFailedAssertion.contains(test.op());
     boolean keepsOutput =
@@ -69,20 +72,8 @@ final class TestRecorder {
       case PASSED ->
           history.ok(
               clock.nanos(), test.op(), isEvidence ? String.join("\n", tail) : null, null, 0);
-      case CANCELLED ->
-          history.info(clock.nanos(), test.op(), null, 0, end.error(result.detail(), tail));
-      case FAILED,
-          LOST,
-          TOLERATED,
-          UNREACHABLE,
-          UNCLEAR,
-          UNCONFIRMED,
-          IDLE,
-          REJECTED,
-          SKIPPED,
-          HUNG,
-          UNSTARTABLE ->
-          history.fail(clock.nanos(), test.op(), null, 0, end.error(result.detail(), tail));
+      case CANCELLED -> history.info(clock.nanos(), test.op(), null, 0, end.error(detail, tail));
+      default -> history.fail(clock.nanos(), test.op(), null, 0, end.error(detail, tail));
     }
     if (keepsOutput && !result.quote().message().isEmpty()) {
       quotes.add(
@@ -93,12 +84,7 @@ final class TestRecorder {
       log.append(
           "=== %s ran %s from %d ms to %d ms, %s: %s\n"
               .formatted(
-                  test.client(),
-                  test.name(),
-                  test.millis(),
-                  clock.millis(),
-                  end.word(),
-                  result.detail()));
+                  test.client(), test.name(), test.millis(), clock.millis(), end.word(), detail));
       result.output().forEach(line -> log.append(line).append('\n'));
     }
   }

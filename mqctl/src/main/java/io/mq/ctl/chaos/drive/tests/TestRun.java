@@ -4,6 +4,10 @@ import io.mq.ctl.chaos.drive.load.RunClock;
 import io.mq.ctl.chaos.drive.load.WorkloadPlan;
 import io.mq.ctl.chaos.drive.tests.Template.Command;
 import io.mq.ctl.chaos.drive.tests.Template.Kind;
+import io.mq.ctl.chaos.events.tests.Outage;
+import io.mq.ctl.chaos.judge.tests.Detail;
+import io.mq.ctl.chaos.judge.tests.Suspect;
+import io.mq.ctl.chaos.judge.tests.TestResult;
 import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.checker.workload.Availability;
 import io.mq.ctl.checker.workload.TestEnd;
@@ -64,7 +68,7 @@ public final class TestRun implements AutoCloseable {
   /** Whether any failure may be that of an outage; see {@link TestsWorkload#BACK_WITHIN}. */
   private final boolean awaitsReturn;
 
-  /** Whether a failure on an answer counts all the same; see {@link TestPlan#FRAGILE}. */
+  /** Whether a failure on an answer counts all the same; see {@link TestsWorkload#FRAGILE}. */
   private final boolean isTrusted;
 
   /** See {@link TestsWorkload#ONCE_AFTER}. */
@@ -102,7 +106,7 @@ public final class TestRun implements AutoCloseable {
     this.recorder = new TestRecorder(history, clock);
     this.runner = new TestRunner(plan, options, host, recorder, seed);
     this.awaitsReturn = options.containsKey(TestsWorkload.BACK_WITHIN);
-    this.isTrusted = options.containsKey(TestPlan.FRAGILE);
+    this.isTrusted = options.containsKey(TestsWorkload.FRAGILE);
     this.onceAfterMillis =
         Optional.ofNullable(options.get(TestsWorkload.ONCE_AFTER))
             .map(time -> TestRunner.millis(TestsWorkload.ONCE_AFTER, time));
@@ -185,7 +189,7 @@ public final class TestRun implements AutoCloseable {
         if (!goesOn && phase == Phase.AFTER) {
           recorder.end(
               recorder.begin("c1", command.name(), phase),
-              new TestResult(TestEnd.CANCELLED, "the run ended before its limit", List.of()));
+              new TestResult(TestEnd.CANCELLED, Detail.Plain.RUN_ENDED, List.of()));
         }
       }
       if (!goesOn) {
@@ -377,28 +381,27 @@ public final class TestRun implements AutoCloseable {
   /** After {@link #finish}: asks whether a trusted test that has failed was only too early. */
   public void findLateWork(LateWork lateWork, long patienceMillis, Consumer<String> log)
       throws InterruptedException {
-    if (isTrusted && recorder.has(TestEnd.FAILED)) {
-      long endMillis = clock.millis() + patienceMillis;
-      runner.judge.findLateWork(
-          lateWork,
-          recovered(() -> clock.millis() < endMillis, patienceMillis),
-          () -> runner.runAside(template.last().orElseThrow()),
-          log);
+    Optional<Suspect> suspect = runner.judge.suspect();
+    long endMillis = clock.millis() + patienceMillis;
+    Recovered system = recovered(() -> clock.millis() < endMillis, patienceMillis);
+    LateWork.Control control = () -> runner.runAside(template.last().orElseThrow());
+    if (isTrusted
+        && recorder.has(TestEnd.FAILED)
+        && suspect.isPresent()
+        && lateWork.mayExplain(suspect.get(), system, control, log)) {
+      runner.judge.sawLateWork();
     }
   }
 
   private void findLostWork(Command command, long endMillis, long patienceMillis)
       throws InterruptedException {
-    LostWork.Recovered system =
-        recovered(() -> clock.millis() < endMillis && !hasFailed(), patienceMillis);
-    runner
-        .judge
-        .findLostWork(command.name(), system)
+    recovered(() -> clock.millis() < endMillis && !hasFailed(), patienceMillis)
+        .findLostWork(runner.judge, command.name())
         .ifPresent(lost -> recorder.end(recorder.begin("c1", command.name(), Phase.AFTER), lost));
   }
 
-  private LostWork.Recovered recovered(BooleanSupplier hasTime, long patienceMillis) {
-    return new LostWork.Recovered() {
+  private Recovered recovered(BooleanSupplier hasTime, long patienceMillis) {
+    return new Recovered() {
       @Override
       public KeptRequests.Reply repeat(String node, int request) {
         return runner.host.repeat(node, request);

@@ -4,10 +4,20 @@ import io.mq.ctl.chaos.drive.load.RunClock;
 import io.mq.ctl.chaos.drive.tests.Template.Command;
 import io.mq.ctl.chaos.drive.tests.TestRecorder.Begun;
 import io.mq.ctl.chaos.events.Course;
-import io.mq.ctl.chaos.events.SeenFailure.Absence;
 import io.mq.ctl.chaos.events.SeenFailure.Sign;
+import io.mq.ctl.chaos.events.tests.CommandRun;
+import io.mq.ctl.chaos.events.tests.Outage;
+import io.mq.ctl.chaos.events.tests.Printable;
+import io.mq.ctl.chaos.events.tests.TestCase;
+import io.mq.ctl.chaos.events.tests.Traffic;
+import io.mq.ctl.chaos.judge.tests.CommandJudge;
+import io.mq.ctl.chaos.judge.tests.Detail;
+import io.mq.ctl.chaos.judge.tests.HttpAnswers;
+import io.mq.ctl.chaos.judge.tests.TestResult;
 import io.mq.ctl.chaos.store.EvidenceLog;
+import io.mq.ctl.chaos.words.TestText;
 import io.mq.ctl.checker.workload.TestEnd;
+import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.cluster.state.AssertionFolder;
@@ -48,7 +58,7 @@ final class TestRunner implements AutoCloseable {
   private final Set<TestProcess> running = ConcurrentHashMap.newKeySet();
   private final Reports reports;
 
-  private final Map<String, String> withoutCaches = ResultCache.variables(System.getenv());
+  private final Map<String, String> withoutCaches = GoFlags.variables(System.getenv());
   private final long earlierFailures = IN_DIRECTORY.failures();
   private volatile boolean hasSeenStrayFailure;
 
@@ -91,7 +101,7 @@ final class TestRunner implements AutoCloseable {
     if (reports.areInDirectory()) {
       log.add(new Course.SharedReports(nanos));
     }
-    judge.report(nanos, log);
+    judge.observations(nanos).forEach(log::add);
     recorder.quotes().forEach(log::add);
   }
 
@@ -206,7 +216,8 @@ final class TestRunner implements AutoCloseable {
         fromMillis = System.currentTimeMillis();
         process = start(command.words(), variables);
       } catch (IOException | ClusterException e) {
-        return new TestResult(TestEnd.UNSTARTABLE, OutputTail.name(e.getMessage()), List.of());
+        return new TestResult(
+            TestEnd.UNSTARTABLE, new Detail.NotStarted(Printable.name(e.getMessage())), List.of());
       }
       OptionalInt code;
       running.add(process);
@@ -214,7 +225,7 @@ final class TestRunner implements AutoCloseable {
         code = process.await(timeoutMillis);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        return new TestResult(TestEnd.CANCELLED, "killed", process.output().lines());
+        return new TestResult(TestEnd.CANCELLED, Detail.Plain.KILLED, process.output().lines());
       } finally {
         running.remove(process);
       }
@@ -232,11 +243,14 @@ final class TestRunner implements AutoCloseable {
           reports.read(command.words(), folder.path(), fromMillis, wasAlone, output);
       if (code.getAsInt() != 0) {
         IN_DIRECTORY.noteFailure();
-      } else if (cases.isEmpty() && !wasAlone && hasFailedReport(command, fromMillis)) {
+      } else if (cases.isEmpty()
+          && !wasAlone
+          && judge.hasFailedCase(
+              command.name(), reports.inDirectory(command.words(), fromMillis))) {
         hasSeenStrayFailure = true;
       }
-      TestResult.Ended ended =
-          new TestResult.Ended(
+      CommandRun ended =
+          new CommandRun(
               code.getAsInt(),
               output,
               cases,
@@ -244,24 +258,23 @@ final class TestRunner implements AutoCloseable {
               outages.get(),
               fromMillis,
               System.currentTimeMillis());
-      return judge.judge(command.name(), phase, ended, process.output().isCut(), wasAlone);
+      boolean isCut = process.output().isCut() && TapReport.lacksFirstResult(output);
+      TestResult result = judge.judge(command.name(), phase, ended, isCut, wasAlone);
+      if (result.detail() == Detail.Plain.REPORT_CUT) {
+        judge.list(
+            phase == Phase.BEFORE ? Sign.BEFORE_FAULTS : Sign.CUT_OFF,
+            TestText.of(result.detail()));
+      }
+      return result;
     }
-  }
-
-  private boolean hasFailedReport(Command command, long fromMillis) {
-    return Reruns.fold(
-            reports.inDirectory(command.words(), fromMillis), judge.baseline(command.name()))
-        .stream()
-        .anyMatch(each -> each.hasFailed() && !each.passedLater());
   }
 
   /** A test that has stopped asking does not wait for the system, so its end says nothing of it. */
   private TestResult hung(Command command, Phase phase, Traffic traffic, List<String> output) {
-    String detail = "killed after " + timeout;
-    judge.sights.add(
-        new TestResult.Failure("", Quote.of(detail), Sign.HUNG, Absence.NONE, false, false));
+    Detail detail = new Detail.TimedOut(timeout);
+    judge.list(Sign.HUNG, TestText.of(detail));
     if (phase != Phase.DURING
-        || !judge.leniency.allowsOutages()
+        || !options.containsKey(TestsWorkload.BACK_WITHIN)
         || !traffic.hasFallenSilent(outages.get(), System.currentTimeMillis())) {
       return new TestResult(TestEnd.HUNG, detail, output);
     }

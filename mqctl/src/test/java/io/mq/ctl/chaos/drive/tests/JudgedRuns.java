@@ -2,6 +2,14 @@ package io.mq.ctl.chaos.drive.tests;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.mq.ctl.chaos.events.tests.CommandRun;
+import io.mq.ctl.chaos.events.tests.Outage;
+import io.mq.ctl.chaos.events.tests.TestCase;
+import io.mq.ctl.chaos.events.tests.Traffic;
+import io.mq.ctl.chaos.judge.tests.Baseline;
+import io.mq.ctl.chaos.judge.tests.CommandJudge;
+import io.mq.ctl.chaos.judge.tests.Suspect;
+import io.mq.ctl.chaos.judge.tests.TestResult;
 import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
@@ -19,9 +27,6 @@ import javax.xml.stream.XMLStreamException;
 /** Does for the run of a generated test what {@link TestRunner} does for a process. */
 public final class JudgedRuns {
 
-  /** The shop after its recovery. */
-  public interface Recovered extends LostWork.Recovered {}
-
   private final CommandJudge judge;
   private final Map<String, String> options;
   private final Map<String, Baseline> baselines;
@@ -34,8 +39,8 @@ public final class JudgedRuns {
 
   public TestEnd judge(SuiteRun run, Phase phase, List<Outage> outages) {
     ContactLog.Report report = run.contacts();
-    TestResult.Ended ended =
-        new TestResult.Ended(
+    CommandRun ended =
+        new CommandRun(
             run.exitCode(),
             run.output,
             run.report().map(xml -> cases(xml, run)).orElse(List.of()),
@@ -57,7 +62,7 @@ public final class JudgedRuns {
   /** Returns the output of the run whose work is lost. */
   public Optional<List<String>> findLostWork(Recovered shop) {
     try {
-      return judge.findLostWork("test", shop).map(TestResult::output);
+      return shop.findLostWork(judge, "test").map(TestResult::output);
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }
@@ -71,16 +76,20 @@ public final class JudgedRuns {
           var _ = aside.judge(tests.get(), Phase.AFTER, List.of());
           return aside.judge.latestPass("test");
         };
-    assertDoesNotThrow(() -> judge.findLateWork(lateWork, shop, control, _ -> {}));
+    Optional<Suspect> suspect = judge.suspect();
+    if (suspect.isPresent()
+        && assertDoesNotThrow(() -> lateWork.mayExplain(suspect.get(), shop, control, _ -> {}))) {
+      judge.sawLateWork();
+    }
   }
 
   public void report(long nanos, EvidenceLog log) {
-    judge.report(nanos, log);
+    judge.observations(nanos).forEach(log::add);
   }
 
   /** Returns a system whose tests pass, and whose limit has just ended. */
-  static LostWork.Recovered answering(IntFunction<KeptRequests.Reply> answers) {
-    return new LostWork.Recovered() {
+  public static Recovered answering(IntFunction<KeptRequests.Reply> answers) {
+    return new Recovered() {
       @Override
       public KeptRequests.Reply repeat(String node, int request) {
         return answers.apply(request);

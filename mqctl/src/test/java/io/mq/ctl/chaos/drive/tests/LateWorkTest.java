@@ -4,11 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.events.tests.CommandRun;
+import io.mq.ctl.chaos.events.tests.Outage;
+import io.mq.ctl.chaos.events.tests.Traffic;
+import io.mq.ctl.chaos.judge.tests.Baseline;
+import io.mq.ctl.chaos.judge.tests.CommandJudge;
+import io.mq.ctl.chaos.judge.tests.HttpAnswers;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.os.sidecar.Contact;
 import io.mq.ctl.os.sidecar.KeptRequests.Reply;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,8 +51,8 @@ class LateWorkTest {
             exchange(120 + sleepMillis, JOB, id, job),
             exchange(130 + sleepMillis, "POST /logout", 0, "bye"));
     CommandJudge judge = new CommandJudge(Map.of(TestsWorkload.BACK_WITHIN, "9s"), baselines, true);
-    TestResult.Ended run =
-        new TestResult.Ended(
+    CommandRun run =
+        new CommandRun(
             job.equals("done") ? 0 : 1,
             List.of("expected done, got " + job),
             List.of(),
@@ -92,11 +97,12 @@ class LateWorkTest {
     answers.put(JOB.hashCode() + 1, List.of(ownJob.split(" ")));
     answers.put(JOB.hashCode() + 2, List.of(newerJob));
     var _ = run(Phase.BEFORE, 3, "done", List.of());
-    List<String> log = new ArrayList<>();
+
     looks = 0;
-    run(Phase.DURING, 1, "waiting", List.of(new Outage(List.of("n1"), 104, 106, false, 0)))
-        .findLateWork(lateWork, new Service(), this::control, log::add);
-    return log.contains("an answer has changed, so the work may only have been late");
+    CommandJudge judge =
+        run(Phase.DURING, 1, "waiting", List.of(new Outage(List.of("n1"), 104, 106, false, 0)));
+    return lateWork.mayExplain(
+        judge.suspect().orElseThrow(), new Service(), this::control, _ -> {});
   }
 
   private Optional<HttpAnswers> control() {
@@ -104,7 +110,7 @@ class LateWorkTest {
   }
 
   /** Its limit ends after five looks. */
-  private final class Service implements LostWork.Recovered {
+  private final class Service implements Recovered {
     @Override
     public Reply repeat(String node, int request) {
       List<String> all = answers.get(request);

@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Course.Unchecked;
+import io.mq.ctl.chaos.events.tests.CommandRun;
+import io.mq.ctl.chaos.events.tests.Outage;
+import io.mq.ctl.chaos.events.tests.Traffic;
+import io.mq.ctl.chaos.judge.tests.CommandJudge;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.os.sidecar.Contact;
@@ -53,7 +57,7 @@ class LostWorkTest {
         judge.judge(
             "test",
             phase,
-            new TestResult.Ended(fails ? 1 : 0, List.of(), List.of(), traffic, outages, 1, now),
+            new CommandRun(fails ? 1 : 0, List.of(), List.of(), traffic, outages, 1, now),
             false,
             true);
   }
@@ -64,12 +68,10 @@ class LostWorkTest {
     run(Phase.DURING, 2, method, statuses);
     run(Phase.AFTER, 3, method, usualStatus);
     int lost = "GET /jobs/2".hashCode();
-    return judge
-        .findLostWork(
-            "test",
-            JudgedRuns.answering(
-                request ->
-                    new KeptRequests.Reply(200, (request == lost ? "waiting" : "done").hashCode())))
+    return JudgedRuns.answering(
+            request ->
+                new KeptRequests.Reply(200, (request == lost ? "waiting" : "done").hashCode()))
+        .findLostWork(judge, "test")
         .isPresent();
   }
 

@@ -4,6 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.events.SeenFailure.Sign;
+import io.mq.ctl.chaos.events.tests.CommandRun;
+import io.mq.ctl.chaos.events.tests.Outage;
+import io.mq.ctl.chaos.events.tests.TestCase;
+import io.mq.ctl.chaos.events.tests.Traffic;
+import io.mq.ctl.chaos.judge.tests.CommandJudge;
+import io.mq.ctl.chaos.judge.tests.TestResult;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
@@ -78,7 +84,7 @@ class RecordedSuitesTest {
     return judge.judge(
         "test",
         phase,
-        new TestResult.Ended(
+        new CommandRun(
             run.code(),
             output,
             cases,
@@ -111,12 +117,12 @@ class RecordedSuitesTest {
     var _ = replay(suite, "none", Phase.BEFORE);
     var _ = replay(suite, "unshipped", Phase.DURING);
     var _ = replay(suite, "none", Phase.AFTER);
-    LostWork.Recovered shop = JudgedRuns.answering(answers::get);
+    Recovered shop = JudgedRuns.answering(answers::get);
 
-    assertEquals(isLost, judge.findLostWork("test", shop).isPresent());
+    assertEquals(isLost, shop.findLostWork(judge, "test").isPresent());
     // A shop that forgets the parcels of passing runs too says nothing by having none.
     answers.replaceAll((_, _) -> new KeptRequests.Reply(200, "0".hashCode()));
-    assertEquals(Optional.empty(), judge.findLostWork("test", shop));
+    assertEquals(Optional.empty(), shop.findLostWork(judge, "test"));
   }
 
   @ParameterizedTest
@@ -129,14 +135,12 @@ class RecordedSuitesTest {
     AtomicLong asked = new AtomicLong();
 
     assertTrue(
-        judge
-            .findLostWork(
-                "test",
-                JudgedRuns.answering(
-                    request ->
-                        asked.incrementAndGet() == failing
-                            ? new KeptRequests.Reply(503, 0)
-                            : answers.get(request)))
+        JudgedRuns.answering(
+                request ->
+                    asked.incrementAndGet() == failing
+                        ? new KeptRequests.Reply(503, 0)
+                        : answers.get(request))
+            .findLostWork(judge, "test")
             .isPresent());
   }
 }

@@ -3,6 +3,8 @@ package io.mq.ctl.chaos.drive.tests;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.events.tests.TestCase;
+import io.mq.ctl.chaos.judge.tests.TestResultTest;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,11 @@
-package io.mq.ctl.chaos.drive.tests;
+package io.mq.ctl.chaos.judge.tests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.mq.ctl.chaos.drive.tests.TapReport;
+import io.mq.ctl.chaos.events.tests.CommandRun;
+import io.mq.ctl.chaos.events.tests.Outage;
+import io.mq.ctl.chaos.events.tests.Traffic;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -22,8 +26,8 @@ class CancelledCasesTest {
   private static List<String> countedFailures(String report) {
     List<String> lines = report.lines().toList();
     List<Outage> outages = List.of(new Outage(List.of("n1"), 10, 20, true, 0));
-    TestResult.Ended run =
-        new TestResult.Ended(0, lines, TapReport.read(lines), Traffic.UNKNOWN, outages, 1, 30);
+    CommandRun run =
+        new CommandRun(0, lines, TapReport.read(lines), Traffic.UNKNOWN, outages, 1, 30);
     TestResult result =
         TestResult.of(
             run, new TestResult.Leniency(Optional.empty(), _ -> false, true), Baseline.NONE);

@@ -1,4 +1,4 @@
-package io.mq.ctl.chaos.drive.tests;
+package io.mq.ctl.chaos.events.tests;
 
 import io.mq.ctl.os.sidecar.Contact;
 import java.util.List;
@@ -17,24 +17,24 @@ public record Outage(
   /** The times of a fault come from another clock than those of contacts. */
   private static final long SLACK_MILLIS = 50;
 
-  boolean hits(String node) {
+  public boolean hits(String node) {
     return victims.isEmpty() || victims.contains(node);
   }
 
   /** Returns true if mqctl itself has given such an answer. */
-  boolean hasAnswered(String node, int withStatus, long millis) {
+  public boolean hasAnswered(String node, int withStatus, long millis) {
     return status != 0
         && status == withStatus
         && hits(node)
         && overlaps(millis - SLACK_MILLIS, millis + SLACK_MILLIS);
   }
 
-  boolean overlaps(long from, long to) {
+  public boolean overlaps(long from, long to) {
     return fromMillis <= to && toMillis >= from;
   }
 
   /** Returns true if it may have broken or silenced a connection. */
-  boolean touches(Contact contact) {
+  public boolean touches(Contact contact) {
     return cutsClients
         && hits(contact.node())
         && overlaps(contact.openedMillis(), contact.endedMillis());

@@ -1,10 +1,12 @@
-package io.mq.ctl.chaos.drive.tests;
+package io.mq.ctl.chaos.judge.tests;
 
-import io.mq.ctl.chaos.drive.tests.TestResult.Failure;
 import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.Observation;
 import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.events.SeenFailure.Absence;
-import io.mq.ctl.chaos.store.EvidenceLog;
+import io.mq.ctl.chaos.events.tests.CommandRun;
+import io.mq.ctl.chaos.events.tests.TestCase;
+import io.mq.ctl.chaos.judge.tests.TestResult.Failure;
 import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.os.sidecar.Contact;
 import java.util.ArrayList;
@@ -17,7 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** What the runs of the tests have shown besides their results. Bounded and thread-safe. */
+/** What the runs of the tests have shown besides their results. Bounded. */
 final class TestSights {
 
   private static final int MAX_CASES = 200;
@@ -34,10 +36,12 @@ final class TestSights {
   private final SortedSet<String> contacted = new TreeSet<>();
   private final SortedSet<String> skipped = new TreeSet<>();
   private boolean startsContainers;
-  private boolean hasLateWork;
+
+  /** Whether an answer became another by itself, and so may only have told of the outage. */
+  boolean hasLateWork;
 
   /** Takes any run of a command that has ended by itself. */
-  synchronized void ran(TestResult.Ended run) {
+  void ran(CommandRun run) {
     run.traffic().contacts().stream()
         .filter(Contact::isAccepted)
         .map(Contact::node)
@@ -54,7 +58,7 @@ final class TestSights {
    *
    * @param isPartial whether the suite has stopped early, and so says nothing of its other cases
    */
-  synchronized void judged(List<Failure> all, boolean isPartial) {
+  void judged(List<Failure> all, boolean isPartial) {
     withoutCancelled(all).forEach(this::add);
     all.stream()
         .filter(it -> !it.sign().isExcuse())
@@ -87,7 +91,7 @@ final class TestSights {
     return kept;
   }
 
-  synchronized void add(Failure failure) {
+  private void add(Failure failure) {
     List<String> cases = failure.name().isEmpty() ? List.of() : List.of(failure.name());
     SeenFailure seen =
         new SeenFailure(
@@ -129,12 +133,7 @@ final class TestSights {
     }
   }
 
-  /** Notes that an answer became another by itself, and so may only have told of the outage. */
-  synchronized void sawLateWork() {
-    hasLateWork = true;
-  }
-
-  synchronized void report(long nanos, EvidenceLog log) {
+  void report(long nanos, List<Observation> log) {
     failedCases.forEach((name, runs) -> log.add(new Course.FailedCase(nanos, name, runs)));
     for (SeenFailure it : failures.values().stream().flatMap(List::stream).toList()) {
       Absence absence = hasLateWork ? Absence.LATE_WORK : it.absence();

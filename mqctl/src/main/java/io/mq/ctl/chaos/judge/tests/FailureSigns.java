@@ -1,13 +1,17 @@
-package io.mq.ctl.chaos.drive.tests;
+package io.mq.ctl.chaos.judge.tests;
 
-import io.mq.ctl.chaos.drive.tests.HttpAnswers.Step;
-import io.mq.ctl.chaos.drive.tests.HttpAnswers.Wait;
-import io.mq.ctl.chaos.drive.tests.TestCase.Status;
-import io.mq.ctl.chaos.drive.tests.TestCase.Window;
-import io.mq.ctl.chaos.drive.tests.Traffic.View;
 import io.mq.ctl.chaos.events.Course.Unchecked;
 import io.mq.ctl.chaos.events.SeenFailure.Absence;
 import io.mq.ctl.chaos.events.SeenFailure.Sign;
+import io.mq.ctl.chaos.events.tests.CommandRun;
+import io.mq.ctl.chaos.events.tests.Outage;
+import io.mq.ctl.chaos.events.tests.TestCase;
+import io.mq.ctl.chaos.events.tests.TestCase.Status;
+import io.mq.ctl.chaos.events.tests.TestCase.Window;
+import io.mq.ctl.chaos.events.tests.Traffic;
+import io.mq.ctl.chaos.events.tests.Traffic.View;
+import io.mq.ctl.chaos.judge.tests.HttpAnswers.Step;
+import io.mq.ctl.chaos.judge.tests.HttpAnswers.Wait;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.os.sidecar.Contact;
 import java.net.HttpURLConnection;
@@ -41,7 +45,7 @@ final class FailureSigns {
   private final Traffic traffic;
   private final List<Outage> outages;
   private final Baseline baseline;
-  private final TestResult.Ended run;
+  private final CommandRun run;
   private final FailureJudge connections;
   private final List<Wait> waits;
   private final List<Step> unusual;
@@ -52,7 +56,7 @@ final class FailureSigns {
    *
    * @param cases those that ran, in their order; a command without a report is one case
    */
-  FailureSigns(TestResult.Ended run, List<TestCase> cases, Baseline baseline) {
+  FailureSigns(CommandRun run, List<TestCase> cases, Baseline baseline) {
     this.run = run;
     this.cases = cases;
     this.baseline = baseline;
@@ -228,7 +232,7 @@ final class FailureSigns {
   }
 
   /** Returns what is needed to ask whether the run has only checked too early. */
-  LateWork.Suspect suspect(List<String> failures) {
+  Suspect suspect(List<List<String>> failures) {
     long faultMillis =
         outages.stream()
             .filter(it -> it.overlaps(run.fromMillis(), run.toMillis()))
@@ -241,7 +245,7 @@ final class FailureSigns {
             .filter(it -> !outages.isEmpty() && it.millis() >= faultMillis - LATE_MILLIS)
             .limit(MAX_READS)
             .toList();
-    return new LateWork.Suspect(
+    return new Suspect(
         failures, http, reads, absence() == Absence.AWAITED ? List.of() : http.readsAfterSleep());
   }
 

@@ -1,8 +1,11 @@
-package io.mq.ctl.chaos.drive.tests;
+package io.mq.ctl.chaos.judge.tests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.mq.ctl.chaos.drive.tests.TapReport;
 import io.mq.ctl.chaos.events.SeenFailure;
+import io.mq.ctl.chaos.events.tests.CommandRun;
+import io.mq.ctl.chaos.events.tests.Traffic;
 import io.mq.ctl.checker.workload.TestEnd;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +25,7 @@ class QuoteTest {
   private static TestResult judge(String file, Optional<Pattern> tolerated) throws IOException {
     List<String> output = Files.readAllLines(Path.of("src/test/suites/failures", file + ".txt"));
     return TestResult.of(
-        new TestResult.Ended(1, output, TapReport.read(output), Traffic.UNKNOWN, List.of(), 1, 2),
+        new CommandRun(1, output, TapReport.read(output), Traffic.UNKNOWN, List.of(), 1, 2),
         new TestResult.Leniency(tolerated, _ -> false, false),
         Baseline.NONE);
   }

@@ -1,5 +1,6 @@
-package io.mq.ctl.chaos.drive.tests;
+package io.mq.ctl.chaos.judge.tests;
 
+import io.mq.ctl.chaos.events.tests.TestCase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

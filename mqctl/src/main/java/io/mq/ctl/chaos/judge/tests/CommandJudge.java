@@ -1,22 +1,24 @@
-package io.mq.ctl.chaos.drive.tests;
+package io.mq.ctl.chaos.judge.tests;
 
-import io.mq.ctl.chaos.drive.tests.TestResult.Failure;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Course.Unchecked;
+import io.mq.ctl.chaos.events.Observation;
 import io.mq.ctl.chaos.events.SeenFailure.Absence;
 import io.mq.ctl.chaos.events.SeenFailure.Sign;
-import io.mq.ctl.chaos.store.EvidenceLog;
+import io.mq.ctl.chaos.events.tests.CommandRun;
+import io.mq.ctl.chaos.events.tests.TestCase;
+import io.mq.ctl.chaos.judge.tests.TestResult.Failure;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.os.point.StableText;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -24,63 +26,63 @@ import java.util.stream.Stream;
  * Judges the commands of one chaos run, each by what it did without faults. It has no clock, file
  * or process, so generated systems can feed it. Thread-safe.
  */
-final class CommandJudge {
+public final class CommandJudge {
 
   private static final int MAX_PLACES = 3;
 
-  final TestSights sights = new TestSights();
-  final FailedCases failedCases = new FailedCases();
+  private final TestSights sights = new TestSights();
+  private final FailedCases failedCases = new FailedCases();
   private final LostWork lostWork = new LostWork();
-  final TestResult.Leniency leniency;
+  private final TestResult.Leniency leniency;
 
   private final Map<String, Baseline> baselines;
   private final boolean isRepeatable;
 
   /** The cases that needed a rerun before the faults, so that another one says nothing. */
-  private final Set<List<Object>> flaky = ConcurrentHashMap.newKeySet();
+  private final Set<List<Object>> flaky = new HashSet<>();
 
-  /** See {@link Course.FailedRuns}. Guarded by this object. */
+  /** See {@link Course.FailedRuns}. */
   private final Set<Integer> places = new LinkedHashSet<>();
 
   /** The latest run with a wrong answer. */
-  private volatile Optional<LateWork.Suspect> suspect = Optional.empty();
+  private Optional<Suspect> suspect = Optional.empty();
 
-  private volatile Optional<TestResult.Ended> latestPass = Optional.empty();
+  private Optional<CommandRun> latestPass = Optional.empty();
 
   private Course.FailedRuns failedRuns = Course.FailedRuns.NONE;
 
   /**
    * Creates a judge.
    *
-   * @param baselines see {@link TestHost#baselines}
+   * @param baselines what each command has done without faults; the judge adds to it
    * @param isRepeatable false for the commands of a template, which run once after the faults
    */
-  CommandJudge(Map<String, String> options, Map<String, Baseline> baselines, boolean isRepeatable) {
+  public CommandJudge(
+      Map<String, String> options, Map<String, Baseline> baselines, boolean isRepeatable) {
     this.baselines = baselines;
     this.isRepeatable = isRepeatable;
     this.leniency =
         new TestResult.Leniency(
-            Optional.ofNullable(options.get(TestPlan.TOLERATE)).map(Pattern::compile),
-            Optional.ofNullable(options.get(TestPlan.FRAGILE))
+            Optional.ofNullable(options.get(TestsWorkload.TOLERATE)).map(Pattern::compile),
+            Optional.ofNullable(options.get(TestsWorkload.FRAGILE))
                 .map(pattern -> Pattern.compile(pattern).asMatchPredicate())
                 .orElse(_ -> false),
             options.containsKey(TestsWorkload.BACK_WITHIN));
   }
 
-  Baseline baseline(String command) {
+  private Baseline baseline(String command) {
     return baselines.getOrDefault(command, Baseline.NONE);
   }
 
   /**
    * Judges a command that has ended by itself.
    *
-   * @param isCut whether the start of its output was dropped
+   * @param isCut whether the start of its report was dropped
    * @param wasAlone whether no other command ran beside it, so that its reports were read
    */
-  TestResult judge(
-      String command, Phase phase, TestResult.Ended run, boolean isCut, boolean wasAlone) {
-    TestResult.Ended folded =
-        run.with(withoutFlakes(Reruns.fold(run.cases(), baseline(command)), phase));
+  public synchronized TestResult judge(
+      String command, Phase phase, CommandRun run, boolean isCut, boolean wasAlone) {
+    CommandRun folded = run.with(withoutFlakes(Reruns.fold(run.cases(), baseline(command)), phase));
     TestResult result = judge(folded, isCut, command, phase);
     return result.end() == TestEnd.PASSED
         ? passed(result, folded, command, phase, wasAlone)
@@ -104,16 +106,13 @@ final class CommandJudge {
     return List.of(attempt.name(), attempt.status());
   }
 
-  private TestResult judge(TestResult.Ended ended, boolean isCut, String command, Phase phase) {
+  private TestResult judge(CommandRun ended, boolean isCut, String command, Phase phase) {
     TestResult result = TestResult.of(ended, leniency, baseline(command));
     boolean isExcused = result.end() == TestEnd.TOLERATED || result.end() == TestEnd.UNREACHABLE;
-    List<Failure> failures = result.failures();
-    if (isCut && isExcused && TapReport.lacksFirstResult(ended.output())) {
-      String detail = "the start of its report was dropped; write it to a .tap file";
-      failures =
-          List.of(new Failure("", Quote.of(detail), Sign.CUT_OFF, Absence.NONE, false, false));
-      result = new TestResult(TestEnd.UNCLEAR, detail, result.output());
+    if (isCut && isExcused) {
+      result = new TestResult(TestEnd.UNCLEAR, Detail.Plain.REPORT_CUT, result.output());
     }
+    List<Failure> failures = result.failures();
     failedCases.add(command, ended, phase == Phase.BEFORE ? TestEnd.PASSED : result.end());
     sights.ran(ended);
     if (leniency.allowsOutages() && isRepeatable) {
@@ -139,7 +138,7 @@ final class CommandJudge {
   }
 
   /** Keeps what the experiments after the faults need. */
-  private synchronized void remember(TestResult.Ended run, TestResult result, Baseline baseline) {
+  private void remember(CommandRun run, TestResult result, Baseline baseline) {
     if (result.end() == TestEnd.PASSED) {
       places.clear();
       latestPass = Optional.of(run);
@@ -150,9 +149,9 @@ final class CommandJudge {
       lostWork.add(run, result, signs);
     }
     if (result.end() == TestEnd.FAILED) {
-      List<String> failures =
+      List<List<String>> failures =
           result.failures().stream()
-              .map(it -> it.name() + ": " + StableText.ofFailure(it.quote().message()))
+              .map(it -> List.of(it.name(), StableText.ofFailure(it.quote().message())))
               .toList();
       suspect = Optional.of(signs.suspect(failures));
     }
@@ -180,76 +179,96 @@ final class CommandJudge {
     }
   }
 
-  synchronized Course.FailedRuns failedRuns() {
+  public synchronized Course.FailedRuns failedRuns() {
     return failedRuns;
   }
 
+  /** Returns the runs whose polls should be repeated after the recovery. */
+  public synchronized List<LostWork.GivenUp> givenUp() {
+    return List.copyOf(lostWork.runs);
+  }
+
   /**
-   * Returns the result of an earlier run of a command that has just passed, if the work of that run
-   * is lost.
+   * Takes the outcome of repeating those polls, and returns the result of the run whose work is
+   * lost.
+   *
+   * @param wasLate whether the answer to some poll has changed
    */
-  Optional<TestResult> findLostWork(String command, LostWork.Recovered system)
-      throws InterruptedException {
-    Optional<LostWork.GivenUp> lost =
-        lostWork.runs().isEmpty()
-            ? Optional.empty()
-            : lostWork.find(system, latestPass(command).orElseThrow());
+  public synchronized Optional<TestResult> askedAgain(
+      String command, boolean wasLate, Optional<LostWork.GivenUp> lost) {
+    lostWork.note(Unchecked.NO_CONTROL);
+    lostWork.wasAsked |= wasLate || lost.isPresent();
     lost.ifPresent(it -> failedCases.add(command, it.run(), TestEnd.LOST));
     return lost.map(
         it -> new TestResult(TestEnd.LOST, it.detail(), it.run().output(), List.of(), it.quote()));
   }
 
   /** Returns the answers of the latest run of a command that has passed. */
-  Optional<HttpAnswers> latestPass(String command) {
+  public synchronized Optional<HttpAnswers> latestPass(String command) {
     return latestPass.map(run -> baseline(command).compare(run.traffic(), run.outages(), false));
   }
 
+  /** Returns the latest run with a wrong answer, whose reads should be repeated. */
+  public synchronized Optional<Suspect> suspect() {
+    return suspect;
+  }
+
   /** If a failed run may only have checked too early, no failure of this trial can convict. */
-  void findLateWork(
-      LateWork lateWork, LostWork.Recovered system, LateWork.Control control, Consumer<String> log)
-      throws InterruptedException {
-    if (suspect.isPresent() && lateWork.mayExplain(suspect.get(), system, control, log)) {
-      sights.sawLateWork();
-    }
+  public synchronized void sawLateWork() {
+    sights.hasLateWork = true;
   }
 
-  /** Adds what the runs have shown besides their results to the evidence. */
-  void report(long nanos, EvidenceLog log) {
-    sights.report(nanos, log);
-    failedCases.report(nanos, log);
+  /** Lists a run whose cases are not known, such as one that was killed, under a message. */
+  public synchronized void list(Sign sign, String message) {
+    sights.judged(
+        List.of(new Failure("", Quote.of(message), sign, Absence.NONE, false, false)), true);
+  }
+
+  /** Returns true if a report has a case that has failed, and has not passed in a rerun. */
+  public boolean hasFailedCase(String command, List<TestCase> cases) {
+    return Reruns.fold(cases, baseline(command)).stream()
+        .anyMatch(it -> it.hasFailed() && !it.passedLater());
+  }
+
+  /** Returns what the runs have shown besides their results. */
+  public synchronized List<Observation> observations(long nanos) {
+    List<Observation> all = new ArrayList<>();
+    sights.report(nanos, all);
+    failedCases.report(nanos, all);
     if (leniency.allowsOutages()) {
-      log.add(failedRuns());
-      log.add(asked(nanos));
+      all.addAll(List.of(failedRuns, asked(nanos)));
     }
+    return all;
   }
 
-  Course.Asked asked(long nanos) {
+  public synchronized Course.Asked asked(long nanos) {
     boolean isReadable = baselines.values().stream().anyMatch(Baseline::isReadable);
     Unchecked unread =
         baselines.values().stream()
             .map(it -> it.isCutOff() ? Unchecked.TOO_MANY_REQUESTS : Unchecked.NOT_HTTP)
             .reduce(Unchecked.UNKNOWN, Unchecked::or);
-    Unchecked unasked = isRepeatable ? lostWork.whyNotAsked() : Unchecked.SEVERAL_COMMANDS;
+    Unchecked unasked = isRepeatable ? lostWork.whyNotAsked : Unchecked.SEVERAL_COMMANDS;
     return new Course.Asked(
         nanos,
         isReadable,
-        lostWork.wasAsked(),
+        lostWork.wasAsked,
         Optional.of(unread),
         Optional.of(isReadable ? unasked : unasked.or(unread)));
   }
 
   /** A pass counts only if the command has done what it does without faults. */
   private TestResult passed(
-      TestResult result, TestResult.Ended run, String command, Phase phase, boolean wasAlone) {
+      TestResult result, CommandRun run, String command, Phase phase, boolean wasAlone) {
     Baseline baseline = baseline(command);
     Optional<String> skipped =
         names(run.cases(), TestCase.Status.SKIPPED)
             .filter(name -> phase == Phase.AFTER && baseline.passedCases().contains(name))
             .findFirst();
     if (skipped.isPresent()) {
-      return new TestResult(TestEnd.SKIPPED, skipped.get() + ", which had passed", result.output());
+      return new TestResult(
+          TestEnd.SKIPPED, new Detail.NewlySkipped(skipped.get()), result.output());
     }
-    Optional<String> idleness = baseline.idleness(run, phase == Phase.DURING, wasAlone);
+    Optional<Detail> idleness = baseline.idleness(run, phase == Phase.DURING, wasAlone);
     if (idleness.isPresent()) {
       return new TestResult(TestEnd.IDLE, idleness.get(), result.output());
     }

@@ -1,4 +1,4 @@
-package io.mq.ctl.chaos.drive.tests;
+package io.mq.ctl.chaos.events.tests;
 
 import io.mq.ctl.os.sidecar.Contact;
 import java.util.List;
@@ -33,23 +33,23 @@ public record Traffic(List<Contact> contacts, View view, boolean usesOlder) {
   /**
    * Returns false if nothing of the command is known to have reached a node, although it would be.
    */
-  boolean mayHaveReachedNode() {
+  public boolean mayHaveReachedNode() {
     return view == View.NONE || usesOlder || connections() > 0;
   }
 
-  long connections() {
+  public long connections() {
     return contacts.stream().filter(Contact::isAccepted).count();
   }
 
   /** Returns the same, for a command beside which another one ran. */
-  Traffic mixed() {
+  public Traffic mixed() {
     return view == View.EXACT ? new Traffic(contacts, View.MIXED, usesOlder) : this;
   }
 
   /**
    * Returns true if it is certain that no contact lay in the second half of the time since faults.
    */
-  boolean hasFallenSilent(List<Outage> outages, long nowMillis) {
+  public boolean hasFallenSilent(List<Outage> outages, long nowMillis) {
     long clearedMillis = outages.stream().mapToLong(Outage::toMillis).max().orElse(Long.MAX_VALUE);
     return view == View.EXACT
         && clearedMillis < nowMillis

@@ -1,6 +1,8 @@
-package io.mq.ctl.chaos.drive.tests;
+package io.mq.ctl.chaos.judge.tests;
 
 import io.mq.ctl.chaos.events.Course.Unchecked;
+import io.mq.ctl.chaos.events.tests.Outage;
+import io.mq.ctl.chaos.events.tests.Traffic;
 import io.mq.ctl.os.sidecar.Contact;
 import io.mq.ctl.os.sidecar.Contact.Exchange;
 import io.mq.ctl.os.sidecar.KeptRequests;
@@ -25,7 +27,7 @@ import java.util.stream.Stream;
  * The plain HTTP of one run of a command, compared with that of its pass without faults. Only the
  * differences say anything: new errors, and requests that were repeated more often.
  */
-final class HttpAnswers {
+public final class HttpAnswers {
 
   /** The status of a request that got no answer, or of a connection that was lost before one. */
   static final int LOST = -1;
@@ -44,7 +46,7 @@ final class HttpAnswers {
   private static final int OTHER = 0;
 
   /** A request and its end; see {@link Exchange}. The request is 0 if none was seen. */
-  record Step(
+  public record Step(
       long askedMillis,
       long millis,
       String node,
@@ -72,7 +74,7 @@ final class HttpAnswers {
       return status == LOST || askedMillis == 0 ? 0 : millis - askedMillis;
     }
 
-    KeptRequests.Reply reply() {
+    public KeptRequests.Reply reply() {
       return new KeptRequests.Reply(status, answer);
     }
   }
@@ -216,7 +218,7 @@ final class HttpAnswers {
     return exchange.status();
   }
 
-  static boolean isOutage(int status) {
+  public static boolean isOutage(int status) {
     return status <= Exchange.CUT_SHORT
         || status == TOO_MANY_REQUESTS
         || (status >= HttpURLConnection.HTTP_INTERNAL_ERROR
@@ -417,7 +419,7 @@ final class HttpAnswers {
   /**
    * Returns the last answer that another run got to its counterpart of a GET request of this one.
    */
-  Optional<Step> counterpart(Step own, HttpAnswers other) {
+  public Optional<Step> counterpart(Step own, HttpAnswers other) {
     return other.finalReads(route(own)).stream()
         .skip(finalReads(route(own)).indexOf(own))
         .findFirst();
@@ -456,7 +458,7 @@ final class HttpAnswers {
     return reads;
   }
 
-  boolean hasSent(Step other) {
+  public boolean hasSent(Step other) {
     return steps.stream().anyMatch(it -> it.request() == other.request());
   }
 

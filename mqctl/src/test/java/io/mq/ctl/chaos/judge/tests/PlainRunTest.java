@@ -1,9 +1,13 @@
-package io.mq.ctl.chaos.drive.tests;
+package io.mq.ctl.chaos.judge.tests;
 
-import static io.mq.ctl.chaos.drive.tests.TestResultTest.failed;
-import static io.mq.ctl.chaos.drive.tests.TestResultTest.http;
+import static io.mq.ctl.chaos.judge.tests.TestResultTest.failed;
+import static io.mq.ctl.chaos.judge.tests.TestResultTest.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.mq.ctl.chaos.events.tests.CommandRun;
+import io.mq.ctl.chaos.events.tests.Outage;
+import io.mq.ctl.chaos.events.tests.TestCase;
+import io.mq.ctl.chaos.events.tests.Traffic;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.os.sidecar.Contact;
 import java.util.List;
@@ -16,7 +20,7 @@ class PlainRunTest {
   private static TestEnd end(int status, List<TestCase> cases, Contact... contacts) {
     Outage outage = new Outage(List.of("n1"), 400, 600, false, status);
     return TestResult.of(
-            new TestResult.Ended(
+            new CommandRun(
                 1,
                 List.of(),
                 cases,

@@ -1,12 +1,22 @@
-package io.mq.ctl.chaos.drive.tests;
+package io.mq.ctl.chaos.judge.tests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.drive.tests.TestCase.Status;
-import io.mq.ctl.chaos.drive.tests.TestCase.Window;
-import io.mq.ctl.chaos.drive.tests.Traffic.View;
+import io.mq.ctl.chaos.drive.tests.GoFlags;
+import io.mq.ctl.chaos.drive.tests.JudgedRuns;
+import io.mq.ctl.chaos.drive.tests.Recovered;
+import io.mq.ctl.chaos.drive.tests.Reports;
+import io.mq.ctl.chaos.drive.tests.TapReport;
 import io.mq.ctl.chaos.events.SeenFailure.Sign;
+import io.mq.ctl.chaos.events.tests.CommandRun;
+import io.mq.ctl.chaos.events.tests.Outage;
+import io.mq.ctl.chaos.events.tests.TestCase;
+import io.mq.ctl.chaos.events.tests.TestCase.Status;
+import io.mq.ctl.chaos.events.tests.TestCase.Window;
+import io.mq.ctl.chaos.events.tests.Traffic;
+import io.mq.ctl.chaos.events.tests.Traffic.View;
+import io.mq.ctl.chaos.words.TestText;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
@@ -27,7 +37,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class TestResultTest {
+public class TestResultTest {
 
   private static final Outage KILL = new Outage(List.of("n1"), 400, 600, true, 0);
 
@@ -51,7 +61,7 @@ class TestResultTest {
       int exitCode, String output, List<TestCase> cases, View view, Contact... contacts) {
     Traffic traffic = new Traffic(List.of(contacts), view);
     return TestResult.of(
-            new TestResult.Ended(
+            new CommandRun(
                 exitCode, output.lines().toList(), cases, traffic, List.of(KILL), 1, 1_000),
             new TestResult.Leniency(Optional.of(Pattern.compile("Busy")), _ -> false, false),
             Baseline.NONE)
@@ -213,7 +223,7 @@ class TestResultTest {
         end(0, output, TapReport.read(output.lines().toList()), View.EXACT, answered(100)));
   }
 
-  static List<TestCase> report(Path folder, String name, String text) throws IOException {
+  public static List<TestCase> report(Path folder, String name, String text) throws IOException {
     Path own = Files.createTempDirectory(folder, "run");
     Files.writeString(own.resolve(name), "\uFEFF" + text);
     return new Reports(folder).read(List.of("test"), own, 2, false, List.of());
@@ -298,8 +308,7 @@ class TestResultTest {
   private static TestResult inOutage(Baseline baseline, String output, Contact... contacts) {
     Traffic traffic = new Traffic(List.of(contacts), View.EXACT);
     return TestResult.of(
-        new TestResult.Ended(
-            1, output.lines().toList(), List.of(), traffic, List.of(KILL), 1, 20_000),
+        new CommandRun(1, output.lines().toList(), List.of(), traffic, List.of(KILL), 1, 20_000),
         new TestResult.Leniency(Optional.empty(), _ -> false, true),
         baseline);
   }
@@ -462,8 +471,8 @@ class TestResultTest {
   }
 
   private static String idleness(Baseline baseline, String output, Contact... contacts) {
-    TestResult.Ended run =
-        new TestResult.Ended(
+    CommandRun run =
+        new CommandRun(
             0,
             output.lines().toList(),
             List.of(),
@@ -471,7 +480,7 @@ class TestResultTest {
             List.of(),
             1,
             9);
-    return baseline.idleness(run, false, true).orElse("tested");
+    return baseline.idleness(run, false, true).map(TestText::of).orElse("tested");
   }
 
   @Test
@@ -497,7 +506,7 @@ class TestResultTest {
 
     assertEquals(
         Map.of("GOFLAGS", "-count=1 -tags=db"),
-        ResultCache.variables(Map.of("GOENV", saved.toString())));
+        GoFlags.variables(Map.of("GOENV", saved.toString())));
   }
 
   @Test
@@ -551,7 +560,7 @@ class TestResultTest {
           judge.judge(
               "test",
               phase,
-              new TestResult.Ended(
+              new CommandRun(
                   polls - 1,
                   List.of("FAIL: first", "FAIL: second"),
                   List.of(),
@@ -562,13 +571,13 @@ class TestResultTest {
               false,
               true);
     }
-    LostWork.Recovered system =
+    Recovered system =
         JudgedRuns.answering(
             request ->
                 new KeptRequests.Reply(
                     200, (request == "GET /DURING1".hashCode() ? "waiting" : "done").hashCode()));
 
     assertEquals(
-        "FAIL: second", judge.findLostWork("test", system).orElseThrow().quote().message());
+        "FAIL: second", system.findLostWork(judge, "test").orElseThrow().quote().message());
   }
 }

@@ -1,5 +1,9 @@
-package io.mq.ctl.chaos.drive.tests;
+package io.mq.ctl.chaos.judge.tests;
 
+import io.mq.ctl.chaos.events.tests.CommandRun;
+import io.mq.ctl.chaos.events.tests.Outage;
+import io.mq.ctl.chaos.events.tests.TestCase;
+import io.mq.ctl.chaos.events.tests.Traffic;
 import io.mq.ctl.os.sidecar.Contact;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,22 +113,21 @@ public final class Baseline {
    * @param mayBeRefused whether an attempt to connect is enough, because a fault may be active
    * @param hasOwnReports whether no other command ran beside it, so that its reports were read
    */
-  Optional<String> idleness(TestResult.Ended run, boolean mayBeRefused, boolean hasOwnReports) {
+  Optional<Detail> idleness(CommandRun run, boolean mayBeRefused, boolean hasOwnReports) {
     Traffic traffic = run.traffic();
     boolean hasReached =
         traffic.mayHaveReachedNode()
             || (mayBeRefused && traffic.contacts().stream().anyMatch(Contact::isLost));
     boolean lacksReport = hasOwnReports && !passed.isEmpty() && run.cases().isEmpty();
     boolean doesLess = traffic.connections() < Math.max(1, connections) || lacksReport;
-    Optional<String> cached = ResultCache.adviceFor(run.output(), doesLess);
-    if (cached.isPresent()) {
-      return cached;
+    Optional<ResultCache> cache = ResultCache.usedIn(run.output(), doesLess);
+    if (cache.isPresent()) {
+      return cache.map(Detail.Cached::new);
     }
     if (connections > 0 && !hasReached) {
-      return Optional.of("unlike its first run, it reached no node; " + ResultCache.ADVICE);
+      return Optional.of(Detail.Plain.NO_NODE_REACHED);
     }
-    return Optional.of("unlike its first run, it left no report; " + ResultCache.ADVICE)
-        .filter(_ -> lacksReport);
+    return lacksReport ? Optional.of(Detail.Plain.NO_REPORT) : Optional.empty();
   }
 
   /** Leaves out the contacts that get no answer without faults either, such as a long poll. */

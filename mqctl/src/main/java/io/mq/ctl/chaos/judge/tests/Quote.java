@@ -1,6 +1,8 @@
-package io.mq.ctl.chaos.drive.tests;
+package io.mq.ctl.chaos.judge.tests;
 
-import io.mq.ctl.chaos.drive.tests.TestCase.Status;
+import io.mq.ctl.chaos.events.tests.Printable;
+import io.mq.ctl.chaos.events.tests.TestCase;
+import io.mq.ctl.chaos.events.tests.TestCase.Status;
 import io.mq.ctl.support.ErrorCause;
 import java.util.List;
 import java.util.Optional;
@@ -10,7 +12,7 @@ import java.util.Optional;
  *
  * @param key the message with its context; see {@link ErrorCause#identity}
  */
-record Quote(String message, String key) {
+public record Quote(String message, String key) {
 
   static final Quote NONE = of("");
 
@@ -22,13 +24,13 @@ record Quote(String message, String key) {
   static Quote of(TestCase failed, List<String> words) {
     String reported = failed.message().strip();
     if (failed.status() == Status.FAILED_CHECK && !reported.isEmpty()) {
-      return of(OutputTail.name(reported), failed);
+      return of(Printable.name(reported), failed);
     }
     // The TAP of Node.js has the class of an error in a line of its own, behind the message.
     Optional<String> type =
         words.stream().filter(it -> it.matches(" *name: '\\w*Error'")).findFirst();
     if (type.isPresent() && !reported.isEmpty()) {
-      return of(OutputTail.name(type.get().split("'", -1)[1] + ": " + reported), failed);
+      return of(Printable.name(type.get().split("'", -1)[1] + ": " + reported), failed);
     }
     return ErrorCause.ofTest(words)
         .map(
@@ -41,17 +43,18 @@ record Quote(String message, String key) {
   }
 
   private static Quote of(ErrorCause cause) {
-    String message = OutputTail.line(cause.message());
-    return new Quote(message, new ErrorCause(message, OutputTail.line(cause.context())).identity());
+    String message = Printable.line(cause.message());
+    return new Quote(message, new ErrorCause(message, Printable.line(cause.context())).identity());
   }
 
-  /** Returns the same, with a text in the place of each empty one. */
-  Quote orElse(String text) {
+  /** Returns the same, with the key of a silent command in the place of each empty text. */
+  Quote orExit(int code) {
+    String text = "exit code " + code;
     return new Quote(message.isEmpty() ? text : message, key.isEmpty() ? text : key);
   }
 
   /** Returns the key as the evidence saves it. */
-  Optional<String> otherKey() {
+  public Optional<String> otherKey() {
     return key.equals(message) ? Optional.empty() : Optional.of(key);
   }
 }

@@ -1,7 +1,8 @@
-package io.mq.ctl.chaos.drive.tests;
+package io.mq.ctl.chaos.judge.tests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.mq.ctl.chaos.events.tests.TestCase;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

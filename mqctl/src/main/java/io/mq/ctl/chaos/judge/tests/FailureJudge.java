@@ -1,8 +1,11 @@
-package io.mq.ctl.chaos.drive.tests;
+package io.mq.ctl.chaos.judge.tests;
 
-import io.mq.ctl.chaos.drive.tests.TestCase.Status;
-import io.mq.ctl.chaos.drive.tests.TestCase.Window;
-import io.mq.ctl.chaos.drive.tests.Traffic.View;
+import io.mq.ctl.chaos.events.tests.Outage;
+import io.mq.ctl.chaos.events.tests.TestCase;
+import io.mq.ctl.chaos.events.tests.TestCase.Status;
+import io.mq.ctl.chaos.events.tests.TestCase.Window;
+import io.mq.ctl.chaos.events.tests.Traffic;
+import io.mq.ctl.chaos.events.tests.Traffic.View;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.os.sidecar.Contact;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.mq.ctl.chaos.drive.tests;
+package io.mq.ctl.chaos.events.tests;
 
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * @param window when it ran; empty if that may be any time of its command
  * @param passedLater whether the runner has repeated it after that failure, until it passed
  */
-record TestCase(
+public record TestCase(
     String name,
     Status status,
     String message,
@@ -20,19 +20,19 @@ record TestCase(
     Optional<Window> window,
     boolean passedLater) {
 
-  TestCase(
+  public TestCase(
       String name, Status status, String message, List<String> details, Optional<Window> window) {
     this(name, status, message, details, window, false);
   }
 
-  static TestCase of(String name, Status status) {
+  public static TestCase of(String name, Status status) {
     return new TestCase(name, status, "", List.of(), Optional.empty());
   }
 
   /**
    * Returns a failure without a report. Without details, all the output of its command is its own.
    */
-  static TestCase failed(String name, List<String> details) {
+  public static TestCase failed(String name, List<String> details) {
     return new TestCase(name, Status.FAILED, "", details, Optional.empty());
   }
 
@@ -43,7 +43,7 @@ record TestCase(
               + "(Assertion|ComparisonFailure|Expectation|MultipleFailures)|ERR_ASSERTION)");
 
   /** How a case has ended. */
-  enum Status {
+  public enum Status {
     PASSED,
     SKIPPED,
     /** The runner says that a comparison has failed. */
@@ -51,7 +51,7 @@ record TestCase(
     /** It has failed in another way, or the runner does not say in which. */
     FAILED;
 
-    static Status ofFailure(String type, String message) {
+    public static Status ofFailure(String type, String message) {
       return CHECK.matcher(type).find() || CHECK.matcher(message).find() ? FAILED_CHECK : FAILED;
     }
   }
@@ -63,23 +63,23 @@ record TestCase(
    * @param earliestEndMillis until when it was certainly running
    * @param toMillis the latest time at which it can have ended
    */
-  record Window(long fromMillis, long earliestEndMillis, long toMillis) {}
+  public record Window(long fromMillis, long earliestEndMillis, long toMillis) {}
 
-  boolean hasFailed() {
+  public boolean hasFailed() {
     return status == Status.FAILED || status == Status.FAILED_CHECK;
   }
 
   /** Returns true if its runner has cancelled it, as Node.js does when a hook has failed. */
-  boolean wasCancelled() {
+  public boolean wasCancelled() {
     return status == Status.FAILED
         && details.stream().anyMatch(line -> line.contains("failureType: 'cancelledByParent'"));
   }
 
-  TestCase atAnyTime() {
+  public TestCase atAnyTime() {
     return new TestCase(name, status, message, details, Optional.empty(), passedLater);
   }
 
-  TestCase during(Window when) {
+  public TestCase during(Window when) {
     return new TestCase(name, status, message, details, Optional.of(when), passedLater);
   }
 }

@@ -1,8 +1,10 @@
-package io.mq.ctl.chaos.drive.tests;
+package io.mq.ctl.chaos.judge.tests;
 
-import io.mq.ctl.chaos.drive.tests.TestCase.Status;
 import io.mq.ctl.chaos.events.SeenFailure.Absence;
 import io.mq.ctl.chaos.events.SeenFailure.Sign;
+import io.mq.ctl.chaos.events.tests.CommandRun;
+import io.mq.ctl.chaos.events.tests.TestCase;
+import io.mq.ctl.chaos.events.tests.TestCase.Status;
 import io.mq.ctl.checker.workload.TestEnd;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,20 +18,19 @@ import java.util.stream.Stream;
 /**
  * The result of one run of a command.
  *
- * @param detail such as {@code exit code 1}
  * @param output printable lines
  * @param failures one for each failed case, also if it does not count
  * @param quote why the worst case has failed, in its own words; may be empty
  */
-record TestResult(
-    TestEnd end, String detail, List<String> output, List<Failure> failures, Quote quote) {
+public record TestResult(
+    TestEnd end, Detail detail, List<String> output, List<Failure> failures, Quote quote) {
 
   /**
    * How a case has failed.
    *
    * @param mayBeEarly whether the system may only have said that it is not ready
    */
-  record Failure(
+  public record Failure(
       String name,
       Quote quote,
       Sign sign,
@@ -71,7 +72,7 @@ record TestResult(
     }
   }
 
-  TestResult(TestEnd end, String detail, List<String> output) {
+  public TestResult(TestEnd end, Detail detail, List<String> output) {
     this(end, detail, output, List.of(), Quote.NONE);
   }
 
@@ -82,7 +83,7 @@ record TestResult(
   private static final int NOT_FOUND = 127;
 
   /** The end of the output that is shown. */
-  static final int LAST_LINES = 40;
+  public static final int LAST_LINES = 40;
 
   /** The ways in which a case can fail, from the least to the most telling. */
   private static final List<TestEnd> WEIGHTS =
@@ -94,29 +95,9 @@ record TestResult(
           TestEnd.UNCONFIRMED,
           TestEnd.FAILED);
 
-  /**
-   * All that is known of a command that has ended by itself.
-   *
-   * @param cases those of its report, if it has one
-   * @param fromMillis its start, since the epoch
-   */
-  record Ended(
-      int exitCode,
-      List<String> output,
-      List<TestCase> cases,
-      Traffic traffic,
-      List<Outage> outages,
-      long fromMillis,
-      long toMillis) {
-
-    Ended with(List<TestCase> others) {
-      return new Ended(exitCode, output, others, traffic, outages, fromMillis, toMillis);
-    }
-  }
-
   /** Judges each failed case by itself. The command has the end of the worst one. */
-  static TestResult of(Ended run, Leniency leniency, Baseline baseline) {
-    String code = "exit code " + run.exitCode();
+  static TestResult of(CommandRun run, Leniency leniency, Baseline baseline) {
+    Detail code = new Detail.Exited(run.exitCode());
     List<TestCase> ran =
         run.cases().stream().filter(each -> each.status() != Status.SKIPPED).toList();
     if (ran.stream().anyMatch(TestCase::hasFailed)) {
@@ -126,7 +107,7 @@ record TestResult(
       case 0 ->
           ran.isEmpty() && !run.cases().isEmpty()
               ? new TestResult(
-                  TestEnd.SKIPPED, "all " + run.cases().size() + " of its cases", run.output())
+                  TestEnd.SKIPPED, new Detail.AllSkipped(run.cases().size()), run.output())
               : new TestResult(TestEnd.PASSED, code, run.output());
       case NOT_EXECUTABLE, NOT_FOUND -> new TestResult(TestEnd.UNSTARTABLE, code, run.output());
       default -> ofFailures(run, unreported(run), leniency, baseline);
@@ -134,7 +115,7 @@ record TestResult(
   }
 
   /** A single failure has no name, so several get none either, and are trusted as one command. */
-  private static List<TestCase> unreported(Ended run) {
+  private static List<TestCase> unreported(CommandRun run) {
     List<TestCase> listed =
         PlainReport.failures(run.output()).stream()
             .map(it -> TestCase.failed("", it.details()))
@@ -143,7 +124,7 @@ record TestResult(
   }
 
   private static TestResult ofFailures(
-      Ended run, List<TestCase> cases, Leniency leniency, Baseline baseline) {
+      CommandRun run, List<TestCase> cases, Leniency leniency, Baseline baseline) {
     Map<Integer, Quote> quotes = new TreeMap<>();
     for (int i = 0; i < cases.size(); i++) {
       if (cases.get(i).hasFailed()) {
@@ -151,7 +132,7 @@ record TestResult(
       }
     }
     FailureSigns signs = new FailureSigns(run, cases, baseline);
-    String code = "exit code " + run.exitCode();
+    Detail code = new Detail.Exited(run.exitCode());
     List<Failure> failures = new ArrayList<>();
     TestEnd worst = TestEnd.PASSED;
     int blamed = -1;
@@ -183,7 +164,7 @@ record TestResult(
       boolean mayBeEarly =
           signs.wasTooEarly(i)
               || (!isCheck && !sign.isAnswered() && Clue.last(words) == Clue.NO_ANSWER);
-      Quote quote = quotes.get(i).orElse(code);
+      Quote quote = quotes.get(i).orExit(run.exitCode());
       failures.add(
           new Failure(each.name(), quote, sign, signs.absence(), mayBeEarly, each.wasCancelled()));
       if (WEIGHTS.indexOf(end) > WEIGHTS.indexOf(worst)) {
@@ -197,7 +178,8 @@ record TestResult(
           ? new TestResult(TestEnd.PASSED, code, run.output(), failures, Quote.NONE)
           : ofFailures(run, unreported(run), leniency, baseline);
     }
-    String detail = detail(run.exitCode(), cases.get(blamed), quotes.size());
+    String name = cases.get(blamed).name();
+    Detail detail = name.isEmpty() ? code : new Detail.CaseFailed(name, quotes.size());
     return new TestResult(worst, detail, run.output(), failures, quotes.get(blamed));
   }
 
@@ -207,7 +189,7 @@ record TestResult(
         || signs.hasOnlyGoodAnswers();
   }
 
-  static Quote quote(TestCase failed, Ended run) {
+  static Quote quote(TestCase failed, CommandRun run) {
     return Quote.of(failed, words(failed, run.output()));
   }
 
@@ -226,14 +208,7 @@ record TestResult(
     return Stream.concat(first.stream(), second.stream()).toList();
   }
 
-  private static String detail(int exitCode, TestCase blamed, long failures) {
-    if (blamed.name().isEmpty()) {
-      return "exit code " + exitCode;
-    }
-    return blamed.name() + (failures > 1 ? ", one of " + failures + " failed cases" : "");
-  }
-
-  static List<String> last(List<String> lines, int count) {
+  public static List<String> last(List<String> lines, int count) {
     return lines.subList(Math.max(0, lines.size() - count), lines.size());
   }
 }

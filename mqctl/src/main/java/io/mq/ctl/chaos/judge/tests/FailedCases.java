@@ -1,7 +1,8 @@
-package io.mq.ctl.chaos.drive.tests;
+package io.mq.ctl.chaos.judge.tests;
 
 import io.mq.ctl.chaos.events.Course;
-import io.mq.ctl.chaos.store.EvidenceLog;
+import io.mq.ctl.chaos.events.Observation;
+import io.mq.ctl.chaos.events.tests.CommandRun;
 import io.mq.ctl.checker.workload.TestEnd;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +11,7 @@ import java.util.TreeMap;
 /**
  * Keeps all failed cases of the two runs of each command that can decide a verdict: the first that
  * got a wrong answer, and the latest that failed at all. A verdict quotes only one case, but an
- * accepted finding must not hide the others. Bounded and thread-safe.
+ * accepted finding must not hide the others. Bounded.
  */
 final class FailedCases {
 
@@ -19,7 +20,7 @@ final class FailedCases {
   private final Map<String, List<Map.Entry<String, String>>> first = new TreeMap<>();
   private final Map<String, List<Map.Entry<String, String>>> latest = new TreeMap<>();
 
-  synchronized void add(String command, TestResult.Ended run, TestEnd end) {
+  void add(String command, CommandRun run, TestEnd end) {
     if (end == TestEnd.PASSED) {
       return;
     }
@@ -36,7 +37,7 @@ final class FailedCases {
     }
   }
 
-  synchronized void report(long nanos, EvidenceLog log) {
+  void report(long nanos, List<Observation> log) {
     for (boolean isLatest : List.of(false, true)) {
       for (var run : (isLatest ? latest : first).entrySet()) {
         for (Map.Entry<String, String> each : run.getValue()) {

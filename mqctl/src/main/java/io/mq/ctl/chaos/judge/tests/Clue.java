@@ -1,4 +1,4 @@
-package io.mq.ctl.chaos.drive.tests;
+package io.mq.ctl.chaos.judge.tests;
 
 import java.util.List;
 import java.util.regex.Pattern;
