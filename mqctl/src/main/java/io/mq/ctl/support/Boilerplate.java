@@ -54,7 +54,17 @@ public final class Boilerplate {
       Pattern.compile(
           String.join("|", (OF_RUNTIMES + OF_RUNNERS + OF_COMPARISONS).lines().toList()));
 
+  private static final Pattern BANNER =
+      Pattern.compile(
+          "(?i)(?!.*(error|exception|fail|fatal|panic|unable|not|n't|stop)).*\\b(listening (on|at)"
+              + "|running (on|at) https?|serving http on|ready to accept connections)\\b.*");
+
   private Boilerplate() {}
+
+  /** Returns true for a server's greeting, which is still its last line if it dies in silence. */
+  public static boolean isBanner(String line) {
+    return BANNER.matcher(line).matches();
+  }
 
   /** Returns true for such a line, and for a frame. */
   public static boolean matches(String line) {

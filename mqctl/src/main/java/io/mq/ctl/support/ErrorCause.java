@@ -139,12 +139,14 @@ public record ErrorCause(String message, String context) {
     }
     ErrorCause own = new ErrorCause(reason.strip(), "");
     return Optional.of(
-        thrown.map(it -> it == end ? at(lines, it) : own.after(at(lines, it))).orElse(own));
+        thrown
+            .map(it -> it == end ? at(lines, it) : own.plus(at(lines, it).asEarlier()))
+            .orElse(own));
   }
 
-  /** Returns the same failure, as one that has followed another. */
-  public ErrorCause after(ErrorCause earlier) {
-    return plus(("after " + Excerpt.of(earlier.message) + " " + earlier.context).strip());
+  /** Returns the context of a failure that has followed this one. */
+  public String asEarlier() {
+    return ("after " + Excerpt.of(message) + " " + context).strip();
   }
 
   private ErrorCause plus(String more) {
@@ -190,7 +192,7 @@ public record ErrorCause(String message, String context) {
             FATAL.asPredicate().and(says).and(DETAIL.asMatchPredicate().negate()))
         .or(() -> uncaught)
         .or(() -> last(lines, tail, COMPLAINT.asPredicate().and(says)))
-        .or(() -> last(lines, tail, says));
+        .or(() -> last(lines, tail, says).filter(it -> !Boilerplate.isBanner(lines.get(it))));
   }
 
   private static Optional<Integer> positionInTest(List<String> lines) {
@@ -299,10 +301,7 @@ public record ErrorCause(String message, String context) {
 
   /** Returns a text such as {@code in ledger.py:load} for the innermost frame of the user. */
   private static String place(String message, List<String> trace) {
-    Optional<String> own =
-        Frame.innermostFirst(trace)
-            .filter(it -> !Frame.of(it).orElseThrow().isInLibrary())
-            .findFirst();
+    Optional<String> own = Frame.innermost(trace, it -> !it.isInLibrary());
     if (own.isEmpty()) {
       return "";
     }

@@ -2,9 +2,9 @@ package io.mq.ctl.support;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * A line of a stack trace. It says where a program has failed, but not why.
@@ -72,11 +72,13 @@ public record Frame(Runtime runtime, String file, String function) {
     return of(line).isPresent();
   }
 
-  /** Returns the lines of a trace that are frames, from the innermost one outwards. */
-  public static Stream<String> innermostFirst(List<String> trace) {
-    List<String> frames = trace.stream().filter(Frame::isFrame).toList();
-    boolean isOfPython = frames.stream().anyMatch(it -> of(it).orElseThrow().isOfPython());
-    return (isOfPython ? frames.reversed() : frames).stream();
+  /** Returns the line of the innermost frame in a trace that passes a test. */
+  public static Optional<String> innermost(List<String> trace, Predicate<Frame> test) {
+    // Python prints its innermost frame last.
+    boolean isOfPython =
+        trace.stream().anyMatch(it -> of(it).filter(Frame::isOfPython).isPresent());
+    return (isOfPython ? trace.reversed() : trace)
+        .stream().filter(it -> of(it).filter(test).isPresent()).findFirst();
   }
 
   boolean isOfPython() {

@@ -197,6 +197,11 @@ class ErrorCauseTest {
   }
 
   @Test
+  void a_server_that_dies_in_silence_is_not_explained_by_its_greeting() {
+    assertTrue(ErrorCause.ofExit(List.of("shop 1.2", "Listening on port 8080")).isEmpty());
+  }
+
+  @Test
   void an_excerpt_has_the_cause_and_the_end() {
     List<String> lines = ErrorCause.around(NODE.lines().toList(), 15);
 

@@ -1,5 +1,10 @@
 package io.mq.ctl.chaos.events;
 
+import io.mq.ctl.chaos.events.LogEvents.NewError;
+import io.mq.ctl.chaos.events.LogLine.Severity;
+import io.mq.ctl.os.point.StableText;
+import io.mq.ctl.support.Excerpt;
+import io.mq.ctl.support.Frame;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -7,13 +12,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * An error in the log of a node, with the stack trace that belongs to it. It only explains, and
- * never decides a verdict.
+ * An error in the log of a node, with the stack trace that belongs to it. It never decides whether
+ * a run is a violation.
  *
  * <p>A line that states its level is taken at its word, so a warning with a stack trace is no
  * error.
@@ -41,19 +45,44 @@ public record LoggedError(long nanos, String node, List<String> lines) {
           "| .*|[}\\])]|During handling of .*|The above exception .*|goroutine \\d.*|created by"
               + " .*|[\\w./*()-]+\\(.*\\)");
 
-  private static final Pattern JVM_FRAME =
+  private static final Pattern EXCEPTION =
+      Pattern.compile("\\w(Error|Exception)\\b|\\b(Error|Exception|panic):");
+  private static final Pattern FAILURE =
       Pattern.compile(
-          " +at (?:\\S*/)?([\\w.$]*\\.)?[\\w$]+\\.[\\w$<>-]+\\((\\w+\\.\\w+):\\d+\\).*");
-  private static final Pattern FRAME_WITH_PATH =
-      Pattern.compile(" +(at .*/.*:\\d+:\\d+.*|File \"[^<].*|/\\S+\\.go:\\d+.*)");
+          "(?i)\\b(err(or)?|exception|fatal|panic(ked)?|crit(ical)?|fail(ed|ure)?|refused|cannot"
+              + "|can't|could not|unable|timed out|giving up|gave up|exhausted)\\b"
+              + "|(?-i)\\bE(CONN[A-Z]+|TIMEDOUT|PIPE|NOTFOUND|HOSTUNREACH)\\b");
+
+  /** The words in a path or in an empty field say nothing about how a request has ended. */
+  private static final Pattern NEUTRAL =
+      Pattern.compile("(?i)[ \"]/[^ \"]*|err(or)?\"?[=:] ?(null|<nil>|none|false|\"\")");
+
+  /** A failed health check and a retry only report an outage, and a supervisor's note is ours. */
+  private static final Pattern ROUTINE =
+      Pattern.compile(
+          "(?i)/_?(health\\w*|ready|readyz|readiness|livez?|liveness|ping)(?![\\w.])|health.?check|(?<!not"
+              + " )\\b(retrying|reconnecting|trying again|will retry|retry in)\\b|^mqctl: ");
+
+  /** How Java, Python and Rust announce the exception that has ended a thread or a task. */
+  private static final Pattern UNCAUGHT =
+      Pattern.compile(
+          "Exception in thread .*|.*Task exception was never retrieved|thread '.*'.* panicked at"
+              + " .*");
+
+  private static final Pattern TIME =
+      Pattern.compile("^\\[?\\d{4}[-/]\\d\\d[-/]\\d\\d[T ][\\d:.,]+(Z|[-+][\\d:]+| UTC)?]? +");
+  private static final int MAX_CHARS = 1_000;
 
   /** Returns the errors among the lines of one node. */
   public static List<LoggedError> all(List<TimedLine> log) {
     List<LoggedError> errors = new ArrayList<>();
     for (int next = 0; next < log.size(); ) {
       TimedLine head = log.get(next++);
-      List<String> lines = new ArrayList<>(List.of(LogLine.plain(head.text())));
-      boolean awaitsMessage = head.text().endsWith(TRACEBACK);
+      List<String> lines = new ArrayList<>();
+      lines.add(TIME.matcher(Excerpt.of(head.text(), MAX_CHARS)).replaceFirst(""));
+      boolean awaitsMessage =
+          head.text().endsWith(TRACEBACK)
+              || (UNCAUGHT.matcher(head.text()).matches() && head.text().endsWith(":"));
       for (;
           next < log.size() && (awaitsMessage || continues(lines, head, log.get(next)));
           next++) {
@@ -62,7 +91,8 @@ public record LoggedError(long nanos, String node, List<String> lines) {
         // Python prints the message of an exception below its frames.
         awaitsMessage = text.endsWith(TRACEBACK) || (awaitsMessage && text.startsWith(" "));
       }
-      if (isError(lines.getFirst())) {
+      if (isError(lines.getFirst())
+          && (lines.stream().anyMatch(Frame::isFrame) || !ROUTINE.matcher(head.text()).find())) {
         errors.add(new LoggedError(head.nanos(), head.node(), lines));
       }
     }
@@ -82,21 +112,18 @@ public record LoggedError(long nanos, String node, List<String> lines) {
           lines.size() > 2 && lines.get(lines.size() - 2).matches("(During handling|The above) .*");
       return isOfLogger || isChained;
     }
-    return isOfTrace(text);
-  }
-
-  /** Returns true for a line that continues a stack trace. */
-  static boolean isOfTrace(String text) {
     return text.startsWith(CAUSE) || (OF_TRACE.matcher(text).matches() && level(text).isEmpty());
   }
 
   private static boolean isError(String line) {
+    String words = NEUTRAL.matcher(line).replaceAll(" ");
     return level(line)
         .map(ERROR_LEVELS::contains)
         .orElseGet(
             () ->
                 line.endsWith(TRACEBACK)
-                    || LogLine.severity(line).compareTo(LogLine.Severity.ERROR) >= 0);
+                    || EXCEPTION.matcher(words).find()
+                    || FAILURE.matcher(words).find());
   }
 
   private static Optional<String> level(String line) {
@@ -110,7 +137,7 @@ public record LoggedError(long nanos, String node, List<String> lines) {
 
   /** Returns what all errors share that differ only in their numbers and ids. */
   public String kind() {
-    return LogLine.kind(String.join(" ", messages()));
+    return StableText.of(String.join(" ", messages()), MAX_CHARS);
   }
 
   /**
@@ -119,31 +146,46 @@ public record LoggedError(long nanos, String node, List<String> lines) {
    * @param isSource tests whether the user has a source file such as {@code org/shop/Cart.java}
    */
   public List<String> shrunk(Predicate<String> isSource) {
-    Stream<String> frame =
-        (isOfPython() ? lines.reversed() : lines)
-            .stream().filter(it -> isOwnFrame(it, isSource)).limit(1);
-    return Stream.concat(messages().stream(), frame).map(String::strip).toList();
+    return Stream.concat(messages().stream(), ownFrame(isSource).stream())
+        .map(String::strip)
+        .toList();
   }
 
   /** Returns true if it has a stack trace, or names an exception or a panic. */
   public boolean isException() {
-    return firstFrame(_ -> false).isPresent()
-        || messages().stream().anyMatch(it -> LogLine.severity(it) == LogLine.Severity.EXCEPTION);
+    return lines.stream().anyMatch(Frame::isFrame)
+        || messages().stream().anyMatch(EXCEPTION.asPredicate());
   }
 
   /** Returns its innermost frame in the user's code, or else its innermost one. */
   public Optional<String> firstFrame(Predicate<String> isSource) {
-    List<String> frames =
-        (isOfPython() ? lines.reversed() : lines)
-            .stream()
-                .filter(
-                    it -> JVM_FRAME.matcher(it).matches() || FRAME_WITH_PATH.matcher(it).matches())
-                .toList();
-    return frames.stream()
-        .filter(it -> isOwnFrame(it, isSource))
-        .findFirst()
-        .or(() -> frames.stream().findFirst())
-        .map(String::strip);
+    return ownFrame(isSource).or(() -> frame(_ -> true));
+  }
+
+  private Optional<String> ownFrame(Predicate<String> isSource) {
+    return frame(
+        it -> it.runtime() == Frame.Runtime.JVM ? isSource.test(it.source()) : !it.isInLibrary());
+  }
+
+  private Optional<String> frame(Predicate<Frame> test) {
+    return Frame.innermost(lines, test).map(String::strip);
+  }
+
+  /** Returns it as evidence: its exception or else its line, and its place outside of libraries. */
+  public NewError asEvidence(Predicate<String> isSource) {
+    Severity severity = isException() ? Severity.EXCEPTION : Severity.ERROR;
+    return new NewError(
+        nanos,
+        nanos,
+        node,
+        node + " " + kind(),
+        UNCAUGHT.matcher(lines.getFirst()).matches() ? Severity.UNCAUGHT : severity,
+        messages().stream()
+            .filter(it -> !it.startsWith(CAUSE))
+            .reduce(lines.getFirst(), (_, later) -> later)
+            .strip(),
+        ownFrame(isSource).or(() -> frame(it -> !it.isInLibrary())).orElse(""),
+        1);
   }
 
   private boolean isOfPython() {
@@ -168,12 +210,5 @@ public record LoggedError(long nanos, String node, List<String> lines) {
         .filter(it -> !it.equals(TRACEBACK))
         .distinct()
         .toList();
-  }
-
-  static boolean isOwnFrame(String line, Predicate<String> isSource) {
-    Matcher frame = JVM_FRAME.matcher(line);
-    return frame.matches()
-        ? isSource.test(Objects.toString(frame.group(1), "").replace('.', '/') + frame.group(2))
-        : FRAME_WITH_PATH.matcher(line).matches() && !LogLine.isInLibrary(line);
   }
 }

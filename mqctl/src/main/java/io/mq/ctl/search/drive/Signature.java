@@ -3,6 +3,8 @@ package io.mq.ctl.search.drive;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.LogEvents.BugLine;
+import io.mq.ctl.chaos.events.LogEvents.NewError;
+import io.mq.ctl.chaos.events.LogLine.Severity;
 import io.mq.ctl.chaos.events.MissingNode;
 import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.judge.Facts;
@@ -19,6 +21,7 @@ import io.mq.ctl.support.ErrorCause;
 import io.mq.shared.history.Operation;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -37,6 +40,7 @@ final class Signature {
 
   private static final Set<String> TOLD_IN_DETAIL =
       Set.of("TEST_FAILED", "ASSERTION_FAILED", "EXITED", "BUG_LOGGED");
+  private static final Set<String> OF_TESTS = Set.of("NOT BACK", "TEST FAILS", "HANGS");
   private static final Pattern EXIT_CODE = Pattern.compile("exit code [0-9]+");
 
   private final RunVerdict verdict;
@@ -60,7 +64,22 @@ final class Signature {
     Signature signature = new Signature(verdict, layout);
     new VerdictText(verdict).symptom().ifPresent(signature::addViolations);
     signature.addWrongAnswers();
-    return List.copyOf(signature.lines);
+    return signature.lines.stream().map(signature::withDeadThread).toList();
+  }
+
+  /**
+   * A test says the same of all bugs that leave a service running but deaf. An exception that has
+   * ended one of its threads tells them apart. One that was handled comes and goes by chance.
+   */
+  private String withDeadThread(String line) {
+    Optional<ErrorCause> death =
+        facts.evidence().all(NewError.class).stream()
+            .filter(it -> it.severity() == Severity.UNCAUGHT)
+            .min(Comparator.comparingLong(NewError::time))
+            .map(it -> ErrorCause.ofReport(it.line(), List.of(it.place())));
+    return death.isPresent() && OF_TESTS.stream().anyMatch(line::startsWith)
+        ? line + " " + stable("[" + death.get().asEarlier() + "]")
+        : line;
   }
 
   private void addViolations(Symptom symptom) {

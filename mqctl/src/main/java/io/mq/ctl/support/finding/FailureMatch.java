@@ -100,7 +100,11 @@ final class FailureMatch {
   static boolean namesNoCause(String written) {
     return starts(written)
         .map(written::substring)
-        .anyMatch(words -> Boilerplate.matches(words) || VAGUE.matcher(words).matches());
+        .anyMatch(
+            words ->
+                Boilerplate.matches(words)
+                    || Boilerplate.isBanner(words)
+                    || VAGUE.matcher(words).matches());
   }
 
   /** Returns where the program's own words may begin. A name looks like their first word. */

@@ -19,8 +19,8 @@ import io.mq.ctl.chaos.drive.trial.Trial.Patience;
 import io.mq.ctl.chaos.drive.watch.BugWatch;
 import io.mq.ctl.chaos.drive.watch.ExitWatch;
 import io.mq.ctl.chaos.drive.watch.LogTimes;
-import io.mq.ctl.chaos.drive.watch.LogWatch;
 import io.mq.ctl.chaos.drive.watch.NodeWitness;
+import io.mq.ctl.chaos.drive.watch.UsualErrors;
 import io.mq.ctl.chaos.drive.watch.Witness;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
@@ -30,6 +30,7 @@ import io.mq.ctl.chaos.faults.Target;
 import io.mq.ctl.chaos.judge.DiskFindings;
 import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.chaos.store.TimedLogs;
 import io.mq.ctl.checker.workload.Availability;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.cluster.admin.SystemStatus;
@@ -46,6 +47,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -56,7 +58,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * Carries out one trial and records it in a folder: injects faults while the driver works, clears
@@ -175,12 +176,14 @@ public final class ChaosRun {
                 () -> monitor.hasProgramFailed() || bugs.hasMatch(),
                 monitor::leadership,
                 timed(log, clock, names));
+        List<UsualErrors.Fault> faults;
         try (Driver driver = trial.driver().open(run)) {
           monitor.start();
           logTimes.start();
           ChaosRun chaos = new ChaosRun(run, schedule, driver, monitor, raft, check, bugs);
           raft.start(chaos.nemesis::spans);
           chaos.breakAndRecover();
+          faults = chaos.faults();
           monitor.finish();
           raft.finish(evidence, monitor.hasTerms());
           monitor.breaches().forEach(evidence::add);
@@ -188,6 +191,13 @@ public final class ChaosRun {
         }
         comparisons = monitor.comparisons();
         logTimes.save(folder, system.keepLogs(folder.logs()));
+        site.usualErrors()
+            .record(
+                TimedLogs.read(folder).values(),
+                faults,
+                site.isUnharmed(),
+                new UserSources(Path.of("")),
+                evidence);
       }
       system.ownFailure().ifPresent(why -> evidence.add(new Course.OwnFailure(clock.nanos(), why)));
       system.distortion().ifPresent(how -> evidence.add(new Course.Distortion(clock.nanos(), how)));
@@ -262,36 +272,23 @@ public final class ChaosRun {
     return History.Header.of(plan.workload().nameInHistory(), seed).with(options);
   }
 
-  private void breakAndRecover() {
-    try (LogWatch logs =
-        new LogWatch(
-            system.logs(),
-            run.site().usualErrors(),
-            run.site().isUnharmed(),
-            this::faultsSoFar,
-            new UserSources(Path.of("")),
-            clock,
-            evidence)) {
-      breakAndRecover(logs);
+  private List<UsualErrors.Fault> faults() {
+    List<UsualErrors.Fault> faults = new ArrayList<>();
+    for (Nemesis.Span span : nemesis.spans()) {
+      boolean restarts =
+          span.kind().has(Impact.RESTARTS) || span.kind().has(Impact.RESTARTS_OTHER_PROGRAMS);
+      List<String> victims = span.victims().stream().map(Object::toString).toList();
+      faults.add(new UsualErrors.Fault(span.fromNanos(), restarts ? victims : List.of()));
     }
+    return faults;
   }
 
-  private LogWatch.Faults faultsSoFar() {
-    List<Nemesis.Span> spans = nemesis.spans();
-    return new LogWatch.Faults(
-        spans.size(),
-        spans.stream()
-            .filter(
-                span ->
-                    span.kind().has(Impact.RESTARTS)
-                        || span.kind().has(Impact.RESTARTS_OTHER_PROGRAMS))
-            .flatMap(span -> span.victims().stream())
-            .collect(Collectors.toSet()));
-  }
-
-  private void breakAndRecover(LogWatch logs) {
+  private void breakAndRecover() {
+    if (run.site().isUnharmed()) {
+      system.logs().forEach(run.site().usualErrors()::addStart);
+    }
     try {
-      injectFaults(logs);
+      injectFaults();
     } finally {
       run.log().accept("clearing all faults");
       Threads.finish(
@@ -360,13 +357,12 @@ public final class ChaosRun {
         : DiskFindings.refusing(NodeWitness.missing(system, clock), nemesis.results()).size();
   }
 
-  private void injectFaults(LogWatch logs) {
+  private void injectFaults() {
     Thread progress = Thread.ofVirtual().name("progress").unstarted(this::logProgress);
     try {
       if (driver.prepare()) {
         // Scripts that set a node up rarely sync, and are not what the run tests.
         system.disks().ifPresent(Disks::sync);
-        logs.poll();
         progress.start();
         driver.work(nemesis);
       }

@@ -4,9 +4,11 @@ import io.mq.ctl.chaos.drive.load.RunClock;
 import io.mq.ctl.chaos.drive.system.NodeExit;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
 import io.mq.ctl.chaos.events.Exit;
+import io.mq.ctl.chaos.events.LogLine;
 import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.ErrorCause;
+import io.mq.ctl.support.Excerpt;
 import io.mq.shared.id.NodeId;
 import java.time.Instant;
 import java.util.HashMap;
@@ -182,9 +184,7 @@ public final class ExitWatch {
   }
 
   private static String printable(String line) {
-    String plain =
-        line.replaceAll("\u001b\\[[0-9;?]*[A-Za-z]", "").replaceAll("\\p{C}", " ").stripTrailing();
-    return plain.length() > MAX_LINE_CHARS ? plain.substring(0, MAX_LINE_CHARS) + "..." : plain;
+    return Excerpt.of(LogLine.printable(line), MAX_LINE_CHARS);
   }
 
   /** Returns the nodes that have ended by themselves, and that no policy starts again. */

@@ -2,8 +2,9 @@ package io.mq.ctl.chaos.drive.watch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.mq.ctl.chaos.drive.load.RunClock;
-import io.mq.ctl.chaos.events.LogEvents;
+import io.mq.ctl.chaos.events.LogEvents.NewError;
+import io.mq.ctl.chaos.events.LogLine;
+import io.mq.ctl.chaos.events.TimedLine;
 import io.mq.ctl.chaos.store.EvidenceFile;
 import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.chaos.store.RunFolder;
@@ -12,46 +13,64 @@ import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class LogWatchTest {
+class UsualErrorsTest {
 
   @TempDir Path folder;
   private final UsualErrors usual = new UsualErrors();
 
-  private void log(String text) throws IOException {
-    Files.writeString(
-        folder.resolve("log"), text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+  private static Stream<TimedLine> lines(long nanos, String text) {
+    return text.lines().map(it -> new TimedLine(nanos, "n1", LogLine.printable(it)));
   }
 
   /** Returns the errors of a trial in which the service logs some text before and after a fault. */
-  private List<String> trial(boolean isFirst, String before, String after) throws IOException {
+  private List<NewError> errors(boolean isFirst, String before, String after) throws IOException {
     RunFolder run = new RunFolder(Files.createTempDirectory(folder, "run"));
-    AtomicInteger faults = new AtomicInteger();
-    try (EvidenceLog evidence = new EvidenceLog(run);
-        LogWatch watch =
-            new LogWatch(
-                Map.of(new NodeId(1), new NodeLog(folder.resolve("log"))),
-                usual,
-                isFirst,
-                () -> new LogWatch.Faults(faults.get(), Set.of()),
-                "shop/Mailer.java"::equals,
-                RunClock.startNow(),
-                evidence)) {
-      log(before);
-      watch.poll();
-      faults.set(1);
-      log(after);
+    try (EvidenceLog evidence = new EvidenceLog(run)) {
+      usual.record(
+          List.of(Stream.concat(lines(1, before), lines(3, after)).toList()),
+          List.of(new UsualErrors.Fault(2, List.of("n1"))),
+          isFirst,
+          "shop/Mailer.java"::equals,
+          evidence);
     }
-    return EvidenceFile.read(run).all(LogEvents.NewError.class).stream()
+    return EvidenceFile.read(run).all(NewError.class);
+  }
+
+  private List<String> trial(boolean isFirst, String before, String after) throws IOException {
+    return errors(isFirst, before, after).stream()
         .map(it -> (it.count() + " " + it.line() + " " + it.place()).strip())
         .toList();
+  }
+
+  @Test
+  void neither_a_retry_nor_what_a_service_logs_at_each_start_is_new() throws IOException {
+    String banner = "cannot set the limit of files\n";
+    usual.addStart(new NodeId(1), new NodeLog(Files.writeString(folder.resolve("log"), banner)));
+
+    assertEquals(List.of(), trial(true, "", banner + "ERROR cannot connect, retrying in 1 s"));
+  }
+
+  @Test
+  void an_exception_that_has_ended_a_thread_is_marked() throws IOException {
+    String after =
+        """
+        Exception in thread Thread-1 (listen):
+        Traceback (most recent call last):
+          File "/app/app.py", line 3, in listen
+          File "/usr/lib/python3.11/socket.py", line 9, in create_connection
+        ConnectionRefusedError: Connection refused
+        """;
+
+    NewError error = errors(true, "", after).getFirst();
+
+    assertEquals(LogLine.Severity.UNCAUGHT, error.severity());
+    assertEquals("ConnectionRefusedError: Connection refused", error.line());
+    assertEquals("File \"/app/app.py\", line 3, in listen", error.place());
   }
 
   @Test
@@ -59,8 +78,8 @@ class LogWatchTest {
     String after =
         """
         ValueError: order 2 is invalid
-        "GET /errors HTTP/1.1" 200
         ERROR GET /health 503
+        "GET /errors HTTP/1.1" 200
         Traceback (most recent call last):
           File "/app/shop.py", line 7, in pay
             raise TimeoutError()
