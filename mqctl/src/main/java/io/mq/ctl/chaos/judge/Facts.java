@@ -15,8 +15,8 @@ import io.mq.ctl.support.NodeNames;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.Operation;
+import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
-import java.io.IOException;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,7 +59,7 @@ public record Facts(
       List<FaultSpan> spans,
       RaftFindings raft,
       Optional<List<SentMessage>> messages)
-      throws IOException {
+      throws JsonException {
     return new Facts(
         history,
         evidence,

@@ -133,6 +133,11 @@ public sealed interface Failure extends Objection {
       Optional<String> limit)
       implements Failure {
 
+    /** Returns true if it had not passed again when the limit ended. */
+    public boolean keepsFailing() {
+      return kind == Symptom.Kind.KEEPS_FAILING || kind == Symptom.Kind.NOT_BACK;
+    }
+
     public Operation test() {
       return violation.operations().getLast();
     }

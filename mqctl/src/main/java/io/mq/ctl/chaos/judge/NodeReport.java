@@ -3,8 +3,8 @@ package io.mq.ctl.chaos.judge;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
+import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,7 +28,7 @@ public record NodeReport(
 
   /** Returns the reports of all nodes by time. */
   public static List<NodeReport> read(List<JsonObject> events, List<FaultEvent> faults)
-      throws IOException {
+      throws JsonException {
     List<String> initial = events.isEmpty() ? List.of() : events.getFirst().texts("nodes");
     List<JsonObject> sorted = new ArrayList<>(events);
     sorted.removeIf(event -> !event.has("role") && !event.has("condition"));

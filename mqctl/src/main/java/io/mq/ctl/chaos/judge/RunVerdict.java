@@ -70,6 +70,11 @@ public record RunVerdict(
     return worst.filter(Failure.class::isInstance).map(Failure.class::cast);
   }
 
+  /** Returns what its violation looks like to a search; empty for other verdicts. */
+  public Optional<Symptom> symptom() {
+    return failure().map(it -> Symptom.of(it, facts));
+  }
+
   public Status status() {
     if (worst.isEmpty()) {
       return Status.OK;
@@ -82,9 +87,7 @@ public record RunVerdict(
     return switch (worst.orElse(null)) {
       case null -> Status.OK.name();
       case Doubt it -> it.code();
-      case Failure.Breached it -> it.breach().kind().name();
-      case Failure.WrongAnswer it when it.kind().isWrongResult() -> it.violation().kind().name();
-      case Failure it -> it.kind().name();
+      case Failure it -> Symptom.of(it, facts).code();
     };
   }
 

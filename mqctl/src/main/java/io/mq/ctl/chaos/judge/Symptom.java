@@ -1,6 +1,10 @@
 package io.mq.ctl.chaos.judge;
 
+import io.mq.ctl.chaos.events.Exit;
+import io.mq.ctl.chaos.events.LogEvents.BugLine;
+import io.mq.ctl.chaos.events.MissingNode;
 import io.mq.ctl.os.point.StableText;
+import io.mq.shared.check.Violation;
 import java.util.Optional;
 
 /**
@@ -65,32 +69,63 @@ public record Symptom(
     }
   }
 
-  /** Returns a symptom whose clause tells it from others, apart from numbers and ids. */
-  public static Symptom of(
-      Kind kind, String label, String clause, Optional<String> node, long nanos) {
-    return new Symptom(kind, StableText.of(clause), label, clause, node, nanos / 1_000_000);
-  }
-
-  /** Returns the symptom for a kind of violation, such as {@code STALE_READ}. */
-  public static Symptom named(Kind kind, String violation, String clause, long nanos) {
-    String label = violation.replace('_', ' ');
-    return new Symptom(kind, violation, label, clause, Optional.empty(), nanos / 1_000_000);
+  public boolean isLike(Symptom other) {
+    return kind == other.kind && cause.equals(other.cause);
   }
 
   public String code() {
     return kind == Kind.WRONG_RESULT ? cause : kind.name();
   }
 
-  /** Returns the same symptom, with the label of another kind of violation. */
-  public Symptom labelled(String violation) {
-    return new Symptom(kind, cause, violation.replace('_', ' '), clause, node, millis, isAtStart);
+  /** Returns the symptom of a failure, without a clause. */
+  static Symptom of(Failure failure, Facts facts) {
+    return switch (failure) {
+      case Failure.WrongAnswer(Violation it, _) ->
+          of(failure, it.kind().name(), label(facts.history().kindForPeople(it)), Optional.empty());
+      case Failure.Breached _, Failure.Stalled _ -> {
+        String kind = failure.listedAs().orElseThrow().name();
+        yield of(failure, kind, label(kind), Optional.empty());
+      }
+      case Failure.LoggedBug(BugLine it) ->
+          of(failure, it.pattern(), "LOGS A BUG", Optional.of(it.node()));
+      case Failure.Exited(Exit it, _) -> {
+        String name = facts.names().byNode().getOrDefault(it.node(), it.node());
+        yield of(
+            failure,
+            StableText.of(name + " " + it.cause().orElse("")),
+            name + " EXITS",
+            Optional.of(it.node()));
+      }
+      case Failure.NotReady(_, MissingNode it, _) -> {
+        String name = facts.names().byNode().getOrDefault(it.node(), it.node());
+        yield of(failure, StableText.of(name), "NOT BACK", Optional.of(it.node()));
+      }
+      case Failure.NotBack _, Failure.NoNodeStarts _ ->
+          of(failure, "", "NOT BACK", Optional.empty());
+      case Failure.OfTest it -> {
+        // What the last of many runs happened to print is no part of the cause.
+        String quote = it.keepsFailing() ? "" : it.quote().orElse("");
+        yield of(
+            failure,
+            StableText.of(it.violation().topic() + " " + quote),
+            TestSymptom.label(it.kind()),
+            Optional.empty());
+      }
+    };
   }
 
-  public Symptom atStart(boolean is) {
-    return new Symptom(kind, cause, label, clause, node, millis, is);
+  private static Symptom of(Failure failure, String cause, String label, Optional<String> node) {
+    boolean isAtStart = failure instanceof Failure.Exited it && it.isAtStart();
+    return new Symptom(
+        failure.kind(), cause, label, "", node, failure.nanos() / 1_000_000, isAtStart);
   }
 
-  public boolean isLike(Symptom other) {
-    return kind == other.kind && cause.equals(other.cause);
+  private static String label(String violation) {
+    return violation.replace('_', ' ');
+  }
+
+  /** Returns the same symptom with the words that a search saves beside it. */
+  public Symptom saying(String words) {
+    return new Symptom(kind, cause, label, words, node, millis, isAtStart);
   }
 }

@@ -11,7 +11,7 @@ import io.mq.shared.history.Operation;
 import java.util.Optional;
 
 /** How one of the user's tests has failed, for people and for a search. */
-public final class TestSymptom {
+final class TestSymptom {
   private TestSymptom() {}
 
   static Failure of(Violation violation, Facts facts) {
@@ -58,7 +58,7 @@ public final class TestSymptom {
   }
 
   /** Returns the label of a test's failure. Accepted entries have it, so it must not change. */
-  public static String label(Kind kind) {
+  static String label(Kind kind) {
     return switch (kind) {
       case ASSERTION -> "ASSERTION FAILS";
       case HANG -> "HANGS";

@@ -1,8 +1,8 @@
 package io.mq.ctl.chaos.judge;
 
 import io.mq.shared.history.HistoryEvent.FaultEvent;
+import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -23,7 +23,7 @@ public record Timeline(List<String> nodes, List<Leader> leaders) {
   public record Leader(String node, long term, long fromNanos, long toNanos) {}
 
   /** Finds the leaders of a run; see {@code RunFolder.readEvents}. */
-  static Timeline of(List<JsonObject> events, List<FaultEvent> faults) throws IOException {
+  static Timeline of(List<JsonObject> events, List<FaultEvent> faults) throws JsonException {
     Set<String> nodes = new LinkedHashSet<>();
     if (!events.isEmpty()) {
       nodes.addAll(events.getFirst().texts("nodes"));

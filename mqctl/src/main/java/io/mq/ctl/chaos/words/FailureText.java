@@ -1,13 +1,9 @@
 package io.mq.ctl.chaos.words;
 
 import io.mq.ctl.chaos.drive.nemesis.Recovery;
-import io.mq.ctl.chaos.events.Exit;
-import io.mq.ctl.chaos.events.LogEvents.BugLine;
 import io.mq.ctl.chaos.judge.Facts;
 import io.mq.ctl.chaos.judge.Failure;
 import io.mq.ctl.chaos.judge.Symptom;
-import io.mq.ctl.chaos.judge.TestSymptom;
-import io.mq.ctl.os.point.StableText;
 import io.mq.shared.check.Sentence;
 import java.util.Optional;
 
@@ -43,7 +39,7 @@ record FailureText(Facts facts, Wording wording) {
       case Failure.OfTest it when isExplained(it) -> wording.of(it.violation().sentence());
       case Failure.OfTest it ->
           new StoryText(wording).operation(it.test())
-              + (keepsFailing(it) ? " and did not pass again within " + it.limit().get() : "");
+              + (it.keepsFailing() ? " and did not pass again within " + it.limit().get() : "");
     };
   }
 
@@ -98,10 +94,6 @@ record FailureText(Facts facts, Wording wording) {
         || failure.kind() == Symptom.Kind.UNAVAILABLE;
   }
 
-  private static boolean keepsFailing(Failure.OfTest failure) {
-    return failure.kind() == Symptom.Kind.KEEPS_FAILING || failure.kind() == Symptom.Kind.NOT_BACK;
-  }
-
   private String stalled(Failure.Stalled stall) {
     return "the system stalled: "
         + partialService().orElse("nothing was acknowledged since " + wording.clock(stall.nanos()))
@@ -143,45 +135,5 @@ record FailureText(Facts facts, Wording wording) {
         .map(it -> "; " + wording.name(it.getKey()) + " logged " + Wording.quoted(it.getValue()))
         .findFirst()
         .orElse("");
-  }
-
-  /** Returns a failure as a search saves it. */
-  Symptom symptom(Failure failure) {
-    String clause = clause(failure);
-    long nanos = failure.nanos();
-    Symptom.Kind kind = failure.kind();
-    return switch (failure) {
-      case Failure.WrongAnswer it ->
-          Symptom.named(kind, it.violation().kind().name(), it.violation().explanation(), nanos)
-              .labelled(facts.history().kindForPeople(it.violation()));
-      case Failure.Breached _, Failure.Stalled _ ->
-          Symptom.named(kind, failure.listedAs().orElseThrow().name(), clause, nanos);
-      case Failure.LoggedBug(BugLine bug) ->
-          new Symptom(
-              kind,
-              bug.pattern(),
-              "LOGS A BUG",
-              clause,
-              Optional.of(bug.node()),
-              nanos / 1_000_000);
-      case Failure.Exited(Exit exit, boolean isAtStart) ->
-          Symptom.of(
-                  kind,
-                  wording.name(exit.node()) + " EXITS",
-                  clause,
-                  Optional.of(exit.node()),
-                  nanos)
-              .atStart(isAtStart);
-      case Failure.NotReady it ->
-          Symptom.of(kind, "NOT BACK", clause, Optional.of(it.node().node()), nanos);
-      case Failure.NotBack _, Failure.NoNodeStarts _ ->
-          Symptom.of(kind, "NOT BACK", clause, Optional.empty(), nanos);
-      case Failure.OfTest it -> {
-        // What the last of many runs happened to print is no part of the cause.
-        String cause = StableText.of(keepsFailing(it) ? core(it) : clause);
-        yield new Symptom(
-            kind, cause, TestSymptom.label(kind), clause, Optional.empty(), nanos / 1_000_000);
-      }
-    };
   }
 }

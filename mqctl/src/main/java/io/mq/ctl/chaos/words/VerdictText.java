@@ -45,9 +45,10 @@ public record VerdictText(RunVerdict verdict, Wording wording) {
     };
   }
 
-  /** Returns what a violation looks like to a search; empty for other verdicts. */
+  /** Returns the symptom of a violation with its clause; empty for other verdicts. */
   public Optional<Symptom> symptom() {
-    return verdict.failure().map(new FailureText(verdict.facts(), wording)::symptom);
+    FailureText words = new FailureText(verdict.facts(), wording);
+    return verdict.symptom().map(it -> it.saying(words.clause(verdict.failure().orElseThrow())));
   }
 
   private String checked() {

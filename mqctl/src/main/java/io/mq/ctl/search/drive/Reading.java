@@ -87,7 +87,7 @@ public final class Reading {
       Optional<Pace> pace,
       long lostMillis)
       throws IOException {
-    this.result = result;
+
     RunVerdict judged = result.verdict().without(Rules.MISSED_FAULT, Rules.UNEXPLAINED_FAILURE);
     // A search begins with a run without faults, which proves that a single outage is needed.
     List<FaultSpan> earlier = judged.earlierFaults();
@@ -96,6 +96,7 @@ public final class Reading {
             && script.moves().getFirst().isWhole()
             && judged.occasion() instanceof Occasion.Preceded;
     this.verdict = isOneOutage ? judged.needing(earlier) : judged;
+    this.result = result.with(verdict);
     this.words = new VerdictText(verdict);
     this.facts = verdict.facts();
     this.layout = layout;

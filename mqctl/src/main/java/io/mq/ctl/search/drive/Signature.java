@@ -10,7 +10,6 @@ import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.judge.Facts;
 import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.chaos.judge.Symptom;
-import io.mq.ctl.chaos.words.VerdictText;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
@@ -62,7 +61,7 @@ final class Signature {
   /** Returns the lines of a violation, or the wrong answers in a run that is none. */
   static List<String> of(RunVerdict verdict, Layout layout) {
     Signature signature = new Signature(verdict, layout);
-    new VerdictText(verdict).symptom().ifPresent(signature::addViolations);
+    verdict.symptom().ifPresent(signature::addViolations);
     signature.addWrongAnswers();
     return signature.lines.stream().map(signature::withDeadThread).toList();
   }
