@@ -3,16 +3,15 @@ package io.mq.ctl.cli.chaos;
 import io.mq.ctl.cluster.config.ClusterFileReader;
 import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.FileStamps;
 import io.mq.shared.config.ConfigException;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitOption;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,9 +27,7 @@ import java.util.stream.Stream;
  * A checksum of the files of a program, by which {@code chaos grade} sees that a grade is out of
  * date.
  */
-final class ProgramFiles extends SimpleFileVisitor<Path> {
-
-  private static final int MAX_FILES = 100_000;
+final class ProgramFiles {
 
   /** A larger file is compared by its size and its time. */
   private static final long MAX_READ_BYTES = 1 << 20;
@@ -53,7 +50,7 @@ final class ProgramFiles extends SimpleFileVisitor<Path> {
     Set<Path> roots = new LinkedHashSet<>(List.of(own.getParent()));
     named(own).filter(it -> !it.startsWith(own.getParent())).forEach(roots::add);
     for (Path root : roots) {
-      Files.walkFileTree(root, Set.of(FileVisitOption.FOLLOW_LINKS), Integer.MAX_VALUE, files);
+      FileStamps.walk(root, files::counts, files::visit, FileVisitOption.FOLLOW_LINKS);
     }
     return files;
   }
@@ -82,7 +79,7 @@ final class ProgramFiles extends SimpleFileVisitor<Path> {
 
   /** Returns a text that differs after any change, and always if the files are too many. */
   String checksum() {
-    return (stamps.size() < MAX_FILES
+    return (stamps.size() < FileStamps.MAX_FILES
             ? UUID.nameUUIDFromBytes(stamps.values().toString().getBytes(StandardCharsets.UTF_8))
             : UUID.randomUUID())
         .toString();
@@ -96,33 +93,22 @@ final class ProgramFiles extends SimpleFileVisitor<Path> {
     return !OUTPUT.matcher(String.valueOf(path.getFileName())).matches() && !isLeftOut.test(path);
   }
 
-  @Override
-  public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
-    return counts(folder) ? FileVisitResult.CONTINUE : FileVisitResult.SKIP_SUBTREE;
-  }
-
-  @Override
-  public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+  private boolean visit(Path file, BasicFileAttributes attributes) {
     if (attributes.isRegularFile() && counts(file)) {
       newestMillis = Math.max(newestMillis, attributes.lastModifiedTime().toMillis());
       stamps.put(file, file + " " + Files.isExecutable(file) + " " + stamp(file, attributes));
     }
-    return stamps.size() < MAX_FILES ? FileVisitResult.CONTINUE : FileVisitResult.TERMINATE;
+    return stamps.size() < FileStamps.MAX_FILES;
   }
 
   private static String stamp(Path file, BasicFileAttributes attributes) {
     if (attributes.size() > MAX_READ_BYTES) {
-      return attributes.size() + " " + attributes.lastModifiedTime();
+      return FileStamps.of(attributes);
     }
     try (InputStream in = Files.newInputStream(file)) {
       return UUID.nameUUIDFromBytes(in.readNBytes((int) attributes.size())).toString();
     } catch (IOException e) {
       return "unreadable";
     }
-  }
-
-  @Override
-  public FileVisitResult visitFileFailed(Path file, IOException problem) {
-    return FileVisitResult.CONTINUE;
   }
 }

@@ -2,11 +2,13 @@ package io.mq.ctl.crash.store;
 
 import io.mq.ctl.crash.plan.CrashPlan;
 import io.mq.ctl.crash.plan.Places;
+import io.mq.ctl.support.FileStamps;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -96,7 +98,7 @@ final class NamedFiles {
       Path real = file.toPath().toRealPath();
       if (Stream.concat(places.writable().stream(), Stream.of(Path.of("/proc"), Path.of("/sys")))
           .noneMatch(real::startsWith)) {
-        stamps.put(real, file.length() + " " + Files.getLastModifiedTime(real));
+        stamps.put(real, FileStamps.of(Files.readAttributes(real, BasicFileAttributes.class)));
       }
     }
   }

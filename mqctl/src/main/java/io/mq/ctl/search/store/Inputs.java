@@ -10,22 +10,19 @@ import io.mq.ctl.cluster.config.Container;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.store.InputList.Setting;
+import io.mq.ctl.support.FileStamps;
 import io.mq.ctl.support.finding.AcceptedFindings;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,7 +49,6 @@ import java.util.zip.CheckedInputStream;
  */
 public record Inputs(String command, String files, Optional<String> contents) {
 
-  private static final int MAX_VISITS = 100_000;
   private static final long MAX_BYTES = 1 << 30;
 
   /** Logs and reports. Other XML files are often settings. */
@@ -176,7 +172,7 @@ public record Inputs(String command, String files, Optional<String> contents) {
   }
 
   /** Lists the files below some folders. */
-  private static final class Sources extends SimpleFileVisitor<Path> {
+  private static final class Sources {
 
     final SortedSet<String> times = new TreeSet<>();
     final SortedSet<String> sums = new TreeSet<>();
@@ -184,8 +180,8 @@ public record Inputs(String command, String files, Optional<String> contents) {
     boolean isComplete = true;
     Optional<Fingerprint.Change> lastChange = Optional.empty();
 
-    /** For each folder on the way to the current file, when the latest of its entries changed. */
-    private final Deque<Instant> newestEntries = new ArrayDeque<>();
+    /** For each folder that was entered, when the latest of its entries changed. */
+    private final Map<Path, Instant> newestEntries = new HashMap<>();
 
     /** The files to which the shell has redirected the output of this call. */
     private final Set<Object> ownOutput = new HashSet<>();
@@ -212,8 +208,16 @@ public record Inputs(String command, String files, Optional<String> contents) {
       root = folder;
       visits = 0;
       newestEntries.clear();
-      Files.walkFileTree(root, this);
-      isComplete &= visits < MAX_VISITS;
+      FileStamps.walk(root, this::enters, this::visit);
+      isComplete &= visits < FileStamps.MAX_FILES;
+      // A folder that is newer than all its entries has lost one.
+      newestEntries.forEach(
+          (each, newest) -> {
+            Instant changed = Instant.ofEpochMilli(each.toFile().lastModified());
+            if (changed.isAfter(newest)) {
+              noteChange(each, changed);
+            }
+          });
     }
 
     private void sum(Path file, long size) {
@@ -245,24 +249,13 @@ public record Inputs(String command, String files, Optional<String> contents) {
       } catch (IOException e) {
         time = Instant.EPOCH; // It is gone, or a link to nothing.
       }
-      if (!newestEntries.isEmpty()) {
-        newestEntries.push(Collections.max(List.of(time, newestEntries.pop())));
+      if (newestEntries.getOrDefault(entry.getParent(), Instant.MAX).isBefore(time)) {
+        newestEntries.put(entry.getParent(), time);
       }
       return time;
     }
 
-    /** A folder that is newer than all its entries has lost one. */
-    @Override
-    public FileVisitResult postVisitDirectory(Path folder, IOException problem) {
-      Instant changed = Instant.ofEpochMilli(folder.toFile().lastModified());
-      if (changed.isAfter(newestEntries.pop())) {
-        noteChange(folder, changed);
-      }
-      return FileVisitResult.CONTINUE;
-    }
-
-    @Override
-    public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
+    private boolean enters(Path folder) {
       String name = String.valueOf(folder.getFileName());
       boolean isOutput =
           folder.equals(runs)
@@ -272,25 +265,24 @@ public record Inputs(String command, String files, Optional<String> contents) {
               || Files.exists(folder.resolve("history.jsonl"));
       var _ = visitEntry(folder);
       if (isOutput && !folder.equals(root)) {
-        return FileVisitResult.SKIP_SUBTREE;
+        return false;
       }
-      newestEntries.push(Instant.EPOCH);
-      return FileVisitResult.CONTINUE;
+      newestEntries.put(folder, Instant.EPOCH);
+      return true;
     }
 
-    @Override
-    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+    private boolean visit(Path file, BasicFileAttributes attributes) {
       if (AcceptedFindings.isFileOfEntries(file, accepted)
           || ownOutput.contains(attributes.fileKey())) {
         var _ = visitEntry(file);
-        return FileVisitResult.CONTINUE;
+        return true;
       }
       boolean isSource =
           file.equals(root)
               || SOURCE.matcher(file.getFileName().toString()).matches()
               || (attributes.isRegularFile() && Files.isExecutable(file));
       if (isSource) {
-        times.add(file + " " + attributes.size() + " " + attributes.lastModifiedTime());
+        times.add(file + " " + FileStamps.of(attributes));
       }
       Instant changed = visitEntry(file);
       if (Files.isRegularFile(file)
@@ -306,12 +298,10 @@ public record Inputs(String command, String files, Optional<String> contents) {
           noteChange(file, changed);
         }
       }
-      return ++visits < MAX_VISITS ? FileVisitResult.CONTINUE : FileVisitResult.TERMINATE;
-    }
-
-    @Override
-    public FileVisitResult visitFileFailed(Path file, IOException problem) {
-      return FileVisitResult.CONTINUE;
+      if (++visits == FileStamps.MAX_FILES) {
+        newestEntries.keySet().removeIf(file::startsWith); // Their other entries are not seen.
+      }
+      return visits < FileStamps.MAX_FILES;
     }
   }
 }
