@@ -104,7 +104,7 @@ class CountsTest {
 
   private static Result beforeAnyFault(Result result) {
     Outcome old = result.outcome();
-    Outcome.Notes notes = new Outcome.Notes(List.of(), "", false, List.of(), List.of(), true);
+    Outcome.Notes notes = new Outcome.Notes(List.of(), false, List.of(), List.of(), true);
     Outcome.Run run =
         new Outcome.Run(
             old.run().folder(), "", List.of(), List.of(), List.of(), Optional.empty(), notes);

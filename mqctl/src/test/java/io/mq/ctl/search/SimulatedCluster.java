@@ -477,7 +477,7 @@ final class SimulatedCluster {
               leads(),
               Optional.of(List.of("TEST FAILS: bug: expected 1, got 2"))
                   .filter(_ -> wrongAnswer.equals(Optional.of("bug"))),
-              new Outcome.Notes(List.of(), "", false, List.of(), storms, false));
+              new Outcome.Notes(List.of(), false, List.of(), storms, false));
       return new Result(
           new Outcome(
               kind,

@@ -468,7 +468,6 @@ public final class Reading {
             Optional.empty(),
             new Outcome.Notes(
                 isGood ? List.of() : details(commands, true),
-                "",
                 !warnings().isEmpty(),
                 new ServiceErrors(facts).lasting(),
                 facts.evidence().all(Cued.Stormed.class),

@@ -8,6 +8,7 @@
  * trials that its cluster had seen before, and then shortened to the faults that it needs.
  *
  * <p>Import rule: {@code model} and what that imports; never {@code plan} or {@code order}, so that
- * no change for speed alters a verdict. No threads, clocks, files, processes or randomness.
+ * no change for speed alters a verdict. No threads, clocks, files, processes or randomness. What it
+ * concludes is a {@code Remark}, which only {@code words} turns into a sentence.
  */
 package io.mq.ctl.search.judge;

@@ -95,7 +95,7 @@ public record Outcome(
           victims,
           leads,
           Optional.empty(),
-          new Notes(details, "", false, List.of(), List.of(), false));
+          new Notes(details, false, List.of(), List.of(), false));
     }
   }
 
@@ -103,7 +103,6 @@ public record Outcome(
    * What else a run has shown.
    *
    * @param brief the few details that prove its failure
-   * @param slowWait a blank and a sentence on what a slow comeback waited for, or empty
    * @param forgotTerm whether its reason warns of a forgotten term, or of answers that broke the
    *     API. Saved searches have this name
    * @param lastingErrors the kinds of those that services went on logging after the faults
@@ -111,7 +110,6 @@ public record Outcome(
    */
   public record Notes(
       List<String> brief,
-      String slowWait,
       boolean forgotTerm,
       List<String> lastingErrors,
       List<Cued.Stormed> storms,

@@ -51,7 +51,7 @@ final class OldSearch {
         new JsonObject(Map.of("run", run))
             .object("run")
             .fields()
-            .putIfAbsent("notes", Json.object("brief", run.get("details"), "slowWait", ""));
+            .putIfAbsent("notes", Json.object("brief", run.get("details")));
       }
     }
   }

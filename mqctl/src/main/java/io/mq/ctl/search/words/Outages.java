@@ -4,8 +4,6 @@ import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Outcome;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -29,14 +27,10 @@ record Outages(List<Cell> back, long tried, long accepted, boolean hasEveryday) 
             == everyday * layout.targetCount());
   }
 
-  /** Returns a text such as {@code within 5 s.}, and what the slowest comeback waited for. */
+  /** Returns a text such as {@code within 5 s.} */
   String within() {
-    Cell slowest = Collections.max(back, Comparator.comparingLong(it -> it.outcome().backMillis()));
-    String wait = slowest.outcome().notes().slowWait();
-    return "within "
-        + Math.max(1, Math.ceilDiv(slowest.outcome().backMillis(), 1_000))
-        + " s."
-        + (wait.isEmpty() ? "" : " The slowest was " + slowest.name() + "." + wait);
+    long slowest = back.stream().mapToLong(it -> it.outcome().backMillis()).max().orElseThrow();
+    return "within " + Math.max(1, Math.ceilDiv(slowest, 1_000)) + " s.";
   }
 
   /** Returns a sentence and a blank, or nothing if the system has survived no outage yet. */

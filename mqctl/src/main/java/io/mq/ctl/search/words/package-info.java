@@ -2,9 +2,10 @@
  * Job: tells what a search has shown. {@code Summary} counts the records of the trials once. The
  * terminal ({@code ResultLines}), the page ({@code SearchPage}), JSON ({@code ResultJson}) and
  * JUnit XML ({@code ResultCases}) are made from that summary alone, so they cannot disagree. {@code
- * Narrator} reports the progress meanwhile.
+ * Narrator} reports the progress meanwhile, and {@code OutcomeText} words what the judge has
+ * concluded.
  *
- * <p>Import rule: the other subpackages of {@code search} for reading, and the findings and reports
- * of {@code chaos} and {@code support}. It runs no trial.
+ * <p>Import rule: the other subpackages of {@code search} for reading, except {@code drive}, and
+ * the findings and reports of {@code chaos} and {@code support}. It runs no trial.
  */
 package io.mq.ctl.search.words;
