@@ -144,6 +144,13 @@ public record ErrorCause(String message, String context) {
             .orElse(own));
   }
 
+  /** Returns the same cause, with the context that its message has in a fuller output. */
+  public ErrorCause placedBy(List<String> output) {
+    return ofTest(output)
+        .filter(it -> it.message.equals(message) && it.context.startsWith("in "))
+        .orElse(this);
+  }
+
   /** Returns the context of a failure that has followed this one. */
   public String asEarlier() {
     return ("after " + Excerpt.of(message) + " " + context).strip();

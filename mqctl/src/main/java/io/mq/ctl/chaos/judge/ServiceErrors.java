@@ -91,14 +91,18 @@ public final class ServiceErrors {
   }
 
   /**
-   * Returns the errors that a headline quotes: the first that has a place in the code, and the
-   * first that outlasted the faults. Any other may only report the outage, as does a service that a
-   * fault has hit.
+   * Returns the errors that a headline quotes: the first that ended a thread or else has a place in
+   * the code, and the first that outlasted the faults. Any other may only report the outage, as
+   * does a service that a fault has hit.
    */
   public List<NewError> quoted() {
     Set<String> victims =
         facts.spans().stream().flatMap(it -> it.victims().stream()).collect(Collectors.toSet());
-    Stream<NewError> thrown = errors.stream().filter(it -> !it.place().isEmpty()).limit(1);
+    Stream<NewError> thrown =
+        Stream.concat(
+                errors.stream().filter(it -> it.severity() == Severity.UNCAUGHT),
+                errors.stream().filter(it -> !it.place().isEmpty()))
+            .limit(1);
     Optional<NewError> late =
         errors.stream()
             .filter(

@@ -27,6 +27,9 @@ public record Symptom(
     long millis,
     boolean isAtStart) {
 
+  /** Leaves room for the frame that follows a long message. */
+  private static final int MAX_CAUSE_CHARS = 400;
+
   public Symptom(
       Kind kind, String cause, String label, String clause, Optional<String> node, long millis) {
     this(kind, cause, label, clause, node, millis, false);
@@ -92,7 +95,7 @@ public record Symptom(
         String name = facts.names().byNode().getOrDefault(it.node(), it.node());
         yield of(
             failure,
-            StableText.of(name + " " + it.cause().orElse("")),
+            StableText.of(name + " " + it.cause().orElse(""), MAX_CAUSE_CHARS),
             name + " EXITS",
             Optional.of(it.node()));
       }
@@ -107,7 +110,7 @@ public record Symptom(
         String quote = it.keepsFailing() ? "" : it.quote().orElse("");
         yield of(
             failure,
-            StableText.of(it.violation().topic() + " " + quote),
+            StableText.of(it.violation().topic() + " " + quote, MAX_CAUSE_CHARS),
             TestSymptom.label(it.kind()),
             Optional.empty());
       }

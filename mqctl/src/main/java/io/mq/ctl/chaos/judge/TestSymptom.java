@@ -11,7 +11,7 @@ import io.mq.shared.history.Operation;
 import java.util.Optional;
 
 /** How one of the user's tests has failed, for people and for a search. */
-final class TestSymptom {
+public final class TestSymptom {
   private TestSymptom() {}
 
   static Failure of(Violation violation, Facts facts) {
@@ -70,7 +70,7 @@ final class TestSymptom {
   }
 
   /** Returns the identity of the cause of a failed test. */
-  static Optional<String> quote(Operation test, Facts facts) {
+  public static Optional<String> quote(Operation test, Facts facts) {
     return facts.evidence().all(Course.TestQuote.class).stream()
         .filter(it -> it.op() == test.op())
         .map(Course.TestQuote::key)

@@ -10,6 +10,7 @@ import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.judge.Facts;
 import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.chaos.judge.Symptom;
+import io.mq.ctl.chaos.judge.TestSymptom;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
@@ -157,13 +158,9 @@ final class Signature {
   }
 
   private String words(Operation test) {
-    List<String> error = String.valueOf(test.error()).lines().toList();
-    return facts.evidence().all(Course.TestQuote.class).stream()
-        .filter(it -> it.op() == test.op())
-        .map(Course.TestQuote::key)
-        .findFirst()
-        .or(() -> ErrorCause.ofTest(error.subList(1, error.size())).map(ErrorCause::identity))
-        .or(() -> EXIT_CODE.matcher(error.getFirst()).results().map(it -> it.group()).findFirst())
+    String end = String.valueOf(test.error()).lines().findFirst().orElse("");
+    return TestSymptom.quote(test, facts)
+        .or(() -> EXIT_CODE.matcher(end).results().map(it -> it.group()).findFirst())
         .orElse("");
   }
 

@@ -6,7 +6,7 @@ import io.mq.ctl.chaos.drive.tests.Retest;
 import io.mq.ctl.chaos.drive.tests.TestPlan;
 import io.mq.ctl.chaos.drive.trial.Site;
 import io.mq.ctl.chaos.drive.trial.Trial;
-import io.mq.ctl.chaos.drive.watch.NodeWitness;
+import io.mq.ctl.chaos.drive.watch.Witnesses;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.judge.Facts;
 import io.mq.ctl.chaos.judge.RunVerdict;
@@ -59,7 +59,7 @@ record DeadConnectionCheck(Trial trial, Site site, RunFolder folder, RunVerdict 
             .formatted(Wording.of(facts).names(nodes)));
     RunClock clock = RunClock.startNow();
     if (!new Retest(tests.get(), options, site.testHost().orElseThrow(), facts.plan().seed())
-        .passesSoon(usualMillis(), () -> NodeWitness.missing(system, clock).isEmpty())) {
+        .passesSoon(usualMillis(), () -> Witnesses.missing(system, clock).isEmpty())) {
       return false;
     }
     try (EvidenceLog evidence = new EvidenceLog(folder)) {

@@ -14,9 +14,9 @@ import io.mq.ctl.chaos.drive.tests.TestPlan;
 import io.mq.ctl.chaos.drive.trial.Site;
 import io.mq.ctl.chaos.drive.trial.Subject;
 import io.mq.ctl.chaos.drive.trial.Trial;
-import io.mq.ctl.chaos.drive.watch.PointWitness;
 import io.mq.ctl.chaos.drive.watch.UsualErrors;
 import io.mq.ctl.chaos.drive.watch.Witness;
+import io.mq.ctl.chaos.drive.watch.Witnesses;
 import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.judge.FaultTrail;
 import io.mq.ctl.chaos.store.RunFolder;
@@ -101,10 +101,10 @@ public final class Testbed implements AutoCloseable {
   }
 
   private RunResult recordAndJudge(Trial trial, Use use, Consumer<String> log) throws IOException {
-    List<Witness> witnesses = new ArrayList<>(Witness.ALL);
+    List<Witness> witnesses = new ArrayList<>(Witnesses.ALL);
     if (use.countsPoints()) {
       system.points().ifPresent(NodePoints::count);
-      witnesses.add(PointWitness::report);
+      witnesses.add(Witnesses::points);
     }
     Schedule schedule = draw(trial, system.traits());
     Optional<TestHost> testHost = tests.map(TestHost.class::cast);

@@ -19,9 +19,9 @@ import io.mq.ctl.chaos.drive.trial.Trial.Patience;
 import io.mq.ctl.chaos.drive.watch.BugWatch;
 import io.mq.ctl.chaos.drive.watch.ExitWatch;
 import io.mq.ctl.chaos.drive.watch.LogTimes;
-import io.mq.ctl.chaos.drive.watch.NodeWitness;
 import io.mq.ctl.chaos.drive.watch.UsualErrors;
 import io.mq.ctl.chaos.drive.watch.Witness;
+import io.mq.ctl.chaos.drive.watch.Witnesses;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.PlannedFault;
@@ -354,7 +354,7 @@ public final class ChaosRun {
   private int refusingNodes() {
     return system.disks().isEmpty()
         ? 0
-        : DiskFindings.refusing(NodeWitness.missing(system, clock), nemesis.results()).size();
+        : DiskFindings.refusing(Witnesses.missing(system, clock), nemesis.results()).size();
   }
 
   private void injectFaults() {

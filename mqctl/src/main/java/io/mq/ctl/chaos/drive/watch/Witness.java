@@ -3,14 +3,9 @@ package io.mq.ctl.chaos.drive.watch;
 import io.mq.ctl.chaos.drive.load.RunClock;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
 import io.mq.ctl.chaos.store.EvidenceLog;
-import java.util.List;
 
 /** Fetches one kind of evidence from a system, once it has had its time to recover. */
 public interface Witness {
-
-  /** Those that every run asks. */
-  List<Witness> ALL =
-      List.of(new NodeWitness(), new DiskWitness(), new ClockWitness(), new TalkWitness());
 
   /**
    * Adds what has happened since the start of the run. A cluster may have served earlier runs.

@@ -21,25 +21,20 @@ public record Quote(String message, String key) {
   }
 
   /** A report has the whole assertion, which the summary of a runner cuts to fit a terminal. */
-  static Quote of(TestCase failed, List<String> words) {
+  static Quote of(TestCase failed, List<String> words, List<String> output) {
     String reported = failed.message().strip();
-    if (failed.status() == Status.FAILED_CHECK && !reported.isEmpty()) {
-      return of(Printable.name(reported), failed);
-    }
     // The TAP of Node.js has the class of an error in a line of its own, behind the message.
     Optional<String> type =
         words.stream().filter(it -> it.matches(" *name: '\\w*Error'")).findFirst();
-    if (type.isPresent() && !reported.isEmpty()) {
-      return of(Printable.name(type.get().split("'", -1)[1] + ": " + reported), failed);
+    if (!reported.isEmpty() && (failed.status() == Status.FAILED_CHECK || type.isPresent())) {
+      String start = type.map(it -> it.split("'", -1)[1] + ": ").orElse("");
+      String message = failed.status() == Status.FAILED_CHECK ? reported : start + reported;
+      return of(ErrorCause.ofReport(Printable.name(message), failed.details()));
     }
-    return ErrorCause.ofTest(words)
-        .map(
-            it -> it.context().isEmpty() && !reported.isEmpty() ? of(it.message(), failed) : of(it))
-        .orElse(NONE);
-  }
-
-  private static Quote of(String message, TestCase failed) {
-    return of(ErrorCause.ofReport(message, failed.details()));
+    // The words lack the source that a trace lists, and with it the frames of pytest.
+    List<String> whole =
+        failed.name().isEmpty() && failed.details().isEmpty() ? output : failed.details();
+    return ErrorCause.ofTest(words).map(it -> of(it.placedBy(whole))).orElse(NONE);
   }
 
   private static Quote of(ErrorCause cause) {

@@ -128,7 +128,7 @@ public record TestResult(
     Map<Integer, Quote> quotes = new TreeMap<>();
     for (int i = 0; i < cases.size(); i++) {
       if (cases.get(i).hasFailed()) {
-        quotes.put(i, Quote.of(cases.get(i), words(cases.get(i), run.output())));
+        quotes.put(i, quote(cases.get(i), run));
       }
     }
     FailureSigns signs = new FailureSigns(run, cases, baseline);
@@ -190,7 +190,7 @@ public record TestResult(
   }
 
   static Quote quote(TestCase failed, CommandRun run) {
-    return Quote.of(failed, words(failed, run.output()));
+    return Quote.of(failed, words(failed, run.output()), run.output());
   }
 
   /** A failed check is about its message, and not about the errors that the test has handled. */

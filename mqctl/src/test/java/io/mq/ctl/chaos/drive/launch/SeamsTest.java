@@ -13,6 +13,7 @@ import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.chaos.drive.trial.Trial.Limits;
 import io.mq.ctl.chaos.drive.trial.Trial.Patience;
 import io.mq.ctl.chaos.drive.watch.Witness;
+import io.mq.ctl.chaos.drive.watch.Witnesses;
 import io.mq.ctl.chaos.judge.Facts;
 import io.mq.ctl.chaos.judge.Rule;
 import io.mq.ctl.chaos.judge.Rules;
@@ -53,7 +54,7 @@ class SeamsTest {
   void a_new_rule_judges_new_evidence_from_the_folder_alone() throws IOException {
     FakeSystem system = new FakeSystem(true);
     List<Witness> witnesses =
-        Stream.concat(Witness.ALL.stream(), Stream.of(new SizeWitness())).toList();
+        Stream.concat(Witnesses.ALL.stream(), Stream.of(new SizeWitness())).toList();
     RunFolder recorded =
         ChaosRun.record(
             trial(),

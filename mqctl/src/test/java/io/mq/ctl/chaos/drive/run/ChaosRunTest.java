@@ -18,7 +18,7 @@ import io.mq.ctl.chaos.drive.trial.Subject;
 import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.chaos.drive.trial.Trial.Limits;
 import io.mq.ctl.chaos.drive.trial.Trial.Patience;
-import io.mq.ctl.chaos.drive.watch.Witness;
+import io.mq.ctl.chaos.drive.watch.Witnesses;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.FaultInjected;
 import io.mq.ctl.chaos.faults.PlannedFault;
@@ -87,7 +87,7 @@ class ChaosRunTest {
             folder,
             "test");
     Site site = new Site(system, Optional.empty(), true);
-    return RunResult.judge(ChaosRun.record(trial, schedule, site, Witness.ALL, log::add));
+    return RunResult.judge(ChaosRun.record(trial, schedule, site, Witnesses.ALL, log::add));
   }
 
   private RunResult interruptWhen(
@@ -493,7 +493,7 @@ class ChaosRunTest {
     Site site = new Site(new FakeSystem(true, Bug.N1_DOES_NOT_START_AGAIN), Optional.empty(), true);
 
     RunVerdict verdict =
-        RunResult.judge(ChaosRun.record(trial, schedule, site, Witness.ALL, log::add)).verdict();
+        RunResult.judge(ChaosRun.record(trial, schedule, site, Witnesses.ALL, log::add)).verdict();
 
     assertEquals(
         Symptom.Kind.WRONG_RESULT, new VerdictText(verdict).symptom().orElseThrow().kind());

@@ -87,6 +87,8 @@ class QuoteTest {
           node-spec-value | node.js
           node-tap-thrown | node.js:balance
           node-tap-value | node.js
+          pytest-chained | test_chain.py
+          pytest-thrown | test_plain.py
           surefire-value | PointsTest.java:value
           unittest-thrown | test_points.py:balance
           vitest-thrown | vi.spec.mjs:balance
