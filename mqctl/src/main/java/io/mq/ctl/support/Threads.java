@@ -65,6 +65,27 @@ public final class Threads {
         .isPresent();
   }
 
+  /** Runs a task after each pause, until the thread is interrupted. The interrupt stays pending. */
+  public static void repeat(long pauseMillis, Runnable task) {
+    try {
+      while (true) {
+        Thread.sleep(pauseMillis);
+        task.run();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Waits for the end of a thread, or for an interrupt, which stays pending. */
+  public static void join(Thread thread) {
+    try {
+      thread.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   /** Runs a clean-up to its end, even if the caller is interrupted. The interrupt stays pending. */
   public static void finish(Runnable cleanUp) {
     finish(cleanUp, Long.MAX_VALUE);

@@ -91,6 +91,9 @@ public final class Course {
     }
   }
 
+  /** The exit code of a failed run of the tests that has printed no cause. */
+  public record TestExit(long time, long op, int code) implements Observation {}
+
   /**
    * Why one case has failed in a run of a command, in the line by which a team accepts that.
    *

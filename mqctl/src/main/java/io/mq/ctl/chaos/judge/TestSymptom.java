@@ -8,6 +8,7 @@ import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.support.ErrorCause;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.Operation;
+import java.util.List;
 import java.util.Optional;
 
 /** How one of the user's tests has failed, for people and for a search. */
@@ -77,7 +78,7 @@ public final class TestSymptom {
         .findFirst()
         .or(
             () ->
-                ErrorCause.ofTest(String.valueOf(test.error()).lines().skip(1).toList())
+                ErrorCause.ofTest(test.error() == null ? List.of() : TestEnd.output(test))
                     .map(ErrorCause::identity));
   }
 }

@@ -58,7 +58,7 @@ public enum TestEnd {
       case UNKNOWN -> CANCELLED;
       case FAIL ->
           Arrays.stream(values())
-              .filter(end -> end != PASSED && head(test).startsWith(end.word() + ": "))
+              .filter(end -> end != PASSED && head(test).startsWith(end.tag()))
               .findFirst()
               .orElse(FAILED);
     };
@@ -86,12 +86,13 @@ public enum TestEnd {
 
   /** Returns the error of a test for its history. */
   public String error(String detail, List<String> output) {
-    return (word() + ": " + detail + "\n" + String.join("\n", output)).stripTrailing();
+    return (tag() + detail + "\n" + String.join("\n", output)).stripTrailing();
   }
 
   /** Returns a text such as {@code failed (exit code 1)}. */
   public static String describe(Operation test) {
-    String detail = head(test).replaceFirst("^[a-z]+: ", "");
+    String tag = of(test).tag();
+    String detail = head(test).substring(head(test).startsWith(tag) ? tag.length() : 0);
     return of(test).phrase() + (detail.isEmpty() ? "" : " (" + detail + ")");
   }
 
@@ -101,6 +102,11 @@ public enum TestEnd {
       return text.lines().toList();
     }
     return test.error() == null ? List.of() : test.error().lines().skip(1).toList();
+  }
+
+  /** The history has no field for an end, so this begins its error. The rest is for people. */
+  private String tag() {
+    return word() + ": ";
   }
 
   private static String head(Operation test) {

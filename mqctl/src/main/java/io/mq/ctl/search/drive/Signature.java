@@ -11,6 +11,7 @@ import io.mq.ctl.chaos.judge.Facts;
 import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.chaos.judge.TestSymptom;
+import io.mq.ctl.chaos.judge.tests.Quote;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
@@ -41,7 +42,6 @@ final class Signature {
   private static final Set<String> TOLD_IN_DETAIL =
       Set.of("TEST_FAILED", "ASSERTION_FAILED", "EXITED", "BUG_LOGGED");
   private static final Set<String> OF_TESTS = Set.of("NOT BACK", "TEST FAILS", "HANGS");
-  private static final Pattern EXIT_CODE = Pattern.compile("exit code [0-9]+");
 
   private final RunVerdict verdict;
   private final Facts facts;
@@ -158,9 +158,13 @@ final class Signature {
   }
 
   private String words(Operation test) {
-    String end = String.valueOf(test.error()).lines().findFirst().orElse("");
     return TestSymptom.quote(test, facts)
-        .or(() -> EXIT_CODE.matcher(end).results().map(it -> it.group()).findFirst())
+        .or(
+            () ->
+                facts.evidence().all(Course.TestExit.class).stream()
+                    .filter(it -> it.op() == test.op())
+                    .map(it -> Quote.ofExit(it.code()))
+                    .findFirst())
         .orElse("");
   }
 

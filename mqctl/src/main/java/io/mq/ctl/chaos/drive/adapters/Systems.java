@@ -2,8 +2,8 @@ package io.mq.ctl.chaos.drive.adapters;
 
 import io.mq.ctl.chaos.drive.adapters.base.ClusterSystem;
 import io.mq.ctl.chaos.drive.adapters.mqnode.Mqnode;
+import io.mq.ctl.chaos.drive.adapters.mqnode.MqnodeQueues;
 import io.mq.ctl.chaos.drive.adapters.mqnode.MqnodeSqs;
-import io.mq.ctl.chaos.drive.adapters.mqnode.SandboxedMqnode;
 import io.mq.ctl.chaos.drive.adapters.program.AnySystem;
 import io.mq.ctl.chaos.drive.adapters.program.RrmqProgram;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
@@ -80,9 +80,8 @@ public final class Systems {
     Traits traits = traits(cluster.state().nodes().size(), kind, workload);
     return switch (kind) {
       case NodeKind.Mqnode _ ->
-          workload.equals(QueueWorkload.SQS) ? MqnodeSqs.open(cluster) : Mqnode.open(cluster);
-      case NodeKind.Rrmq other when other.program().isMqnode() ->
-          new SandboxedMqnode(cluster, traits);
+          workload.equals(QueueWorkload.SQS) ? MqnodeSqs.open(cluster) : new Mqnode(cluster);
+      case NodeKind.Rrmq other when other.program().isMqnode() -> new MqnodeQueues(cluster, traits);
       case NodeKind.Rrmq _ -> new RrmqProgram(cluster, traits);
       case NodeKind.WithClient other -> new AnySystem(cluster, other.system(), traits);
     };

@@ -21,6 +21,7 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
@@ -146,14 +147,10 @@ public final class CommandDriver implements Driver {
   }
 
   private Optional<Long> backWithinMillis() {
-    return Optional.of(run.trial().limits().patience().recoveryMillis())
-        .filter(
-            _ ->
-                run.trial()
-                    .driver()
-                    .workload()
-                    .optionsByName()
-                    .containsKey(TestsWorkload.BACK_WITHIN));
+    Map<String, String> options = run.trial().driver().workload().optionsByName();
+    return options.containsKey(TestsWorkload.BACK_WITHIN)
+        ? Optional.of(run.trial().limits().patience().recoveryMillis())
+        : Optional.empty();
   }
 
   @Override

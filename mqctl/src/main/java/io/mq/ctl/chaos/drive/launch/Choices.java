@@ -27,7 +27,6 @@ import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.ctl.cluster.config.OtherSystem;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.support.ClusterException;
-import io.mq.shared.config.ConfigException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,12 +123,15 @@ public final class Choices {
         tests.isPresent()
             ? new CommandDriver.Commands(plan, tests.get())
             : new WorkloadDriver.Clients(plan, clientsOfTest);
+    // A recorded plan has the limit among its options.
+    Optional<Long> backMillis =
+        WorkloadPlan.millis(plan.optionsByName(), TestsWorkload.BACK_WITHIN);
     Limits limits =
         new Limits(
             minimum.orElse(tests.isPresent() ? 1 : MINIMUM),
             patience
                 // A system that acknowledges nothing has stalled after twice the idle time.
-                .or(() -> backWithinMillis(plan).map(limit -> new Patience(limit, limit / 2)))
+                .or(() -> backMillis.map(limit -> new Patience(limit, limit / 2)))
                 .orElseGet(this::defaultPatience));
     return new Trial(system, driver, schedulePlan(), limits, runs, name);
   }
@@ -185,16 +187,6 @@ public final class Choices {
         isSdk ? WorkloadPlan.Sessions.ALL : sessions.orElse(usual.sessions()),
         isSdk ? WorkloadPlan.SDK_TIMEOUT_MILLIS : usual.timeoutMillis(),
         all);
-  }
-
-  /** A recorded plan has the limit among its options. */
-  private static Optional<Long> backWithinMillis(WorkloadPlan plan) {
-    try {
-      String limit = plan.optionsByName().get(TestsWorkload.BACK_WITHIN);
-      return limit == null ? Optional.empty() : Optional.of(Durations.parseMillis(limit));
-    } catch (ConfigException e) {
-      throw ClusterException.usage(TestsWorkload.BACK_WITHIN + ": " + e.getMessage() + ".");
-    }
   }
 
   private SchedulePlan schedulePlan() {

@@ -61,28 +61,16 @@ public final class SeedRunner {
       workers.add(Thread.ofPlatform().name("job-" + i).start(this::work));
     }
     try {
-      join(workers);
+      for (Thread worker : workers) {
+        worker.join();
+      }
     } catch (InterruptedException e) {
       stop(e);
       workers.forEach(Thread::interrupt);
-      Threads.finish(() -> joinQuietly(workers));
+      Threads.finish(() -> workers.forEach(Threads::join));
       throw e;
     }
     return results();
-  }
-
-  private static void join(List<Thread> workers) throws InterruptedException {
-    for (Thread worker : workers) {
-      worker.join();
-    }
-  }
-
-  private static void joinQuietly(List<Thread> workers) {
-    try {
-      join(workers);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   private void work() {

@@ -4,9 +4,12 @@ import io.mq.ctl.checker.workload.QueueWorkload;
 import io.mq.ctl.checker.workload.Workload;
 import io.mq.ctl.checker.workload.Workloads;
 import io.mq.ctl.cluster.config.Durations;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.config.ConfigException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The load that clients generate.
@@ -66,6 +69,21 @@ public record WorkloadPlan(
     Map<String, String> values = new LinkedHashMap<>();
     options.forEach(option -> values.put(option.name(), option.value()));
     return values;
+  }
+
+  /**
+   * Returns the value of an option that is a time, if it was given.
+   *
+   * @throws ClusterException if it is no time
+   */
+  public static Optional<Long> millis(Map<String, String> options, String name) {
+    try {
+      return options.containsKey(name)
+          ? Optional.of(Durations.parseMillis(options.get(name)))
+          : Optional.empty();
+    } catch (ConfigException e) {
+      throw ClusterException.usage(name + ": " + e.getMessage() + ".");
+    }
   }
 
   /** Which clients use sessions. */

@@ -53,7 +53,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -445,13 +444,6 @@ public final class ChaosRun {
   }
 
   private void logProgress() {
-    try {
-      while (true) {
-        TimeUnit.MILLISECONDS.sleep(PROGRESS_MILLIS);
-        run.log().accept(driver.progress());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Threads.repeat(PROGRESS_MILLIS, () -> run.log().accept(driver.progress()));
   }
 }

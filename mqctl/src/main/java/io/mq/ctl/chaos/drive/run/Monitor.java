@@ -10,6 +10,7 @@ import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.cluster.trigger.Facts;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Threads;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import io.mq.shared.wire.Checkpoint;
@@ -65,14 +66,8 @@ final class Monitor implements AutoCloseable {
   }
 
   private void pollRepeatedly() {
-    try {
-      while (true) {
-        poll();
-        Thread.sleep(POLL_MILLIS);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    poll();
+    Threads.repeat(POLL_MILLIS, this::poll);
   }
 
   private void poll() {
@@ -241,11 +236,7 @@ final class Monitor implements AutoCloseable {
   private void stopThreads() {
     poller.interrupt();
     stopFollowing.run();
-    try {
-      poller.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Threads.join(poller);
   }
 
   @Override

@@ -162,14 +162,7 @@ final class RaftWatch implements AutoCloseable {
 
   private void stop() {
     stopped.countDown();
-    Threads.finish(
-        () -> {
-          try {
-            thread.join();
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-          }
-        });
+    Threads.finish(() -> Threads.join(thread));
   }
 
   @Override

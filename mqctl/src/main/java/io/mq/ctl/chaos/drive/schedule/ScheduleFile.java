@@ -158,7 +158,7 @@ public final class ScheduleFile {
       if (!isSaved) {
         throw e;
       }
-      warnings.accept(e.getMessage().split(";")[0] + ", which has no effect, as in the saved run.");
+      warnings.accept(e.getMessage() + " (it has no effect, as in the saved run)");
     }
     for (String key : fault.fields().keySet()) {
       if (kind.setting(key).isPresent() && fault.field(key).isPresent()) {

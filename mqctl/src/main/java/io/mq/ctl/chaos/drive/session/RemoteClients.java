@@ -25,9 +25,6 @@ final class RemoteClients implements Connector {
 
   private static final long CONNECT_MILLIS = 20_000;
 
-  /** The error "unavailable" of the client protocol, which is definite. */
-  private static final long REFUSED = 11;
-
   private final Channel test;
   private final long run;
   private final Nodes nodes;
@@ -103,7 +100,7 @@ final class RemoteClients implements Connector {
     public Reply invoke(Request request, int timeoutMillis) {
       Optional<String> problem = open();
       if (problem.isPresent()) {
-        return reply(request.call(), refusal("cannot connect: " + problem.get()));
+        return Reply.unavailable(node.toString(), "cannot connect: " + problem.get());
       }
       Optional<JsonObject> answer =
           test.ask(message("perform", "request", Messages.toClient(request)), timeoutMillis);
@@ -112,17 +109,14 @@ final class RemoteClients implements Connector {
         return unknown(noAnswer(timeoutMillis));
       }
       if (answer.get().has("refused")) {
-        return reply(request.call(), refusal(answer.get().text("refused", "")));
+        return Reply.unavailable(node.toString(), answer.get().text("refused", ""));
       }
       if (!answer.get().fields().containsKey("value")) {
         return unknown(answer.get().text("unknown", "the answer has no value"));
       }
       String field = request.call().result().map(Call.Result::field).orElse("value");
-      return reply(request.call(), Json.object(field, answer.get().fields().get("value")));
-    }
-
-    private Reply reply(Call call, Map<String, Object> body) {
-      return Messages.fromClient(call, node.toString(), new JsonObject(body));
+      JsonObject body = new JsonObject(Json.object(field, answer.get().fields().get("value")));
+      return Messages.fromClient(request.call(), node.toString(), body);
     }
 
     private Reply unknown(String reason) {
@@ -142,10 +136,6 @@ final class RemoteClients implements Connector {
         number = 0;
       }
     }
-  }
-
-  private static Map<String, Object> refusal(String reason) {
-    return Json.object("type", "error", "code", REFUSED, "text", reason);
   }
 
   private static String noAnswer(long millis) {

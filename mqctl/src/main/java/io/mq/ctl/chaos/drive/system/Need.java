@@ -62,6 +62,11 @@ public enum Need {
     this.remedy = remedy;
   }
 
+  /** Returns true if its remedy includes that of another need. */
+  boolean hasRemedyOf(Need other) {
+    return (this == NAMES && other == SANDBOX) || (this == DISKS && other == DATA);
+  }
+
   /** Returns how a cluster gets it, or an empty string if no setting provides it. */
   String remedy() {
     return remedy;

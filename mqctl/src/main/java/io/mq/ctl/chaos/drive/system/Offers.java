@@ -46,15 +46,14 @@ public record Offers(Map<Need, String> lacking) {
 
   /** Returns why the cluster does not meet these needs, or nothing if it does. */
   public Optional<String> refusal(Collection<Need> needs) {
-    List<String> reasons =
-        needs.stream().sorted().filter(lacking::containsKey).map(lacking::get).toList();
-    return reasons.isEmpty()
+    List<Need> unmet = needs.stream().sorted().filter(lacking::containsKey).toList();
+    return unmet.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            reasons.stream()
+            unmet.stream()
+                .filter(need -> unmet.stream().noneMatch(other -> other.hasRemedyOf(need)))
+                .map(lacking::get)
                 .filter(reason -> !reason.isEmpty())
-                .filter(
-                    reason -> reasons.stream().noneMatch(it -> it.startsWith(reason + ", and ")))
                 .distinct()
                 .collect(Collectors.joining("; ")));
   }

@@ -306,11 +306,13 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
   Map<NodeId, Long> keepLogs(Path folder) throws IOException;
 
   /**
-   * Deletes keys that a run has used.
+   * Deletes keys that a run has used, if the protocol of the system can.
    *
    * @return why that failed; empty if it succeeded
    */
-  Optional<String> delete(List<String> keys);
+  default Optional<String> delete(List<String> keys) {
+    return Optional.empty();
+  }
 
   @Override
   void close();

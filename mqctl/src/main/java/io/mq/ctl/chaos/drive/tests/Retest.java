@@ -6,7 +6,6 @@ import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.cluster.config.Durations;
-import io.mq.shared.history.HistoryRecorder;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +34,7 @@ public record Retest(TestPlan plan, Map<String, String> options, TestHost host, 
       throws InterruptedException {
 
     RunClock clock = RunClock.startNow();
-    TestRecorder recorder = new TestRecorder(new HistoryRecorder(_ -> {}), clock);
+    TestRecorder recorder = TestRecorder.discarding();
     Command command = Template.of(plan.command()).last().orElseThrow();
     try (TestRunner runner = runner(usualMillis, recorder)) {
       runner.start();
@@ -66,10 +65,7 @@ public record Retest(TestPlan plan, Map<String, String> options, TestHost host, 
             .filter(it -> it > 0)
             .distinct()
             .toList();
-    try (TestRunner runner =
-        runner(
-            OptionalLong.of(usualMillis),
-            new TestRecorder(new HistoryRecorder(_ -> {}), RunClock.startNow()))) {
+    try (TestRunner runner = runner(OptionalLong.of(usualMillis), TestRecorder.discarding())) {
       runner.start();
       for (int place : places) {
         if (!passesSoon(OptionalLong.of(usualMillis), () -> true)) {

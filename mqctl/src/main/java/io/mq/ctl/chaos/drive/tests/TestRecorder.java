@@ -2,6 +2,8 @@ package io.mq.ctl.chaos.drive.tests;
 
 import io.mq.ctl.chaos.drive.load.RunClock;
 import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.Observation;
+import io.mq.ctl.chaos.judge.tests.Detail;
 import io.mq.ctl.chaos.judge.tests.TestResult;
 import io.mq.ctl.chaos.words.TestText;
 import io.mq.ctl.checker.workload.Call;
@@ -40,7 +42,7 @@ final class TestRecorder {
   private final Map<String, Set<State>> assertions = new HashMap<>();
   private final Set<Long> withFailedAssertion = new HashSet<>();
   private final Set<String> doubts = new HashSet<>();
-  private final List<Course.TestQuote> quotes = new ArrayList<>();
+  private final List<Observation> quotes = new ArrayList<>();
   private final StringBuilder log = new StringBuilder();
   private boolean hasFailedAssertion;
   private boolean isSetUp;
@@ -51,6 +53,11 @@ final class TestRecorder {
   TestRecorder(HistoryRecorder history, RunClock clock) {
     this.history = history;
     this.clock = clock;
+  }
+
+  /** Returns a recorder for runs that leave nothing in any history. */
+  static TestRecorder discarding() {
+    return new TestRecorder(new HistoryRecorder(_ -> {}), RunClock.startNow());
   }
 
   Begun begin(String client, String name, Phase phase) {
@@ -79,6 +86,10 @@ final class TestRecorder {
       quotes.add(
           new Course.TestQuote(
               clock.nanos(), test.op(), result.quote().message(), result.quote().otherKey()));
+    } else if (keepsOutput
+        && end != TestEnd.PASSED
+        && result.detail() instanceof Detail.Exited(int code)) {
+      quotes.add(new Course.TestExit(clock.nanos(), test.op(), code));
     }
     if (keepsOutput && (log.length() < MAX_LOG_CHARS || end == TestEnd.FAILED)) {
       log.append(
@@ -196,7 +207,7 @@ final class TestRecorder {
   }
 
   /** Returns why the runs whose output is kept have failed. */
-  synchronized List<Course.TestQuote> quotes() {
+  synchronized List<Observation> quotes() {
     return List.copyOf(quotes);
   }
 

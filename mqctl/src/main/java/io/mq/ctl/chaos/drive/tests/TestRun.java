@@ -107,9 +107,7 @@ public final class TestRun implements AutoCloseable {
     this.runner = new TestRunner(plan, options, host, recorder, seed);
     this.awaitsReturn = options.containsKey(TestsWorkload.BACK_WITHIN);
     this.isTrusted = options.containsKey(TestsWorkload.FRAGILE);
-    this.onceAfterMillis =
-        Optional.ofNullable(options.get(TestsWorkload.ONCE_AFTER))
-            .map(time -> TestRunner.millis(TestsWorkload.ONCE_AFTER, time));
+    this.onceAfterMillis = WorkloadPlan.millis(options, TestsWorkload.ONCE_AFTER);
     this.mustAllPass =
         Availability.parse(options.getOrDefault(Availability.OPTION, "0"))
             .filter(share -> share.compareTo(BigDecimal.ONE) == 0)
@@ -126,9 +124,10 @@ public final class TestRun implements AutoCloseable {
   public boolean prepare(long patienceMillis, boolean hasJustPassed) throws InterruptedException {
     runner.start();
     isDecided = !awaitSetup() || !chooseCommands();
-    Optional<Command> first =
-        template.first().filter(_ -> !hasJustPassed && onceAfterMillis.isEmpty());
+    Optional<Command> first = template.first();
     if (first.isPresent()
+        && !hasJustPassed
+        && onceAfterMillis.isEmpty()
         && runAlone(first.get(), Phase.BEFORE, patienceMillis) != TestEnd.PASSED) {
       isDecided = true;
     }
@@ -151,10 +150,9 @@ public final class TestRun implements AutoCloseable {
     if (limit == null) {
       return true;
     }
-    long endMillis = clock.millis() + TestRunner.millis(TestPlan.AWAIT_SETUP, limit);
-    while (!recorder.isSetUp() && clock.millis() < endMillis) {
-      Thread.sleep(MIN_INTERVAL_MILLIS);
-    }
+    sleepUntil(
+        clock.millis() + WorkloadPlan.millis(options, TestPlan.AWAIT_SETUP).orElseThrow(),
+        recorder::isSetUp);
     if (!recorder.isSetUp()) {
       recorder.doubt("no node reported setup_complete within " + limit + ", so no test ran");
     }
@@ -374,7 +372,10 @@ public final class TestRun implements AutoCloseable {
       recorder.doubt(last.get().name() + " did not run, because a test had to be killed");
     } else if (runAlone(last.get(), Phase.AFTER, onceAfterMillis.isPresent() ? 0 : patienceMillis)
         == TestEnd.PASSED) {
-      findLostWork(last.get(), endMillis, patienceMillis);
+      String name = last.get().name();
+      recovered(() -> clock.millis() < endMillis && !hasFailed(), patienceMillis)
+          .findLostWork(runner.judge, name)
+          .ifPresent(lost -> recorder.end(recorder.begin("c1", name, Phase.AFTER), lost));
     }
   }
 
@@ -391,13 +392,6 @@ public final class TestRun implements AutoCloseable {
         && lateWork.mayExplain(suspect.get(), system, control, log)) {
       runner.judge.sawLateWork();
     }
-  }
-
-  private void findLostWork(Command command, long endMillis, long patienceMillis)
-      throws InterruptedException {
-    recovered(() -> clock.millis() < endMillis && !hasFailed(), patienceMillis)
-        .findLostWork(runner.judge, command.name())
-        .ifPresent(lost -> recorder.end(recorder.begin("c1", command.name(), Phase.AFTER), lost));
   }
 
   private Recovered recovered(BooleanSupplier hasTime, long patienceMillis) {

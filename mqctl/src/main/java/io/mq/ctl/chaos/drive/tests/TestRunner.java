@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.drive.tests;
 
 import io.mq.ctl.chaos.drive.load.RunClock;
+import io.mq.ctl.chaos.drive.load.WorkloadPlan;
 import io.mq.ctl.chaos.drive.tests.Template.Command;
 import io.mq.ctl.chaos.drive.tests.TestRecorder.Begun;
 import io.mq.ctl.chaos.events.Course;
@@ -19,12 +20,9 @@ import io.mq.ctl.chaos.words.TestText;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
-import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.cluster.state.AssertionFolder;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
-import io.mq.shared.config.ConfigException;
-import io.mq.shared.history.HistoryRecorder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -90,7 +88,8 @@ final class TestRunner implements AutoCloseable {
     this.recorder = recorder;
     this.seed = seed;
     this.timeout = options.getOrDefault(TestPlan.TIMEOUT, TestPlan.DEFAULT_TIMEOUT);
-    this.timeoutMillis = millis(TestPlan.TIMEOUT, timeout);
+    this.timeoutMillis =
+        WorkloadPlan.millis(Map.of(TestPlan.TIMEOUT, timeout), TestPlan.TIMEOUT).orElseThrow();
     this.judge = new CommandJudge(options, host.baselines(), plan.template().isEmpty());
   }
 
@@ -103,14 +102,6 @@ final class TestRunner implements AutoCloseable {
     }
     judge.observations(nanos).forEach(log::add);
     recorder.quotes().forEach(log::add);
-  }
-
-  static long millis(String option, String text) {
-    try {
-      return Durations.parseMillis(text);
-    } catch (ConfigException e) {
-      throw ClusterException.usage(option + ": " + e.getMessage() + ".");
-    }
   }
 
   void watch(Supplier<List<Outage>> faults) {
@@ -175,8 +166,8 @@ final class TestRunner implements AutoCloseable {
   /** Runs a command without a trace in the history, and returns its answers if it passes. */
   Optional<HttpAnswers> runAside(Command command) throws InterruptedException {
     CommandJudge other = new CommandJudge(options, host.baselines(), true);
-    TestRecorder nowhere = new TestRecorder(new HistoryRecorder(_ -> {}), RunClock.startNow());
-    return run("c1", command, Phase.AFTER, nowhere, other) == TestEnd.PASSED
+
+    return run("c1", command, Phase.AFTER, TestRecorder.discarding(), other) == TestEnd.PASSED
         ? other.latestPass(command.name())
         : Optional.empty();
   }
@@ -328,13 +319,6 @@ final class TestRunner implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
-    Threads.finish(
-        () -> {
-          try {
-            poller.join();
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-          }
-        });
+    Threads.finish(() -> Threads.join(poller));
   }
 }

@@ -9,9 +9,6 @@ import io.mq.ctl.chaos.drive.schedule.Schedule;
 import io.mq.ctl.chaos.drive.tests.TestPlan;
 import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.chaos.store.RunFolder;
-import io.mq.ctl.cluster.config.Durations;
-import io.mq.ctl.support.ClusterException;
-import io.mq.shared.config.ConfigException;
 import io.mq.shared.history.HistoryRecorder;
 import java.io.Closeable;
 import java.util.List;
@@ -70,14 +67,8 @@ public interface Driver extends Closeable {
 
     /** Returns how long the nodes may take to agree after their recovery. */
     public long convergeMillis() {
-      String chosen = trial.driver().workload().optionsByName().get(WorkloadPlan.CONVERGE);
-      try {
-        return chosen == null
-            ? trial.limits().patience().idleMillis()
-            : Durations.parseMillis(chosen);
-      } catch (ConfigException e) {
-        throw ClusterException.usage(WorkloadPlan.CONVERGE + ": " + e.getMessage() + ".");
-      }
+      return WorkloadPlan.millis(trial.driver().workload().optionsByName(), WorkloadPlan.CONVERGE)
+          .orElse(trial.limits().patience().idleMillis());
     }
   }
 

@@ -42,9 +42,14 @@ public record Quote(String message, String key) {
     return new Quote(message, new ErrorCause(message, Printable.line(cause.context())).identity());
   }
 
+  /** Returns the key of a command that has printed no cause. Accepted entries have it. */
+  public static String ofExit(int code) {
+    return "exit code " + code;
+  }
+
   /** Returns the same, with the key of a silent command in the place of each empty text. */
   Quote orExit(int code) {
-    String text = "exit code " + code;
+    String text = ofExit(code);
     return new Quote(message.isEmpty() ? text : message, key.isEmpty() ? text : key);
   }
 

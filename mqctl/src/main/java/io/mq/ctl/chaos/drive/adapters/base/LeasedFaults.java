@@ -5,6 +5,7 @@ import io.mq.ctl.chaos.drive.system.SystemUnderTest.Injection;
 import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.cluster.fault.Faults;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Threads;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Injects faults with short leases and renews them until they are cleared, so that they end soon
@@ -36,7 +36,10 @@ final class LeasedFaults implements AutoCloseable {
 
   LeasedFaults(Faults faults) {
     this.faults = faults;
-    this.thread = Thread.ofVirtual().name("lease-renewal").start(this::run);
+    this.thread =
+        Thread.ofVirtual()
+            .name("lease-renewal")
+            .start(() -> Threads.repeat(RENEWAL_MILLIS, this::renew));
   }
 
   /** Injects faults into nodes. */
@@ -64,17 +67,6 @@ final class LeasedFaults implements AutoCloseable {
     return views;
   }
 
-  private void run() {
-    try {
-      while (true) {
-        TimeUnit.MILLISECONDS.sleep(RENEWAL_MILLIS);
-        renew();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
   private void renew() {
     Map<NodeId, List<String>> ids = new TreeMap<>();
     for (Map<Key, FaultView> latest : renewed) {
@@ -98,10 +90,6 @@ final class LeasedFaults implements AutoCloseable {
   @Override
   public void close() {
     thread.interrupt();
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Threads.join(thread);
   }
 }

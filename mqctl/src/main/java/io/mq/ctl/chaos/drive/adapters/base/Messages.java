@@ -68,9 +68,8 @@ public final class Messages {
     if (code == NO_SUCH_KEY && call.traits().contains(Call.Trait.MAY_FIND_NOTHING)) {
       return new Reply(Outcome.OK, null, node, 0, null);
     }
-    String error = "error " + code + ": " + answer.text("text", "no text");
-    return new Reply(
-        DEFINITE_ERRORS.contains(code) ? Outcome.FAIL : Outcome.UNKNOWN, null, node, 0, error);
+    Outcome outcome = DEFINITE_ERRORS.contains(code) ? Outcome.FAIL : Outcome.UNKNOWN;
+    return Reply.error(outcome, node, code, answer.text("text", "no text"));
   }
 
   /** Returns what the answer of a client program says. */

@@ -510,11 +510,6 @@ public final class MaelstromSystem implements SystemUnderTest {
   }
 
   @Override
-  public Optional<String> delete(List<String> keys) {
-    return Optional.empty();
-  }
-
-  @Override
   public void close() {
     nodes.values().forEach(node -> node.stop(false));
     pauseGuard.close();

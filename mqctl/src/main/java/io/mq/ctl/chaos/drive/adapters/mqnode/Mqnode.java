@@ -1,7 +1,5 @@
 package io.mq.ctl.chaos.drive.adapters.mqnode;
 
-import io.mq.ctl.chaos.drive.adapters.base.ClusterSystem;
-import io.mq.ctl.chaos.drive.load.Connector.Client;
 import io.mq.ctl.chaos.drive.system.Members;
 import io.mq.ctl.chaos.drive.system.Need;
 import io.mq.ctl.chaos.drive.system.Obstacle;
@@ -23,7 +21,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** A cluster of mqnode, which injects faults into itself and can change its members. */
-public class Mqnode extends ClusterSystem implements Admin {
+public class Mqnode extends MqnodeQueues implements Admin {
 
   private static final long TRANSFER_MILLIS = 5_000;
 
@@ -38,16 +36,10 @@ public class Mqnode extends ClusterSystem implements Admin {
 
   private final MqnodeMembers members;
   private final boolean allowsFaults;
-  private final QueueClients clients;
 
   /** Opens a running cluster. */
-  public static Mqnode open(Cluster cluster) {
-    return new Mqnode(cluster);
-  }
-
-  Mqnode(Cluster cluster) {
-    super(cluster);
-    clients = new QueueClients(cluster);
+  public Mqnode(Cluster cluster) {
+    super(cluster, traits(cluster.state().nodes().size()));
     members = new MqnodeMembers(cluster, clients::setNodes);
     allowsFaults =
         cluster.state().attachment().isEmpty()
@@ -121,26 +113,6 @@ public class Mqnode extends ClusterSystem implements Admin {
   @Override
   public List<NodeId> losePower(List<NodeId> nodes) {
     return cluster().losePower(nodes);
-  }
-
-  @Override
-  public Client connect(String name, int firstNode, boolean withSession) {
-    return clients.connect(firstNode, withSession);
-  }
-
-  @Override
-  public boolean sharesRequests() {
-    return true;
-  }
-
-  @Override
-  public Optional<Client> connectReader() {
-    return Optional.of(clients.connectReader());
-  }
-
-  @Override
-  public Optional<String> delete(List<String> topics) {
-    return clients.delete(topics);
   }
 
   @Override

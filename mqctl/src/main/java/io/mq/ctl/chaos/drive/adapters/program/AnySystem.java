@@ -89,10 +89,4 @@ public final class AnySystem extends ClusterSystem {
   public Optional<Obstacle> settle() {
     return members.flatMap(ProgramMembers::settle);
   }
-
-  /** The keys go with the cluster, or stay: the protocol cannot delete them. */
-  @Override
-  public Optional<String> delete(List<String> keys) {
-    return Optional.empty();
-  }
 }

@@ -3,7 +3,6 @@ package io.mq.ctl.chaos.drive.adapters.program;
 import io.mq.ctl.chaos.drive.load.Connector.Client;
 import io.mq.ctl.checker.workload.Reply;
 import io.mq.ctl.checker.workload.Request;
-import io.mq.shared.history.Operation;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -14,9 +13,6 @@ import java.util.function.Supplier;
  * that a stale leader, or a follower that answers after all, is still found out.
  */
 public final class LeaderClient implements Client {
-
-  /** How {@code Messages} begins the error <i>unavailable</i>. */
-  static final String UNAVAILABLE = "error 11:";
 
   private final Function<String, Client> clients;
   private final Supplier<Optional<String>> leader;
@@ -40,7 +36,7 @@ public final class LeaderClient implements Client {
   public Reply invoke(Request request, int timeoutMillis) {
     long startNanos = System.nanoTime();
     Reply reply = clients.apply(node).invoke(request, timeoutMillis);
-    if (reply.outcome() != Operation.Outcome.FAIL || !reply.error().startsWith(UNAVAILABLE)) {
+    if (reply.code() != Reply.UNAVAILABLE) {
       return reply;
     }
     Optional<String> other = knownLeader.or(leader).filter(each -> !each.equals(node));

@@ -146,8 +146,7 @@ final class ProgramMembers implements Members {
       public Reply invoke(Request request, int timeoutMillis) {
         Long tenure = tenures.get(node);
         if (tenure == null) {
-          return new Reply(
-              Outcome.FAIL, null, node, 0, LeaderClient.UNAVAILABLE + " " + node + " is no member");
+          return Reply.unavailable(node, node + " is no member");
         }
         Reply reply = client.invoke(request, timeoutMillis);
         return tenure.equals(tenures.get(node))

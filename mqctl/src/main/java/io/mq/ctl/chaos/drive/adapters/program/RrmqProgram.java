@@ -5,8 +5,6 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.shared.client.Credentials;
 import io.mq.shared.client.Http;
-import java.util.List;
-import java.util.Optional;
 
 /** A cluster of another program that speaks the RRMQ API. */
 public final class RrmqProgram extends ClusterSystem {
@@ -39,12 +37,6 @@ public final class RrmqProgram extends ClusterSystem {
                 .map(NodeHealth::node)
                 .map(node -> new CourseClient.Node(node.id().toString(), node.clientUrl())),
         System::nanoTime);
-  }
-
-  /** The API cannot delete topics. */
-  @Override
-  public Optional<String> delete(List<String> topics) {
-    return Optional.empty();
   }
 
   @Override

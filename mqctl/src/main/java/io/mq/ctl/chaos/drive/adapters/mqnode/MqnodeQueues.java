@@ -7,13 +7,16 @@ import io.mq.ctl.cluster.Cluster;
 import java.util.List;
 import java.util.Optional;
 
-/** A cluster of mqnode in a sandbox: it has its own clients, but the faults of any program. */
-public final class SandboxedMqnode extends ClusterSystem {
+/**
+ * A cluster of mqnode with its own clients. In a sandbox that is all, and it has the faults of any
+ * program; otherwise it is a {@link Mqnode}.
+ */
+public class MqnodeQueues extends ClusterSystem {
 
   private final Traits traits;
-  private final QueueClients clients;
+  final QueueClients clients;
 
-  public SandboxedMqnode(Cluster cluster, Traits traits) {
+  public MqnodeQueues(Cluster cluster, Traits traits) {
     super(cluster);
     this.traits = traits;
     clients = new QueueClients(cluster);
