@@ -66,13 +66,13 @@ public record ErrorCause(String message, String context) {
       Pattern.compile("|\\s.*|[}\\])].*|\\[signal .*|goroutine .*|created by .*|\\S+\\(.*\\)");
 
   /**
-   * What test runners print after the failures, and the fields of an assertion in Node.js. The
-   * summary of pytest cuts the assertion off.
+   * What test runners print after the failures, the source that they list, and the fields of an
+   * assertion in Node.js. The summary of pytest cuts the assertion off.
    */
   private static final Pattern SUMMARY =
       Pattern.compile(
           "\\s+(expected|code|name): .*[,']|(FAILED|ERROR) .*\\.{3}|=+ .* =+|-+ generated xml"
-              + " .*|\\[INFO].*");
+              + " .*|\\[INFO].*|\\s*>?\\s*[0-9]+ ?\\| .*");
 
   private static final Pattern FAILED_COUNT =
       Pattern.compile("(?<=\\bfail |failures=)[0-9]+|\\b[0-9]+(?= (tests )?fail(ed|ing))");
@@ -281,29 +281,38 @@ public record ErrorCause(String message, String context) {
   private static ErrorCause at(List<String> lines, int index) {
     String first = lines.get(index).replaceFirst("^(\\s+=> |E   )", "").strip();
     List<String> below = lines.stream().skip(index + 1L).limit(MAX_TRACE_LINES).toList();
-    String message = first;
-    if (first.endsWith(":") || first.startsWith("expect(") || first.startsWith("assertion `left")) {
-      message =
-          below.stream()
-              .dropWhile(it -> it.isBlank() || it.strip().startsWith("+ actual"))
-              .takeWhile(it -> !Boilerplate.matches(it))
-              .limit(MAX_FURTHER_LINES)
-              .map(String::strip)
-              .reduce(first, (text, line) -> text + " " + line);
-    }
+    boolean hasValuesBelow =
+        first.endsWith(":") || first.startsWith("expect(") || first.startsWith("assertion `left");
+    String message =
+        (hasValuesBelow ? values(below) : Stream.<String>empty())
+            .limit(MAX_FURTHER_LINES)
+            .map(String::strip)
+            .reduce(first, (text, line) -> text + " " + line);
     int start = traceStart(lines, index);
     List<String> trace;
     if (start < index) {
       trace = lines.subList(start, index);
     } else if (lines.get(index).matches("(E  |FAILED|ERROR) .*") && isOfRunner(lines, index)) {
-      // pytest prints frames on both sides of a message, and its last failure comes last.
-      trace = lines.stream().filter(it -> !it.startsWith(" ")).toList();
+      // pytest prints frames on both sides of a message. The last ones are of its last failure.
+      boolean isLast =
+          first.matches("(?!FAILED|ERROR).*")
+              || below.stream().noneMatch(it -> it.matches("(FAILED|ERROR) .*"));
+      trace = lines.stream().filter(it -> isLast && !it.startsWith(" ")).toList();
     } else if (isOfRunner(lines, index) || isThrown(lines, index)) {
       trace = below;
     } else {
       trace = below.stream().takeWhile(DETAIL.asMatchPredicate()).toList();
     }
     return ofReport(message, trace);
+  }
+
+  /** Returns the values below a message. Of a diff, only the lines that differ count. */
+  private static Stream<String> values(List<String> below) {
+    List<String> text =
+        below.stream().dropWhile(String::isBlank).takeWhile(it -> !Frame.isFrame(it)).toList();
+    return !text.isEmpty() && Boilerplate.matches(text.getFirst())
+        ? text.stream().filter(it -> it.matches("\\s*[-+] .*") && !Boilerplate.matches(it))
+        : text.stream().takeWhile(it -> !Boilerplate.matches(it));
   }
 
   /** Returns a text such as {@code in ledger.py:load} for the innermost frame of the user. */

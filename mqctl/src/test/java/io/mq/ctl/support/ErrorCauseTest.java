@@ -166,6 +166,27 @@ class ErrorCauseTest {
   }
 
   @Test
+  void two_deep_comparisons_differ_by_the_lines_of_their_diffs() {
+    assertEquals(
+        "AssertionError [ERR_ASSERTION]: Expected values to be equal: +   a: 1 -   a: 2 [in b.js]",
+        ofCheck(
+            """
+            AssertionError [ERR_ASSERTION]: Expected values to be equal:
+            + actual - expected
+
+              {
+            +   a: 1
+            -   a: 2
+              }
+                at Object.<anonymous> (/shop/b.js:1:19) {
+              operator: 'deepStrictEqual'
+            }
+
+            Node.js v20.20.2
+            """));
+  }
+
+  @Test
   void a_bare_assert_is_known_by_its_source_wherever_an_edit_moves_it() {
     String output =
         """
