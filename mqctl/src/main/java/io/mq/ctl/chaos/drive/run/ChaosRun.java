@@ -146,12 +146,7 @@ public final class ChaosRun {
     // Closed last, so that its end shows that all other files are complete.
     try (EvidenceLog evidence = new EvidenceLog(folder)) {
       evidence.add(plan);
-      if (system.traits().storesTerms()) {
-        evidence.add(new Course.StoredTerms(0));
-      }
-      if (!site.isUnharmed()) {
-        evidence.add(new Course.EarlierFaults(0));
-      }
+      recordSite(site, evidence);
       NodeNames names = recordNames(system, evidence);
       int comparisons;
       try (HistoryWriter history =
@@ -175,14 +170,13 @@ public final class ChaosRun {
                 () -> monitor.hasProgramFailed() || bugs.hasMatch(),
                 monitor::leadership,
                 timed(log, clock, names));
-        List<UsualErrors.Fault> faults;
+        ChaosRun chaos;
         try (Driver driver = trial.driver().open(run)) {
           monitor.start();
           logTimes.start();
-          ChaosRun chaos = new ChaosRun(run, schedule, driver, monitor, raft, check, bugs);
+          chaos = new ChaosRun(run, schedule, driver, monitor, raft, check, bugs);
           raft.start(chaos.nemesis::spans);
           chaos.breakAndRecover();
-          faults = chaos.faults();
           monitor.finish();
           raft.finish(evidence, monitor.hasTerms());
           monitor.breaches().forEach(evidence::add);
@@ -190,13 +184,7 @@ public final class ChaosRun {
         }
         comparisons = monitor.comparisons();
         logTimes.save(folder, system.keepLogs(folder.logs()));
-        site.usualErrors()
-            .record(
-                TimedLogs.read(folder).values(),
-                faults,
-                site.isUnharmed(),
-                new UserSources(Path.of("")),
-                evidence);
+        chaos.recordErrors(folder);
       }
       system.ownFailure().ifPresent(why -> evidence.add(new Course.OwnFailure(clock.nanos(), why)));
       system.distortion().ifPresent(how -> evidence.add(new Course.Distortion(clock.nanos(), how)));
@@ -238,6 +226,15 @@ public final class ChaosRun {
         log.accept(String.format(Locale.ROOT, "%6.1f s  %s", clock.millis() / 1e3, names.in(line)));
   }
 
+  private static void recordSite(Site site, EvidenceLog evidence) {
+    if (site.system().traits().storesTerms()) {
+      evidence.add(new Course.StoredTerms(0));
+    }
+    if (!site.isUnharmed()) {
+      evidence.add(new Course.EarlierFaults(0));
+    }
+  }
+
   private static NodeNames recordNames(SystemUnderTest system, EvidenceLog evidence) {
     List<Course.Name> names =
         system.nodes().stream()
@@ -271,7 +268,7 @@ public final class ChaosRun {
     return History.Header.of(plan.workload().nameInHistory(), seed).with(options);
   }
 
-  private List<UsualErrors.Fault> faults() {
+  private void recordErrors(RunFolder folder) throws IOException {
     List<UsualErrors.Fault> faults = new ArrayList<>();
     for (Nemesis.Span span : nemesis.spans()) {
       boolean restarts =
@@ -279,7 +276,10 @@ public final class ChaosRun {
       List<String> victims = span.victims().stream().map(Object::toString).toList();
       faults.add(new UsualErrors.Fault(span.fromNanos(), restarts ? victims : List.of()));
     }
-    return faults;
+    Site site = run.site();
+    var logs = TimedLogs.read(folder).values();
+    site.usualErrors()
+        .record(logs, faults, site.isUnharmed(), new UserSources(Path.of("")), evidence);
   }
 
   private void breakAndRecover() {
