@@ -249,9 +249,7 @@ public record ErrorCause(String message, String context) {
   /** Returns where the trace of a message begins. Python and Rust print frames above it. */
   private static int traceStart(List<String> lines, int index) {
     if (index > 0
-        && Frame.of(lines.get(index - 1))
-            .filter(it -> it.runtime() == Frame.Runtime.RUST)
-            .isPresent()) {
+        && Frame.of(lines.get(index - 1)).filter(it -> it.form() == Frame.Form.RUST).isPresent()) {
       return index - 1;
     }
     int head = index - 1;
@@ -325,7 +323,7 @@ public record ErrorCause(String message, String context) {
     int index = frame.isOfPython() ? trace.lastIndexOf(own.get()) : trace.indexOf(own.get());
     // Go prints the function, with its arguments, in a line of its own.
     String function =
-        (frame.runtime() == Frame.Runtime.GO && index > 0
+        (frame.form() == Frame.Form.GO && index > 0
                 ? trace.get(index - 1).replaceFirst("\\([^()]*\\)$", "")
                 : frame.function())
             .replaceFirst(".*\\.", "");
@@ -333,7 +331,7 @@ public record ErrorCause(String message, String context) {
     Stream<String> source =
         trace.stream()
             .skip(index + 1L)
-            .limit(frame.runtime() == Frame.Runtime.PYTHON && message.matches("[\\w.]+") ? 1 : 0)
+            .limit(frame.form() == Frame.Form.PYTHON && message.matches("[\\w.]+") ? 1 : 0)
             .filter(it -> it.startsWith("    "));
     return source
         .map(it -> Excerpt.of(it.strip()))

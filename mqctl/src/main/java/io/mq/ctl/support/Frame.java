@@ -12,13 +12,13 @@ import java.util.regex.Pattern;
  * @param file its path, or for the JVM only its name
  * @param function as the runtime prints it; empty if that is not in the line
  */
-public record Frame(Runtime runtime, String file, String function) {
+public record Frame(Form form, String file, String function) {
 
   /** An accepted entry has {@code #} in the place of a number, and no quotes. */
   private static final String LINE = ":[0-9#]+";
 
   /** The forms of a frame. */
-  public enum Runtime {
+  public enum Form {
     JVM(
         "\\s*(at )?(\\S*/)?(?<function>[\\w.$#-]+\\.[\\w$<>#-]+)\\((?<file>[\\w$#]+\\.\\w+|Native"
             + " Method|Unknown Source)("
@@ -37,7 +37,7 @@ public record Frame(Runtime runtime, String file, String function) {
 
     private final Pattern pattern;
 
-    Runtime(String regex) {
+    Form(String regex) {
       pattern = Pattern.compile(regex);
     }
   }
@@ -57,12 +57,11 @@ public record Frame(Runtime runtime, String file, String function) {
 
   /** Returns the frame that a line is. */
   public static Optional<Frame> of(String line) {
-    for (Runtime runtime : Runtime.values()) {
-      Matcher found = runtime.pattern.matcher(line);
+    for (Form form : Form.values()) {
+      Matcher found = form.pattern.matcher(line);
       if (found.matches()) {
         String function = found.group("function");
-        return Optional.of(
-            new Frame(runtime, found.group("file"), function == null ? "" : function));
+        return Optional.of(new Frame(form, found.group("file"), function == null ? "" : function));
       }
     }
     return Optional.empty();
@@ -82,12 +81,12 @@ public record Frame(Runtime runtime, String file, String function) {
   }
 
   boolean isOfPython() {
-    return runtime == Runtime.PYTHON || runtime == Runtime.PYTEST;
+    return form == Form.PYTHON || form == Form.PYTEST;
   }
 
   /** Returns true for a frame of a runtime or of an installed package. */
   public boolean isInLibrary() {
-    return runtime == Runtime.JVM
+    return form == Form.JVM
         ? LIBRARY_PACKAGE.matcher(function).matches() || !file.contains(".")
         : LIBRARY_PATH.matcher(file).find();
   }

@@ -164,7 +164,7 @@ public record LoggedError(long nanos, String node, List<String> lines) {
 
   private Optional<String> ownFrame(Predicate<String> isSource) {
     return frame(
-        it -> it.runtime() == Frame.Runtime.JVM ? isSource.test(it.source()) : !it.isInLibrary());
+        it -> it.form() == Frame.Form.JVM ? isSource.test(it.source()) : !it.isInLibrary());
   }
 
   private Optional<String> frame(Predicate<Frame> test) {
