@@ -29,11 +29,15 @@ public sealed interface Call {
     };
   }
 
-  /** A call that changes the bytes of a file from {@code offset} up to {@code end}. */
-  sealed interface OnBytes extends Call {
+  /** A call that changes one file or directory. */
+  sealed interface OnInode extends Call {
     int inode();
 
     String path();
+  }
+
+  /** A call that changes the bytes of a file from {@code offset} up to {@code end}. */
+  sealed interface OnBytes extends OnInode {
 
     long offset();
 
@@ -65,7 +69,7 @@ public sealed interface Call {
    *
    * @param needsSpace whether it has allocated blocks
    */
-  record Resize(int inode, String path, long size, boolean needsSpace) implements Call {
+  record Resize(int inode, String path, long size, boolean needsSpace) implements OnInode {
     @Override
     public String text() {
       return "truncate " + path + " to " + size + " bytes";
@@ -120,7 +124,7 @@ public sealed interface Call {
     }
   }
 
-  record Chmod(int inode, String path, int mode) implements Call {
+  record Chmod(int inode, String path, int mode) implements OnInode {
     @Override
     public String text() {
       return "chmod " + path + " to " + Integer.toOctalString(mode);

@@ -185,8 +185,9 @@ public record Failure(DiskError error, Kind kind, int call, int earlier, String 
    * Returns the same failure on a disk that stays full, unless {@link #choose} has thought of that.
    */
   public Optional<Failure> lasting(CallLog log) {
-    return Optional.of(new Failure(DiskError.STAYS_FULL, kind, call, earlier, aim))
-        .filter(_ -> !wouldFailLaterCall(log, this));
+    return wouldFailLaterCall(log, this)
+        ? Optional.empty()
+        : Optional.of(new Failure(DiskError.STAYS_FULL, kind, call, earlier, aim));
   }
 
   private static boolean wouldFailLaterCall(CallLog log, Failure failure) {

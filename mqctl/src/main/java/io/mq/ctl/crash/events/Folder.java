@@ -165,42 +165,10 @@ public final class Folder {
 
   /** Returns everything below the root, each directory before what it holds. */
   public List<Entry> entries() {
-    return changesFrom(empty()).stream().map(Change::after).toList();
-  }
-
-  /**
-   * Returns the paths that differ, each directory before what it holds. A directory that exists on
-   * both sides is listed only if its mode differs. Nothing is listed below one that is gone.
-   */
-  public List<Change> changesFrom(Folder before) {
-    List<Change> changes = new ArrayList<>();
-    compare("", (Directory) before.inode(ROOT), (Directory) inode(ROOT), changes);
-    changes.sort(Comparator.comparing(Change::path));
-    return changes;
-  }
-
-  private static void compare(String prefix, Directory before, Directory after, List<Change> out) {
-    after.compare(
-        before,
-        (old, now) -> {
-          String path = prefix + (now == null ? old : now).name();
-          Directory from = old != null && old.inode() instanceof Directory d ? d : null;
-          Directory to = now != null && now.inode() instanceof Directory d ? d : null;
-          boolean isSame =
-              (from != null && to != null)
-                  ? from.mode() == to.mode()
-                  : Child.hashOf(old) == Child.hashOf(now) && old.number() == now.number();
-          if (!isSame) {
-            out.add(new Change(path, entry(path, old), entry(path, now)));
-          }
-          if (to != null) {
-            compare(path + "/", from, to, out);
-          }
-        });
-  }
-
-  private static Entry entry(String path, Child child) {
-    return child == null ? null : new Entry(path, child.number(), child.inode());
+    return Trees.below(new Entry("", ROOT, inode(ROOT))).stream()
+        .skip(1)
+        .sorted(Comparator.comparing(Entry::path))
+        .toList();
   }
 
   public int mode(int number) {

@@ -42,7 +42,7 @@ public final class Trees {
   public static List<Entry> below(Entry top) {
     List<Entry> entries = new ArrayList<>(List.of(top));
     for (int i = 0; i < entries.size(); i++) {
-      String prefix = entries.get(i).path() + "/";
+      String prefix = entries.get(i).path().isEmpty() ? "" : entries.get(i).path() + "/";
       if (entries.get(i).inode() instanceof Inode.Directory directory) {
         directory.compare(null, (_, child) -> entries.add(entry(prefix, child)));
       }

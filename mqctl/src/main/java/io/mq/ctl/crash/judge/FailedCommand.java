@@ -107,9 +107,8 @@ public final class FailedCommand {
             ? hasOutput || experiments.hasPrintedAnError()
             : hasOutput && !experiments.hasPrintedAnError();
     List<String> others =
-        Trees.below(new Folder.Entry("", Folder.ROOT, clean.first().inode(Folder.ROOT))).stream()
-            .skip(1)
-            .map(entry -> entry.path().substring(1))
+        clean.first().entries().stream()
+            .map(Folder.Entry::path)
             .filter(path -> isRegular(clean.last(), path) && !stable.contains(path))
             .toList();
     if (lists

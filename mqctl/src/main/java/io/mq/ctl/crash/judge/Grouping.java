@@ -332,8 +332,12 @@ public final class Grouping {
               + " "
               + found.file();
       List<String> keys = new ArrayList<>(List.of(each.cause(), each.pattern()));
-      if (found.event() == Event.KILL) {
-        // Kills in one row of calls leave a file first empty and then short, and have one cure.
+      String ofCall = ofFile + " " + found.finding().cause();
+      if (found.failedCalls() > 1) {
+        keys.add(ofCall); // A run in which only that call fails is the simpler example.
+      } else if (found.event()
+          == Event.KILL) { // Kills in one row of calls leave a file first empty and then short, and
+        // have one cure.
         found.finding().lines().forEach(line -> keys.add(ofFile + " " + line.call()));
       }
       Found same = keys.stream().map(byKey::get).filter(Objects::nonNull).findFirst().orElse(found);
@@ -351,6 +355,7 @@ public final class Grouping {
           same.otherReasons().add(found.finding().reason());
         }
       }
+      keys.add(ofCall);
       keys.forEach(key -> byKey.putIfAbsent(key, same));
     }
     return new ArrayList<>(new LinkedHashSet<>(byKey.values()));

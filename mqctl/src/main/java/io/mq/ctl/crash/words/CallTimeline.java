@@ -100,9 +100,7 @@ final class CallTimeline {
 
   private static Lane lane(Call call) {
     return switch (call) {
-      case Call.OnBytes write -> new Lane(write.path(), true);
-      case Call.Resize resize -> new Lane(resize.path(), true);
-      case Call.Chmod chmod -> new Lane(chmod.path(), true);
+      case Call.OnInode change -> new Lane(change.path(), true);
       case Call.Failed failed -> new Lane(failed.path(), true);
       case Call.Sync sync when !sync.path().equals(".") -> new Lane(sync.path(), true);
       case Call.Sync _, Call.Names _ -> new Lane("names", false);
@@ -112,7 +110,7 @@ final class CallTimeline {
 
   private static String style(Call call) {
     return switch (call) {
-      case Call.OnBytes _, Call.Resize _, Call.Chmod _ -> "write";
+      case Call.OnInode _ -> "write";
       case Call.Names _ -> "name";
       case Call.Sync _ -> "sync";
       case Call.Print _ -> "print";

@@ -70,16 +70,10 @@ public final class CrashPage {
     }
     if (!result.coverage().isEmpty()) {
       html.append("<table class=\"events\">\n");
-      List<List<String>> rows = CrashText.table(result);
-      for (int i = 0; i < rows.size(); i++) {
-        Event event = i == 0 ? null : Event.values()[i - 1];
-        boolean isBad =
-            event != null
-                && result.plan().events().isChosen(event)
-                && result.verdict(event) == Status.VIOLATION;
-        html.append(isBad ? "<tr class=\"bad\">" : "<tr>");
-        rows.get(i).forEach(cell -> add("td", "", cell));
-        html.append("</tr>\n");
+      addRow(CrashText.HEADINGS, false);
+      for (Event event : Event.values()) {
+        boolean isChosen = result.plan().events().isChosen(event);
+        addRow(CrashText.row(result, event), isChosen && result.verdict(event) == Status.VIOLATION);
       }
       html.append("</table>\n");
     }
@@ -95,6 +89,12 @@ public final class CrashPage {
               + " and give a reason.\n"
               + result.review().drafts());
     }
+  }
+
+  private void addRow(List<String> cells, boolean isBad) {
+    html.append(isBad ? "<tr class=\"bad\">" : "<tr>");
+    cells.forEach(cell -> add("td", "", cell));
+    html.append("</tr>\n");
   }
 
   private void addFinding(Finding finding, Found found, int number) {

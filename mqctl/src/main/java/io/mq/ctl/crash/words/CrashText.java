@@ -21,12 +21,14 @@ import io.mq.ctl.support.finding.FindingKey;
 import io.mq.ctl.support.finding.Status;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A result in lines for people. Calls are numbered from 1. */
 public final class CrashText {
+
+  static final List<String> HEADINGS = List.of("EVENT", "VERDICT", "CHECKED", "KINDS", "FINDINGS");
 
   private static final int MAX_COLUMN = 70;
   private static final int MAX_UNTESTED = 10;
@@ -227,25 +229,23 @@ public final class CrashText {
 
   /** Returns the verdict of each event in rows of cells, below a row of headings. */
   public static List<List<String>> table(CrashResult result) {
-    List<List<String>> rows =
-        new ArrayList<>(List.of(List.of("EVENT", "VERDICT", "CHECKED", "KINDS", "FINDINGS")));
-    for (Event event : Event.values()) {
-      Tally tally = result.coverage().of(event::includes);
-      rows.add(
-          !result.plan().events().isChosen(event)
-              ? List.of(event.toString(), "skipped", "", "", "")
-              : tally.work().total() == 0
-                  ? List.of(event.toString(), "-", "no such call", "", "")
-                  : List.of(
-                      event.toString(),
-                      result.verdict(event).name(),
-                      count(tally.work(), event.failsCalls() ? "failed call" : "state"),
-                      tally.shapes().done() + " of " + tally.shapes().total(),
-                      Excerpt.some(
-                          numbers(result, event).stream().map(Object::toString).toList(),
-                          MAX_UNTESTED)));
+    return Stream.concat(Stream.of(HEADINGS), Stream.of(Event.values()).map(it -> row(result, it)))
+        .toList();
+  }
+
+  static List<String> row(CrashResult result, Event event) {
+    Tally tally = result.coverage().of(event::includes);
+    if (!result.plan().events().isChosen(event)) {
+      return List.of(event.toString(), "skipped", "", "", "");
+    } else if (tally.work().total() == 0) {
+      return List.of(event.toString(), "-", "no such call", "", "");
     }
-    return rows;
+    return List.of(
+        event.toString(),
+        result.verdict(event).name(),
+        count(tally.work(), event.failsCalls() ? "failed call" : "state"),
+        tally.shapes().done() + " of " + tally.shapes().total(),
+        Excerpt.some(numbers(result, event).stream().map(Object::toString).toList(), MAX_UNTESTED));
   }
 
   /** Returns the numbers of the violations that an event can cause. */
@@ -284,7 +284,11 @@ public final class CrashText {
                   : "All output came after the last change.")
               + " If the command buffers it, the check missed earlier promises; flush each line.");
     }
-    untested(result).ifPresent(lines::add);
+    if (!result.untested().isEmpty()) {
+      lines.add(
+          "Not tested: the command also changed %s. To test a file, name its folder with --data."
+              .formatted(result.untested().text(MAX_UNTESTED)));
+    }
     lines.addAll(result.review().notes());
     return lines;
   }
@@ -344,15 +348,5 @@ public final class CrashText {
             : FileSystemKind.describe(result.plan().fileSystems()))
         + "."
         + (more.isEmpty() ? "" : " The test also checked " + String.join(", and ", more) + ".");
-  }
-
-  /** Names what the command changed outside the tested folders, if anything. */
-  private static Optional<String> untested(CrashResult result) {
-    return Optional.of(result.untested())
-        .filter(files -> !files.isEmpty())
-        .map(
-            files ->
-                "Not tested: the command also changed %s. To test a file, name its folder with --data."
-                    .formatted(files.text(MAX_UNTESTED)));
   }
 }

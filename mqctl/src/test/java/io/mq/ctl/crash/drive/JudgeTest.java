@@ -194,19 +194,17 @@ class JudgeTest {
   }
 
   @Test
-  void a_full_disk_shows_the_write_that_failed_and_not_only_a_harmless_call_before_it()
-      throws Exception {
+  void a_full_disk_is_not_blamed_on_a_harmless_call_that_failed_first() throws Exception {
     CrashResult result =
         SimulatedWorker.test(script("let x copy new; -write hint x; write f x"), 1);
 
     assertEquals(Status.VIOLATION, result.verdict(Event.FULL_DISK));
-    for (CrashResult.Found found : result.findings()) {
-      if (found.event() == Event.FULL_DISK) {
-        assertTrue(
-            listedCalls(found).contains("write to f fails with ENOSPC"),
-            listedCalls(found).toString());
-      }
-    }
+    assertEquals(
+        List.of(),
+        result.findings().stream()
+            .flatMap(found -> listedCalls(found).stream())
+            .filter(call -> call.contains("hint"))
+            .toList());
   }
 
   @Test

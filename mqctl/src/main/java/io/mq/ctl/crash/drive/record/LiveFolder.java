@@ -8,6 +8,7 @@ import io.mq.ctl.crash.events.CallLog;
 import io.mq.ctl.crash.events.Folder;
 import io.mq.ctl.crash.events.Inode;
 import io.mq.ctl.crash.events.Times;
+import io.mq.ctl.crash.events.Trees;
 import io.mq.ctl.crash.plan.Roots;
 import io.mq.ctl.os.disk.Blocks;
 import io.mq.ctl.os.disk.PinnedFile;
@@ -417,13 +418,10 @@ final class LiveFolder implements AutoCloseable {
     if (FolderMatch.of(roots, now, false).isPresent()) {
       return;
     }
-    List<Folder.Change> changes = new FolderReader(roots, now).folder().changesFrom(now);
-    for (Folder.Change change : changes) {
-      if (change.before() == null
-          || change.after() == null
-          || change.before().inode().hash() != change.after().inode().hash()) {
-        throw new IOException(change.path() + " was changed in a way that mqctl cannot see");
-      }
+    List<Folder.Change> changes = Trees.differences(now, new FolderReader(roots, now).folder());
+    if (!changes.isEmpty()) {
+      throw new IOException(
+          changes.getFirst().path() + " was changed in a way that mqctl cannot see");
     }
   }
 

@@ -44,9 +44,7 @@ final class SeparateJournals {
         }
       }
       case Call.Write write -> turnTo(write.inode());
-      case Call.Resize resize -> journal(List.of(resize.inode()));
-      case Call.Remap remap -> journal(List.of(remap.inode()));
-      case Call.Chmod chmod -> journal(List.of(chmod.inode()));
+      case Call.OnInode change -> journal(List.of(change.inode()));
       case Call.Names names -> journal(names.changes().stream().map(Call.Name::directory).toList());
       case Call.Print _, Call.Failed _ -> {}
     }

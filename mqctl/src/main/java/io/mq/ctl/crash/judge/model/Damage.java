@@ -23,7 +23,16 @@ public sealed interface Damage {
    * Returns what it has in common with the same damage in other states and to other files, such as
    * {@code is empty}. Accepted entries have it, so it must not change.
    */
-  String kind();
+  default String kind() {
+    return switch (this) {
+      case OfFile it -> "is " + it.is();
+      case OfSource it -> "is " + it.is();
+      case Undone it -> "is " + it.is();
+      case Unready _ -> "is " + Condition.INCOMPLETE;
+      case CutAppend _ -> "has its old contents";
+      case OfProcess it -> StableText.of(it.cause(), OfProcess.MAX_KIND_CHARS);
+    };
+  }
 
   /** Returns a key that is equal for damages which no accepted entry could tell apart. */
   default List<Object> identity() {
@@ -67,28 +76,13 @@ public sealed interface Damage {
       long oldSize,
       long newSize,
       String related)
-      implements Damage {
-    @Override
-    public String kind() {
-      return "is " + is;
-    }
-  }
+      implements Damage {}
 
   /** A file has only a part of what was appended. */
-  record CutAppend(Harm harm, String file) implements Damage {
-    @Override
-    public String kind() {
-      return "has its old contents";
-    }
-  }
+  record CutAppend(Harm harm, String file) implements Damage {}
 
   /** A link already leads to a new file that is incomplete. */
-  record Unready(Harm harm, String file, String link) implements Damage {
-    @Override
-    public String kind() {
-      return "is " + Condition.INCOMPLETE;
-    }
-  }
+  record Unready(Harm harm, String file, String link) implements Damage {}
 
   /**
    * A source is given up before its data is elsewhere.
@@ -104,20 +98,10 @@ public sealed interface Damage {
       String target,
       boolean replaces,
       boolean isTargetOld)
-      implements Damage {
-    @Override
-    public String kind() {
-      return "is " + is;
-    }
-  }
+      implements Damage {}
 
   /** A file is not as a command that has succeeded left it. */
-  record Undone(Harm harm, String file, Condition is) implements Damage {
-    @Override
-    public String kind() {
-      return "is " + is;
-    }
-  }
+  record Undone(Harm harm, String file, Condition is) implements Damage {}
 
   /** Why an outcome of the user's process is not acceptable. */
   enum Objection {
@@ -139,11 +123,6 @@ public sealed interface Damage {
 
     public OfProcess(Objection objection, Outcome outcome) {
       this(Harm.DAMAGE, objection, outcome, List.of());
-    }
-
-    @Override
-    public String kind() {
-      return StableText.of(cause(), MAX_KIND_CHARS);
     }
 
     /** Returns the text by which an accepted entry knows it, so it must not change. */

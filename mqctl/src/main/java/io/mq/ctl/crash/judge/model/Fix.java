@@ -129,9 +129,7 @@ final class Fix {
 
   private List<Call.Sync> syncsAfter(int index) {
     return switch (replay.call(index)) {
-      case Call.OnBytes write -> List.of(Call.Sync.fsync(write.inode(), write.path()));
-      case Call.Resize resize -> List.of(Call.Sync.fsync(resize.inode(), resize.path()));
-      case Call.Chmod chmod -> List.of(Call.Sync.fsync(chmod.inode(), chmod.path()));
+      case Call.OnInode change -> List.of(Call.Sync.fsync(change.inode(), change.path()));
       case Call.Names names -> {
         List<Integer> all =
             names.changes().reversed().stream().map(Call.Name::directory).distinct().toList();

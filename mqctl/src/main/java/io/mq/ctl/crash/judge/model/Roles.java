@@ -85,9 +85,7 @@ final class Roles {
   /** Returns the inode that a call is about, or {@link Folder#NONE}. */
   private int inodeOf(int index) {
     return switch (replay.call(index)) {
-      case Call.OnBytes write -> write.inode();
-      case Call.Resize resize -> resize.inode();
-      case Call.Chmod chmod -> chmod.inode();
+      case Call.OnInode change -> change.inode();
       case Call.Sync sync -> sync.inode();
       case Call.Failed failed -> failed.inode();
       case Call.Names change -> {

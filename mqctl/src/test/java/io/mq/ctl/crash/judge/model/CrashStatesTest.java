@@ -14,6 +14,7 @@ import io.mq.ctl.crash.events.Failure;
 import io.mq.ctl.crash.events.Failure.Errno;
 import io.mq.ctl.crash.events.Folder;
 import io.mq.ctl.crash.events.Inode;
+import io.mq.ctl.crash.events.Trees;
 import io.mq.ctl.os.disk.FileSystemKind;
 import io.mq.ctl.os.disk.Loss;
 import java.nio.charset.StandardCharsets;
@@ -415,10 +416,11 @@ class CrashStatesTest {
       Folder before = Folder.empty();
       Map<String, String> shown = new TreeMap<>();
       for (CrashState state : states(Program.random(seed, 40))) {
-        for (Folder.Change change : state.folder().changesFrom(before)) {
+        for (Folder.Change change : Trees.differences(before, state.folder())) {
           shown.keySet().removeIf(path -> (path + "/").startsWith(change.path() + "/"));
           if (change.after() != null) {
-            shown.put(change.path(), Program.text(change.after().inode()));
+            Trees.below(change.after())
+                .forEach(it -> shown.put(it.path(), Program.text(it.inode())));
           }
         }
         before = state.folder();

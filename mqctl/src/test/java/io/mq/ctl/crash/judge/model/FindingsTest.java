@@ -199,6 +199,21 @@ class FindingsTest {
   }
 
   @Test
+  void a_disk_that_stays_full_shows_each_call_that_failed() {
+    Program program = new Program().given("f", "v0").given("hint", "");
+    program.fail(Errno.ENOSPC, "hint").truncate("f", 0).fail(Errno.ENOSPC, "f");
+
+    assertEquals(
+        """
+        a full disk
+        1 write to hint fails with ENOSPC: fails
+        3 write to f fails with ENOSPC: fails
+        Calls 1, 3 failed, and the command left the folder like this.
+        """,
+        text(findings(program, FindingsTest::hasVersion)));
+  }
+
+  @Test
   void what_only_posix_allows_stays_a_note() {
     Program program = new Program().create("f").append("f", "v1").fsync("f").print("ok");
 

@@ -12,6 +12,7 @@ import io.mq.ctl.crash.events.Folder;
 import io.mq.ctl.crash.events.Inode;
 import io.mq.ctl.crash.events.Intervention;
 import io.mq.ctl.crash.events.Recording;
+import io.mq.ctl.crash.events.Trees;
 import io.mq.ctl.crash.plan.Roots;
 import io.mq.ctl.os.disk.FileSystemKind;
 import io.mq.ctl.os.linux.MountTable;
@@ -215,7 +216,7 @@ final class RealDisk implements AutoCloseable {
   /** Describes the paths that differ from another folder. A file is shown as its runs of bytes. */
   static String differences(Folder folder, Folder other) {
     StringBuilder text = new StringBuilder();
-    for (Folder.Change change : folder.changesFrom(other)) {
+    for (Folder.Change change : Trees.differences(other, folder)) {
       String found = describe(change.after());
       if (!found.equals(describe(change.before()))) {
         text.append(
