@@ -63,7 +63,7 @@ final class Calibration {
   private Rule ofRead(Recorded clean) throws IOException, InterruptedException, Unfit {
     Outcome after = run(Question.of(clean.last()));
     if (!after.isSuccess()) {
-      throw new Unfit("--read must succeed after the command, but " + after.line());
+      throw new Unfit("the data must be readable after the command, but " + after.line());
     }
     Outcome before = run(Question.of(clean.first()));
     if (!run(Question.of(clean.last())).equals(after)

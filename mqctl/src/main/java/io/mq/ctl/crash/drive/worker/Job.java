@@ -27,6 +27,7 @@ public final class Job implements AutoCloseable {
   private static final String MARK = "MQ_CRASH_JOB";
   private static final long POLL_MILLIS = 20;
   private static final long DRAIN_MILLIS = 10_000;
+  private static final int CHUNK_BYTES = 8_192;
   private static final int TAIL_BYTES = 65_536;
   private static final int MAX_REASON_CHARS = 500;
 
@@ -93,7 +94,7 @@ public final class Job implements AutoCloseable {
   }
 
   private void copy(InputStream pipe, OutputStream file) {
-    byte[] chunk = new byte[TAIL_BYTES];
+    byte[] chunk = new byte[CHUNK_BYTES];
     long total = 0;
     try (pipe;
         file) {
