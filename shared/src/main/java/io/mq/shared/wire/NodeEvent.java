@@ -21,7 +21,4 @@ public record NodeEvent(
     Long term,
     String leader,
     Long commitIndex) {
-
-  /** Ends the text about the role of a program whose term cannot be read. */
-  public static final String UNREAD_TERM = ", with a term that is no whole number";
 }

@@ -41,9 +41,6 @@ public final class Course {
     }
   }
 
-  /** The nodes report their own terms, and keep their data when they are started again. */
-  public record StoredTerms(long time) implements Observation {}
-
   /** The nodes report terms, and could add the object {@code raft} to their status. */
   public record TermsOnly(long time) implements Observation {}
 

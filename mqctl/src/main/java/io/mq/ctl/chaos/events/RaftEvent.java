@@ -4,6 +4,7 @@ import io.mq.shared.check.raft.RaftState;
 import io.mq.shared.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * One line of {@code raft-states.jsonl}, in the order in which the checker of Raft's rules takes
@@ -16,6 +17,13 @@ public sealed interface RaftEvent {
   record Cluster(int nodes, boolean keepsData, boolean isMqnode) implements RaftEvent {}
 
   record Report(RaftState state) implements RaftEvent {}
+
+  /** A node has announced that it leads a term, without being asked. */
+  record Elected(long time, String node, long term) implements RaftEvent {}
+
+  /** mqnode has announced the hashes of its state and of its latest entries at an index. */
+  record Hashed(long time, String node, long index, Optional<String> state, Optional<String> log)
+      implements RaftEvent {}
 
   /** From now on, a node may lack data that it has synced. */
   record DataLoss() implements RaftEvent {}

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.judge;
 
+import io.mq.ctl.chaos.events.Breach;
 import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Evidence;
@@ -8,7 +9,6 @@ import io.mq.ctl.chaos.events.FaultOutcome;
 import io.mq.ctl.chaos.events.FaultSpan;
 import io.mq.ctl.chaos.events.MissingNode;
 import io.mq.ctl.chaos.events.SentMessage;
-import io.mq.ctl.chaos.judge.InvariantChecker.Breach;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.support.NodeNames;
@@ -79,7 +79,7 @@ public record Facts(
 
   /** Returns the breaches that the run has recorded, except for those that its states show. */
   List<Breach> otherBreaches() {
-    List<InvariantChecker.Kind> shown = raft.breaches().stream().map(Breach::kind).toList();
+    List<Breach.Kind> shown = raft.violations().stream().map(it -> RaftFindings.kind(it.rule())).toList();
     return evidence.all(Breach.class).stream().filter(it -> !shown.contains(it.kind())).toList();
   }
 
@@ -209,7 +209,7 @@ public record Facts(
     return switch (failure) {
       case Failure.WrongAnswer it -> Scene.of(it.violation(), history.history()).toNanos();
       case Failure.OfTest it -> it.test().endNanos();
-      case Failure.Breached _, Failure.LoggedBug _, Failure.Exited _ -> failure.nanos();
+      case Failure.Breached _, Failure.BrokenRule _, Failure.LoggedBug _, Failure.Exited _ -> failure.nanos();
       case Failure.Stalled _, Failure.NoNodeStarts _, Failure.NotReady _, Failure.NotBack _ ->
           Long.MAX_VALUE;
     };

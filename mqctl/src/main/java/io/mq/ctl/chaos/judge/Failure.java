@@ -1,12 +1,13 @@
 package io.mq.ctl.chaos.judge;
 
+import io.mq.ctl.chaos.events.Breach;
 import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.LogEvents.BugLine;
 import io.mq.ctl.chaos.events.MissingNode;
-import io.mq.ctl.chaos.judge.InvariantChecker.Breach;
 import io.mq.ctl.checker.workload.Availability;
 import io.mq.shared.check.Violation;
+import io.mq.shared.check.raft.Contradiction;
 import io.mq.shared.history.Operation;
 import java.util.Optional;
 
@@ -22,14 +23,15 @@ public sealed interface Failure extends Objection {
   long nanos();
 
   /** Returns its kind among the {@code findings} of {@code verdict.json}, if it is listed there. */
-  default Optional<InvariantChecker.Kind> listedAs() {
+  default Optional<Breach.Kind> listedAs() {
     return Optional.ofNullable(
         switch (this) {
           case Breached it -> it.breach().kind();
-          case LoggedBug _ -> InvariantChecker.Kind.BUG_LOGGED;
-          case Exited _ -> InvariantChecker.Kind.EXITED;
-          case Stalled _ -> InvariantChecker.Kind.STALLED;
-          case NoNodeStarts _ -> InvariantChecker.Kind.UNRECOVERABLE;
+          case BrokenRule it -> RaftFindings.kind(it.breach().rule());
+          case LoggedBug _ -> Breach.Kind.BUG_LOGGED;
+          case Exited _ -> Breach.Kind.EXITED;
+          case Stalled _ -> Breach.Kind.STALLED;
+          case NoNodeStarts _ -> Breach.Kind.UNRECOVERABLE;
           case WrongAnswer _, NotReady _, NotBack _, OfTest _ -> null;
         });
   }
@@ -49,7 +51,20 @@ public sealed interface Failure extends Objection {
     }
   }
 
-  /** The nodes have broken an invariant or the protocol. */
+  /** The nodes have reported states that a rule of Raft forbids. */
+  record BrokenRule(Contradiction breach) implements Failure {
+    @Override
+    public Symptom.Kind kind() {
+      return Symptom.Kind.WRONG_RESULT;
+    }
+
+    @Override
+    public long nanos() {
+      return breach.nanos();
+    }
+  }
+
+  /** A node has broken the protocol, or has itself found that it differs from the others. */
   record Breached(Breach breach) implements Failure {
     @Override
     public Symptom.Kind kind() {

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.judge;
 
+import io.mq.ctl.chaos.events.Breach;
 import io.mq.ctl.chaos.events.LogEvents.BugLine;
 import java.util.stream.Stream;
 
@@ -18,7 +19,11 @@ final class FailureRules {
 
   /** Comes before the rule for the history, because a wrong answer is only its consequence. */
   static Stream<Failure> brokenRuleOfRaft(Facts facts) {
-    return facts.raft().breaches().stream().map(Failure.Breached::new);
+    return facts.raft().lastStates().isEmpty() ? Stream.empty() : brokenRules(facts);
+  }
+
+  private static Stream<Failure> brokenRules(Facts facts) {
+    return facts.raft().violations().stream().map(Failure.BrokenRule::new);
   }
 
   /** Leaves the user's own tests to {@link TestVerdict}. */
@@ -29,13 +34,16 @@ final class FailureRules {
         : history.worst().stream().map(it -> new Failure.WrongAnswer(it, history.isLostWrite(it)));
   }
 
+  /** If the nodes report only their terms, a wrong answer says more than two leaders do. */
   static Stream<Failure> brokenInvariant(Facts facts) {
-    return observed(facts, false);
+    return Stream.concat(
+        facts.raft().lastStates().isEmpty() ? brokenRules(facts) : Stream.empty(),
+        observed(facts, false));
   }
 
   private static Stream<Failure> observed(Facts facts, boolean isOfProgram) {
     return facts.otherBreaches().stream()
-        .filter(breach -> (breach.kind() == InvariantChecker.Kind.PROGRAM_FAILED) == isOfProgram)
+        .filter(breach -> (breach.kind() == Breach.Kind.PROGRAM_FAILED) == isOfProgram)
         .map(Failure.Breached::new);
   }
 }

@@ -56,8 +56,8 @@ public record HistoryVerdict(History history, CheckReport report) {
     return LostWrites.isShownBy(violation, history);
   }
 
-  /** Programs know a lost write as a stale read. People get its name. */
-  public String kindForPeople(Violation violation) {
+  /** Returns the kind of a violation. Only the whole history tells a lost write from a stale read. */
+  public String kindOf(Violation violation) {
     return isLostWrite(violation) ? "LOST_WRITE" : violation.kind().name();
   }
 

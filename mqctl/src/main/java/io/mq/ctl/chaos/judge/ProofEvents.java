@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.judge;
 
+import io.mq.ctl.chaos.events.Breach;
 import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.LogEvents.BugLine;
@@ -131,8 +132,8 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
       Stream.concat(first.others().stream(), Stream.of(first.accused()))
           .forEach(it -> events.add(new Story.Reported(it.nanos(), first, it)));
     }
-    for (InvariantChecker.Breach breach : facts.otherBreaches()) {
-      if (breach.kind() == InvariantChecker.Kind.TWO_LEADERS) {
+    for (Breach breach : facts.otherBreaches()) {
+      if (breach.kind() == Breach.Kind.TWO_LEADERS) {
         facts
             .timeline()
             .rivals()

@@ -59,10 +59,6 @@ public record RaftCoverage(
         case STORED -> state.stored();
       };
     }
-
-    private String path() {
-      return (this == TERM || this == APPLIED ? "" : "raft.") + name().toLowerCase(Locale.ROOT);
-    }
   }
 
   /** Returns what this and a later run have checked together. */
@@ -79,74 +75,17 @@ public record RaftCoverage(
         byField.values().stream().limit(MAX_NOTES).toList());
   }
 
-  /** Returns sentences that name the rules, and the fields that would add others. */
-  public List<String> sentences() {
-    List<String> sentences = new ArrayList<>();
-    if (!checked.isEmpty()) {
-      sentences.add("Checked in the status of the nodes: " + Excerpt.and(names(checked)) + ".");
-    }
-    if (fields.isEmpty()) {
-      sentences.add("Add the object raft to your answer to status to check Raft's other rules.");
-    } else {
-      sentences.addAll(advice());
-    }
-    if (hasLostData) {
-      sentences.add(
-          "After a node may have lost its data, a run checked only terms and votes, on all nodes.");
-    }
-    sentences.addAll(notes);
-    return sentences;
-  }
-
-  private List<String> advice() {
-    if (!fields.contains(Field.TERM) && !checked.isEmpty()) {
-      return List.of(
-          "Most other rules need term; send it only if you can read it at the same moment as"
-              + " role.");
-    }
-    Map<List<Field>, List<RaftRule>> byLack = new LinkedHashMap<>();
-    for (RaftRule rule : RaftRule.values()) {
-      if (!missing(rule).isEmpty()) {
-        byLack.computeIfAbsent(missing(rule), _ -> new ArrayList<>()).add(rule);
-      }
-    }
-    List<String> sentences = new ArrayList<>();
-    byLack.forEach(
-        (lack, rules) ->
-            sentences.add(
-                "Send %s to check %s."
-                    .formatted(
-                        Excerpt.and(lack.stream().map(Field::path).toList()),
-                        Excerpt.and(names(rules)))));
-    if (checked.contains(RaftRule.LEADER_COMPLETENESS) && !fields.contains(Field.LAST_TERM)) {
-      sentences.add("Send raft.last_term to find logs that are long enough, but too old.");
-    }
-    if (wantsStored && !fields.contains(Field.STORED)) {
-      sentences.add("Send raft.stored to check what a node remembers after a restart.");
-    }
-    return sentences;
-  }
-
-  private List<Field> missing(RaftRule rule) {
+  /** Returns the fields that a rule needs, and that no node has sent. */
+  public List<Field> missing(RaftRule rule) {
     Stream<Field> needed =
         switch (rule) {
           case ELECTION_SAFETY, RISING_TERMS -> Stream.of(Field.TERM);
           case LEADER_COMPLETENESS -> Stream.of(Field.TERM, Field.COMMIT, Field.LAST_INDEX);
           case STATE_MACHINE_SAFETY -> Stream.of(Field.APPLIED, Field.HASH);
           case ONE_VOTE_PER_TERM, MAJORITY_OF_VOTES -> Stream.of(Field.TERM, Field.VOTED_FOR);
+          case LOG_MATCHING -> Stream.empty();
           case DURABLE_COMMITS -> Stream.of(Field.COMMIT, Field.LAST_INDEX);
         };
     return needed.filter(it -> !fields.contains(it)).toList();
-  }
-
-  private static List<String> names(List<RaftRule> rules) {
-    return rules.stream().map(RaftText::name).toList();
-  }
-
-  /** Returns it for programs. The names are stable. */
-  public Map<String, Object> asMap() {
-    return Json.object(
-        "checked", checked.stream().map(it -> it.name().toLowerCase(Locale.ROOT)).toList(),
-        "notes", sentences());
   }
 }

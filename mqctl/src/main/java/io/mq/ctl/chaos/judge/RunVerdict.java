@@ -99,7 +99,7 @@ public record RunVerdict(
   /** Returns the kinds of everything that was wrong, such as {@code LOST}. */
   public List<String> kinds() {
     List<String> kinds = new ArrayList<>();
-    history().report().violations().forEach(each -> kinds.add(each.kind().name()));
+    history().report().violations().forEach(each -> kinds.add(history().kindOf(each)));
     failures.forEach(each -> each.listedAs().ifPresent(kind -> kinds.add(kind.name())));
     return kinds.stream().distinct().toList();
   }

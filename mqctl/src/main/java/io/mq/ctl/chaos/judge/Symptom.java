@@ -6,6 +6,7 @@ import io.mq.ctl.chaos.events.MissingNode;
 import io.mq.ctl.os.point.StableText;
 import io.mq.shared.check.Violation;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What a violation looks like, for code that compares runs. Such code decides by {@code kind} and
@@ -29,6 +30,8 @@ public record Symptom(
 
   /** Leaves room for the frame that follows a long message. */
   private static final int MAX_CAUSE_CHARS = 400;
+
+  private static final Set<String> MISSED_WRITES = Set.of("STALE_READ", "LOST_WRITE");
 
   public Symptom(
       Kind kind, String cause, String label, String clause, Optional<String> node, long millis) {
@@ -73,7 +76,10 @@ public record Symptom(
   }
 
   public boolean isLike(Symptom other) {
-    return kind == other.kind && cause.equals(other.cause);
+    // A later write may hide that a missed one is lost, so the same bug shows as either.
+    return kind == other.kind
+        && (cause.equals(other.cause)
+            || (MISSED_WRITES.contains(cause) && MISSED_WRITES.contains(other.cause)));
   }
 
   public String code() {
@@ -83,9 +89,11 @@ public record Symptom(
   /** Returns the symptom of a failure, without a clause. */
   static Symptom of(Failure failure, Facts facts) {
     return switch (failure) {
-      case Failure.WrongAnswer(Violation it, _) ->
-          of(failure, it.kind().name(), label(facts.history().kindForPeople(it)), Optional.empty());
-      case Failure.Breached _, Failure.Stalled _ -> {
+      case Failure.WrongAnswer(Violation it, _) -> {
+        String kind = facts.history().kindOf(it);
+        yield of(failure, kind, label(kind), Optional.empty());
+      }
+      case Failure.Breached _, Failure.BrokenRule _, Failure.Stalled _ -> {
         String kind = failure.listedAs().orElseThrow().name();
         yield of(failure, kind, label(kind), Optional.empty());
       }

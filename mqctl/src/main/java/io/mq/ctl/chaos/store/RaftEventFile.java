@@ -52,6 +52,12 @@ public final class RaftEventFile {
             }
             yield line.as(Report.class);
           }
+          case "elected" ->
+              new RaftEvent.Elected(line.number("time"), line.text("node"), line.number("term"));
+          case "hashed" -> {
+            var _ = line.text("node");
+            yield line.as(RaftEvent.Hashed.class);
+          }
           case "data-loss" -> new DataLoss();
           case "member-change" -> new MemberChange();
           case "bad-field" -> new BadField(line.text("name"), line.text("sentence"));

@@ -61,7 +61,7 @@ public record CountsText(RunVerdict verdict, Wording wording) {
     if (facts.comparisons() > 0) {
       lines.add("comparisons of committed entries between nodes: " + facts.comparisons());
     }
-    facts.raftCoverage().map(RaftCoverage::sentences).ifPresent(lines::addAll);
+    facts.raftCoverage().map(RaftText::coverage).ifPresent(lines::addAll);
     facts.recovery().map(this::recovery).ifPresent(lines::add);
     facts
         .evidence()

@@ -11,7 +11,6 @@ import io.mq.ctl.chaos.judge.Doubt;
 import io.mq.ctl.chaos.judge.Facts;
 import io.mq.ctl.chaos.judge.Failure;
 import io.mq.ctl.chaos.judge.FaultTrail;
-import io.mq.ctl.chaos.judge.ForgottenTerms;
 import io.mq.ctl.chaos.judge.Objection;
 import io.mq.ctl.chaos.judge.Occasion;
 import io.mq.ctl.chaos.judge.RunVerdict;
@@ -104,9 +103,9 @@ public record EvidenceText(RunVerdict verdict, Optional<Story> story, Wording wo
     List<String> notes = new ArrayList<>();
     new HistoryText(facts.history()).reasoning().forEach(it -> notes.add(wording.of(it)));
     // All other failures are events of the story.
-    facts.raft().breaches().stream()
-        .filter(it -> !verdict.failure().equals(Optional.of(new Failure.Breached(it))))
-        .forEach(it -> notes.add("Also, " + wording.of(it.sentence()) + "."));
+    facts.raft().violations().stream()
+        .filter(it -> !verdict.failure().equals(Optional.of(new Failure.BrokenRule(it))))
+        .forEach(it -> notes.add("Also, " + wording.of(RaftText.finding(it)) + "."));
     if (verdict.occasion() == Occasion.Plain.NO_FAULT
         && !facts.spans().isEmpty()
         && facts.evidence().last(Course.Control.class).isEmpty()) {
@@ -137,7 +136,7 @@ public record EvidenceText(RunVerdict verdict, Optional<Story> story, Wording wo
     if (worst == null) {
       return hints;
     }
-    ForgottenTerms.describe(facts).map(wording::of).ifPresent(hints::add);
+    RaftText.advice(facts).map(wording::of).ifPresent(hints::add);
     // The reasons for these two have that sentence already.
     if (!(worst instanceof Failure.Stalled || worst instanceof Doubt.FailedDrain)) {
       InvalidAnswers.describe(facts).map(wording::of).ifPresent(hints::add);

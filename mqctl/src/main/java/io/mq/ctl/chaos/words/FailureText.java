@@ -21,6 +21,7 @@ record FailureText(Facts facts, Wording wording) {
           it.isLostWrite()
               ? "an acknowledged write was lost: no node returns it any more"
               : wording.shortKeys(new WrongAnswerText(wording, it.violation()).pattern());
+      case Failure.BrokenRule it -> wording.of(RaftText.finding(it.breach()));
       case Failure.Breached it -> wording.of(it.breach().sentence());
       case Failure.LoggedBug it ->
           wording.name(it.bug().node()) + " logged a line that matches fail_on_log";
@@ -48,6 +49,7 @@ record FailureText(Facts facts, Wording wording) {
     boolean beginsWithName =
         switch (failure) {
           case Failure.LoggedBug _, Failure.Exited _, Failure.NotReady _ -> true;
+          case Failure.BrokenRule it -> beginsWithName(RaftText.finding(it.breach()));
           case Failure.Breached it -> beginsWithName(it.breach().sentence());
           case Failure.OfTest it -> isExplained(it) && beginsWithName(it.violation().sentence());
           case Failure.WrongAnswer _,
@@ -80,6 +82,7 @@ record FailureText(Facts facts, Wording wording) {
       case Failure.OfTest _,
           Failure.WrongAnswer _,
           Failure.Breached _,
+          Failure.BrokenRule _,
           Failure.Stalled _,
           Failure.NoNodeStarts _,
           Failure.NotReady _ ->

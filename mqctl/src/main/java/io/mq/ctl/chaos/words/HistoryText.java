@@ -99,7 +99,7 @@ public final class HistoryText {
             worst -> {
               named.add(worst.kind());
               if (!TestsWorkload.wrote(history)) {
-                lines.add(Sentence.of("%s: %s", checked.kindForPeople(worst), worst.sentence()));
+                lines.add(Sentence.of("%s: %s", checked.kindOf(worst), worst.sentence()));
               }
               worst.cycle().stream().map(Violation.Edge::sentence).forEach(lines::add);
               List<Operation> shown = Violation.shown(worst.operations(), worst.subHistory());
@@ -111,7 +111,7 @@ public final class HistoryText {
             });
     report.violations().stream()
         .filter(more -> named.add(more.kind()))
-        .forEach(more -> lines.add(Sentence.of("also %s: %s", more.kind(), more.sentence())));
+        .forEach(more -> lines.add(Sentence.of("also %s: %s", checked.kindOf(more), more.sentence())));
     return lines;
   }
 
@@ -205,7 +205,7 @@ public final class HistoryText {
 
   private static Map<String, Object> asMap(Violation violation) {
     Map<String, Object> map = new LinkedHashMap<>();
-    map.put("kind", violation.kind().name());
+    map.put("kind", checked.kindOf(violation));
     map.put("topic", violation.topic());
     map.put("explanation", violation.explanation());
     map.put("ops", violation.operations().stream().map(Operation::op).toList());

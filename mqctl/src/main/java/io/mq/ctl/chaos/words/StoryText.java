@@ -1,7 +1,6 @@
 package io.mq.ctl.chaos.words;
 
 import io.mq.ctl.chaos.events.SentMessage;
-import io.mq.ctl.chaos.judge.RaftText;
 import io.mq.ctl.chaos.judge.Story;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;

@@ -58,7 +58,7 @@ public final class VerdictJson {
     map.putAll(new HistoryText(history).findings());
     map.putIfAbsent("accounting", null);
     map.put("lost_write", history.worst().filter(history::isLostWrite).isPresent());
-    facts.raftCoverage().ifPresent(it -> map.put("raft_rules", it.asMap()));
+    facts.raftCoverage().ifPresent(it -> map.put("raft_rules", RaftText.asMap(it)));
     if (text.story().isPresent()) {
       map.put("story", text.storyAsMap());
     }

@@ -4,7 +4,6 @@ import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.judge.Doubt;
 import io.mq.ctl.chaos.judge.Facts;
 import io.mq.ctl.chaos.judge.Failure;
-import io.mq.ctl.chaos.judge.ForgottenTerms;
 import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.os.disk.PowerLoss;
@@ -69,7 +68,7 @@ public record VerdictText(RunVerdict verdict, Wording wording) {
     facts.recoveryMillis().ifPresent(it -> remarks.add("recovered in " + it + " ms"));
     new HistoryText(facts.history()).unknownOutcomes().ifPresent(remarks::add);
     InvalidAnswers.describe(facts).map(wording::of).ifPresent(remarks::add);
-    ForgottenTerms.describe(facts).ifPresent(it -> remarks.add("but " + wording.of(it)));
+    RaftText.advice(facts).ifPresent(it -> remarks.add("but " + wording.of(it)));
     return remarks.stream().map(it -> "; " + it).collect(Collectors.joining());
   }
 

@@ -7,14 +7,16 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The latest answers to {@code status} that had the object {@code raft}, from all callers. They
- * wait here until a run fetches them. Thread-safe.
+ * The latest answers to {@code status} that had a term or the object {@code raft}, from all
+ * callers. They wait here until a run fetches them. Thread-safe.
  */
 public final class RaftAnswers {
 
@@ -47,6 +49,10 @@ public final class RaftAnswers {
   private final List<String> nodes;
   private final Deque<Answer> answers = new ArrayDeque<>();
   private final Map<String, RaftState> latest = new HashMap<>();
+
+  /** The nodes that have given their latest answer twice, which proves that it was not torn. */
+  private final Set<String> confirmed = new HashSet<>();
+
   private long next;
   private volatile long calmFromNanos = System.nanoTime();
   private volatile long oftenUntilNanos = System.nanoTime();
@@ -60,17 +66,24 @@ public final class RaftAnswers {
     return ChronoUnit.NANOS.between(Instant.EPOCH, time);
   }
 
-  /** Takes an answer that has just come. */
-  synchronized void add(String node, String process, Instant asked, JsonObject status) {
+  /**
+   * Takes an answer that has just come.
+   *
+   * @return true if it has a new role, term or vote, which counts only if the next answer has it
+   *     too
+   */
+  synchronized boolean add(String node, String process, Instant asked, JsonObject status) {
     RaftFields fields = new RaftFields(status, nodes);
     RaftState state = fields.state(node, process, epochNanos(asked), epochNanos(Instant.now()));
     RaftState before = latest.get(node);
-    if (before != null
-        && Math.abs(state.nanos() - before.nanos()) < REPEAT_NANOS
-        && state.at(before.askedNanos(), before.nanos()).equals(before)) {
-      return;
+    if (before == null || !state.at(before.askedNanos(), before.nanos()).equals(before)) {
+      confirmed.remove(node);
+    } else if (!(state.isAfter(before) && confirmed.add(node))
+        && Math.abs(state.nanos() - before.nanos()) < REPEAT_NANOS) {
+      return false;
     }
-    if (before == null || isTurn(before, state)) {
+    boolean isTurn = before == null || isTurn(before, state);
+    if (isTurn || !state.isOfSameProcess(before)) {
       calmFromNanos = System.nanoTime() + TURN_NANOS;
     }
     latest.put(node, state);
@@ -78,12 +91,13 @@ public final class RaftAnswers {
       answers.removeFirst();
     }
     answers.addLast(new Answer(next++, state, fields.problems()));
+    return isTurn;
   }
 
   private static boolean isTurn(RaftState before, RaftState now) {
     return now.term() != before.term()
         || !now.role().equals(before.role())
-        || !now.isOfSameProcess(before);
+        || !now.vote().equals(before.vote());
   }
 
   /**

@@ -29,14 +29,18 @@ final class RaftFields {
   private final List<String> nodes;
   private final Map<String, String> problems = new TreeMap<>();
 
-  /** Takes an answer that has the field, and the names of all nodes. */
+  /** Takes an answer, and the names of all nodes. */
   RaftFields(JsonObject status, List<String> nodes) {
     this.status = status;
     this.nodes = nodes;
     Object object = status.fields().get(OBJECT);
     this.raft = object instanceof Map<?, ?> map ? map : Map.of();
-    if (!(object instanceof Map)) {
+    if (status.has(OBJECT) && !(object instanceof Map)) {
       refuse(OBJECT, "an object", object);
+    }
+    Object term = status.fields().get("term");
+    if (term != null && !term.equals("") && index(term).isEmpty()) {
+      refuse("term", "a whole number", term);
     }
   }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -70,6 +71,10 @@ final class WatchedNode implements AutoCloseable {
   private final Runnable onClose;
   private final RaftAnswers raftAnswers;
   private final AtomicLong failures = new AtomicLong();
+
+  /** Has a permit if the poller should ask at once, to confirm what may be over in a moment. */
+  private final Semaphore urgent = new Semaphore(0);
+
   private final Thread thread;
   private final Deque<NodeEvent> events = new ArrayDeque<>();
 
@@ -79,6 +84,7 @@ final class WatchedNode implements AutoCloseable {
   private volatile Optional<Polled> polled = Optional.empty();
   private volatile String problem = "not ready";
   private volatile boolean sendsRaft;
+  private volatile boolean sendsTerms;
   private volatile long askedNanos = System.nanoTime();
 
   private WatchedNode(
@@ -131,18 +137,21 @@ final class WatchedNode implements AutoCloseable {
   private Status ask() throws IOException {
     askedNanos = System.nanoTime();
     Instant asked = Instant.now();
-    Optional<String> before = sendsRaft ? incarnation() : Optional.empty();
+    Optional<String> before = sendsTerms ? incarnation() : Optional.empty();
     try {
       JsonObject answer = probe.ask();
       Status status = status(answer);
-      if (answer.has(RaftFields.OBJECT)) {
-        sendsRaft = true;
+      sendsRaft |= answer.has(RaftFields.OBJECT);
+      sendsTerms |= sendsRaft || status.term() > 0 || status.hasUnreadTerm();
+      if (sendsTerms) {
         // An answer that may be that of either of two processes is like no other.
         String process =
             incarnation()
                 .filter(it -> before.equals(Optional.of(it)))
                 .orElse("?" + RaftAnswers.epochNanos(asked));
-        raftAnswers.add(node.id().toString(), process, asked, answer);
+        if (raftAnswers.add(node.id().toString(), process, asked, answer)) {
+          urgent.release();
+        }
       }
       return status;
     } catch (IOException e) {
@@ -251,14 +260,14 @@ final class WatchedNode implements AutoCloseable {
         if (status.isPresent() && !status.equals(last)) {
           String role = status.get().role().toLowerCase(Locale.ROOT);
           long term = status.get().term();
-          String remark = status.get().hasUnreadTerm() ? NodeEvent.UNREAD_TERM : "";
+          String remark = status.get().hasUnreadTerm() ? ", with a term that is no whole number" : "";
           addEvent("role", term > 0 ? role + " in term " + term : role + remark, status);
         }
         last = status;
         if (sendsRaft && raftAnswers.areWantedOften()) {
           awaitQuickPoll(status.isPresent());
         } else {
-          Thread.sleep(status.isPresent() && !hasNews() ? STEADY_POLL_MILLIS : POLL_MILLIS);
+          pause(status.isPresent() && !hasNews() ? STEADY_POLL_MILLIS : POLL_MILLIS);
         }
       }
     } catch (InterruptedException e) {
@@ -266,12 +275,21 @@ final class WatchedNode implements AutoCloseable {
     }
   }
 
+  /** Returns true if the pause has ended early, because an answer needs to be confirmed. */
+  private boolean pause(long millis) throws InterruptedException {
+    boolean isUrgent = urgent.tryAcquire(millis, TimeUnit.MILLISECONDS);
+    urgent.drainPermits();
+    return isUrgent;
+  }
+
   /** The requests of a storm take the place of quick polls, but only a poll records a new role. */
   private void awaitQuickPoll(boolean hasAnswered) throws InterruptedException {
     long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS);
     long millis;
     do {
-      Thread.sleep(QUICK_POLL_MILLIS);
+      if (pause(QUICK_POLL_MILLIS)) {
+        return;
+      }
       // The first answer of a node that is back shows what it has remembered.
       millis = hasAnswered && raftAnswers.isCalm() ? CALM_POLL_MILLIS : QUICK_POLL_MILLIS;
     } while (System.nanoTime() - askedNanos < TimeUnit.MILLISECONDS.toNanos(millis)

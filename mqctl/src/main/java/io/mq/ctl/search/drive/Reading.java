@@ -17,7 +17,7 @@ import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.chaos.judge.Doubt;
 import io.mq.ctl.chaos.judge.Facts;
-import io.mq.ctl.chaos.judge.ForgottenTerms;
+import io.mq.ctl.chaos.words.RaftText;
 import io.mq.ctl.chaos.judge.Occasion;
 import io.mq.ctl.chaos.judge.Rules;
 import io.mq.ctl.chaos.judge.RunVerdict;
@@ -380,7 +380,7 @@ public final class Reading {
 
   /** Returns what was wrong without being a violation, in sentences that each follow a blank. */
   private String warnings() {
-    return Stream.of(ForgottenTerms.describe(facts), InvalidAnswers.describe(facts))
+    return Stream.of(RaftText.advice(facts), InvalidAnswers.describe(facts))
         .flatMap(Optional::stream)
         .map(it -> " But " + words.wording().of(it) + ".")
         .collect(Collectors.joining());

@@ -5,7 +5,7 @@ import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.FaultSpan;
 import io.mq.ctl.chaos.events.LoggedError;
 import io.mq.ctl.chaos.judge.Facts;
-import io.mq.ctl.chaos.judge.ForgottenTerms;
+import io.mq.ctl.chaos.words.RaftText;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.chaos.store.TimedLogs;
 import io.mq.ctl.chaos.words.Wording;
@@ -62,7 +62,7 @@ public record SideEvidence(RunFolder run, Facts facts, List<Move> moves) {
   }
 
   private Optional<Observed.Forgotten> forgotten() {
-    return ForgottenTerms.forgetting(facts)
+    return RaftText.observation(facts)
         .map(it -> new Observed.Forgotten(Wording.of(facts).of(it) + ".", folder(), 1));
   }
 

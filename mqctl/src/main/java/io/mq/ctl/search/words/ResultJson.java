@@ -1,6 +1,7 @@
 package io.mq.ctl.search.words;
 
 import io.mq.ctl.chaos.judge.RaftCoverage;
+import io.mq.ctl.chaos.words.RaftText;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Cell;
@@ -36,7 +37,7 @@ record ResultJson(Summary summary) {
     map.put("storms", summary.storms.asMaps());
     map.put("diagnostics", Finding.asMaps(summary.all()));
     map.put("also_seen", summary.seen.asMaps());
-    map.put("raft_rules", summary.raft.map(RaftCoverage::asMap).orElse(null));
+    map.put("raft_rules", summary.raft.map(RaftText::asMap).orElse(null));
     return map;
   }
 

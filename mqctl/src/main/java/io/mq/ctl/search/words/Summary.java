@@ -1,6 +1,7 @@
 package io.mq.ctl.search.words;
 
 import io.mq.ctl.chaos.judge.RaftCoverage;
+import io.mq.ctl.chaos.words.RaftText;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.loop.Progress;
@@ -149,7 +150,7 @@ final class Summary {
 
   /** Returns a line that names the rules of Raft that were checked, and one for each gap. */
   List<String> raftRules() {
-    return raft.map(RaftCoverage::sentences).orElse(List.of());
+    return raft.map(RaftText::coverage).orElse(List.of());
   }
 
   /** Returns the headings and rows of a table that counts the points; empty without any. */

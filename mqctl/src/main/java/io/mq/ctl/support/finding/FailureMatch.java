@@ -84,6 +84,10 @@ final class FailureMatch {
   private FailureMatch() {}
 
   static boolean accepts(String written, String failure) {
+    // Releases up to 0.11.0 call a lost write a stale read.
+    if (written.equals("STALE READ") && failure.equals("LOST WRITE")) {
+      return true;
+    }
     boolean isRelabelled =
         ALSO_ACCEPTED.getOrDefault(label(written), Set.of()).contains(label(failure));
     String line = isRelabelled ? withLabelOf(failure, written) : written;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.events.Breach;
 import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.drive.run.RunResult;
 import io.mq.ctl.chaos.drive.system.Obstacle;
@@ -15,8 +16,7 @@ import io.mq.ctl.chaos.events.Evidence;
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.FaultOutcome;
 import io.mq.ctl.chaos.events.Observation;
-import io.mq.ctl.chaos.judge.InvariantChecker.Breach;
-import io.mq.ctl.chaos.judge.InvariantChecker.Kind;
+import io.mq.ctl.chaos.events.Breach.Kind;
 import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.chaos.words.HistoryText;
@@ -25,6 +25,9 @@ import io.mq.ctl.support.finding.Status;
 import io.mq.shared.check.Sentence;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.wire.NodeEvent;
+import io.mq.ctl.chaos.events.RaftEvent;
+import io.mq.shared.check.raft.RaftState;
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -134,153 +137,59 @@ class RunVerdictTest {
             .endsWith("all linearizable; 1 outcome was unknown"));
   }
 
+  private void saves(RaftEvent... events) throws IOException {
+    Stream<RaftEvent> first = Stream.of(new RaftEvent.Cluster(3, true, false));
+    Files.write(
+        folder.raftStates(), Stream.concat(first, Stream.of(events)).map(RaftEvent::line).toList());
+  }
+
+  /** Returns an answer that has only a role and a term. */
+  private static RaftEvent leads(String node, String process, long term, long nanos) {
+    Optional<String> none = Optional.empty();
+    return new RaftEvent.Report(
+        new RaftState(
+            node, process, nanos, nanos, "leader", term, -1, -1, -1, -1, none, none, false));
+  }
+
   @Test
   void ok_says_that_a_term_could_not_be_read() throws IOException {
-    Files.writeString(
-        folder.events(),
-        "{\"time\":5,\"node\":\"n1\",\"text\":\"leader" + NodeEvent.UNREAD_TERM + "\"}\n");
+    saves(new RaftEvent.BadField("term", "The status field term was ignored."));
 
-    assertTrue(
-        judge().reason().contains("; but n1 sends a term that is no whole number"),
-        judge().reason());
-  }
-
-  /** Lets n1 lead term 7 before its fault, and report a role and a term once a second after it. */
-  private void comesBackAs(String reports) throws IOException {
-    String event = "{\"time\":%d,\"node\":\"n1\",\"role\":\"%s\",\"term\":%s}\n";
-    StringBuilder events = new StringBuilder(event.formatted(5, "LEADER", 7));
-    long nanos = 0;
-    for (String report : reports.split(", ", -1)) {
-      String[] words = report.split(" ", -1);
-      nanos += 1_000_000_000;
-      events.append(event.formatted(nanos, words[0], words[1]));
-    }
-    Files.writeString(folder.events(), events);
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
-          FOLLOWER 0, LEADER 1                | true
-          CANDIDATE 1, FOLLOWER 8             | true
-          LEADER 0, LEADER 0                  | true
-          FOLLOWER 0, LEADER 0, LEADER 7      | false
-          FOLLOWER 2, FOLLOWER 2              | true
-          FOLLOWER 8, FOLLOWER 8, LEADER 8    | false
-          FOLLOWER 0, LEADER 7                | false
-          FOLLOWER 0, FOLLOWER 0, FOLLOWER 7  | false
-          FOLLOWER 2, FOLLOWER 5, LEADER 8    | false
-          CANDIDATE 9, FOLLOWER 8, FOLLOWER 8 | false
-          """)
-  void ok_points_out_a_node_that_forgets_its_term_but_not_one_that_is_still_starting(
-      String reports, boolean hasForgotten) throws IOException {
-    add(new Course.StoredTerms(0));
-    comesBackAs(reports);
-
-    RunResult result = judge();
-
-    assertEquals(Status.OK, result.verdict().status());
-    assertEquals(hasForgotten, result.reason().contains("n1 forgot its term"), result.reason());
+    assertTrue(judge().reason().contains("; but a node sends a term that is no whole number"), judge().reason());
   }
 
   @Test
-  void follower_that_is_restarted_and_elected_in_the_same_term_has_forgotten_it()
-      throws IOException {
-    add(new Course.StoredTerms(0));
-    Files.writeString(
-        folder.events(),
-        """
-        {"time":-2000000000,"node":"n1","role":"FOLLOWER","term":1}
-        {"time":5,"node":"n1","role":"FOLLOWER","term":1}
-        {"time":900,"node":"n1","role":"FOLLOWER","term":0}
-        {"time":990,"node":"n1","role":"LEADER","term":1}
-        """);
+  void ok_points_out_a_node_that_forgets_its_term() throws IOException {
+    saves(leads("n1", "a", 7, 5), leads("n1", "b", 1, 1_000));
 
-    assertTrue(judge().reason().contains("n1 forgot its term"), judge().reason());
+    assertEquals(Status.OK, judge().status());
+    assertTrue(judge().reason().contains("but n1 forgot its term in a restart"), judge().reason());
   }
 
   @Test
-  void two_leaders_of_a_term_are_both_shown_with_the_bystander_that_forgot_it() throws IOException {
-    add(new Course.StoredTerms(0));
-    add(
-        new InvariantChecker.Breach(
-            InvariantChecker.Kind.TWO_LEADERS, Sentence.of("n1 and n2"), 3_000_000_000L));
-    Files.writeString(
-        folder.events(),
-        """
-        {"time":-2000000000,"type":"role","node":"n1","role":"LEADER","term":1}
-        {"time":-2000000000,"type":"role","node":"n2","role":"FOLLOWER","term":1}
-        {"time":5,"type":"role","node":"n2","role":"FOLLOWER","term":1}
-        {"time":900,"type":"state","node":"n1","condition":"down"}
-        {"time":2000000000,"type":"role","node":"n2","role":"FOLLOWER","term":0}
-        {"time":3000000000,"type":"role","node":"n2","role":"LEADER","term":1}
-        """);
+  void two_leaders_of_a_term_count_if_both_repeat_it_and_no_data_was_lost() throws IOException {
+    RaftEvent first = leads("n1", "a", 2, 5);
+    RaftEvent second = leads("n2", "b", 2, 9);
 
-    RunResult result = judge();
+    saves(first, first, second);
+    assertEquals(Status.OK, judge().status());
+    assertTrue(judge().reason().contains("No further answer has confirmed that"), judge().reason());
 
-    assertTrue(
-        result
-            .told()
-            .toString()
-            .matches(".*n1 reported that it leads term 1.*n2 reported that it leads term 1.*"),
-        result.told().toString());
-    assertTrue(
-        result.asMap().get("hints").toString().contains("n2 forgot its term"), result.toString());
+    saves(first, first, second, second);
+    assertEquals(List.of("TWO_LEADERS"), judge().kinds());
+
+    saves(first, first, new RaftEvent.DataLoss(), second, second);
+    assertEquals(Status.OK, judge().status());
   }
 
   @Test
-  void bystander_that_never_reports_term_0_has_forgotten_its_term_too() throws IOException {
-    add(new Course.StoredTerms(0));
-    Files.writeString(
-        folder.events(),
-        """
-        {"time":5,"type":"role","node":"n2","role":"LEADER","term":5}
-        {"time":900,"type":"state","node":"n2","condition":"down"}
-        {"time":2000000000,"type":"role","node":"n2","role":"LEADER","term":1}
-        """);
+  void the_hashes_that_mqnode_announces_are_saved_and_compared() throws IOException {
+    saves(
+        new RaftEvent.Elected(1, "n1", 1),
+        new RaftEvent.Hashed(2, "n1", 64, Optional.empty(), Optional.of("e1")),
+        new RaftEvent.Hashed(3, "n2", 64, Optional.of("a"), Optional.of("e2")));
 
-    assertTrue(judge().reason().contains("n2 forgot its term"), judge().reason());
-  }
-
-  @Test
-  void damage_to_another_node_does_not_excuse_a_forgotten_term() throws IOException {
-    add(new Course.StoredTerms(0));
-    Files.writeString(
-        folder.history(),
-        Files.readString(folder.history())
-            + """
-            {"index":5,"time":960,"process":"nemesis","op":3,"type":"info","f":"truncate","value":"cut","node":"n3"}
-            """);
-    add(new FaultOutcome(960, "truncate", 3, List.of("n3"), "", Optional.empty(), List.of(), ""));
-    comesBackAs("FOLLOWER 0, LEADER 1");
-
-    assertTrue(judge().reason().contains("n1 forgot its term"), judge().reason());
-  }
-
-  @Test
-  void forgotten_term_is_named_beside_a_violation() throws IOException {
-    add(new Course.StoredTerms(0));
-    history("a1", "never put");
-    comesBackAs("LEADER 1");
-
-    String hint = judge().asMap().get("hints").toString();
-
-    assertTrue(
-        hint.matches(".*leader in term 7 at .*00.000, and then leader in term 1 at .*01.000.*"),
-        hint);
-  }
-
-  @Test
-  void node_may_forget_its_term_if_it_keeps_no_data_or_is_wiped() throws IOException {
-    comesBackAs("LEADER 1");
-    assertFalse(judge().reason().contains("term"));
-
-    add(new Course.StoredTerms(0));
-    Files.writeString(
-        folder.history(), Files.readString(folder.history()).replace("\"kill\"", "\"wipe\""));
-    assertFalse(judge().reason().contains("term"));
+    assertEquals(List.of("COMMITTED_ENTRY_CHANGED"), judge().kinds());
   }
 
   @Test

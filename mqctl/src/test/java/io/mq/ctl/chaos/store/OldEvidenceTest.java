@@ -2,14 +2,13 @@ package io.mq.ctl.chaos.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.mq.ctl.chaos.events.Breach;
 import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.drive.system.Obstacle;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.Evidence;
 import io.mq.ctl.chaos.events.Exit;
-import io.mq.ctl.chaos.judge.InvariantChecker;
-import io.mq.ctl.chaos.judge.InvariantChecker.Breach;
 import io.mq.shared.check.Sentence;
 import io.mq.shared.json.Json;
 import java.io.IOException;
@@ -103,7 +102,7 @@ class OldEvidenceTest {
         Sentence.of("until %s, %s lacked %s", Sentence.time(7), Sentence.node("n2"), "n1");
     Obstacle obstacle = new Obstacle(Optional.of("n2"), sentence);
     try (EvidenceLog log = new EvidenceLog(folder)) {
-      log.add(new Breach(InvariantChecker.Kind.STATE_DIVERGED, sentence, 8));
+      log.add(new Breach(Breach.Kind.STATE_DIVERGED, sentence, 8));
       log.add(new Recovery.Healed(9, new Recovery(9, true, Optional.of(obstacle), false)));
     }
 

@@ -108,7 +108,7 @@ class RaftStoryTest {
             "Send applied and raft.hash to check State Machine Safety.",
             "Send raft.voted_for to check One Vote per Term and Majority of Votes.",
             "Send raft.stored to check what a node remembers after a restart."),
-        result.verdict().facts().raftCoverage().orElseThrow().sentences());
+        RaftText.coverage(result.verdict().facts().raftCoverage().orElseThrow()));
     assertTrue(
         result.counts().contains("Send applied and raft.hash to check State Machine Safety."));
   }
@@ -144,8 +144,8 @@ class RaftStoryTest {
     assertTrue(
         told(result).contains("LOST_WRITE: ") && !told(result).contains("STALE_READ"),
         told(result));
-    // Teams have accepted such findings under this name.
-    assertEquals(List.of("STALE_READ"), result.verdict().kinds());
+    assertEquals("LOST_WRITE", result.verdict().code());
+    assertEquals(List.of("LOST_WRITE"), result.verdict().kinds());
   }
 
   @Test

@@ -138,7 +138,6 @@ public final class ScriptedRun {
       boolean stored) {
     if (raft.isEmpty()) {
       raft.add(new RaftEvent.Cluster(3, true, false));
-      evidence.add(new Course.StoredTerms(0));
     }
     step();
     raft.add(
@@ -157,6 +156,8 @@ public final class ScriptedRun {
                 Optional.empty(),
                 Optional.empty(),
                 stored)));
+    // One answer may be torn, so the node repeats it.
+    raft.add(raft.getLast());
     return this;
   }
 

@@ -1,10 +1,13 @@
 package io.mq.ctl.os.sidecar;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.shared.check.raft.RaftState;
 import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -55,6 +58,19 @@ class RaftAnswersTest {
             false),
         state.at(0, 0));
     assertEquals(Map.of(), batch.problems());
+  }
+
+  @Test
+  void a_new_role_asks_for_a_second_answer_which_is_kept_although_it_is_the_same()
+      throws IOException {
+    JsonObject leads = Json.parse("{\"role\":\"leader\",\"term\":3}");
+
+    assertTrue(answers.add("n1", "p", Instant.now(), leads));
+    assertFalse(answers.add("n1", "p", Instant.now(), leads));
+
+    RaftAnswers.Batch both = answers.since(0, 0, false);
+    assertEquals(2, both.states().size());
+    assertEquals(Map.of(), both.problems());
   }
 
   @Test

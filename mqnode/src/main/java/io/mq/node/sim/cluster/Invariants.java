@@ -13,6 +13,7 @@ import io.mq.node.sim.engine.InvariantViolation;
 import io.mq.node.sim.plan.Counters;
 import io.mq.shared.check.raft.Contradiction;
 import io.mq.shared.check.raft.ElectionSafety;
+import io.mq.shared.check.raft.RaftRule;
 import io.mq.shared.check.raft.RaftState;
 import io.mq.shared.check.raft.StateMachineSafety;
 import io.mq.shared.id.NodeId;
@@ -51,7 +52,7 @@ public final class Invariants {
   private final Counters counters;
   private final long quotaBytes;
   private final ElectionSafety leaders = new ElectionSafety();
-  private final StateMachineSafety states = new StateMachineSafety();
+  private final StateMachineSafety states = new StateMachineSafety(RaftRule.STATE_MACHINE_SAFETY);
   private final Map<Long, TermLog> termLogs = new TreeMap<>();
   private final MessageInvariants messages;
   private final MembershipInvariants membership;

@@ -6,7 +6,6 @@ import java.util.Optional;
 public final class ElectionSafety {
 
   private final Latest<RaftState> leaders = new Latest<>(Latest.TERMS);
-  private int terms;
 
   /** Takes any state. A term of 0 is that of a system without terms. */
   public Optional<Contradiction> see(RaftState state) {
@@ -14,14 +13,8 @@ public final class ElectionSafety {
       return Optional.empty();
     }
     Optional<RaftState> first = leaders.putIfAbsent(state.term(), state);
-    terms += first.isEmpty() ? 1 : 0;
     return first
         .filter(it -> !it.node().equals(state.node()))
         .map(it -> new Contradiction(RaftRule.ELECTION_SAFETY, state, it));
-  }
-
-  /** Returns how many terms were seen to have a leader. */
-  public int terms() {
-    return terms;
   }
 }

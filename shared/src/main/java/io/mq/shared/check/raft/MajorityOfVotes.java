@@ -12,7 +12,7 @@ import java.util.TreeMap;
  */
 final class MajorityOfVotes {
 
-  /** What was seen of one term: its first leader, and the latest vote of each node. */
+  /** What was seen of one term: its first leader, and the votes, by voter and candidate. */
   private static final class Election {
     Optional<RaftState> leader = Optional.empty();
     final Map<String, RaftState> votes = new TreeMap<>();
@@ -25,15 +25,17 @@ final class MajorityOfVotes {
     this.nodes = nodes;
   }
 
-  Optional<Contradiction> see(RaftState state) {
-    if (state.term() <= 0 || !state.hasVoted()) {
+  Optional<Contradiction> see(Sample sample) {
+    RaftState state = sample.now();
+    if (!sample.showsVote() || !state.hasVoted()) {
       return Optional.empty();
     }
     Election election = byTerm.getOrAdd(state.term(), new Election());
-    election.votes.put(state.node(), state);
+    // A node may store the leader as its vote later on, but it has not elected it then.
+    election.votes.put(state.node() + " " + state.vote().orElseThrow(), state);
     // If a leader seems to have voted for another node, its client may number the nodes
     // differently.
-    if (election.leader.isEmpty() && state.leads() && hasVotedFor(state, state)) {
+    if (election.leader.isEmpty() && sample.leads() && hasVotedFor(state, state)) {
       election.leader = Optional.of(state);
     }
     return election.leader.flatMap(leader -> count(leader, election.votes.values()));
@@ -44,13 +46,16 @@ final class MajorityOfVotes {
    * its restart. It cannot have done that if it still reports the other vote after the election.
    */
   private Optional<Contradiction> count(RaftState leader, Collection<RaftState> votes) {
-    List<RaftState> against =
-        votes.stream()
-            .filter(it -> !hasVotedFor(it, leader) && (it.stored() || it.isAfter(leader)))
-            .toList();
+    Map<String, RaftState> against = new TreeMap<>();
+    for (RaftState vote : votes) {
+      if (!hasVotedFor(vote, leader) && (vote.stored() || vote.isAfter(leader))) {
+        against.put(vote.node(), vote);
+      }
+    }
     return 2 * (nodes - against.size()) > nodes
         ? Optional.empty()
-        : Optional.of(new Contradiction(RaftRule.MAJORITY_OF_VOTES, leader, against));
+        : Optional.of(
+            new Contradiction(RaftRule.MAJORITY_OF_VOTES, leader, List.copyOf(against.values())));
   }
 
   private static boolean hasVotedFor(RaftState voter, RaftState candidate) {

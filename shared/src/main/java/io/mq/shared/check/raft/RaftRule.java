@@ -18,5 +18,7 @@ public enum RaftRule {
   /** The log of a node keeps the entries that the node has committed. */
   DURABLE_COMMITS,
   /** A leader has the votes of a majority. */
-  MAJORITY_OF_VOTES
+  MAJORITY_OF_VOTES,
+  /** Nodes have the same committed entries. Only mqnode reports their hashes. */
+  LOG_MATCHING
 }

@@ -3,12 +3,12 @@ package io.mq.shared.check.raft;
 import java.util.Optional;
 
 /**
- * What a node has reported about one moment. A number that it has not reported is {@link #UNKNOWN}.
+ * What a node has reported in one answer. A number that it has not reported is {@link #UNKNOWN}.
  * The names of the fields are saved in the folders of runs.
  *
  * @param process equal in two states only if one process of the node has reported both
- * @param askedNanos the moment is not before this time
- * @param nanos the moment is not after this time
+ * @param askedNanos no field was read before this time
+ * @param nanos no field was read after this time
  * @param role in lower case
  * @param vote the node for which it has voted in its term, or {@link #NO_VOTE}
  * @param hash of its state after {@code applied}
@@ -80,11 +80,21 @@ public record RaftState(
     return role.equals(LEADER);
   }
 
+  /** Returns true if it has none of the fields of the object {@code raft}. */
+  public boolean hasOnlyTerm() {
+    return commit == UNKNOWN
+        && lastIndex == UNKNOWN
+        && lastTerm == UNKNOWN
+        && vote.isEmpty()
+        && hash.isEmpty()
+        && !stored;
+  }
+
   public boolean hasVoted() {
     return !vote.orElse(NO_VOTE).equals(NO_VOTE);
   }
 
-  /** Returns true if this moment certainly came after the other one. */
+  /** Returns true if this answer was asked for after the other one had come. */
   public boolean isAfter(RaftState other) {
     return askedNanos >= other.nanos;
   }
@@ -113,9 +123,5 @@ public record RaftState(
   /** The terms in a log never fall, so a log that ends in an earlier term cannot have the entry. */
   boolean isOlderThanCommitOf(RaftState other) {
     return other.endsAtCommit() && lastTerm > 0 && lastTerm < other.lastTerm;
-  }
-
-  boolean lacksCommitOf(RaftState other) {
-    return isShorterThanCommitOf(other) || isOlderThanCommitOf(other);
   }
 }

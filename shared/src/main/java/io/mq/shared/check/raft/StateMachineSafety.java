@@ -12,7 +12,13 @@ public final class StateMachineSafety {
 
   private final Latest<RaftState> firstByIndex = new Latest<>(MAX_INDEXES);
   private final EarlyCommits early = new EarlyCommits();
-  private boolean hasCompared;
+  private final RaftRule rule;
+  private int comparisons;
+
+  /** Takes the rule that two different hashes break, which depends on what was hashed. */
+  public StateMachineSafety(RaftRule rule) {
+    this.rule = rule;
+  }
 
   /** Takes any state. A node that has applied nothing may not have loaded its state yet. */
   public Optional<Contradiction> see(RaftState state) {
@@ -20,7 +26,7 @@ public final class StateMachineSafety {
       return early.confirm(state);
     }
     Optional<RaftState> first = firstByIndex.putIfAbsent(state.applied(), state);
-    hasCompared |= first.isPresent() && !first.get().isOfSameProcess(state);
+    comparisons += first.isPresent() && !first.get().isOfSameProcess(state) ? 1 : 0;
     return first
         .filter(it -> !it.hash().equals(state.hash()))
         .flatMap(it -> weigh(state, it))
@@ -28,14 +34,19 @@ public final class StateMachineSafety {
   }
 
   private Optional<Contradiction> weigh(RaftState state, RaftState first) {
-    Contradiction breach = new Contradiction(RaftRule.STATE_MACHINE_SAFETY, state, first);
+    Contradiction breach = new Contradiction(rule, state, first);
     return first.term() <= state.term()
         ? early.weigh(breach, first, state)
         : early.weigh(breach, state, first);
   }
 
-  /** Returns true if two processes were seen at the same index. */
-  boolean hasCompared() {
-    return hasCompared;
+  /** Takes a state whose hash is not certain. It still shows that its process lives. */
+  Optional<Contradiction> confirm(RaftState state) {
+    return early.confirm(state);
+  }
+
+  /** Returns how often two processes were seen at the same index. */
+  int comparisons() {
+    return comparisons;
   }
 }

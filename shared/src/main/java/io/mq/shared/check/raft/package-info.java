@@ -4,8 +4,9 @@
  *
  * <p>Import rule: the JDK's collections; no I/O, clock, thread or randomness.
  *
- * <p>No rule may accuse a correct Raft, however few of its states are seen, and in whatever order
- * they arrive. So these tempting checks are missing on purpose:
+ * <p>No rule may accuse a correct Raft, however few of its states are seen, in whatever order they
+ * arrive, and even if they are torn; {@code Sample} says what two answers prove. So these tempting
+ * checks are missing on purpose:
  *
  * <ul>
  *   <li>The commit index may fall, and the applied index may exceed it. Correct libraries do both.

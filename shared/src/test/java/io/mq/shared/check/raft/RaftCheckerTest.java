@@ -20,20 +20,28 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RaftCheckerTest {
 
   private final Map<String, Integer> restarts = new HashMap<>();
-  private RaftChecker checker = new RaftChecker(3, true);
+  private RaftChecker checker = new RaftChecker(3, true, false);
   private long now;
 
   /**
-   * Lets a node answer. A state is its name, role and term, and then any of {@code
-   * last=INDEX/TERM}, {@code commit=INDEX}, {@code vote=NODE}, {@code hash=APPLIED/HASH} and {@code
-   * stored}.
+   * Lets a node answer twice in the same way. A state is its name, role and term, and then any of
+   * {@code last=INDEX/TERM}, {@code commit=INDEX}, {@code vote=NODE}, {@code hash=APPLIED/HASH} and
+   * {@code stored}.
    */
   private void reports(String... states) {
+    for (String text : states) {
+      reportsOnce(text, text);
+    }
+  }
+
+  private void reportsOnce(String... states) {
     for (String text : states) {
       checker.see(state(text));
     }
@@ -179,11 +187,7 @@ class RaftCheckerTest {
 
   @Test
   void hashes_count_as_checked_only_once_two_nodes_were_compared() {
-    reports(
-        "n1 leader 1 hash=7/a",
-        "n1 leader 1 hash=7/a",
-        "n2 follower 1 hash=0/x",
-        "n3 follower 1 hash=0/y");
+    reports("n1 leader 1 hash=7/a", "n2 follower 1 hash=0/x", "n3 follower 1 hash=0/y");
     assertFalse(checker.checked().contains(STATE_MACHINE_SAFETY));
 
     reports("n2 follower 1 hash=7/a");
@@ -195,8 +199,8 @@ class RaftCheckerTest {
     return Stream.of(
         Arguments.of(RISING_TERMS, "n1 follower 5 last=9/4", "n1 follower 4 last=9/4"),
         Arguments.of(RISING_TERMS, "n1 follower 5 last=9/4", "n1 follower 0 last=9/4"),
-        Arguments.of(ONE_VOTE_PER_TERM, "n1 follower 5 vote=n2", "n1 follower 5 vote=n3"),
-        Arguments.of(ONE_VOTE_PER_TERM, "n1 follower 5 vote=n2", "n1 follower 5 vote="),
+        Arguments.of(
+            ONE_VOTE_PER_TERM, "n1 follower 5 last=9/5 vote=n2", "n1 follower 5 last=9/5 vote="),
         Arguments.of(
             DURABLE_COMMITS, "n1 follower 5 last=9/4 commit=8", "n1 follower 5 last=7/4 commit=0"),
         Arguments.of(
@@ -219,6 +223,7 @@ class RaftCheckerTest {
     reports(before + " stored");
     restarts("n1");
     reports("n1 follower 0 last=0/0 commit=0 vote= stored");
+    reportsOnce("n1 follower 0 last=9/4 commit=0 stored");
     assertBroken();
 
     reports(after + " stored");
@@ -241,7 +246,10 @@ class RaftCheckerTest {
   void a_node_may_forget_anything_if_it_keeps_no_data_or_was_wiped_or_replaced(
       RaftRule rule, String before, String after) {
     List<RaftChecker> all =
-        List.of(new RaftChecker(3, false), new RaftChecker(3, true), new RaftChecker(3, true));
+        List.of(
+            new RaftChecker(3, false, false),
+            new RaftChecker(3, true, false),
+            new RaftChecker(3, true, false));
     all.get(1).mayLoseData();
     all.get(2).membersChange();
     for (RaftChecker each : all) {
@@ -291,7 +299,7 @@ class RaftCheckerTest {
 
   @Test
   void half_of_the_votes_are_too_few() {
-    checker = new RaftChecker(4, true);
+    checker = new RaftChecker(4, true, false);
 
     reports("n2 candidate 3 vote=n2 stored", "n3 follower 3 vote=n2 stored", "n1 leader 3 vote=n1");
 
@@ -319,7 +327,7 @@ class RaftCheckerTest {
   }
 
   @Test
-  void after_a_loss_of_data_only_the_terms_and_votes_of_running_processes_count() {
+  void after_a_loss_of_data_only_the_terms_of_running_processes_count() {
     reports("n1 follower 6 last=176/6 commit=176 hash=9/a", "n3 leader 7 vote=n3");
     checker.mayLoseData();
     reports("n2 leader 7 last=3/1 commit=0", "n1 follower 7 last=3/1 commit=176 hash=9/b");
@@ -327,6 +335,180 @@ class RaftCheckerTest {
 
     reports("n1 follower 6 last=3/1");
     assertBroken(RISING_TERMS);
+  }
+
+  private void assertOnlySuspected(RaftRule rule) {
+    assertBroken();
+    assertEquals(List.of(rule), checker.suspicions().stream().map(Contradiction::rule).toList());
+  }
+
+  @Test
+  void a_log_that_ends_before_its_snapshot_lacks_nothing_until_it_gets_a_new_entry() {
+    reports(
+        "n2 follower 1 last=70/1 commit=70",
+        "n3 candidate 2 last=20/1 commit=20 hash=69/a",
+        "n3 leader 2 last=20/1 commit=20 hash=69/a");
+    assertBroken();
+
+    reports("n3 candidate 3 last=20/1 commit=20 hash=69/a");
+    reports("n3 leader 3 last=21/3 commit=20 hash=69/a");
+    assertBroken(LEADER_COMPLETENESS);
+  }
+
+  @Test
+  void applied_entries_may_leave_the_log_but_others_may_not_take_their_place() {
+    reports("n1 follower 2 last=90/2 commit=90", "n1 follower 2 last=50/2 commit=90 hash=90/a");
+    assertBroken();
+
+    reports("n1 follower 3 last=60/3 commit=90 hash=90/a");
+    assertBroken(DURABLE_COMMITS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"vote=n2", "vote="})
+  void a_loser_may_store_the_leader_as_its_vote_or_drop_its_vote(String vote) {
+    reports("n1 candidate 5 last=9/4 vote=n1 stored", "n1 follower 5 last=10/5 stored " + vote);
+    reports("n2 leader 5 last=10/5 vote=n2 stored");
+    restarts("n1");
+    reports("n1 follower 5 last=10/5 stored " + vote);
+
+    assertBroken();
+    assertEquals(List.of(), checker.suspicions());
+  }
+
+  @Test
+  void a_second_vote_counts_once_another_node_is_known_to_lead() {
+    reports("n1 follower 5 vote=n2", "n1 follower 5 vote=", "n1 follower 5 vote=n3");
+    assertOnlySuspected(ONE_VOTE_PER_TERM);
+
+    reports("n2 leader 5 vote=n2");
+    assertBroken(ONE_VOTE_PER_TERM);
+  }
+
+  @Test
+  void a_second_vote_for_the_leader_counts_if_it_could_not_have_won_without_it() {
+    reports("n3 candidate 5 vote=n3 stored", "n1 follower 5 vote=n3 stored");
+    reports("n1 follower 5 vote=n2 stored", "n2 leader 5 vote=n2 stored");
+
+    assertBroken(MAJORITY_OF_VOTES);
+  }
+
+  @Test
+  void one_answer_may_pair_an_old_role_with_a_new_term() {
+    reports("n1 leader 4", "n2 leader 5");
+    reportsOnce("n1 leader 5");
+    reports("n1 follower 5");
+
+    assertOnlySuspected(ELECTION_SAFETY);
+  }
+
+  @Test
+  void an_old_leader_has_taken_over_a_term_only_if_it_does_not_step_down_at_once() {
+    reports("n1 leader 4", "n2 leader 5", "n1 leader 5");
+    assertBroken();
+
+    now += 1_000_000_000;
+    reportsOnce("n1 leader 5");
+    assertBroken(ELECTION_SAFETY);
+  }
+
+  @Test
+  void one_answer_may_pair_an_old_term_with_a_new_commit() {
+    reports("n2 leader 5 last=100/5 commit=90");
+    reportsOnce("n3 follower 4 last=120/4 commit=110");
+    reports("n3 follower 5 last=120/5 commit=110");
+
+    assertOnlySuspected(LEADER_COMPLETENESS);
+  }
+
+  @Test
+  void the_last_answer_of_a_node_counts_if_the_election_began_after_it() {
+    reportsOnce("n1 leader 4 last=120/4 commit=110 stored", "n2 follower 4 last=100/4 commit=90");
+    reports("n2 leader 5 last=101/5 commit=90");
+
+    assertBroken(LEADER_COMPLETENESS);
+  }
+
+  @Test
+  void the_hash_of_a_moving_node_may_be_torn_unless_it_applies_entries_again() {
+    reportsOnce("n1 leader 1 hash=7/a", "n1 leader 1 hash=9/b", "n1 leader 1 hash=11/c");
+    reportsOnce("n2 follower 1 hash=7/b", "n2 follower 1 hash=12/d");
+    assertOnlySuspected(STATE_MACHINE_SAFETY);
+
+    reportsOnce("n2 follower 1 hash=9/d");
+    assertBroken(STATE_MACHINE_SAFETY);
+  }
+
+  @Test
+  void a_node_that_reports_only_terms_gets_advice_for_forgetting_them() {
+    reports("n1 leader 7", "n1 leader 6");
+    assertEquals(List.of(), checker.forgotten());
+
+    restarts("n1");
+    reports("n1 follower 0", "n1 leader 1");
+    assertBroken();
+    assertEquals(7, checker.forgotten().getFirst().other().term());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          candidate 1, follower 8             | true
+          leader 0, leader 0                  | true
+          follower 0, leader 0, leader 7      | false
+          follower 2, follower 2              | true
+          follower 8, follower 8, leader 8    | false
+          follower 0, leader 7                | false
+          follower 0, follower 0, follower 7  | false
+          follower 2, follower 5, leader 8    | false
+          candidate 9, follower 8, follower 8 | false
+          """)
+  void a_node_that_is_still_starting_has_not_forgotten_its_term(String later, boolean forgets) {
+    reports("n1 leader 7");
+    restarts("n1");
+    for (String state : later.split(", ", -1)) {
+      now += 1_000_000_000;
+      reportsOnce("n1 " + state);
+    }
+
+    assertEquals(forgets, !checker.forgotten().isEmpty());
+  }
+
+  @Test
+  void a_follower_that_is_restarted_and_elected_in_the_same_term_has_forgotten_it() {
+    reports("n1 follower 1");
+    now += 2_000_000_000;
+    reports("n1 follower 1");
+    restarts("n1");
+    reports("n1 follower 0", "n1 leader 1");
+
+    assertEquals(RISING_TERMS, checker.forgotten().getFirst().rule());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void after_a_loss_of_data_only_mqnode_must_have_one_leader_per_term(boolean isMqnode) {
+    checker = new RaftChecker(3, true, isMqnode);
+    checker.seeElection("n1", 2, 0);
+    checker.mayLoseData();
+    checker.seeElection("n2", 2, 1);
+    reports("n3 leader 2");
+
+    assertEquals(isMqnode, !checker.violations().isEmpty());
+  }
+
+  @Test
+  void announced_hashes_of_entries_and_of_states_must_agree() {
+    checker.seeHashes("n1", 64, Optional.of("a"), Optional.of("e1"), 1);
+    checker.seeHashes("n2", 64, Optional.of("a"), Optional.of("e1"), 2);
+    assertBroken();
+    assertEquals(1, checker.comparisons());
+
+    checker.seeHashes("n1", 64, Optional.of("a"), Optional.of("e2"), 3);
+    checker.seeHashes("n3", 64, Optional.of("b"), Optional.empty(), 4);
+    assertBroken(RaftRule.LOG_MATCHING, STATE_MACHINE_SAFETY);
   }
 
   @Test

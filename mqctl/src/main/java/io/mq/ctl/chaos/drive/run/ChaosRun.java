@@ -154,8 +154,8 @@ public final class ChaosRun {
                   new BufferedOutputStream(Files.newOutputStream(folder.history())),
                   header(trial, seed));
           LiveCheck check = liveCheck(trial, schedule, seed);
-          Monitor monitor = new Monitor(system, clock, folder.events());
           RaftWatch raft = new RaftWatch(system, clock, folder, schedule);
+          Monitor monitor = new Monitor(system, clock, folder.events(), raft::announce);
           BugWatch bugs = watchBugs(trial, site, clock, evidence);
           LogTimes logTimes = new LogTimes(system::logFiles, clock::nanos)) {
         Driver.Context run =
@@ -178,11 +178,10 @@ public final class ChaosRun {
           raft.start(chaos.nemesis::spans);
           chaos.breakAndRecover();
           monitor.finish();
-          raft.finish(evidence, monitor.hasTerms());
+          comparisons = raft.finish();
           monitor.breaches().forEach(evidence::add);
           witnesses.forEach(witness -> witness.report(system, clock, evidence));
         }
-        comparisons = monitor.comparisons();
         logTimes.save(folder, system.keepLogs(folder.logs()));
         chaos.recordErrors(folder);
       }
@@ -227,9 +226,6 @@ public final class ChaosRun {
   }
 
   private static void recordSite(Site site, EvidenceLog evidence) {
-    if (site.system().traits().storesTerms()) {
-      evidence.add(new Course.StoredTerms(0));
-    }
     if (!site.isUnharmed()) {
       evidence.add(new Course.EarlierFaults(0));
     }

@@ -1,16 +1,17 @@
 package io.mq.ctl.chaos.drive.run;
 
+import io.mq.ctl.chaos.events.Breach;
 import io.mq.ctl.chaos.drive.load.RunClock;
 import io.mq.ctl.chaos.drive.nemesis.Replicas;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
-import io.mq.ctl.chaos.judge.InvariantChecker;
-import io.mq.ctl.chaos.judge.InvariantChecker.Breach;
+import io.mq.ctl.chaos.events.RaftEvent;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.cluster.trigger.Facts;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import io.mq.shared.wire.Checkpoint;
@@ -23,21 +24,35 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /**
- * Follows the events of all nodes and polls their state. Writes everything to {@code events.jsonl}
- * and checks invariants. Has threads of its own.
+ * Follows the events of all nodes and polls their state. Writes everything to {@code events.jsonl},
+ * and passes on what the rules of Raft need. Has threads of its own.
  */
 final class Monitor implements AutoCloseable {
 
   private static final long POLL_MILLIS = 500;
+  private static final int MAX_TERMS = 1_000;
 
   private final SystemUnderTest system;
   private final RunClock clock;
   private final Path file;
   private final BufferedWriter out;
-  private final InvariantChecker invariants = new InvariantChecker();
+  private final Consumer<RaftEvent> raft;
+  private final boolean announcesElections;
+
+  /** The first of each kind that a node has reported itself. */
+  private final Map<Breach.Kind, Breach> breaches = new ConcurrentSkipListMap<>();
+
+  /** The latest terms that have had a leader; also guards the two counts. */
+  private final TreeSet<Long> ledTerms = new TreeSet<>();
+
+  private int terms;
   private final AtomicReference<SystemStatus> last =
       new AtomicReference<>(new SystemStatus(List.of()));
   final Replicas replicas = new Replicas();
@@ -47,7 +62,10 @@ final class Monitor implements AutoCloseable {
   private boolean closed;
 
   /** Creates a monitor; {@link #start} starts it. */
-  Monitor(SystemUnderTest system, RunClock clock, Path file) throws IOException {
+  Monitor(SystemUnderTest system, RunClock clock, Path file, Consumer<RaftEvent> raft)
+      throws IOException {
+    this.raft = raft;
+    this.announcesElections = system.traits().messages() != SystemUnderTest.Selectable.NONE;
     this.system = system;
     this.clock = clock;
     this.file = file;
@@ -92,14 +110,16 @@ final class Monitor implements AutoCloseable {
               });
       write(event);
     }
-    synchronized (invariants) {
-      status
-          .nodes()
-          .forEach(
-              node -> node.state().ifPresent(state -> check(node.id().toString(), state, nanos)));
-      if (initialTerms < 0) {
-        initialTerms = invariants.terms();
+    for (NodeStatus node : status.nodes()) {
+      if (node.claimsToLead()) {
+        countElection(node.term());
       }
+      node.state()
+          .flatMap(NodeStatus.State::divergence)
+          .ifPresent(it -> noteBreach(Breach.Kind.STATE_DIVERGED, it, nanos));
+    }
+    synchronized (ledTerms) {
+      initialTerms = initialTerms < 0 ? terms : initialTerms;
     }
     replicas.see(status, nanos);
     last.set(status);
@@ -114,19 +134,27 @@ final class Monitor implements AutoCloseable {
     return event;
   }
 
-  private void check(String node, NodeStatus.State state, long nanos) {
-    if (state.role().equals("LEADER")) {
-      invariants.leader(node, state.term(), nanos);
+  private void countElection(long term) {
+    synchronized (ledTerms) {
+      terms += term > 0 && ledTerms.add(term) ? 1 : 0;
+      if (ledTerms.size() > MAX_TERMS) {
+        ledTerms.removeFirst();
+      }
     }
-    invariants.state(node, state.appliedIndex(), state.hash(), nanos);
-    state.divergence().ifPresent(finding -> invariants.diverged(finding, nanos));
+  }
+
+  private void noteBreach(Breach.Kind kind, String words, long nanos) {
+    breaches.putIfAbsent(kind, new Breach(kind, Sentence.data(words), nanos));
   }
 
   private void checkpoint(Checkpoint checkpoint) {
-    long nanos = clock.nanosOf(Instant.parse(checkpoint.at()));
-    synchronized (invariants) {
-      invariants.checkpoint(checkpoint, nanos);
-    }
+    raft.accept(
+        new RaftEvent.Hashed(
+            clock.nanosOf(Instant.parse(checkpoint.at())),
+            checkpoint.node(),
+            checkpoint.index(),
+            Optional.ofNullable(checkpoint.stateHash()),
+            Optional.ofNullable(checkpoint.entriesHash())));
   }
 
   private void event(NodeEvent event) {
@@ -145,13 +173,15 @@ final class Monitor implements AutoCloseable {
       json.put("leader", event.leader());
     }
     write(json);
-    synchronized (invariants) {
-      if ("LEADER".equals(event.role())) {
-        invariants.leader(event.node(), event.term(), nanos);
+    if ("LEADER".equals(event.role())) {
+      countElection(event.term());
+      // The events of other programs come from answers to status, which may be torn.
+      if (announcesElections) {
+        raft.accept(new RaftEvent.Elected(nanos, event.node(), event.term()));
       }
-      if (event.type().equals("failure")) {
-        invariants.failure(event.text(), nanos);
-      }
+    }
+    if (event.type().equals("failure")) {
+      noteBreach(Breach.Kind.PROGRAM_FAILED, event.text(), nanos);
     }
   }
 
@@ -187,29 +217,12 @@ final class Monitor implements AutoCloseable {
   }
 
   List<Breach> breaches() {
-    synchronized (invariants) {
-      return invariants.breaches();
-    }
+    return List.copyOf(breaches.values());
   }
 
   /** Returns true if a node has ended by itself, or broken the protocol. */
   boolean hasProgramFailed() {
-    return breaches().stream()
-        .anyMatch(breach -> breach.kind() == InvariantChecker.Kind.PROGRAM_FAILED);
-  }
-
-  /** Returns true if a node was seen to lead a term. */
-  boolean hasTerms() {
-    synchronized (invariants) {
-      return invariants.terms() > 0;
-    }
-  }
-
-  /** Returns how often the committed entries of two nodes were compared. */
-  int comparisons() {
-    synchronized (invariants) {
-      return invariants.comparisons();
-    }
+    return breaches.containsKey(Breach.Kind.PROGRAM_FAILED);
   }
 
   /** Returns a text such as {@code n3 leads term 5}. */
@@ -222,8 +235,8 @@ final class Monitor implements AutoCloseable {
 
   /** Returns the state that triggers test. Counts elections since the run began. */
   Facts facts() {
-    synchronized (invariants) {
-      return Facts.of(last.get(), Math.max(0, invariants.terms() - Math.max(0, initialTerms)));
+    synchronized (ledTerms) {
+      return Facts.of(last.get(), Math.max(0, terms - Math.max(0, initialTerms)));
     }
   }
 

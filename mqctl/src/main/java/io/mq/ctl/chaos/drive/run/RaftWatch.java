@@ -5,13 +5,11 @@ import io.mq.ctl.chaos.drive.nemesis.Nemesis;
 import io.mq.ctl.chaos.drive.schedule.Schedule;
 import io.mq.ctl.chaos.drive.system.Need;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
-import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.RaftEvent;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.chaos.judge.RaftFindings;
-import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.os.sidecar.RaftAnswers;
 import io.mq.ctl.support.Threads;
@@ -19,13 +17,17 @@ import io.mq.shared.check.raft.RaftState;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
@@ -40,6 +42,13 @@ final class RaftWatch implements AutoCloseable {
   /** The next fault of a storm would only blur the story of a breach. */
   private static final long STORM_FETCH_MILLIS = 100;
 
+  /** Long enough for two polls of each node. */
+  private static final long REST_MILLIS = 500;
+
+  /** Further announcements are dropped. That can hide a violation, but not invent one. */
+  private static final int MAX_ANNOUNCED = 65_536;
+
+  private final BlockingQueue<RaftEvent> announced = new LinkedBlockingQueue<>(MAX_ANNOUNCED);
   private final SystemUnderTest system;
   private final RunClock clock;
   private final RunFolder folder;
@@ -55,7 +64,6 @@ final class RaftWatch implements AutoCloseable {
 
   private Supplier<List<Nemesis.Span>> faults = List::of;
   private volatile boolean hasProof;
-  private boolean canReport;
   private Optional<Writer> out = Optional.empty();
   private Optional<IOException> failure = Optional.empty();
 
@@ -74,6 +82,11 @@ final class RaftWatch implements AutoCloseable {
     thread.start();
   }
 
+  /** Takes what a node has announced by itself. Thread-safe. */
+  void announce(RaftEvent event) {
+    var _ = announced.offer(event);
+  }
+
   private void fetchRepeatedly() {
     try {
       do {
@@ -88,10 +101,11 @@ final class RaftWatch implements AutoCloseable {
   }
 
   private void fetch(boolean often) throws IOException {
-    Optional<RaftAnswers.Batch> taken = system.takeRaftStates(clock.start(), often);
-    canReport |= taken.isPresent();
-    RaftAnswers.Batch batch = taken.orElse(RaftAnswers.Batch.EMPTY);
-    if (batch.states().isEmpty()) {
+    RaftAnswers.Batch batch =
+        system.takeRaftStates(clock.start(), often).orElse(RaftAnswers.Batch.EMPTY);
+    List<RaftEvent> news = new ArrayList<>();
+    announced.drainTo(news);
+    if (batch.states().isEmpty() && news.isEmpty()) {
       return;
     }
     SystemUnderTest.Traits traits = system.traits();
@@ -118,6 +132,9 @@ final class RaftWatch implements AutoCloseable {
     for (RaftState state : batch.states()) {
       add(new RaftEvent.Report(state.at(state.askedNanos() - start, state.nanos() - start)));
     }
+    for (RaftEvent event : news) {
+      add(event);
+    }
     out.get().flush();
     hasProof = !findings.violations().isEmpty();
   }
@@ -143,21 +160,19 @@ final class RaftWatch implements AutoCloseable {
     return hasProof;
   }
 
-  /**
-   * Saves the last states, and adds to the evidence what they show.
-   *
-   * @param hasTerms whether any node was seen to lead a term
-   */
-  void finish(EvidenceLog evidence, boolean hasTerms) throws IOException {
+  /** Saves the last states. Returns how often the committed entries of two nodes were compared. */
+  int finish() throws IOException {
     stop();
     if (failure.isPresent()) {
       throw failure.get();
     }
     fetch(false);
-    findings.breaches().forEach(evidence::add);
-    if (out.isEmpty() && hasTerms && canReport && !system.traits().isMqnode()) {
-      evidence.add(new Course.TermsOnly(clock.nanos()));
+    // The clients have stopped, so states that really differ now do so in answer after answer.
+    if (!hasProof && !findings.suspicions().isEmpty()) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(REST_MILLIS));
+      fetch(false);
     }
+    return findings.comparisons();
   }
 
   private void stop() {

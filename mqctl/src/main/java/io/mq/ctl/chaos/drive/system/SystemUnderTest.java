@@ -62,14 +62,6 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
       this(nodes, offers, keepsData, Selectable.NONE, 1);
     }
 
-    /**
-     * Returns true if a node that reports an earlier term after a restart has forgotten its own.
-     * The terms of Maelstrom's nodes are only guessed from their messages, which may be old.
-     */
-    public boolean storesTerms() {
-      return keepsData && messages != Selectable.ANY;
-    }
-
     /** Returns true for mqnode, which injects faults into itself. */
     public boolean isMqnode() {
       return messages == Selectable.OF_MQNODE;

@@ -2,7 +2,7 @@ package io.mq.ctl.chaos.words.report;
 
 import io.mq.ctl.chaos.events.RaftEvent;
 import io.mq.ctl.chaos.judge.RaftFindings;
-import io.mq.ctl.chaos.judge.RaftText;
+import io.mq.ctl.chaos.words.RaftText;
 import io.mq.ctl.chaos.store.RaftEventFile;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.chaos.words.StoryText;

@@ -1,5 +1,17 @@
-package io.mq.ctl.chaos.judge;
+package io.mq.ctl.chaos.words;
 
+import io.mq.ctl.chaos.judge.Facts;
+import io.mq.ctl.chaos.judge.RaftCoverage;
+import io.mq.ctl.chaos.judge.RaftCoverage.Field;
+import io.mq.ctl.support.Excerpt;
+import io.mq.shared.json.Json;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import io.mq.shared.check.Sentence;
 import io.mq.shared.check.raft.Contradiction;
 import io.mq.shared.check.raft.RaftRule;
@@ -22,6 +34,7 @@ public final class RaftText {
       case ONE_VOTE_PER_TERM -> "One Vote per Term";
       case DURABLE_COMMITS -> "Durable Commits";
       case MAJORITY_OF_VOTES -> "Majority of Votes";
+      case LOG_MATCHING -> "Log Matching";
     };
   }
 
@@ -29,7 +42,7 @@ public final class RaftText {
     return switch (rule) {
       case RISING_TERMS -> "5.1";
       case ELECTION_SAFETY, ONE_VOTE_PER_TERM, MAJORITY_OF_VOTES -> "5.2";
-      case DURABLE_COMMITS -> "5.3";
+      case DURABLE_COMMITS, LOG_MATCHING -> "5.3";
       case LEADER_COMPLETENESS -> "5.4";
       case STATE_MACHINE_SAFETY -> "5.4.3";
     };
@@ -39,6 +52,51 @@ public final class RaftText {
   public static Sentence finding(Contradiction breach) {
     return clause(breach)
         .plus(" (%s, section %s of the Raft paper)", name(breach.rule()), section(breach.rule()));
+  }
+
+  /** Returns what a run has shown without proving it, or why it has checked no terms. */
+  public static Optional<Sentence> advice(Facts facts) {
+    return facts.raft().hasUnreadTerm()
+        ? Optional.of(
+            Sentence.of("a node sends a term that is no whole number, so its terms were not checked"))
+        : observation(facts);
+  }
+
+  /** Returns the first contradiction that is no proof, without a full stop. */
+  public static Optional<Sentence> observation(Facts facts) {
+    return Stream.concat(
+            facts.raft().forgotten().stream().map(RaftText::forgetting),
+            facts.raft().suspicions().stream().map(RaftText::suspicion))
+        .findFirst();
+  }
+
+  private static Sentence forgetting(Contradiction lapse) {
+    RaftState now = lapse.accused();
+    RaftState before = lapse.other();
+    if (now.hasOnlyTerm()) {
+      return Sentence.of(
+          "%s forgot its term in a restart: it was %s in term %d at %s, and then %s in term %d at"
+              + " %s. A node must store its term and its vote, or it can vote twice and lose"
+              + " commits",
+          Sentence.node(now.node()),
+          before.role(),
+          before.term(),
+          Sentence.time(before.nanos()),
+          now.role(),
+          now.term(),
+          Sentence.time(now.nanos()));
+    }
+    return clause(lapse)
+        .plus(
+            " at %s. That is a bug if it had synced what it reported at %s; it can say so with"
+                + " raft.stored",
+            Sentence.time(now.nanos()), Sentence.time(before.nanos()));
+  }
+
+  private static Sentence suspicion(Contradiction breach) {
+    return Sentence.of(
+        "by the status at %s, %s. No further answer has confirmed that, so it is no violation",
+        Sentence.time(breach.nanos()), clause(breach));
   }
 
   /** Returns what was wrong, such as {@code term 4 had two leaders, n1 and n3}. */
@@ -63,6 +121,12 @@ public final class RaftText {
               : Sentence.of(
                   "%s and %s had different states after entry %d",
                   Sentence.node(other.node()), node, now.applied());
+      case LOG_MATCHING ->
+          Sentence.of(
+              "%s had committed other entries up to %d than %s",
+              node,
+              now.applied(),
+              other.node().equals(now.node()) ? "before" : Sentence.node(other.node()));
       case RISING_TERMS ->
           Sentence.of(
               isBack
@@ -103,7 +167,7 @@ public final class RaftText {
           case ELECTION_SAFETY, RISING_TERMS -> Sentence.EMPTY;
           case LEADER_COMPLETENESS, DURABLE_COMMITS ->
               Sentence.of(", last entry %s, commit %s", lastEntry(state), number(state.commit()));
-          case STATE_MACHINE_SAFETY ->
+          case STATE_MACHINE_SAFETY, LOG_MATCHING ->
               Sentence.of(", applied %d, hash %s", state.applied(), state.hash().orElseThrow());
           case ONE_VOTE_PER_TERM, MAJORITY_OF_VOTES ->
               state.hasVoted()
@@ -114,7 +178,7 @@ public final class RaftText {
         "%s reported%s: %s%s%s%s",
         Sentence.node(state.node()),
         side(breach, state),
-        state.role(),
+        state.role().isEmpty() ? "checkpoint" : state.role(),
         state.term() == RaftState.UNKNOWN ? "" : " in term " + state.term(),
         fields,
         state.equals(breach.accused()) ? "  <- " + flaw(breach) : "");
@@ -142,7 +206,7 @@ public final class RaftText {
             : "lacks the entries %d to %d".formatted(now.lastIndex() + 1, commit);
       }
       case ELECTION_SAFETY -> "a second leader";
-      case STATE_MACHINE_SAFETY -> "another hash";
+      case STATE_MACHINE_SAFETY, LOG_MATCHING -> "another hash";
       case RISING_TERMS -> "an earlier term";
       case ONE_VOTE_PER_TERM -> now.hasVoted() ? "a second vote" : "the vote is gone";
       case MAJORITY_OF_VOTES -> "too few votes";
@@ -155,5 +219,66 @@ public final class RaftText {
 
   public static String number(long value) {
     return value == RaftState.UNKNOWN ? NONE : Long.toString(value);
+  }
+
+  /** Returns sentences that name the rules, and the fields that would add others. */
+  public static List<String> coverage(RaftCoverage of) {
+    List<String> sentences = new ArrayList<>();
+    if (!of.checked().isEmpty()) {
+      sentences.add("Checked in the status of the nodes: " + Excerpt.and(names(of.checked())) + ".");
+    }
+    if (of.fields().isEmpty()) {
+      sentences.add("Add the object raft to your answer to status to check Raft's other rules.");
+    } else {
+      sentences.addAll(missingFields(of));
+    }
+    if (of.hasLostData()) {
+      sentences.add("After a node may have lost its data, a run checked only that terms rise.");
+    }
+    sentences.addAll(of.notes());
+    return sentences;
+  }
+
+  private static List<String> missingFields(RaftCoverage of) {
+    if (!of.fields().contains(Field.TERM) && !of.checked().isEmpty()) {
+      return List.of("Send term to check most other rules.");
+    }
+    Map<List<Field>, List<RaftRule>> byLack = new LinkedHashMap<>();
+    for (RaftRule rule : RaftRule.values()) {
+      if (!of.missing(rule).isEmpty()) {
+        byLack.computeIfAbsent(of.missing(rule), _ -> new ArrayList<>()).add(rule);
+      }
+    }
+    List<String> sentences = new ArrayList<>();
+    byLack.forEach(
+        (lack, rules) ->
+            sentences.add(
+                "Send %s to check %s."
+                    .formatted(
+                        Excerpt.and(lack.stream().map(RaftText::path).toList()),
+                        Excerpt.and(names(rules)))));
+    if (of.checked().contains(RaftRule.LEADER_COMPLETENESS) && !of.fields().contains(Field.LAST_TERM)) {
+      sentences.add("Send raft.last_term to find logs that are long enough, but too old.");
+    }
+    if (of.wantsStored() && !of.fields().contains(Field.STORED)) {
+      sentences.add("Send raft.stored to check what a node remembers after a restart.");
+    }
+    return sentences;
+  }
+
+  private static List<String> names(List<RaftRule> rules) {
+    return rules.stream().map(RaftText::name).toList();
+  }
+
+  /** Returns the coverage for programs. The names are stable. */
+  public static Map<String, Object> asMap(RaftCoverage of) {
+    return Json.object(
+        "checked", of.checked().stream().map(it -> it.name().toLowerCase(Locale.ROOT)).toList(),
+        "notes", coverage(of));
+  }
+
+  private static String path(Field field) {
+    return (field == Field.TERM || field == Field.APPLIED ? "" : "raft.")
+        + field.name().toLowerCase(Locale.ROOT);
   }
 }
