@@ -3,7 +3,6 @@ package io.mq.shared.check.raft;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /** Pairs each answer of one node with an earlier one; see {@link Sample}. */
 final class RecentAnswers {
@@ -15,7 +14,7 @@ final class RecentAnswers {
    * When a leader of Ratis 2 steps down, it raises its term, writes to its log, and only then
    * changes its role. Two quick answers may both fall between these steps.
    */
-  private static final long STEP_DOWN_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+  private static final long STEP_DOWN_NANOS = 300_000_000;
 
   private final Deque<RaftState> answers = new ArrayDeque<>();
 

@@ -1,7 +1,6 @@
 package io.mq.shared.check.raft;
 
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Notices when a node that reports only its role and term comes back from a restart with an earlier
@@ -13,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class SteadyTerm {
 
-  private static final long STEADY_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long STEADY_NANOS = 1_000_000_000;
 
   private Optional<RaftState> highest = Optional.empty();
 

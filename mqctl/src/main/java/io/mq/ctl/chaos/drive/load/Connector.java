@@ -19,6 +19,11 @@ public interface Connector {
     return false;
   }
 
+  /** Returns true if the cluster file says that followers refuse requests. */
+  default boolean isLeaderOnly() {
+    return false;
+  }
+
   /** Connects a client whose dequeues take nothing: they find a topic empty, or fail. */
   default Optional<Client> connectReader() {
     return Optional.empty();

@@ -193,11 +193,21 @@ public final class Load implements AutoCloseable {
     isHeld = holds;
   }
 
-  /** Performs one more operation at a node, after the load has stopped. For one thread. */
-  public void operateAt(int node) {
+  public boolean isLeaderOnly() {
+    return system.isLeaderOnly();
+  }
+
+  /**
+   * Performs more operations at a node, after the load has stopped. For one thread.
+   *
+   * @param goesOn tested after each of them
+   */
+  public void operateAt(int node, BooleanSupplier goesOn) {
     RecordedClient late =
         lateClients.computeIfAbsent(node, _ -> client("recovery0" + ++lateNames, true, node));
-    generator.operate(late, ThreadLocalRandom.current());
+    do {
+      generator.operate(late, ThreadLocalRandom.current());
+    } while (goesOn.getAsBoolean());
     if (late.wasOk()) {
       disconnect(lateClients.remove(node));
     }

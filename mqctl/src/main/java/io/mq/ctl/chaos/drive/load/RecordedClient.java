@@ -7,8 +7,6 @@ import io.mq.ctl.checker.workload.Request;
 import io.mq.ctl.checker.workload.Session;
 import io.mq.shared.history.HistoryRecorder;
 import io.mq.shared.history.Operation;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -28,8 +26,7 @@ public final class RecordedClient implements Session {
     private final AtomicLong unknown = new AtomicLong();
     private final AtomicLong slow = new AtomicLong();
     private final AtomicLong lastDoneNanos = new AtomicLong();
-    private final Map<String, Long> firstDoneNanos = new ConcurrentHashMap<>();
-    private final Map<String, Long> lastAskedNanos = new ConcurrentHashMap<>();
+    private final Service service = new Service();
     private final long slowNanos;
 
     /** Counts operations as slow after that time. */
@@ -37,16 +34,15 @@ public final class RecordedClient implements Session {
       slowNanos = TimeUnit.MILLISECONDS.toNanos(slowMillis);
     }
 
-    private void add(Operation.Kind kind, Reply reply, long calledNanos, long nowNanos) {
+    private void add(Request request, Reply reply, long calledNanos, long nowNanos) {
+      if (reply.node() != null) {
+        service.add(reply.node(), request.call().f(), reply.isOk(), calledNanos, nowNanos);
+      }
       switch (reply.outcome()) {
         case OK -> {
-          boolean foundNothing = kind == Operation.Kind.DEQUEUE && reply.value() == null;
+          boolean foundNothing = request.kind() == Operation.Kind.DEQUEUE && reply.value() == null;
           (foundNothing ? empty : done).incrementAndGet();
           lastDoneNanos.accumulateAndGet(nowNanos, Math::max);
-          if (reply.node() != null) {
-            firstDoneNanos.putIfAbsent(reply.node(), nowNanos);
-            lastAskedNanos.merge(reply.node(), calledNanos, Math::max);
-          }
         }
         case FAIL -> refused.incrementAndGet();
         case UNKNOWN -> unknown.incrementAndGet();
@@ -61,12 +57,8 @@ public final class RecordedClient implements Session {
       return lastDoneNanos.get();
     }
 
-    public boolean hasServedBefore(String node, long nanos) {
-      return firstDoneNanos.getOrDefault(node, Long.MAX_VALUE) < nanos;
-    }
-
-    public boolean hasServedSince(String node, long nanos) {
-      return lastAskedNanos.getOrDefault(node, -1L) >= nanos;
+    public Service service() {
+      return service;
     }
 
     /** Returns how many slow operations have ended since the last call. */
@@ -222,6 +214,6 @@ public final class RecordedClient implements Session {
     }
     wasOk = reply.isOk();
     lastError = reply.isOk() ? lastError : reply.error();
-    counts.add(exchange.request().kind(), reply, exchange.calledNanos(), nowNanos);
+    counts.add(exchange.request(), reply, exchange.calledNanos(), nowNanos);
   }
 }

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.drive.nemesis;
 
+import io.mq.ctl.chaos.drive.load.Service;
 import io.mq.ctl.chaos.drive.system.Obstacle;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Tells whether a replica has stayed behind after the faults, although the system as a whole
@@ -28,7 +30,9 @@ public final class Replicas {
   private final Map<NodeId, Integer> rises = new HashMap<>();
 
   private List<NodeId> firstLeaders = List.of();
-  private long firstChangeNanos = Long.MAX_VALUE;
+  private long firstSeenNanos = Long.MAX_VALUE;
+  private long lastSeenNanos;
+  private boolean haveChanged;
 
   /** What the leader had applied when the wait began; negative before that. */
   private long goal = -1;
@@ -37,16 +41,43 @@ public final class Replicas {
   public synchronized void see(SystemStatus status, long nanos) {
     List<NodeId> leaders =
         status.nodes().stream().filter(NodeStatus::claimsToLead).map(NodeStatus::id).toList();
-    firstLeaders = firstLeaders.isEmpty() ? leaders : firstLeaders;
-    if (!firstLeaders.containsAll(leaders)) {
-      firstChangeNanos = Math.min(firstChangeNanos, nanos);
+    if (firstLeaders.isEmpty() && !leaders.isEmpty()) {
+      firstLeaders = leaders;
+      firstSeenNanos = nanos;
     }
+    haveChanged |= !firstLeaders.containsAll(leaders);
+    lastSeenNanos = haveChanged ? lastSeenNanos : nanos;
     see(status);
   }
 
-  /** Returns when another node was first seen to lead; {@link Long#MAX_VALUE} if none was. */
-  public synchronized long firstChangeNanos() {
-    return firstChangeNanos;
+  /**
+   * Returns the kinds of request that a node has to serve again: those that it has served before
+   * the faults, unless only nodes in another role than its present one were seen to serve them.
+   *
+   * @param faultNanos when the first fault began
+   */
+  public synchronized Set<String> duties(
+      NodeId node, SystemStatus status, Service service, long faultNanos) {
+    // Only while the first leader was certainly in office is the role of each node known.
+    long to = haveChanged ? Math.min(faultNanos, lastSeenNanos) : faultNanos;
+    boolean hasRoles = firstLeaders.size() == 1;
+    Function<NodeId, Set<String>> served =
+        it -> service.servedBetween(it.toString(), hasRoles ? firstSeenNanos : 0, to);
+    List<NodeId> all = status.nodes().stream().map(NodeStatus::id).toList();
+    Set<String> kinds = served.apply(node);
+    if (hasRoles) {
+      boolean leads =
+          status.nodes().stream().anyMatch(it -> it.id().equals(node) && it.claimsToLead());
+      kinds.retainAll(
+          all.stream()
+              .filter(it -> firstLeaders.contains(it) == leads)
+              .flatMap(it -> served.apply(it).stream())
+              .toList());
+    } else {
+      // There may be a primary that mqctl cannot see, so all nodes must have served a kind.
+      all.forEach(it -> kinds.retainAll(served.apply(it)));
+    }
+    return kinds;
   }
 
   private void see(SystemStatus status) {

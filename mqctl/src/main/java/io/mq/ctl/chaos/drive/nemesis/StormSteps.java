@@ -349,7 +349,8 @@ final class StormSteps {
   boolean servesAgain(NodeId node) throws Missed, InterruptedException {
     long nanos = clock.nanos();
     return within(
-        MIN_WAIT_MILLIS, () -> target.load().counts().hasServedSince(node.toString(), nanos));
+        MIN_WAIT_MILLIS,
+        () -> target.load().counts().service().hasServedSince(node.toString(), nanos));
   }
 
   /**

@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.drive.run;
 
 import io.mq.ctl.chaos.drive.load.Load;
 import io.mq.ctl.chaos.drive.load.RunClock;
+import io.mq.ctl.chaos.drive.load.Service;
 import io.mq.ctl.chaos.drive.load.WorkloadPlan;
 import io.mq.ctl.chaos.drive.nemesis.Nemesis;
 import io.mq.ctl.chaos.drive.nemesis.Recovery;
@@ -35,6 +36,7 @@ import io.mq.ctl.checker.workload.Availability;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.cluster.fault.Disks;
+import io.mq.ctl.support.Excerpt;
 import io.mq.ctl.support.NodeNames;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.history.History;
@@ -53,6 +55,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -69,6 +73,9 @@ public final class ChaosRun {
 
   /** A violation is certain by then, so its report waits no longer for the nodes. */
   private static final long REREAD_MILLIS = 5_000;
+
+  /** A kind of request that a client has not sent a node within this time is not judged. */
+  private static final long ASKING_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final Driver.Context run;
   private final SystemUnderTest system;
@@ -413,25 +420,47 @@ public final class ChaosRun {
     SystemStatus status = system.status();
     Optional<Obstacle> behind = replicas.behind(status);
     if (behind.isPresent()) {
-      status.leader().ifPresent(it -> load.operateAt(Math.max(0, nodes.indexOf(it.id()))));
+      status
+          .leader()
+          .ifPresent(it -> load.operateAt(Math.max(0, nodes.indexOf(it.id())), () -> false));
       return behind;
     }
-    long first =
-        faults.stream()
-            .mapToLong(Nemesis.Span::fromNanos)
-            .reduce(replicas.firstChangeNanos(), Math::min);
-    long last = faults.stream().mapToLong(Nemesis.Span::toNanos).max().orElseThrow();
-    // Unless all have answered under one leader, only a leader may be meant to answer.
-    if (nodes.size() < 3
-        || !nodes.stream().allMatch(it -> load.counts().hasServedBefore(it.toString(), first))) {
+    if (load.isLeaderOnly()) {
       return Optional.empty();
     }
-    Predicate<NodeId> isSilent = it -> !load.counts().hasServedSince(it.toString(), last);
-    nodes.stream().filter(isSilent).forEach(it -> load.operateAt(nodes.indexOf(it)));
-    return nodes.stream()
-        .filter(isSilent)
-        .findFirst()
-        .map(it -> Obstacle.ofNode(it, "acknowledged requests before the faults, but none since"));
+    Service service = load.counts().service();
+    long first = faults.stream().mapToLong(Nemesis.Span::fromNanos).min().orElseThrow();
+    long last = faults.stream().mapToLong(Nemesis.Span::toNanos).max().orElseThrow();
+    for (NodeId node : nodes) {
+      String name = node.toString();
+      Set<String> kinds = replicas.duties(node, status, service, first);
+      Predicate<String> isServed = it -> service.hasServedSince(name, it, last);
+      kinds.removeIf(isServed);
+      if (kinds.isEmpty()) {
+        continue;
+      }
+      // The workload chooses the requests, so it may take some until each kind has come up.
+      long now = clock.nanos();
+      Predicate<String> isAsked = it -> service.wasAskedSince(name, it, now);
+      load.operateAt(
+          nodes.indexOf(node),
+          () -> !kinds.stream().allMatch(isAsked) && clock.nanos() - now < ASKING_NANOS);
+      kinds.removeIf(isServed);
+      List<String> refused = kinds.stream().filter(isAsked).toList();
+      if (!refused.isEmpty()) {
+        String what = service.hasServedSince(name, last) ? Excerpt.and(refused) + " " : "";
+        return Optional.of(
+            Obstacle.ofNode(
+                node, "acknowledged " + what + "requests before the faults, but none since"));
+      }
+      if (!kinds.isEmpty()) {
+        run.log()
+            .accept(
+                "not judged: no client has sent %s a %s since the faults"
+                    .formatted(node, String.join(" or ", kinds)));
+      }
+    }
+    return Optional.empty();
   }
 
   private void noteInterrupt(String reason) {

@@ -43,7 +43,7 @@ final class RemoteClients implements Connector {
     NodeId own = all.get(firstNode % all.size());
     Connection first = new Connection(own);
     var _ = first.open(); // After a failure, the first request tries again and reports the reason.
-    if (!nodes.cluster().state().description().get(Fields.LEADER_ONLY)) {
+    if (!isLeaderOnly()) {
       return first;
     }
     Map<String, Client> connections = new ConcurrentHashMap<>(Map.of(own.toString(), first));
@@ -64,6 +64,11 @@ final class RemoteClients implements Connector {
         connections.values().forEach(Client::close);
       }
     };
+  }
+
+  @Override
+  public boolean isLeaderOnly() {
+    return nodes.cluster().state().description().get(Fields.LEADER_ONLY);
   }
 
   /** An object of the test that calls one node. */

@@ -65,6 +65,11 @@ public final class AnySystem extends ClusterSystem {
         : client(program, node);
   }
 
+  @Override
+  public boolean isLeaderOnly() {
+    return system.leaderOnly();
+  }
+
   private Client client(ClientProgram program, String node) {
     Client client = new ProgramClient(program, node, node);
     return members.map(known -> known.guard(node, client)).orElse(client);
