@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.Cases;
-import io.mq.node.raft.HardState;
 import io.mq.node.raft.RaftStatus;
 import io.mq.node.sim.cluster.SimCluster;
 import io.mq.node.sim.cluster.SimNode;
@@ -13,24 +12,21 @@ import io.mq.node.sim.machine.Assembly;
 import io.mq.node.sim.plan.FaultKind;
 import io.mq.node.sim.plan.Profile;
 import io.mq.node.sim.plan.SimOptions;
-import io.mq.shared.check.raft.Contradiction;
 import io.mq.shared.check.raft.RaftChecker;
 import io.mq.shared.check.raft.RaftRule;
 import io.mq.shared.check.raft.RaftState;
 import io.mq.shared.id.NodeId;
-import io.mq.shared.id.Term;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Set;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -194,7 +190,11 @@ class SampledStatesTest {
               if (!assembly.equals(Assembly.SOUND)) {
                 sim.invariants.tolerateBugs();
               }
-              samplers.add(new Sampler(sim, 31 * seed + profile.toString().length(), assembly.equals(Assembly.SOUND)));
+              samplers.add(
+                  new Sampler(
+                      sim,
+                      31 * seed + profile.toString().length(),
+                      assembly.equals(Assembly.SOUND)));
             });
     assertTrue(result.isClean() || !assembly.equals(Assembly.SOUND), result.toString());
     // A node that is told to drop a committed entry stops the run at once.

@@ -20,5 +20,4 @@ public record NodeEvent(
     String role,
     Long term,
     String leader,
-    Long commitIndex) {
-}
+    Long commitIndex) {}

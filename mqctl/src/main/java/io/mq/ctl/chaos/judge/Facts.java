@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.judge;
 
-import io.mq.ctl.chaos.events.Breach;
 import io.mq.ctl.chaos.drive.nemesis.Recovery;
+import io.mq.ctl.chaos.events.Breach;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Evidence;
 import io.mq.ctl.chaos.events.Exit;
@@ -79,7 +79,8 @@ public record Facts(
 
   /** Returns the breaches that the run has recorded, except for those that its states show. */
   List<Breach> otherBreaches() {
-    List<Breach.Kind> shown = raft.violations().stream().map(it -> RaftFindings.kind(it.rule())).toList();
+    List<Breach.Kind> shown =
+        raft.violations().stream().map(it -> RaftFindings.kind(it.rule())).toList();
     return evidence.all(Breach.class).stream().filter(it -> !shown.contains(it.kind())).toList();
   }
 
@@ -209,7 +210,8 @@ public record Facts(
     return switch (failure) {
       case Failure.WrongAnswer it -> Scene.of(it.violation(), history.history()).toNanos();
       case Failure.OfTest it -> it.test().endNanos();
-      case Failure.Breached _, Failure.BrokenRule _, Failure.LoggedBug _, Failure.Exited _ -> failure.nanos();
+      case Failure.Breached _, Failure.BrokenRule _, Failure.LoggedBug _, Failure.Exited _ ->
+          failure.nanos();
       case Failure.Stalled _, Failure.NoNodeStarts _, Failure.NotReady _, Failure.NotBack _ ->
           Long.MAX_VALUE;
     };

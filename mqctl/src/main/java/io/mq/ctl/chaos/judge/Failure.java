@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.judge;
 
-import io.mq.ctl.chaos.events.Breach;
 import io.mq.ctl.chaos.drive.nemesis.Recovery;
+import io.mq.ctl.chaos.events.Breach;
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.LogEvents.BugLine;
 import io.mq.ctl.chaos.events.MissingNode;

@@ -56,7 +56,9 @@ public record HistoryVerdict(History history, CheckReport report) {
     return LostWrites.isShownBy(violation, history);
   }
 
-  /** Returns the kind of a violation. Only the whole history tells a lost write from a stale read. */
+  /**
+   * Returns the kind of a violation. Only the whole history tells a lost write from a stale read.
+   */
   public String kindOf(Violation violation) {
     return isLostWrite(violation) ? "LOST_WRITE" : violation.kind().name();
   }

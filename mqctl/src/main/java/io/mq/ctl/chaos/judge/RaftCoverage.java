@@ -1,13 +1,9 @@
 package io.mq.ctl.chaos.judge;
 
-import io.mq.ctl.support.Excerpt;
 import io.mq.shared.check.raft.RaftRule;
 import io.mq.shared.check.raft.RaftState;
-import io.mq.shared.json.Json;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 

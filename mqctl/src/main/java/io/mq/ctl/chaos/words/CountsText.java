@@ -8,7 +8,6 @@ import io.mq.ctl.chaos.events.FaultOutcome;
 import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.chaos.judge.Facts;
-import io.mq.ctl.chaos.judge.RaftCoverage;
 import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.os.disk.DiskRecord;
 import io.mq.ctl.os.disk.PowerLoss;

@@ -111,7 +111,8 @@ public final class HistoryText {
             });
     report.violations().stream()
         .filter(more -> named.add(more.kind()))
-        .forEach(more -> lines.add(Sentence.of("also %s: %s", checked.kindOf(more), more.sentence())));
+        .forEach(
+            more -> lines.add(Sentence.of("also %s: %s", checked.kindOf(more), more.sentence())));
     return lines;
   }
 

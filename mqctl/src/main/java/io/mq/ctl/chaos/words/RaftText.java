@@ -4,6 +4,10 @@ import io.mq.ctl.chaos.judge.Facts;
 import io.mq.ctl.chaos.judge.RaftCoverage;
 import io.mq.ctl.chaos.judge.RaftCoverage.Field;
 import io.mq.ctl.support.Excerpt;
+import io.mq.shared.check.Sentence;
+import io.mq.shared.check.raft.Contradiction;
+import io.mq.shared.check.raft.RaftRule;
+import io.mq.shared.check.raft.RaftState;
 import io.mq.shared.json.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -12,10 +16,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import io.mq.shared.check.Sentence;
-import io.mq.shared.check.raft.Contradiction;
-import io.mq.shared.check.raft.RaftRule;
-import io.mq.shared.check.raft.RaftState;
 
 /** The words for the rules of Raft, and for the states that nodes report. */
 public final class RaftText {
@@ -58,7 +58,8 @@ public final class RaftText {
   public static Optional<Sentence> advice(Facts facts) {
     return facts.raft().hasUnreadTerm()
         ? Optional.of(
-            Sentence.of("a node sends a term that is no whole number, so its terms were not checked"))
+            Sentence.of(
+                "a node sends a term that is no whole number, so its terms were not checked"))
         : observation(facts);
   }
 
@@ -225,7 +226,8 @@ public final class RaftText {
   public static List<String> coverage(RaftCoverage of) {
     List<String> sentences = new ArrayList<>();
     if (!of.checked().isEmpty()) {
-      sentences.add("Checked in the status of the nodes: " + Excerpt.and(names(of.checked())) + ".");
+      sentences.add(
+          "Checked in the status of the nodes: " + Excerpt.and(names(of.checked())) + ".");
     }
     if (of.fields().isEmpty()) {
       sentences.add("Add the object raft to your answer to status to check Raft's other rules.");
@@ -257,7 +259,8 @@ public final class RaftText {
                     .formatted(
                         Excerpt.and(lack.stream().map(RaftText::path).toList()),
                         Excerpt.and(names(rules)))));
-    if (of.checked().contains(RaftRule.LEADER_COMPLETENESS) && !of.fields().contains(Field.LAST_TERM)) {
+    if (of.checked().contains(RaftRule.LEADER_COMPLETENESS)
+        && !of.fields().contains(Field.LAST_TERM)) {
       sentences.add("Send raft.last_term to find logs that are long enough, but too old.");
     }
     if (of.wantsStored() && !of.fields().contains(Field.STORED)) {

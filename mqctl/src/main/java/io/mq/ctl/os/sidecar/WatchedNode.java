@@ -260,7 +260,8 @@ final class WatchedNode implements AutoCloseable {
         if (status.isPresent() && !status.equals(last)) {
           String role = status.get().role().toLowerCase(Locale.ROOT);
           long term = status.get().term();
-          String remark = status.get().hasUnreadTerm() ? ", with a term that is no whole number" : "";
+          String remark =
+              status.get().hasUnreadTerm() ? ", with a term that is no whole number" : "";
           addEvent("role", term > 0 ? role + " in term " + term : role + remark, status);
         }
         last = status;

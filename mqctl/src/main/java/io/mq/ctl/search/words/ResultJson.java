@@ -1,8 +1,7 @@
 package io.mq.ctl.search.words;
 
-import io.mq.ctl.chaos.judge.RaftCoverage;
-import io.mq.ctl.chaos.words.RaftText;
 import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.chaos.words.RaftText;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.model.Outcome;

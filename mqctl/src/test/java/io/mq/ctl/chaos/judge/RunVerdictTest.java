@@ -1,14 +1,14 @@
 package io.mq.ctl.chaos.judge;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.events.Breach;
 import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.drive.run.RunResult;
 import io.mq.ctl.chaos.drive.system.Obstacle;
+import io.mq.ctl.chaos.events.Breach;
+import io.mq.ctl.chaos.events.Breach.Kind;
 import io.mq.ctl.chaos.events.ClockEvents;
 import io.mq.ctl.chaos.events.ClockEvents.MovedClock;
 import io.mq.ctl.chaos.events.Course;
@@ -16,18 +16,15 @@ import io.mq.ctl.chaos.events.Evidence;
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.FaultOutcome;
 import io.mq.ctl.chaos.events.Observation;
-import io.mq.ctl.chaos.events.Breach.Kind;
+import io.mq.ctl.chaos.events.RaftEvent;
 import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.chaos.words.HistoryText;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.finding.Status;
 import io.mq.shared.check.Sentence;
-import io.mq.shared.fault.FaultEvidence;
-import io.mq.shared.wire.NodeEvent;
-import io.mq.ctl.chaos.events.RaftEvent;
 import io.mq.shared.check.raft.RaftState;
-import java.util.stream.Stream;
+import io.mq.shared.fault.FaultEvidence;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,8 +37,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class RunVerdictTest {
 
@@ -155,7 +150,9 @@ class RunVerdictTest {
   void ok_says_that_a_term_could_not_be_read() throws IOException {
     saves(new RaftEvent.BadField("term", "The status field term was ignored."));
 
-    assertTrue(judge().reason().contains("; but a node sends a term that is no whole number"), judge().reason());
+    assertTrue(
+        judge().reason().contains("; but a node sends a term that is no whole number"),
+        judge().reason());
   }
 
   @Test

@@ -2,9 +2,9 @@ package io.mq.ctl.chaos.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.mq.ctl.chaos.events.Breach;
 import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.drive.system.Obstacle;
+import io.mq.ctl.chaos.events.Breach;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.Evidence;

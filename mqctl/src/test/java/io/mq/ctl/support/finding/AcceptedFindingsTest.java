@@ -71,6 +71,18 @@ class AcceptedFindingsTest {
   }
 
   @Test
+  void an_accepted_stale_read_covers_a_lost_write_but_not_the_other_way_round() throws Exception {
+    String entry = "[{search: n1, finding: %s, reason: Known.}]";
+
+    assertEquals(
+        Optional.of("Known."),
+        read(entry.formatted("STALE READ"), "search").reason(key("n1", "LOST WRITE")));
+    assertEquals(
+        Optional.empty(),
+        read(entry.formatted("LOST WRITE"), "search").reason(key("n1", "STALE READ")));
+  }
+
+  @Test
   void a_further_failure_at_the_same_place_is_not_accepted_and_gets_its_own_entry()
       throws Exception {
     FindingKey both = key("redis:failover", TIMEOUT.failures().getFirst(), "charged twice");

@@ -1,9 +1,9 @@
 package io.mq.ctl.chaos.drive.run;
 
-import io.mq.ctl.chaos.events.Breach;
 import io.mq.ctl.chaos.drive.load.RunClock;
 import io.mq.ctl.chaos.drive.nemesis.Replicas;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
+import io.mq.ctl.chaos.events.Breach;
 import io.mq.ctl.chaos.events.RaftEvent;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;

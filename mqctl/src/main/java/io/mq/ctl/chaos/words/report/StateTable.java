@@ -2,9 +2,9 @@ package io.mq.ctl.chaos.words.report;
 
 import io.mq.ctl.chaos.events.RaftEvent;
 import io.mq.ctl.chaos.judge.RaftFindings;
-import io.mq.ctl.chaos.words.RaftText;
 import io.mq.ctl.chaos.store.RaftEventFile;
 import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.chaos.words.RaftText;
 import io.mq.ctl.chaos.words.StoryText;
 import io.mq.ctl.chaos.words.Wording;
 import io.mq.shared.check.raft.Contradiction;
