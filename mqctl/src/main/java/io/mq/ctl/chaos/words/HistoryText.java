@@ -196,7 +196,7 @@ public final class HistoryText {
     Map<String, Object> map = new LinkedHashMap<>();
     List<Violation> violations = new ArrayList<>(report.violations());
     checked.worst().ifPresent(worst -> Collections.swap(violations, 0, violations.indexOf(worst)));
-    map.put("violations", violations.stream().map(HistoryText::asMap).toList());
+    map.put("violations", violations.stream().map(it -> asMap(it)).toList());
     map.putAll(report.details());
     if (checked.isOfQueue()) {
       map.put("accounting", asMap(report.accounting()));
@@ -204,7 +204,7 @@ public final class HistoryText {
     return map;
   }
 
-  private static Map<String, Object> asMap(Violation violation) {
+  private Map<String, Object> asMap(Violation violation) {
     Map<String, Object> map = new LinkedHashMap<>();
     map.put("kind", checked.kindOf(violation));
     map.put("topic", violation.topic());

@@ -159,7 +159,7 @@ class RunVerdictTest {
   void ok_points_out_a_node_that_forgets_its_term() throws IOException {
     saves(leads("n1", "a", 7, 5), leads("n1", "b", 1, 1_000));
 
-    assertEquals(Status.OK, judge().status());
+    assertEquals(Status.OK, judge().verdict().status());
     assertTrue(judge().reason().contains("but n1 forgot its term in a restart"), judge().reason());
   }
 
@@ -169,14 +169,14 @@ class RunVerdictTest {
     RaftEvent second = leads("n2", "b", 2, 9);
 
     saves(first, first, second);
-    assertEquals(Status.OK, judge().status());
+    assertEquals(Status.OK, judge().verdict().status());
     assertTrue(judge().reason().contains("No further answer has confirmed that"), judge().reason());
 
     saves(first, first, second, second);
-    assertEquals(List.of("TWO_LEADERS"), judge().kinds());
+    assertEquals(List.of("TWO_LEADERS"), judge().verdict().kinds());
 
     saves(first, first, new RaftEvent.DataLoss(), second, second);
-    assertEquals(Status.OK, judge().status());
+    assertEquals(Status.OK, judge().verdict().status());
   }
 
   @Test
@@ -186,7 +186,7 @@ class RunVerdictTest {
         new RaftEvent.Hashed(2, "n1", 64, Optional.empty(), Optional.of("e1")),
         new RaftEvent.Hashed(3, "n2", 64, Optional.of("a"), Optional.of("e2")));
 
-    assertEquals(List.of("COMMITTED_ENTRY_CHANGED"), judge().kinds());
+    assertEquals(List.of("COMMITTED_ENTRY_CHANGED"), judge().verdict().kinds());
   }
 
   @Test
