@@ -170,7 +170,7 @@ class ImportRulesTest {
   @Test
   void the_events_of_a_run_are_only_values() {
     neverUses(
-        "io.mq.ctl.chaos.events",
+        "io.mq.ctl.chaos.events..",
         resideInAnyPackage(
                 "io.mq.ctl.chaos.[drive|store|judge|words]..",
                 "java.[io|net|time]..",

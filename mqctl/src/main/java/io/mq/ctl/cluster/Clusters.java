@@ -33,6 +33,8 @@ public final class Clusters {
   /** The number of nodes of a new cluster by default. */
   public static final int DEFAULT_SIZE = 3;
 
+  private static final long DISCARD_MILLIS = 5_000;
+
   private final PeerPortFinder peerPorts = new PeerPortFinder(this);
   private final StateHome home;
   private final Map<String, String> environment;
@@ -298,6 +300,14 @@ public final class Clusters {
       throw ClusterException.failed(
           "%s has no cluster.json, but its processes are still running; stop them first: %s."
               .formatted(folder.path(), ProcessIdentity.killCommand(running)));
+    }
+  }
+
+  /** Stops and deletes a temporary cluster, unless its start has failed before it existed. */
+  public void discard(String name) {
+    ClusterFolder folder = home().folder(name);
+    if (folder.read().isPresent()) {
+      open(folder).down(true, DISCARD_MILLIS, Progress.NONE);
     }
   }
 }

@@ -5,6 +5,7 @@ import io.mq.ctl.chaos.drive.launch.Choices;
 import io.mq.ctl.chaos.drive.launch.Testbed;
 import io.mq.ctl.chaos.drive.run.RunResult;
 import io.mq.ctl.chaos.drive.schedule.Schedule;
+import io.mq.ctl.chaos.drive.trial.Site.Use;
 import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.chaos.drive.watch.UsualErrors;
 import io.mq.ctl.chaos.events.Cued;
@@ -76,8 +77,7 @@ public record PointList(RunResult run, List<Row> rows, boolean isComplete) {
     Schedule schedule =
         grid.plan(kills, comebackMillis, kills.isEmpty() ? millis : Pace.SETTLE_MILLIS).schedule();
     try (Testbed testbed = launcher.open(draft.with(grid.equipment(true)), log)) {
-      Testbed.Use use =
-          new Testbed.Use(true, false, 0, false, new UsualErrors(), Optional.empty(), false);
+      Use use = new Use(true, false, 0, false, new UsualErrors(), Optional.empty(), false);
       return read(testbed.run(draft.with(schedule), use, log), grid);
     }
   }

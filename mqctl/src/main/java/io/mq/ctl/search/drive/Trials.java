@@ -9,6 +9,7 @@ import io.mq.ctl.chaos.drive.run.RunResult;
 import io.mq.ctl.chaos.drive.schedule.Schedule;
 import io.mq.ctl.chaos.drive.tests.LateWork;
 import io.mq.ctl.chaos.drive.tests.TestPlan;
+import io.mq.ctl.chaos.drive.trial.Site.Use;
 import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.chaos.drive.watch.UsualErrors;
 import io.mq.ctl.chaos.events.Course;
@@ -223,8 +224,8 @@ public final class Trials {
     RunResult result;
     long lostMillis;
     boolean keepsData = script.keepsData() && keptData.get() < MAX_KEPT_DATA;
-    Testbed.Use use =
-        new Testbed.Use(
+    Use use =
+        new Use(
             script.countsPoints(),
             skipsFirstPass,
             options.backWithinMillis(),

@@ -5,6 +5,7 @@ import io.mq.ctl.chaos.drive.nemesis.Nemesis;
 import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.drive.schedule.Schedule;
 import io.mq.ctl.chaos.drive.system.Need;
+import io.mq.ctl.chaos.drive.tests.LateWork;
 import io.mq.ctl.chaos.drive.tests.TestHost;
 import io.mq.ctl.chaos.drive.tests.TestPlan;
 import io.mq.ctl.chaos.drive.tests.TestRun;
@@ -76,12 +77,12 @@ public final class CommandDriver implements Driver {
   public boolean prepare() throws InterruptedException {
     // A cluster that has served an earlier trial needs no time to start.
     boolean hasServed = run.site().isShared() && run.trial().system().isTemporary();
-    long startMillis = Math.max(PREPARE_MILLIS, run.site().startMillis());
+    long startMillis = Math.max(PREPARE_MILLIS, run.site().use().startMillis());
     return tests.prepare(
         backWithinMillis()
             .map(limit -> hasServed ? limit : Math.max(startMillis, limit))
             .orElse(PREPARE_MILLIS),
-        run.site().hasJustPassed());
+        run.site().use().hasJustPassed());
   }
 
   @Override
@@ -131,8 +132,9 @@ public final class CommandDriver implements Driver {
   public void finish(Recovery recovery) throws InterruptedException {
     if (recovery.succeeded()) {
       tests.finish(millisLeft());
-      if (run.site().lateWork().isPresent()) {
-        tests.findLateWork(run.site().lateWork().get(), millisLeft(), run.log());
+      Optional<LateWork> lateWork = run.site().use().lateWork();
+      if (lateWork.isPresent()) {
+        tests.findLateWork(lateWork.get(), millisLeft(), run.log());
       }
     }
     tests.noteGaps();

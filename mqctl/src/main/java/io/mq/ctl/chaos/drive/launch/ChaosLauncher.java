@@ -27,7 +27,6 @@ import io.mq.ctl.cluster.config.Description;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.ctl.cluster.script.Words;
-import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
@@ -51,7 +50,6 @@ import java.util.stream.Stream;
 public final class ChaosLauncher {
 
   private static final long START_MILLIS = 60_000;
-  private static final long STOP_MILLIS = 5_000;
 
   /** Numbers the temporary clusters of this process. */
   private static final AtomicInteger CLUSTERS = new AtomicInteger();
@@ -275,13 +273,7 @@ public final class ChaosLauncher {
   }
 
   private void remove(String name) {
-    Threads.finish(
-        () -> {
-          ClusterFolder folder = clusters.home().folder(name);
-          if (folder.read().isPresent()) {
-            clusters.open(folder).down(true, STOP_MILLIS, Progress.NONE);
-          }
-        });
+    Threads.finish(() -> clusters.discard(name));
   }
 
   /** Turns on those jobs of the supervisor that are needed. Each makes the nodes slower. */

@@ -7,11 +7,11 @@ import io.mq.ctl.chaos.drive.run.RunSpec;
 import io.mq.ctl.chaos.drive.schedule.Schedule;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest.Traits;
-import io.mq.ctl.chaos.drive.tests.LateWork;
 import io.mq.ctl.chaos.drive.tests.Retest;
 import io.mq.ctl.chaos.drive.tests.TestHost;
 import io.mq.ctl.chaos.drive.tests.TestPlan;
 import io.mq.ctl.chaos.drive.trial.Site;
+import io.mq.ctl.chaos.drive.trial.Site.Use;
 import io.mq.ctl.chaos.drive.trial.Subject;
 import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.chaos.drive.watch.UsualErrors;
@@ -39,22 +39,6 @@ import java.util.function.Consumer;
  * A running system on which trials run, one after the other. Closing it removes a temporary one.
  */
 public final class Testbed implements AutoCloseable {
-
-  /**
-   * How a trial uses the system. {@link Site} explains the other fields.
-   *
-   * @param countsPoints whether the points that the nodes reach become evidence
-   * @param usualErrors may be shared with equal clusters
-   * @param mayReset whether a system that has not come back gets a {@link DeadConnectionCheck}
-   */
-  public record Use(
-      boolean countsPoints,
-      boolean hasJustPassed,
-      long startMillis,
-      boolean keepsData,
-      UsualErrors usualErrors,
-      Optional<LateWork> lateWork,
-      boolean mayReset) {}
 
   private record Variables(List<String> ofTests, List<String> names) {}
 
@@ -89,7 +73,7 @@ public final class Testbed implements AutoCloseable {
    * @param log receives progress messages from several threads
    */
   public RunResult run(Trial trial, Consumer<String> log) throws IOException {
-    return run(trial, new Use(false, false, 0, false, usualErrors, Optional.empty(), true), log);
+    return run(trial, Use.plain(usualErrors), log);
   }
 
   public RunResult run(Trial trial, Use use, Consumer<String> log) throws IOException {
@@ -110,17 +94,8 @@ public final class Testbed implements AutoCloseable {
     Optional<TestHost> testHost = tests.map(TestHost.class::cast);
     testHost.ifPresent(
         host -> trial.driver().tests().ifPresent(plan -> host.requireFolder(plan.directory())));
-    Site site =
-        new Site(
-            system,
-            testHost,
-            wasUsed || !trial.system().isTemporary(),
-            use.hasJustPassed(),
-            use.startMillis(),
-            use.keepsData(),
-            use.usualErrors(),
-            use.lateWork(),
-            isUnharmed);
+    boolean isShared = wasUsed || !trial.system().isTemporary();
+    Site site = new Site(system, testHost, isShared, isUnharmed, use);
     isUnharmed &= schedule.faults().isEmpty();
     wasUsed = true;
     RunFolder folder = ChaosRun.record(trial, schedule, site, witnesses, log);

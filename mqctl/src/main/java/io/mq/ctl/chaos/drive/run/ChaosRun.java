@@ -115,7 +115,7 @@ public final class ChaosRun {
     this.replicas = monitor.replicas;
     this.exits = new ExitWatch(system, clock, evidence, run.log());
     Target target = new Target(system, driver.load(), new Random(run.seed()), monitor::changeLinks);
-    if (run.site().keepsData() && system.disks().isPresent()) {
+    if (run.site().use().keepsData() && system.disks().isPresent()) {
       KeptData data = new KeptData(run.folder());
       target.beforeStart(
           nodes -> data.copy(system.disks().orElseThrow()::folderOf, nodes, clock.nanos()));
@@ -281,13 +281,14 @@ public final class ChaosRun {
     }
     Site site = run.site();
     var logs = TimedLogs.read(folder).values();
-    site.usualErrors()
+    site.use()
+        .usualErrors()
         .record(logs, faults, site.isUnharmed(), new UserSources(Path.of("")), evidence);
   }
 
   private void breakAndRecover() {
     if (run.site().isUnharmed()) {
-      system.logs().forEach(run.site().usualErrors()::addStart);
+      system.logs().forEach(run.site().use().usualErrors()::addStart);
     }
     try {
       injectFaults();

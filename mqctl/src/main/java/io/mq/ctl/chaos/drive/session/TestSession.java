@@ -8,7 +8,6 @@ import io.mq.ctl.checker.workload.QueueWorkload;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.Clusters;
 import io.mq.ctl.cluster.config.ClusterFile;
-import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;
@@ -66,7 +65,7 @@ import java.util.function.Function;
 public final class TestSession {
 
   private static final long START_MILLIS = 120_000;
-  private static final long STOP_MILLIS = 5_000;
+
   private static final long CANCEL_SECONDS = 30;
   private static final int MAX_REQUESTS = 256;
   private static final List<Status> WORST_FIRST =
@@ -277,10 +276,7 @@ public final class TestSession {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      ClusterFolder folder = clusters.home().folder(name);
-      if (folder.read().isPresent()) {
-        clusters.open(folder).down(true, STOP_MILLIS, Progress.NONE);
-      }
+      clusters.discard(name);
     }
   }
 }

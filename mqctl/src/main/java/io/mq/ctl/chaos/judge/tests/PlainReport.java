@@ -61,8 +61,10 @@ final class PlainReport {
     }
     // A parent fails with its subtests, and says nothing itself.
     failures.values().removeIf(List::isEmpty);
+    if (failures.size() < 2) {
+      return List.of();
+    }
     return failures.entrySet().stream()
-        .filter(_ -> failures.size() > 1)
         .map(
             it ->
                 TestCase.failed(
