@@ -200,10 +200,7 @@ final class TestRunner implements AutoCloseable {
     try (Overlaps.Visit inDirectory = IN_DIRECTORY.enter();
         Overlaps.Visit here = onHost.enter()) {
       try {
-        Map<String, String> variables = new HashMap<>(host.variables(client));
-        variables.putAll(folder.variables());
-        variables.putAll(withoutCaches);
-        variables.putAll(Reports.variables(folder.path(), command.words()));
+        Map<String, String> variables = variables(client, command, folder);
         fromMillis = System.currentTimeMillis();
         process = start(command.words(), variables);
       } catch (IOException | ClusterException e) {
@@ -232,14 +229,7 @@ final class TestRunner implements AutoCloseable {
       boolean wasAlone = inDirectory.wasAlone();
       List<TestCase> cases =
           reports.read(command.words(), folder.path(), fromMillis, wasAlone, output);
-      if (code.getAsInt() != 0) {
-        IN_DIRECTORY.noteFailure();
-      } else if (cases.isEmpty()
-          && !wasAlone
-          && judge.hasFailedCase(
-              command.name(), reports.inDirectory(command.words(), fromMillis))) {
-        hasSeenStrayFailure = true;
-      }
+      noteEnd(command, code.getAsInt(), cases.isEmpty() && !wasAlone, fromMillis);
       CommandRun ended =
           new CommandRun(
               code.getAsInt(),
@@ -252,12 +242,31 @@ final class TestRunner implements AutoCloseable {
       boolean isCut = process.output().isCut() && TapReport.lacksFirstResult(output);
       TestResult result = judge.judge(command.name(), phase, ended, isCut, wasAlone);
       if (result.detail() == Detail.Plain.REPORT_CUT) {
-        judge.list(
-            phase == Phase.BEFORE ? Sign.BEFORE_FAULTS : Sign.CUT_OFF,
-            TestText.of(result.detail()));
+        Sign sign = phase == Phase.BEFORE ? Sign.BEFORE_FAULTS : Sign.CUT_OFF;
+        judge.list(sign, TestText.of(result.detail()));
       }
       return result;
     }
+  }
+
+  /**
+   * Commands that run side by side cannot claim a report, so a failure in one needs an exit code.
+   */
+  private void noteEnd(Command command, int code, boolean mayHaveSharedReport, long fromMillis) {
+    if (code != 0) {
+      IN_DIRECTORY.noteFailure();
+    } else if (mayHaveSharedReport
+        && judge.hasFailedCase(command.name(), reports.inDirectory(command.words(), fromMillis))) {
+      hasSeenStrayFailure = true;
+    }
+  }
+
+  private Map<String, String> variables(String client, Command command, AssertionFolder folder) {
+    Map<String, String> variables = new HashMap<>(host.variables(client));
+    variables.putAll(folder.variables());
+    variables.putAll(withoutCaches);
+    variables.putAll(Reports.variables(folder.path(), command.words()));
+    return variables;
   }
 
   /** A test that has stopped asking does not wait for the system, so its end says nothing of it. */
