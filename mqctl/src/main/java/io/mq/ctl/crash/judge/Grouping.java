@@ -318,7 +318,7 @@ public final class Grouping {
             .thenComparing(it -> it.found().needsSpaceBack())
             .thenComparing(it -> it.found().event())
             // The run with the fewest failed calls is the simplest example.
-            .thenComparing(it -> it.found().failedCalls()));
+            .thenComparingLong(it -> it.found().failedCalls()));
     Map<String, Found> byKey = new LinkedHashMap<>();
     Map<Found, Set<String>> kinds = new HashMap<>();
     for (Candidate each : candidates) {
