@@ -69,7 +69,7 @@ class ServerCalibrationIT {
   @Tag("share-4")
   @CsvSource({
     // A stale read may fit a concurrent write, so that only a later compare-and-set contradicts it.
-    "forking,lin-kv,STALE_READ|NOT_LINEARIZABLE",
+    "forking,lin-kv,STALE_READ|LOST_WRITE|NOT_LINEARIZABLE",
     "env-i,broadcast,LOST",
     "daemon,g-counter,WRONG_SUM",
     "eager,pn-counter,WRONG_SUM",

@@ -253,7 +253,12 @@ class AlsoSeenTest {
           RaftRule rule = hasFault ? RaftRule.RISING_TERMS : RaftRule.ELECTION_SAFETY;
           RaftCoverage checked =
               new RaftCoverage(
-                  List.of(rule), List.of(RaftCoverage.Field.TERM), false, true, List.of());
+                  List.of(rule),
+                  List.of(RaftCoverage.Field.TERM),
+                  false,
+                  true,
+                  List.of(),
+                  Optional.empty());
           Optional<Observed.Forgotten> lapse =
               hasFault
                   ? Optional.of(new Observed.Forgotten("n2 came back with no vote.", "trial", 1))

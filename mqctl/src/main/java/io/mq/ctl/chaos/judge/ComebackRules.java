@@ -1,10 +1,10 @@
 package io.mq.ctl.chaos.judge;
 
-import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.events.ClockEvents.MovedClock;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.FaultOutcome;
 import io.mq.ctl.chaos.events.MissingNode;
+import io.mq.ctl.chaos.events.Recovery;
 import io.mq.shared.history.Operation;
 import java.util.List;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package io.mq.ctl.chaos.judge;
 
-import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.Evidence;
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.FaultOutcome;
 import io.mq.ctl.chaos.events.LogEvents.UnmatchedLines;
+import io.mq.ctl.chaos.events.Recovery;
 import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.shared.check.Verdict;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.mq.ctl.chaos.judge;
 
-import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.events.Breach;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Evidence;
@@ -8,6 +7,7 @@ import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.FaultOutcome;
 import io.mq.ctl.chaos.events.FaultSpan;
 import io.mq.ctl.chaos.events.MissingNode;
+import io.mq.ctl.chaos.events.Recovery;
 import io.mq.ctl.chaos.events.SentMessage;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;

@@ -1,10 +1,10 @@
 package io.mq.ctl.chaos.judge;
 
-import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.events.Breach;
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.LogEvents.BugLine;
 import io.mq.ctl.chaos.events.MissingNode;
+import io.mq.ctl.chaos.events.Recovery;
 import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.judge.Story.Event;
 import io.mq.ctl.checker.workload.Availability;

@@ -5,6 +5,7 @@ import io.mq.shared.check.raft.RaftState;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -14,17 +15,20 @@ import java.util.stream.Stream;
  * @param hasLostData whether a fault that can take synced data away has ended most checks early
  * @param wantsStored whether the user could make restarts count by sending {@code stored}
  * @param notes a sentence about each field that was of no use
+ * @param suspected a rule that only unconfirmed answers have contradicted
  */
 public record RaftCoverage(
     List<RaftRule> checked,
     List<Field> fields,
     boolean hasLostData,
     boolean wantsStored,
-    List<String> notes) {
+    List<String> notes,
+    Optional<RaftRule> suspected) {
 
   /** Of nodes that do not send the object {@code raft}. */
   static final RaftCoverage TERMS_ONLY =
-      new RaftCoverage(List.of(RaftRule.ELECTION_SAFETY), List.of(), false, false, List.of());
+      new RaftCoverage(
+          List.of(RaftRule.ELECTION_SAFETY), List.of(), false, false, List.of(), Optional.empty());
 
   private static final int MAX_NOTES = 7;
 
@@ -68,7 +72,8 @@ public record RaftCoverage(
         Stream.concat(fields.stream(), later.fields.stream()).distinct().sorted().toList(),
         hasLostData || later.hasLostData,
         wantsStored || later.wantsStored,
-        byField.values().stream().limit(MAX_NOTES).toList());
+        byField.values().stream().limit(MAX_NOTES).toList(),
+        suspected.or(later::suspected));
   }
 
   /** Returns the fields that a rule needs, and that no node has sent. */

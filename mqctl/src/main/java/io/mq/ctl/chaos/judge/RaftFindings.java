@@ -115,6 +115,7 @@ public final class RaftFindings implements Consumer<RaftEvent> {
             List.copyOf(fields),
             hasLostData,
             wantsStored,
-            List.copyOf(notes.values())));
+            List.copyOf(notes.values()),
+            suspicions().stream().map(Contradiction::rule).findFirst()));
   }
 }

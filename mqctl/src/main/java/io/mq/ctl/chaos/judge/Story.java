@@ -1,9 +1,9 @@
 package io.mq.ctl.chaos.judge;
 
-import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.FaultSpan;
+import io.mq.ctl.chaos.events.Recovery;
 import io.mq.ctl.chaos.events.SentMessage;
 import io.mq.ctl.os.disk.PowerLoss;
 import io.mq.shared.check.Sentence;

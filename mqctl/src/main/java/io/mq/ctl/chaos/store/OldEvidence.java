@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.store;
 
-import io.mq.ctl.chaos.drive.system.Obstacle;
 import io.mq.ctl.chaos.events.Evidence;
+import io.mq.ctl.chaos.events.obstacle.Obstacle;
 import io.mq.ctl.support.ErrorCause;
 import io.mq.ctl.support.Frame;
 import io.mq.shared.check.Sentence;

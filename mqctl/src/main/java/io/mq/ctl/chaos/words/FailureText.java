@@ -1,6 +1,6 @@
 package io.mq.ctl.chaos.words;
 
-import io.mq.ctl.chaos.drive.nemesis.Recovery;
+import io.mq.ctl.chaos.events.Recovery;
 import io.mq.ctl.chaos.judge.Facts;
 import io.mq.ctl.chaos.judge.Failure;
 import io.mq.ctl.chaos.judge.Symptom;

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** The words for the rules of Raft, and for the states that nodes report. */
 public final class RaftText {
@@ -60,15 +59,13 @@ public final class RaftText {
         ? Optional.of(
             Sentence.of(
                 "a node sends a term that is no whole number, so its terms were not checked"))
-        : observation(facts);
+        : observation(facts)
+            .or(() -> facts.raft().suspicions().stream().findFirst().map(RaftText::suspicion));
   }
 
-  /** Returns the first contradiction that is no proof, without a full stop. */
+  /** Returns the first thing that a node has forgotten in a restart, without a full stop. */
   public static Optional<Sentence> observation(Facts facts) {
-    return Stream.concat(
-            facts.raft().forgotten().stream().map(RaftText::forgetting),
-            facts.raft().suspicions().stream().map(RaftText::suspicion))
-        .findFirst();
+    return facts.raft().forgotten().stream().findFirst().map(RaftText::forgetting);
   }
 
   private static Sentence forgetting(Contradiction lapse) {
@@ -237,6 +234,9 @@ public final class RaftText {
     if (of.hasLostData()) {
       sentences.add("After a node may have lost its data, a run checked only that terms rise.");
     }
+    of.suspected()
+        .map(it -> "An answer seemed to break " + name(it) + ", but no further one confirmed that.")
+        .ifPresent(sentences::add);
     sentences.addAll(of.notes());
     return sentences;
   }

@@ -1,8 +1,8 @@
 package io.mq.ctl.chaos.words;
 
-import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.FaultOutcome;
+import io.mq.ctl.chaos.events.Recovery;
 import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.judge.DiskFindings;
 import io.mq.ctl.chaos.judge.Facts;

@@ -1,7 +1,7 @@
 package io.mq.ctl.search.drive;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.mq.ctl.chaos.drive.nemesis.Recovery;
+import io.mq.ctl.chaos.drive.nemesis.Healing;
 import io.mq.ctl.chaos.drive.nemesis.StarvationMeter;
 import io.mq.ctl.search.order.Lanes;
 import java.io.IOException;
@@ -42,7 +42,7 @@ public final class Machine implements AutoCloseable {
   /** Returns how the machine has done since the last look, with so many clusters up. */
   public Lanes.Machine look(int clusters) {
     long lost = meter.lostMillis();
-    boolean isStarved = Recovery.isStarved(lost - lostMillis, millisSinceLook());
+    boolean isStarved = Healing.isStarved(lost - lostMillis, millisSinceLook());
     lostMillis = lost;
     lookedNanos = System.nanoTime();
     long free = freeBytes();

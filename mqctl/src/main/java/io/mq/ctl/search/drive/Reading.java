@@ -1,6 +1,6 @@
 package io.mq.ctl.search.drive;
 
-import io.mq.ctl.chaos.drive.nemesis.Recovery;
+import io.mq.ctl.chaos.drive.nemesis.Healing;
 import io.mq.ctl.chaos.drive.run.RunResult;
 import io.mq.ctl.chaos.drive.run.RunSpec;
 import io.mq.ctl.chaos.events.Course;
@@ -13,6 +13,7 @@ import io.mq.ctl.chaos.events.Evidence;
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.FaultOutcome;
 import io.mq.ctl.chaos.events.FaultSpan;
+import io.mq.ctl.chaos.events.Recovery;
 import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.chaos.judge.Doubt;
@@ -136,7 +137,7 @@ public final class Reading {
     return new Result(
         outcome,
         isWell(),
-        Recovery.isStarved(lostMillis, millis(endNanos)),
+        Healing.isStarved(lostMillis, millis(endNanos)),
         millis(endNanos),
         faults,
         new Result.Tests(

@@ -4,9 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.drive.run.RunResult;
-import io.mq.ctl.chaos.drive.system.Obstacle;
 import io.mq.ctl.chaos.events.Breach;
 import io.mq.ctl.chaos.events.Breach.Kind;
 import io.mq.ctl.chaos.events.ClockEvents;
@@ -17,6 +15,8 @@ import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.FaultOutcome;
 import io.mq.ctl.chaos.events.Observation;
 import io.mq.ctl.chaos.events.RaftEvent;
+import io.mq.ctl.chaos.events.Recovery;
+import io.mq.ctl.chaos.events.obstacle.Obstacle;
 import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.chaos.words.HistoryText;

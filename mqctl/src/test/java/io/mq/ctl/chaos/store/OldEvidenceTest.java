@@ -2,13 +2,13 @@ package io.mq.ctl.chaos.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.mq.ctl.chaos.drive.nemesis.Recovery;
-import io.mq.ctl.chaos.drive.system.Obstacle;
 import io.mq.ctl.chaos.events.Breach;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.Evidence;
 import io.mq.ctl.chaos.events.Exit;
+import io.mq.ctl.chaos.events.Recovery;
+import io.mq.ctl.chaos.events.obstacle.Obstacle;
 import io.mq.shared.check.Sentence;
 import io.mq.shared.json.Json;
 import java.io.IOException;

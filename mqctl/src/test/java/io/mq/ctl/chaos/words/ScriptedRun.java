@@ -1,8 +1,6 @@
 package io.mq.ctl.chaos.words;
 
-import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.drive.run.RunResult;
-import io.mq.ctl.chaos.drive.system.Obstacle;
 import io.mq.ctl.chaos.drive.watch.LogTimes;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Cued;
@@ -10,6 +8,8 @@ import io.mq.ctl.chaos.events.FaultOutcome;
 import io.mq.ctl.chaos.events.MissingNode;
 import io.mq.ctl.chaos.events.Observation;
 import io.mq.ctl.chaos.events.RaftEvent;
+import io.mq.ctl.chaos.events.Recovery;
+import io.mq.ctl.chaos.events.obstacle.Obstacle;
 import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.chaos.store.RunFolder;

@@ -1,6 +1,5 @@
 package io.mq.ctl.search.shops;
 
-import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.drive.run.RunResult;
 import io.mq.ctl.chaos.drive.tests.JudgedRuns;
 import io.mq.ctl.chaos.drive.tests.LateWork;
@@ -8,6 +7,7 @@ import io.mq.ctl.chaos.drive.tests.Recovered;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.FaultOutcome;
+import io.mq.ctl.chaos.events.Recovery;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.judge.tests.Baseline;
 import io.mq.ctl.chaos.store.EvidenceLog;

@@ -2,7 +2,6 @@ package io.mq.ctl.chaos.drive.driver;
 
 import io.mq.ctl.chaos.drive.load.WorkloadPlan;
 import io.mq.ctl.chaos.drive.nemesis.Nemesis;
-import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.drive.schedule.Schedule;
 import io.mq.ctl.chaos.drive.system.Need;
 import io.mq.ctl.chaos.drive.tests.LateWork;
@@ -11,6 +10,7 @@ import io.mq.ctl.chaos.drive.tests.TestPlan;
 import io.mq.ctl.chaos.drive.tests.TestRun;
 import io.mq.ctl.chaos.drive.trial.Driver;
 import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.Recovery;
 import io.mq.ctl.chaos.events.tests.Outage;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;

@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.drive.nemesis;
 
 import io.mq.ctl.chaos.drive.load.Service;
-import io.mq.ctl.chaos.drive.system.Obstacle;
+import io.mq.ctl.chaos.events.obstacle.Obstacle;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.shared.id.NodeId;

@@ -4,13 +4,12 @@ import io.mq.ctl.chaos.drive.load.Load;
 import io.mq.ctl.chaos.drive.load.RunClock;
 import io.mq.ctl.chaos.drive.load.Service;
 import io.mq.ctl.chaos.drive.load.WorkloadPlan;
+import io.mq.ctl.chaos.drive.nemesis.Healing;
 import io.mq.ctl.chaos.drive.nemesis.Nemesis;
-import io.mq.ctl.chaos.drive.nemesis.Recovery;
 import io.mq.ctl.chaos.drive.nemesis.Replicas;
 import io.mq.ctl.chaos.drive.schedule.Schedule;
 import io.mq.ctl.chaos.drive.schedule.ScheduleFile;
 import io.mq.ctl.chaos.drive.system.Need;
-import io.mq.ctl.chaos.drive.system.Obstacle;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
 import io.mq.ctl.chaos.drive.trial.Driver;
 import io.mq.ctl.chaos.drive.trial.Site;
@@ -24,6 +23,8 @@ import io.mq.ctl.chaos.drive.watch.UsualErrors;
 import io.mq.ctl.chaos.drive.watch.Witness;
 import io.mq.ctl.chaos.drive.watch.Witnesses;
 import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.Recovery;
+import io.mq.ctl.chaos.events.obstacle.Obstacle;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.StormFault;
@@ -297,7 +298,7 @@ public final class ChaosRun {
       Threads.finish(
           () -> {
             nemesis.clearAll();
-            Recovery.heal(system, exits);
+            Healing.heal(system, exits);
           });
     }
     long healedNanos = clock.nanos();
@@ -306,7 +307,7 @@ public final class ChaosRun {
     }
     // One failed start does not show that data can never be read again.
     int nodes = system.targets().size();
-    if (!isDecided() && refusingNodes() == nodes && Recovery.startAgain(system)) {
+    if (!isDecided() && refusingNodes() == nodes && Healing.startAgain(system)) {
       exits.forget();
       evidence.add(new Course.Retry(clock.nanos(), nodes));
       recover(healedNanos);
@@ -329,7 +330,7 @@ public final class ChaosRun {
     }
     try {
       Recovery recovery =
-          Recovery.await(
+          Healing.await(
               system,
               driver.probe(),
               Optional::empty,
@@ -382,7 +383,7 @@ public final class ChaosRun {
     try (ExitWatch.Polling _ = exits.inBackground(bugs::hasMatch, driver::giveUp)) {
       IntPredicate probe = driver.probe();
       Recovery recovery =
-          Recovery.await(
+          Healing.await(
               system,
               node -> hasProof.getAsBoolean() || probe.test(node),
               this::straggler,

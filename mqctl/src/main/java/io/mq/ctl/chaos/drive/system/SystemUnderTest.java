@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.drive.system;
 
 import io.mq.ctl.chaos.drive.load.Connector;
+import io.mq.ctl.chaos.events.obstacle.Obstacle;
 import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.cluster.fault.Disks;
 import io.mq.ctl.cluster.fault.FaultPlan;

@@ -3,7 +3,7 @@ package io.mq.ctl.chaos.drive.nemesis;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.mq.ctl.chaos.drive.load.Service;
-import io.mq.ctl.chaos.drive.system.Obstacle;
+import io.mq.ctl.chaos.events.obstacle.Obstacle;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;

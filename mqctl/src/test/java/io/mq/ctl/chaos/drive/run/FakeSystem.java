@@ -2,9 +2,9 @@ package io.mq.ctl.chaos.drive.run;
 
 import io.mq.ctl.chaos.drive.load.RunClock;
 import io.mq.ctl.chaos.drive.system.Need;
-import io.mq.ctl.chaos.drive.system.Obstacle;
 import io.mq.ctl.chaos.drive.system.Offers;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
+import io.mq.ctl.chaos.events.obstacle.Obstacle;
 import io.mq.ctl.checker.workload.Reply;
 import io.mq.ctl.checker.workload.Request;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;

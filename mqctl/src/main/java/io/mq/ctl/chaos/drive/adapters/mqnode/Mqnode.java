@@ -2,11 +2,11 @@ package io.mq.ctl.chaos.drive.adapters.mqnode;
 
 import io.mq.ctl.chaos.drive.system.Members;
 import io.mq.ctl.chaos.drive.system.Need;
-import io.mq.ctl.chaos.drive.system.Obstacle;
 import io.mq.ctl.chaos.drive.system.Offers;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest.Admin;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest.Selectable;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.events.obstacle.Obstacle;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;

@@ -2,7 +2,7 @@ package io.mq.ctl.chaos.drive.adapters.program;
 
 import io.mq.ctl.chaos.drive.load.Connector.Client;
 import io.mq.ctl.chaos.drive.system.Members;
-import io.mq.ctl.chaos.drive.system.Obstacle;
+import io.mq.ctl.chaos.events.obstacle.Obstacle;
 import io.mq.ctl.checker.workload.Reply;
 import io.mq.ctl.checker.workload.Request;
 import io.mq.ctl.cluster.Cluster;

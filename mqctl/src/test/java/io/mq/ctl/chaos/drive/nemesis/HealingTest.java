@@ -9,6 +9,7 @@ import io.mq.ctl.chaos.drive.load.RunClock;
 import io.mq.ctl.chaos.drive.load.WorkloadPlan;
 import io.mq.ctl.chaos.drive.run.FakeSystem;
 import io.mq.ctl.chaos.drive.run.FakeSystem.Bug;
+import io.mq.ctl.chaos.events.Recovery;
 import io.mq.ctl.checker.workload.Generator;
 import io.mq.ctl.checker.workload.QueueWorkload;
 import io.mq.shared.history.HistoryRecorder;
@@ -19,7 +20,7 @@ import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 /** Waits for a system that has stopped serving, on machines that are more or less busy. */
-class RecoveryTest {
+class HealingTest {
 
   private static Recovery await(long timeoutMillis, LongSupplier lostMillis) throws Exception {
     return await(new FakeSystem(true, Bug.STOPS_SERVING), timeoutMillis, lostMillis);
@@ -32,7 +33,7 @@ class RecoveryTest {
     try (Load load =
         new Load(WorkloadPlan.DEFAULT, system, workload, 1, RunClock.startNow(), recorder)) {
       assertTrue(workload.prepare(load.client("setup", true, 0)));
-      return Recovery.await(
+      return Healing.await(
           system,
           i -> workload.isServed(load.client("r" + i, true, i)),
           Optional::empty,

@@ -1,4 +1,4 @@
-package io.mq.ctl.chaos.drive.system;
+package io.mq.ctl.chaos.events.obstacle;
 
 import io.mq.shared.check.Sentence;
 import java.util.Optional;

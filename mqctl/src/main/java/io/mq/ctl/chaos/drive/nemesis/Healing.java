@@ -1,9 +1,9 @@
 package io.mq.ctl.chaos.drive.nemesis;
 
-import io.mq.ctl.chaos.drive.system.Obstacle;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
 import io.mq.ctl.chaos.drive.watch.ExitWatch;
-import io.mq.ctl.chaos.events.Observation;
+import io.mq.ctl.chaos.events.Recovery;
+import io.mq.ctl.chaos.events.obstacle.Obstacle;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.support.ClusterException;
@@ -18,21 +18,8 @@ import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/**
- * Whether a system recovered after all faults were cleared: it acknowledges changes and returns
- * data, all nodes are up, and the system says that it has settled.
- *
- * @param millis how long it took, or how long it was awaited
- * @param isServing whether an operation was acknowledged at all
- * @param obstacle why the system has not recovered; empty if it has
- * @param isExcused whether the system may not be to blame: mqctl itself ran too little, or could
- *     not bring a member back
- */
-public record Recovery(
-    long millis, boolean isServing, Optional<Obstacle> obstacle, boolean isExcused) {
-
-  /** The evidence that all faults were cleared at that time, and of what followed. */
-  public record Healed(long time, Recovery recovery) implements Observation {}
+/** Clears all faults, and waits for the {@link Recovery} of a system. */
+public final class Healing {
 
   private static final long POLL_MILLIS = 10;
   private static final long SETTLE_MILLIS = 15_000;
@@ -43,26 +30,7 @@ public record Recovery(
   /** Time in which mqctl did not run extends the timeout, up to so many times its length. */
   private static final int MAX_TIMEOUTS = 3;
 
-  /** Returns the obstacle in plain text; empty if there is none. */
-  public String problem() {
-    return obstacle.map(it -> it.sentence().toString()).orElse("");
-  }
-
-  /** Returns true if the system acknowledged nothing, although mqctl kept asking. */
-  public boolean hasStalled() {
-    return !isServing && !isExcused;
-  }
-
-  public boolean succeeded() {
-    return obstacle.isEmpty();
-  }
-
-  /** Returns a text such as {@code recovered in 40 ms after all faults were cleared}. */
-  public String describe() {
-    return succeeded()
-        ? "recovered in " + millis + " ms after all faults were cleared"
-        : "did not recover within " + millis + " ms after all faults were cleared: " + problem();
-  }
+  private Healing() {}
 
   /**
    * Clears all faults, resumes and starts all nodes and begins to settle. Ignores failures, which
