@@ -168,6 +168,17 @@ class ImportRulesTest {
   }
 
   @Test
+  void the_judge_of_a_run_is_pure_and_knows_neither_its_folder_nor_its_words() {
+    neverUses(
+        "io.mq.ctl.chaos.judge",
+        resideInAnyPackage(
+                "io.mq.ctl.chaos.[drive|store|words]..", "java.[io|net|time]..", "java.nio.file..")
+            .or(belongToAnyOf(Thread.class, System.class, Process.class)));
+    neverUses("io.mq.ctl.chaos.store", resideInAPackage("io.mq.ctl.chaos.[drive|judge|words].."));
+    neverUses("io.mq.ctl.chaos.words", resideInAPackage("io.mq.ctl.chaos.drive.."));
+  }
+
+  @Test
   void the_events_of_a_run_are_only_values() {
     neverUses(
         "io.mq.ctl.chaos.events..",

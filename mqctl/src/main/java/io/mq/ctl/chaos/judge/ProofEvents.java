@@ -120,7 +120,11 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
     List<String> lines = new ArrayList<>(ErrorCause.aroundTest(TestEnd.output(test), TEST_LINES));
     // The message of a case may be in its report only.
     TestSymptom.quote(test, facts)
-        .filter(quote -> lines.stream().noneMatch(it -> Excerpt.of(it.strip()).contains(quote)))
+        .filter(
+            quote ->
+                lines.stream()
+                    .noneMatch(
+                        it -> Excerpt.of(it.strip()).contains(ErrorCause.withoutContext(quote))))
         .ifPresent(lines::add);
     return lines;
   }
