@@ -123,8 +123,6 @@ public record DiskFindings(
     return Optional.of(new MissingSyncs(nodes, losses, largest));
   }
 
-  /** Returns what each victim of a fault has lost by it. */
-
   /**
    * Returns true if all nodes refuse to start, although their files suffered nothing worse than
    * power losses that were simulated completely.
