@@ -32,8 +32,7 @@ class ReleasesIT {
   @MethodSource(RELEASES)
   void a_stopped_cluster_comes_up_with_its_messages_leases_and_sessions(String release)
       throws Exception {
-    // The backups of these releases do not say that their clusters had no users.
-    try (Tool mqctl = new Tool(Map.of("MQ_OPEN", "true"))) {
+    try (Tool mqctl = new Tool()) {
       Fixture fixture = Fixture.unpack(release, mqctl);
 
       mqctl.run("cluster up").done();
@@ -41,8 +40,9 @@ class ReleasesIT {
       fixture.replay("cluster.jsonl", "default");
       assertFalse(Files.exists(fixture.data("n1").resolve(DataLayout.OLD_FILES)));
       if (Files.exists(fixture.folder().resolve("backup"))) {
+        // The backups of these releases do not say that their clusters had no users.
         mqctl
-            .run("cluster up -n 1 --name restored --from " + fixture.folder().resolve("backup"))
+            .shell(fixture.folder(), "MQ_OPEN=true mqctl cluster up restored -n 1 --from backup")
             .done();
         fixture.replay("backup.jsonl", "restored");
       }

@@ -255,7 +255,8 @@ class SandboxIT {
     mqctl.run("put orders first").done();
     assertEquals("first", mqctl.run("get orders").done());
 
-    String run = "chaos run --faults isolate --interval 1s --duration 4s --runs " + folder;
+    String run =
+        "chaos run --cluster naive --faults isolate --interval 1s --duration 4s --runs " + folder;
     // Whether a run this short meets the program's bugs is up to chance.
     String said = mqctl.run(run).toString();
     assertTrue(Pattern.compile("held back [1-9]\\d* of \\d+ packets").matcher(said).find(), said);
