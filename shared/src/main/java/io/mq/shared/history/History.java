@@ -55,9 +55,22 @@ public record History(
   /** Returns the first event of each fault that was active during the operation. */
   public List<FaultEvent> faultsDuring(Operation operation) {
     return faults.stream()
-        .filter(fault -> isBeginning(fault) && fault.index() < operation.returnIndex())
+        .filter(fault -> isBeginning(fault) && precedesEnd(fault, operation))
         .filter(fault -> endOf(fault) > operation.callIndex())
         .toList();
+  }
+
+  /** Returns true if a fault had begun when the operation ended. */
+  public boolean hasFaultBeforeEnd(Operation operation) {
+    return !faults.isEmpty() && precedesEnd(faults.getFirst(), operation);
+  }
+
+  /**
+   * A fault gets its index only once it has been injected, but the time at which that began. So an
+   * operation that it has broken may have a lower index.
+   */
+  private static boolean precedesEnd(FaultEvent fault, Operation operation) {
+    return fault.index() < operation.returnIndex() || fault.timeNanos() < operation.endNanos();
   }
 
   /** Counts the operations that succeeded while a fault was active. */

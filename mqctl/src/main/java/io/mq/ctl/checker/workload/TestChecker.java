@@ -126,8 +126,7 @@ final class TestChecker {
       case FAILED, LOST -> violation(test, "");
       case UNSTARTABLE -> doubt(test, "");
       case UNREACHABLE, REJECTED, HUNG -> {
-        if (history.faults().isEmpty()
-            || history.faults().getFirst().index() > test.returnIndex()) {
+        if (!history.hasFaultBeforeEnd(test)) {
           doubt(test, " without any fault");
         } else if (availability.isEmpty() && doubts.isEmpty()) {
           doubt(

@@ -106,6 +106,17 @@ class TestCheckerTest {
   }
 
   @Test
+  void a_kill_excuses_a_test_that_ends_before_the_kill_is_recorded() {
+    Run run = new Run(Map.of("availability", "0")).test("t", BEFORE, PASSED);
+    long began = run.now++;
+    run.test("t", DURING, UNREACHABLE);
+    long kill = run.recorder.beginFault(began, "kill", "killed", "n1");
+    run.test("t", DURING, PASSED).recorder.endFault(run.now++, kill, "kill", "ended", "n1");
+
+    assertEquals("OK", run.test("t", AFTER, PASSED).verdict());
+  }
+
+  @Test
   void a_last_command_that_hangs_may_only_need_more_time() {
     assertEquals("UNDECIDED", new Run(Map.of()).kill(PASSED).test("other", AFTER, HUNG).verdict());
   }
