@@ -102,12 +102,9 @@ final class Answers {
     if (left <= 0) {
       return Optional.empty();
     }
-    try {
-      return Optional.of(
-          checker.check(question, Duration.ofNanos(Math.min(left, limit.toNanos()))));
-    } catch (Checker.Timeout e) {
-      return left < limit.toNanos() ? Optional.empty() : Optional.of(hangs(limit));
-    }
+    return left < limit.toNanos()
+        ? checker.check(question, Duration.ofNanos(left))
+        : Optional.of(checker.check(question, limit).orElse(hangs(limit)));
   }
 
   static Outcome hangs(Duration limit) {

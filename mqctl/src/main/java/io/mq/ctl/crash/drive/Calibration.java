@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /** Tries the user's process on what the command leaves without a crash, and derives the rule. */
 final class Calibration {
@@ -78,12 +79,10 @@ final class Calibration {
   private Outcome run(Question question) throws IOException, InterruptedException {
     Duration limit = plan.checkTimeout().orElse(Collections.max(List.of(plan.time(), MIN_HANG)));
     long began = System.nanoTime();
-    try {
-      Outcome outcome = checker.check(question, limit);
+    Optional<Outcome> outcome = checker.check(question, limit);
+    if (outcome.isPresent()) {
       longest = Collections.max(List.of(longest, Duration.ofNanos(System.nanoTime() - began)));
-      return outcome;
-    } catch (Checker.Timeout e) {
-      return Answers.hangs(limit);
     }
+    return outcome.orElse(Answers.hangs(limit));
   }
 }

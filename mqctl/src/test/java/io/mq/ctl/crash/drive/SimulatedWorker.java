@@ -114,7 +114,7 @@ final class SimulatedWorker implements Worker, Checker {
   }
 
   @Override
-  public Outcome check(Question question, Duration limit) {
+  public Optional<Outcome> check(Question question, Duration limit) {
     SimulatedKernel folder = new SimulatedKernel(question.folder(), new Intervention.None());
     int journal = folder.find(script.reader.orElseThrow().journal());
     String saved = journal == Folder.NONE ? "" : folder.text(journal);
@@ -122,7 +122,8 @@ final class SimulatedWorker implements Worker, Checker {
         saved.endsWith("END") && !saved.contains("\0")
             ? saved.substring(0, saved.length() - "END".length())
             : folder.text(folder.find(script.reader.orElseThrow().file()));
-    return new Outcome(true, "", Outcome.digest(text.getBytes(ISO_8859_1)), text.length());
+    return Optional.of(
+        new Outcome(true, "", Outcome.digest(text.getBytes(ISO_8859_1)), text.length()));
   }
 
   @Override

@@ -32,8 +32,8 @@ final class FreshChecker implements Checker {
   }
 
   @Override
-  public Outcome check(Question question, Duration limit)
-      throws IOException, InterruptedException, Timeout {
+  public Optional<Outcome> check(Question question, Duration limit)
+      throws IOException, InterruptedException {
     start.prepare();
     scene.show(question.folder());
     File output = newFile("check.out");
@@ -47,22 +47,22 @@ final class FreshChecker implements Checker {
       Job.End end =
           job.await(
               output,
-              Optional.of(errors).filter(_ -> !criterion.isCheck()),
+              criterion.isCheck() ? Optional.empty() : Optional.of(errors),
               System.nanoTime() + limit.toNanos());
       if (end == Job.End.TIMED_OUT) {
-        throw new Timeout();
+        return Optional.empty();
       } else if (end == Job.End.FLOODED) {
-        return Outcome.failed(who + Job.FLOOD);
+        return Optional.of(Outcome.failed(who + Job.FLOOD));
       }
       code = job.process().exitValue();
     }
     if (!criterion.isCheck()) {
-      return reading(code, output, errors);
+      return Optional.of(reading(code, output, errors));
     } else if (code == 0) {
-      return Outcome.PASSED;
+      return Optional.of(Outcome.PASSED);
     }
     String reason = Job.cause(output).replaceFirst("^= ", "");
-    return Outcome.failed(reason.isEmpty() ? who + Job.exit(code, "") : reason);
+    return Optional.of(Outcome.failed(reason.isEmpty() ? who + Job.exit(code, "") : reason));
   }
 
   private static Outcome reading(int code, File output, File errors) throws IOException {

@@ -11,6 +11,7 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -111,8 +112,8 @@ final class StayingChecker implements Checker {
   }
 
   @Override
-  public Outcome check(Question question, Duration limit)
-      throws IOException, InterruptedException, Timeout {
+  public Optional<Outcome> check(Question question, Duration limit)
+      throws IOException, InterruptedException {
     if (session == null) {
       start.prepare();
     }
@@ -128,22 +129,22 @@ final class StayingChecker implements Checker {
     Reply reply = asked.ask(folder + " " + saidFile, limit);
     if (reply != null && reply.kind() == Kind.ANSWER) {
       asked.answers++;
-      return reply.text().equals("ok")
-          ? Outcome.PASSED
-          : Outcome.failed(rejected(reply.text(), folder));
+      return Optional.of(
+          reply.text().equals("ok")
+              ? Outcome.PASSED
+              : Outcome.failed(rejected(reply.text(), folder)));
     }
     close();
     if (reply == null) {
-      throw new Timeout();
+      return Optional.empty();
     } else if (reply.kind() == Kind.FLOODED) {
-      return Outcome.failed("the check " + Job.FLOOD);
+      return Optional.of(Outcome.failed("the check " + Job.FLOOD));
     }
+    String words = asked.lastLine.isEmpty() ? "" : ": " + asked.lastLine;
     // An earlier state may have caused the end, so only a new process is blamed for it.
     return asked.answers > 0
         ? check(question, limit)
-        : Outcome.failed(
-            "the check ended without an answer"
-                + (asked.lastLine.isEmpty() ? "" : ": " + asked.lastLine));
+        : Optional.of(Outcome.failed("the check ended without an answer" + words));
   }
 
   /** A check that fails often leaves files open and locked, so the next state gets new ones. */
