@@ -250,7 +250,9 @@ final class Examination {
     Rule.Probe probe =
         it -> answers.run(worker.checker(), it, Math.min(deadline, System.nanoTime() + patience));
     Experiments runs = new Reruns(plan, worker, first, deadline);
-    boolean hasWorked = new FailedCommand(plan, recording, rule(), probe, runs).hasDoneItsWork();
+    boolean hasWorked =
+        new FailedCommand(plan, clean, recording.reads().keySet(), rule(), probe, runs)
+            .hasDoneItsWork();
     Optional<String> accepted = hasWorked ? Optional.empty() : acceptance.noteExit(first.ending());
     if (hasWorked || accepted.isPresent()) {
       warnings.add(new Warning.CommandFailed(first.ending(), accepted));

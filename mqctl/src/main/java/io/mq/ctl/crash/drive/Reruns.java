@@ -12,19 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Carries out the experiments of the judge on one worker. */
-final class Reruns implements Experiments {
-
-  private final CrashPlan plan;
-  private final Worker worker;
-  private final Examination.FirstRun first;
-  private final long deadline;
-
-  Reruns(CrashPlan plan, Worker worker, Examination.FirstRun first, long deadline) {
-    this.first = first;
-    this.plan = plan;
-    this.worker = worker;
-    this.deadline = deadline;
-  }
+record Reruns(CrashPlan plan, Worker worker, Examination.FirstRun first, long deadline)
+    implements Experiments {
 
   /** Returns after how many nanoseconds a run counts as stuck, given how long the first took. */
   static long patience(CrashPlan plan, long commandNanos) {

@@ -9,7 +9,6 @@ import io.mq.ctl.crash.events.Bytes;
 import io.mq.ctl.crash.events.Folder;
 import io.mq.ctl.crash.events.Inode;
 import io.mq.ctl.crash.events.Recorded;
-import io.mq.ctl.crash.events.Recording;
 import io.mq.ctl.crash.events.Trees;
 import io.mq.ctl.crash.judge.rule.Contents;
 import io.mq.ctl.crash.judge.rule.Experiments;
@@ -29,25 +28,16 @@ import java.util.Set;
  * about, or a <em>mend</em>: a file has other data than before, a second run leaves it at that, and
  * the command succeeds once nothing is wrong with its files. A log, a counter or a file with a pid
  * changes again, and a new or removed file proves nothing.
+ *
+ * @param read the inodes that the run has opened for reading
  */
-public final class FailedCommand {
-
-  private final CrashPlan plan;
-  private final Rule rule;
-  private final Rule.Probe probe;
-  private final Recorded clean;
-  private final Set<Integer> read;
-  private final Experiments experiments;
-
-  public FailedCommand(
-      CrashPlan plan, Recording first, Rule rule, Rule.Probe probe, Experiments experiments) {
-    this.plan = plan;
-    this.rule = rule;
-    this.probe = probe;
-    this.experiments = experiments;
-    clean = Recorded.of(first, Optional.empty());
-    read = first.reads().keySet();
-  }
+public record FailedCommand(
+    CrashPlan plan,
+    Recorded clean,
+    Set<Integer> read,
+    Rule rule,
+    Rule.Probe probe,
+    Experiments experiments) {
 
   public boolean hasDoneItsWork() throws IOException, InterruptedException {
     if (rule instanceof SameReading reading) {

@@ -18,7 +18,7 @@ import java.util.Optional;
  * A descriptor that mqctl shares with its caller. Looking at its bytes and consuming them are
  * separate steps, and neither blocks.
  */
-final class InputSource {
+record InputSource(int descriptor, Kind kind, long offset) {
 
   static final InputSource NONE = new InputSource(-1, Kind.NONE, 0);
 
@@ -32,22 +32,12 @@ final class InputSource {
   private static final int SEEK_CUR = 1;
   private static final short POLLIN = 1;
 
-  private enum Kind {
+  enum Kind {
     NONE,
     /** Also a device. */
     FILE,
     PIPE,
     SOCKET
-  }
-
-  private final int descriptor;
-  private final Kind kind;
-  private final long offset;
-
-  private InputSource(int descriptor, Kind kind, long offset) {
-    this.descriptor = descriptor;
-    this.kind = kind;
-    this.offset = offset;
   }
 
   static InputSource of(int descriptor) {

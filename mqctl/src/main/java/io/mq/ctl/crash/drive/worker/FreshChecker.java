@@ -15,21 +15,10 @@ import java.util.Optional;
  * Starts a process for each state. That of {@code --check} exits with 0, or prints its reason. That
  * of {@code --read} is known by its output.
  */
-final class FreshChecker implements Checker {
+record FreshChecker(Workspace scene, Start start, Path home, CrashPlan.Criterion criterion)
+    implements Checker {
 
   private static final int MAX_QUOTED_BYTES = 80;
-
-  private final Workspace scene;
-  private final Start start;
-  private final CrashPlan.Criterion criterion;
-  private final Path home;
-
-  FreshChecker(Workspace scene, Start start, Path home, CrashPlan.Criterion criterion) {
-    this.scene = scene;
-    this.start = start;
-    this.home = home;
-    this.criterion = criterion;
-  }
 
   @Override
   public Optional<Outcome> check(Question question, Duration limit)

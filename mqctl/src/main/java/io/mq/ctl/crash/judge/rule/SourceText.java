@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The words of a file, and changes of them that a parser of JSON, XML or CSV is likely to take. */
-final class SourceText {
+record SourceText(String text, List<MatchResult> matches) {
 
   private static final int MAX_BYTES = 4 << 20;
   private static final int MAX_WORDS = 200_000;
@@ -32,24 +32,16 @@ final class SourceText {
   /** So many more records add more to a file than a count or a time can, even at one byte each. */
   private static final int REPEATS = 64;
 
-  private final String text;
-  private final List<MatchResult> words;
-
-  private SourceText(String text, List<MatchResult> words) {
-    this.text = text;
-    this.words = words;
-  }
-
   /** Returns nothing for a file that is too large to search. */
   static Optional<SourceText> of(Inode file) {
     if (Contents.size(file) > MAX_BYTES || !(Contents.contents(file) instanceof Bytes bytes)) {
       return Optional.empty();
     }
     String text = new String(bytes.toArray(), ISO_8859_1);
-    return Optional.of(text)
-        .map(it -> WORD.matcher(it).results().limit(MAX_WORDS + 1L).toList())
-        .filter(it -> it.size() <= MAX_WORDS)
-        .map(it -> new SourceText(text, it));
+    List<MatchResult> matches = WORD.matcher(text).results().limit(MAX_WORDS + 1L).toList();
+    return matches.size() > MAX_WORDS
+        ? Optional.empty()
+        : Optional.of(new SourceText(text, matches));
   }
 
   boolean isBinary() {
@@ -57,7 +49,7 @@ final class SourceText {
   }
 
   Set<String> words() {
-    return words.stream().map(MatchResult::group).collect(Collectors.toSet());
+    return matches.stream().map(MatchResult::group).collect(Collectors.toSet());
   }
 
   /**
@@ -66,7 +58,7 @@ final class SourceText {
    */
   List<List<MatchResult>> groups() {
     Map<List<Object>, List<MatchResult>> groups = new LinkedHashMap<>();
-    for (MatchResult word : words) {
+    for (MatchResult word : matches) {
       List<Object> place = List.of(isNumber(word), signs(word.start() - 2), signs(word.end()));
       groups.computeIfAbsent(place, _ -> new ArrayList<>()).add(word);
     }
@@ -99,8 +91,8 @@ final class SourceText {
    */
   Optional<Bytes> withMoreRecords() {
     Map<String, Integer> lasts = new HashMap<>();
-    words.forEach(word -> lasts.put(word.group(), word.start()));
-    return words.stream()
+    matches.forEach(word -> lasts.put(word.group(), word.start()));
+    return matches.stream()
         .filter(word -> lasts.get(word.group()) > word.start())
         .findFirst()
         .map(
