@@ -139,7 +139,7 @@ public final class CrashRun {
         && earlier.get().recording() != fingerprint) {
       // Either the program has changed, or each run writes other bytes, if only the time of day.
       TimeUnit.NANOSECONDS.sleep(recordedAt + TimeUnit.SECONDS.toNanos(1) - System.nanoTime());
-      Recording again = workers.getFirst().record(clean.first(), new Intervention.None(), deadline);
+      Recording again = workers.getFirst().record(clean.first(), Intervention.NONE, deadline);
       if (!Recorded.of(again, Optional.empty()).exit().equals(clean.exit())
           || Agenda.fingerprint(again.log()) == fingerprint) {
         progress.note("The command may have changed since the last run, so the test starts again.");
@@ -180,7 +180,7 @@ public final class CrashRun {
     int attempts = 0;
     do {
       long recordingBegan = System.nanoTime();
-      recording = feed.to(input -> first.record(start, new Intervention.NoteReads(), input, until));
+      recording = feed.to(input -> first.record(start, Intervention.NOTE_READS, input, until));
       recordedAt = System.nanoTime();
       commandNanos = recordedAt - recordingBegan;
     } while (++attempts < MAX_ATTEMPTS && stage.adapt(recording.outside()));

@@ -29,7 +29,7 @@ record Reruns(CrashPlan plan, Worker worker, Examination.FirstRun first, long de
     }
     long patience = patience(plan, first.nanos());
     Recording run =
-        worker.record(start, new Intervention.None(), now + Math.min(patience, deadline - now));
+        worker.record(start, Intervention.NONE, now + Math.min(patience, deadline - now));
     Recorded recorded = Recorded.of(run, Optional.empty());
     return run.gap().isEmpty() && recorded.exit().isPresent()
         ? Optional.of(recorded)

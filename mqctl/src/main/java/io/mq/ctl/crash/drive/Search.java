@@ -258,7 +258,7 @@ final class Search {
       }
       Recording run =
           worker.record(
-              clean.first(), new Intervention.Fail(failure), hasTime ? began + patience : deadline);
+              clean.first(), Intervention.fail(failure), hasTime ? began + patience : deadline);
       boolean isStuck = run.end() == Recording.End.TIMED_OUT;
       synchronized (this) {
         run.gap().ifPresent(gap -> doubts.add(new Doubt.Gap(gap, true)));
@@ -388,7 +388,7 @@ final class Search {
    * comes after the rejected one shows that. Returns false if that run ends otherwise.
    */
   private boolean compareRuns(Worker worker) throws IOException, InterruptedException {
-    Recording control = worker.record(clean.first(), new Intervention.None(), deadline);
+    Recording control = worker.record(clean.first(), Intervention.NONE, deadline);
     Recorded run = Recorded.of(control, Optional.empty());
     if (control.gap().isPresent() || !run.exit().equals(clean.exit())) {
       return false;

@@ -99,8 +99,7 @@ final class Verifier {
     if (!writesOutside || (!isFirst && System.nanoTime() - deadline >= 0)) {
       return true;
     }
-    Intervention kill =
-        new Intervention.Kill(found.finding().state().point(), found.run().failure());
+    Intervention kill = Intervention.kill(found.finding().state().point(), found.run().failure());
     Recording run = worker.record(found.run().first(), kill, isFirst ? afterGrace() : deadline);
     Untested outside = worker.changedOutside(Set.of());
     Answer answer = Answer.UNKNOWN;
@@ -130,7 +129,7 @@ final class Verifier {
     if (System.nanoTime() - deadline >= 0) {
       return Optional.empty();
     }
-    Intervention kill = new Intervention.Kill(found.finding().state().point(), Optional.empty());
+    Intervention kill = Intervention.kill(found.finding().state().point(), Optional.empty());
     Recording run = worker.record(found.run().first(), kill, deadline);
     if (!run.isHit() || run.gap().isPresent()) {
       return Optional.empty();

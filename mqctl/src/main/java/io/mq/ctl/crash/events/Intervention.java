@@ -2,21 +2,26 @@ package io.mq.ctl.crash.events;
 
 import java.util.Optional;
 
-/** What is done to a command while it is recorded. */
-public sealed interface Intervention {
+/**
+ * What is done to a command while it is recorded.
+ *
+ * @param failure a call that fails
+ * @param killAt all processes get SIGKILL once the log has this many calls, before the next one
+ *     runs
+ * @param notesReads whether the files that it reads are noted too, which slows it down
+ */
+public record Intervention(Optional<Failure> failure, int killAt, boolean notesReads) {
 
-  record None() implements Intervention {}
+  public static final Intervention NONE =
+      new Intervention(Optional.empty(), Integer.MAX_VALUE, false);
+  public static final Intervention NOTE_READS =
+      new Intervention(Optional.empty(), NONE.killAt, true);
 
-  /** As with none, but the files that it reads are noted too, which slows it down. */
-  record NoteReads() implements Intervention {}
+  public static Intervention fail(Failure failure) {
+    return new Intervention(Optional.of(failure), NONE.killAt, false);
+  }
 
-  /** One call fails. */
-  record Fail(Failure failure) implements Intervention {}
-
-  /**
-   * All processes get SIGKILL once the log has this many calls, before the next one runs.
-   *
-   * @param failure a call that fails before that
-   */
-  record Kill(int calls, Optional<Failure> failure) implements Intervention {}
+  public static Intervention kill(int calls, Optional<Failure> failure) {
+    return new Intervention(failure, calls, false);
+  }
 }

@@ -45,18 +45,13 @@ final class SimulatedKernel {
     initial = start;
     now = start;
     inodes = start.nextNumber();
-    killAt = intervention instanceof Intervention.Kill kill ? kill.calls() : Integer.MAX_VALUE;
-    failure =
-        switch (intervention) {
-          case Intervention.Fail fail -> Optional.of(fail.failure());
-          case Intervention.Kill kill -> kill.failure();
-          default -> Optional.empty();
-        };
+    killAt = intervention.killAt();
+    failure = intervention.failure();
   }
 
   /** Returns the folder on which a script starts. */
   static Folder folderOf(Script script) throws IOException {
-    SimulatedKernel kernel = new SimulatedKernel(Folder.empty(), new Intervention.None());
+    SimulatedKernel kernel = new SimulatedKernel(Folder.empty(), Intervention.NONE);
     for (Map.Entry<String, String> file : script.files.entrySet()) {
       kernel.put(
           file.getKey(), new Inode.File(Bytes.of(file.getValue().getBytes(ISO_8859_1)), 0644));

@@ -92,7 +92,7 @@ final class SimulatedWorker implements Worker, Checker {
         Stream.generate(() -> new SimulatedWorker(script, port)).limit(plan.jobs()).toList();
     long now = System.nanoTime();
     Recording recording =
-        workers.getFirst().record(SimulatedKernel.folderOf(script), new Intervention.None(), now);
+        workers.getFirst().record(SimulatedKernel.folderOf(script), Intervention.NONE, now);
     // The scripts' clock ticks whenever it is read, so no run has to wait for the next second.
     Examination.FirstRun first =
         new Examination.FirstRun(
@@ -115,7 +115,7 @@ final class SimulatedWorker implements Worker, Checker {
 
   @Override
   public Optional<Outcome> check(Question question, Duration limit) {
-    SimulatedKernel folder = new SimulatedKernel(question.folder(), new Intervention.None());
+    SimulatedKernel folder = new SimulatedKernel(question.folder(), Intervention.NONE);
     int journal = folder.find(script.reader.orElseThrow().journal());
     String saved = journal == Folder.NONE ? "" : folder.text(journal);
     String text =

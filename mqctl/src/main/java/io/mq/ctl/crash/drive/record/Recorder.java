@@ -1,6 +1,5 @@
 package io.mq.ctl.crash.drive.record;
 
-import io.mq.ctl.crash.events.Failure;
 import io.mq.ctl.crash.events.Folder;
 import io.mq.ctl.crash.events.Intervention;
 import io.mq.ctl.crash.events.Outside;
@@ -55,15 +54,11 @@ public final class Recorder implements Tracer.Handler {
       throws IOException {
     this.folder = folder;
     this.surroundings = surroundings;
-    Optional<Failure> failure =
-        switch (intervention) {
-          case Intervention.None _, Intervention.NoteReads _ -> Optional.empty();
-          case Intervention.Fail fail -> Optional.of(fail.failure());
-          case Intervention.Kill kill -> kill.failure();
-        };
-    follower = new CallFollower(folder, surroundings, output, failure, () -> tracer.processes());
-    killAt = intervention instanceof Intervention.Kill kill ? kill.calls() : Integer.MAX_VALUE;
-    reports = intervention instanceof Intervention.NoteReads ? Reports.READS : Reports.MODES;
+    follower =
+        new CallFollower(
+            folder, surroundings, output, intervention.failure(), () -> tracer.processes());
+    killAt = intervention.killAt();
+    reports = intervention.notesReads() ? Reports.READS : Reports.MODES;
   }
 
   /**

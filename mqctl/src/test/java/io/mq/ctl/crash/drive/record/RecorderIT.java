@@ -50,11 +50,11 @@ class RecorderIT {
   private String usersFileSystem = "ext4";
 
   private String calls(String program) throws Exception {
-    return calls(program, new Intervention.None());
+    return calls(program, Intervention.NONE);
   }
 
   private String calls(String program, Kind kind, int earlier, boolean lasts) throws Exception {
-    return calls(program, new Intervention.Fail(Failure.of(kind, 0, earlier, lasts)));
+    return calls(program, Intervention.fail(Failure.of(kind, 0, earlier, lasts)));
   }
 
   private String calls(String program, Intervention intervention) throws Exception {

@@ -107,7 +107,7 @@ class BothDisksIT {
     List<String> real =
         python(prepared("-c pass"), "-m full_disk real").start().inputReader().lines().toList();
     Path data = prepared("-m full_disk prepare");
-    Intervention staysFull = new Intervention.Fail(Failure.of(Failure.Kind.WRITE, 0, 0, true));
+    Intervention staysFull = Intervention.fail(Failure.of(Failure.Kind.WRITE, 0, 0, true));
 
     assertTrue(real.stream().anyMatch(line -> line.endsWith("ENOSPC")), real.toString());
     assertIterableEquals(
@@ -135,7 +135,7 @@ class BothDisksIT {
     for (int seed = 1; seed <= PROGRAMS; seed++) {
       int steps = 4 + seed % 12;
       String program = "-m random_program btrfs %d %d 0 0".formatted(seed, steps);
-      CallLog log = record(prepared(prepare), program, new Intervention.None());
+      CallLog log = record(prepared(prepare), program, Intervention.NONE);
       Path data = prepared(prepare);
       try (Supervisor node = new Supervisor(data, Set.of(Supervisor.Job.DISK), faults, _ -> {})) {
         List<String> lines =

@@ -126,7 +126,7 @@ final class RealDisk implements AutoCloseable {
     JsonObject real = answer();
     List<String> lines = real.texts("lines");
     String story = String.join("\n", lines) + "\n" + real.texts("background");
-    CallLog log = record(seed, real, new Intervention.None());
+    CallLog log = record(seed, real, Intervention.NONE);
     if (real.number("failedAt") > 0) {
       int sync = points(log).get((int) real.number("failedAt") - 1) - 2;
       long earlier =
@@ -138,7 +138,7 @@ final class RealDisk implements AutoCloseable {
           record(
               seed,
               real,
-              new Intervention.Fail(Failure.of(Failure.Kind.SYNC, sync, (int) earlier, false)));
+              Intervention.fail(Failure.of(Failure.Kind.SYNC, sync, (int) earlier, false)));
     }
     Assertions.assertEquals(
         String.join("\n", lines),

@@ -45,7 +45,7 @@ class RealKillsIT {
   void a_real_kill_leaves_one_of_the_recorded_runs_states(int seed) throws Exception {
     Program program = Program.random(seed, CALLS);
     Run whole = prepare(program, CALLS);
-    CallLog log = record(whole, new Intervention.None()).log();
+    CallLog log = record(whole, Intervention.NONE).log();
     assertEquals(read(whole.data()), Program.texts(log.last()));
     List<CrashState> states = CrashStates.of(log, CrashStatesTest.LINUX, false);
 
@@ -55,8 +55,7 @@ class RealKillsIT {
       assertIsKillState(killed, states);
     }
     Run killedByRecorder = prepare(program, CALLS);
-    assertTrue(
-        record(killedByRecorder, new Intervention.Kill(CALLS / 2, Optional.empty())).isHit());
+    assertTrue(record(killedByRecorder, Intervention.kill(CALLS / 2, Optional.empty())).isHit());
     assertIsKillState(killedByRecorder, states);
   }
 
