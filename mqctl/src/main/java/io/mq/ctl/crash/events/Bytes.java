@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /**
  * The immutable contents of a file, in pages. Pages of zeros take no memory, and the part of the
@@ -132,16 +133,9 @@ public final class Bytes {
 
   /** A sparse file may be terabytes long, so a large range is not searched page by page. */
   private List<Long> pagesIn(long from, long to) {
-    List<Long> found = new ArrayList<>();
-    if (to - from < 1 << 16) {
-      for (long index = from; index < to; index++) {
-        found.add(index);
-      }
-    } else {
-      found.addAll(Trie.keys(pages));
-      found.removeIf(index -> index < from);
-    }
-    return found;
+    return to - from < 1 << 16
+        ? LongStream.range(from, to).boxed().toList()
+        : Trie.keys(pages).stream().filter(index -> index >= from).toList();
   }
 
   private Bytes with(long index, Page page) {

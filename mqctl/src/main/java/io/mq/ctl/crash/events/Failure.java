@@ -142,6 +142,12 @@ public record Failure(DiskError error, Kind kind, int call, int earlier, String 
     return fitting < length ? fitting : 0;
   }
 
+  /** Returns true for a write of which a disk that fills up takes a part. */
+  public static boolean isMadeShort(Call call) {
+    return call instanceof Call.Write write
+        && shortLength(write.offset(), write.bytes().length, write.room()) > 0;
+  }
+
   /**
    * Returns the calls to fail. Each costs a run, so of many calls with the same neighbours only a
    * few are chosen, spread over the log. One of each kind comes before any second one. Last comes
@@ -154,11 +160,9 @@ public record Failure(DiskError error, Kind kind, int call, int earlier, String 
     for (int i = 0; i < calls.size(); i++) {
       Kind kind = kindOf(calls.get(i));
       if (kind != null) {
-        boolean isShort =
-            calls.get(i) instanceof Call.Write write
-                && shortLength(write.offset(), write.bytes().length, write.room()) > 0;
         alike
-            .computeIfAbsent(isShort + Shapes.around(calls, i), _ -> new ArrayList<>())
+            .computeIfAbsent(
+                isMadeShort(calls.get(i)) + Shapes.around(calls, i), _ -> new ArrayList<>())
             .add(of(kind, i, counts.merge(kind, 1, Integer::sum) - 1, false));
       }
     }

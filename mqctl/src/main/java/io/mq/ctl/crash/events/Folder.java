@@ -105,6 +105,11 @@ public final class Folder {
     return paths;
   }
 
+  /** Returns the first path of an inode as calls show it, with "." for the root. */
+  public Optional<String> shownPath(int number) {
+    return paths(number).stream().findFirst().map(path -> path.isEmpty() ? "." : path);
+  }
+
   public boolean hasName(int number) {
     return !Trie.get(nodes, number).links().isEmpty();
   }

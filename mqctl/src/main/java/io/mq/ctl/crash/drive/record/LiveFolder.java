@@ -304,10 +304,7 @@ final class LiveFolder implements AutoCloseable {
   }
 
   String path(Node node) {
-    List<String> paths = now.paths(node.number);
-    if (!paths.isEmpty()) {
-      node.lastPath = paths.getFirst().isEmpty() ? "." : paths.getFirst();
-    }
+    node.lastPath = now.shownPath(node.number).orElse(node.lastPath);
     return node.lastPath;
   }
 

@@ -32,15 +32,11 @@ public final class Agenda {
 
   /** Takes the states of {@link CrashStates#of}, and otherwise keeps their order. */
   public static List<Item<CrashState>> ofStates(List<CrashState> states) {
-    Map<String, Integer> counts = new HashMap<>();
-    Map<CrashState, Long> keys = new HashMap<>();
-    for (CrashState state :
-        states.stream()
-            .sorted(Comparator.comparingInt(CrashState::point).thenComparing(Agenda::damage))
-            .toList()) {
-      keys.put(state, key(shape(state) + CrashStates.neighbours(state), counts));
-    }
-    return firstOfEachShape(states, Agenda::shape, keys::get);
+    return items(
+        states,
+        Comparator.comparingInt(CrashState::point).thenComparing(Agenda::damage),
+        Agenda::shape,
+        CrashStates::neighbours);
   }
 
   /** Returns the calls to fail. */
@@ -54,21 +50,13 @@ public final class Agenda {
             .sorted(
                 Comparator.comparing(
                         (Failure failure) -> prints && replay.disk(failure.call()).said == 0)
-                    .thenComparing(failure -> !isShort(replay, failure)))
+                    .thenComparing(failure -> !Failure.isMadeShort(replay.call(failure.call()))))
             .toList();
-    Map<String, Integer> counts = new HashMap<>();
-    Map<Failure, Long> keys = new HashMap<>();
-    for (Failure failure :
-        failures.stream().sorted(Comparator.comparingInt(Failure::call)).toList()) {
-      keys.put(
-          failure,
-          key(
-              shape(replay, failure)
-                  + replay.shape(failure.call() - 1)
-                  + replay.shape(failure.call() + 1),
-              counts));
-    }
-    return firstOfEachShape(failures, failure -> shape(replay, failure), keys::get);
+    return items(
+        failures,
+        Comparator.comparingInt(Failure::call),
+        failure -> shape(replay, failure),
+        failure -> replay.shape(failure.call() - 1) + replay.shape(failure.call() + 1));
   }
 
   /** Returns a hash of all calls of a log, with their names and bytes. */
@@ -82,18 +70,24 @@ public final class Agenda {
     return hash;
   }
 
-  private static long key(String place, Map<String, Integer> counts) {
-    return Hashes.mix(Hashes.of(place), counts.merge(place, 1, Integer::sum));
-  }
-
-  private static <T> List<Item<T>> firstOfEachShape(
-      List<T> all, Function<T, String> shapes, Function<T, Long> keys) {
+  /** A key counts the items with the same shape and neighbours, in the order of the log. */
+  private static <T> List<Item<T>> items(
+      List<T> all,
+      Comparator<T> inLog,
+      Function<T, String> shapes,
+      Function<T, String> neighbours) {
+    Map<String, Integer> counts = new HashMap<>();
+    Map<T, Long> keys = new HashMap<>();
+    for (T work : all.stream().sorted(inLog).toList()) {
+      String place = shapes.apply(work) + neighbours.apply(work);
+      keys.put(work, Hashes.mix(Hashes.of(place), counts.merge(place, 1, Integer::sum)));
+    }
     Map<String, String> seen = new HashMap<>();
     List<Item<T>> items = new ArrayList<>();
     for (T work : all) {
       String shape = shapes.apply(work);
       boolean isFirst = seen.putIfAbsent(shape, shape) == null;
-      items.add(new Item<>(work, seen.get(shape), keys.apply(work), isFirst));
+      items.add(new Item<>(work, seen.get(shape), keys.get(work), isFirst));
     }
     items.sort(Comparator.comparing(item -> !item.isFirst()));
     return items;
@@ -108,11 +102,6 @@ public final class Agenda {
             : failure.kind() == Failure.Kind.NAME ? "no new name from then on" : "from then on");
   }
 
-  private static boolean isShort(Replay replay, Failure failure) {
-    return replay.call(failure.call()) instanceof Call.Write write
-        && Failure.shortLength(write.offset(), write.bytes().length, write.room()) > 0;
-  }
-
   private static String shape(CrashState state) {
     Replay replay = state.replay();
     Crash crash = state.crash();
@@ -123,7 +112,7 @@ public final class Agenda {
     }
     String hit;
     if (crash.losesNames()) {
-      hit = replay.shape(crash.names().isEmpty() ? crash.cut() : crash.names().getFirst().call());
+      hit = replay.shape(crash.firstLostName());
     } else if (!crash.files().isEmpty()) {
       hit = replay.roles().of(Collections.min(crash.files().keySet()));
     } else {

@@ -39,7 +39,7 @@ final class Causes {
   static int culprit(CrashState state) {
     Crash crash = state.crash();
     if (crash.losesNames()) {
-      return crash.names().isEmpty() ? crash.cut() : crash.names().getFirst().call();
+      return crash.firstLostName();
     }
     List<Integer> lost = state.loss() == Loss.KILL ? List.of() : state.lost();
     return lost.isEmpty() ? state.point() - 1 : lost.getLast();

@@ -85,6 +85,11 @@ record Crash(
     return new Crash(point, loss, fileSystems, data, cut, names, versions);
   }
 
+  /** Returns the first call in the journal that is lost, or {@link #WHOLE}. */
+  int firstLostName() {
+    return names.isEmpty() ? cut : names.getFirst().call();
+  }
+
   boolean losesNames() {
     return cut != WHOLE || !names.isEmpty();
   }

@@ -112,13 +112,12 @@ public final class CrashStates {
   /** Returns the loss of a state, and the shapes of the calls around it. */
   static String neighbours(CrashState state) {
     Replay replay = state.replay();
-    Crash crash = state.crash();
     return String.join(
         "\n",
         state.loss().name() + state.isBeforeOutput(),
         replay.shape(state.point() - 1),
         replay.shape(state.point()),
-        replay.shape(crash.names().isEmpty() ? crash.cut() : crash.names().getFirst().call()));
+        replay.shape(state.crash().firstLostName()));
   }
 
   private static <T> List<T> sorted(List<T> items, Comparator<T> order) {

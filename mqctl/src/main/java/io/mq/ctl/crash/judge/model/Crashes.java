@@ -64,10 +64,8 @@ final class Crashes {
   /** Passes on the crashes of a log, in the order of their points. */
   static void forEach(Replay replay, Consumer<Crash> action) {
     Set<Integer> fine = finePoints(replay);
-    for (int point = 0; point <= replay.end(); point++) {
-      if (!replay.isBetweenStores(point)) {
-        new Crashes(replay, point).choose(fine.contains(point)).forEach(action);
-      }
+    for (int point : replay.points(0, replay.end() + 1).toArray()) {
+      new Crashes(replay, point).choose(fine.contains(point)).forEach(action);
     }
   }
 

@@ -113,8 +113,7 @@ final class Disk {
 
   /** Returns the first call after which the file's synced version is the one it has now. */
   int settledAt(int inode) {
-    Integer call = Trie.get(settled, inode);
-    return call == null ? -1 : call;
+    return Objects.requireNonNullElse(Trie.get(settled, inode), -1);
   }
 
   /** Returns the file's last sync, or -1 if it lies before all that the journal can lose. */

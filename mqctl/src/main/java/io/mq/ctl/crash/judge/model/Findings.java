@@ -279,15 +279,11 @@ public final class Findings {
   /** Returns the first point after a failing kill at which a kill passes, or -1. */
   private int harmlessPointAfter(CrashState kill) {
     Replay replay = kill.replay();
-    List<Integer> points = new ArrayList<>();
-    for (int p = kill.point() + 1; p <= replay.end() && points.size() < MAX_ATOMIC_CALLS; p++) {
-      if (!replay.isBetweenStores(p)) {
-        points.add(p);
-      }
-    }
+    int[] points =
+        replay.points(kill.point() + 1, replay.end() + 1).limit(MAX_ATOMIC_CALLS).toArray();
     // Bisecting could jump into the next such row, and the states of this one are known anyway.
     for (int point : points) {
-      if (!isRejected(replay.state(Crash.kill(point)))) {
+      if (!isRejected(kill.killedAt(point))) {
         return isOutOfTime ? -1 : point;
       }
     }

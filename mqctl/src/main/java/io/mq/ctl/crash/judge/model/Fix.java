@@ -2,6 +2,7 @@ package io.mq.ctl.crash.judge.model;
 
 import io.mq.ctl.crash.events.Call;
 import io.mq.ctl.crash.events.CallLog;
+import io.mq.ctl.crash.events.Folder;
 import io.mq.ctl.crash.events.Inode;
 import io.mq.ctl.crash.events.Trie;
 import io.mq.ctl.os.disk.FileSystemKind;
@@ -131,20 +132,17 @@ final class Fix {
     return switch (replay.call(index)) {
       case Call.OnInode change -> List.of(Call.Sync.fsync(change.inode(), change.path()));
       case Call.Names names -> {
+        Folder folder = replay.disk(index).running;
         List<Integer> all =
             names.changes().reversed().stream().map(Call.Name::directory).distinct().toList();
         // No state shows a directory outside, from which a file was moved in.
-        List<Integer> inside =
-            all.stream().filter(each -> !replay.disk(index).running.paths(each).isEmpty()).toList();
+        List<Integer> inside = all.stream().filter(each -> !folder.paths(each).isEmpty()).toList();
         yield (inside.isEmpty() ? all : inside)
-            .stream().map(each -> Call.Sync.fsync(each, pathOf(each, index))).toList();
+            .stream()
+                .map(each -> Call.Sync.fsync(each, folder.shownPath(each).orElse(".")))
+                .toList();
       }
       case Call.Sync _, Call.Print _, Call.Failed _ -> List.of();
     };
-  }
-
-  private String pathOf(int directory, int point) {
-    List<String> paths = replay.disk(point).running.paths(directory);
-    return paths.isEmpty() || paths.getFirst().isEmpty() ? "." : paths.getFirst();
   }
 }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /** The disk at every point of a log. Point {@code n} lies after the first {@code n} calls. */
 final class Replay {
@@ -91,6 +92,11 @@ final class Replay {
         && before.isStore()
         && call(point) instanceof Call.Write after
         && after.isStore();
+  }
+
+  /** Returns the points in a range at which a crash can happen. */
+  IntStream points(int from, int to) {
+    return IntStream.range(from, to).filter(point -> !isBetweenStores(point));
   }
 
   /** Returns the calls in a range that go through the journal. */

@@ -99,9 +99,7 @@ final class Roles {
   }
 
   private Optional<String> pathAt(int point, int inode) {
-    return replay.disk(point).running.paths(inode).stream()
-        .findFirst()
-        .map(path -> path.isEmpty() ? "." : path);
+    return replay.disk(point).running.shownPath(inode);
   }
 
   private boolean isDirectory(int inode) {

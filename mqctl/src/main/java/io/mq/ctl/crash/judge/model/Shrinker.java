@@ -4,7 +4,6 @@ import io.mq.ctl.crash.events.Call;
 import io.mq.ctl.crash.judge.model.Crash.Data;
 import io.mq.ctl.crash.judge.model.Crash.Version;
 import io.mq.ctl.os.disk.Loss;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
@@ -137,13 +136,8 @@ final class Shrinker {
     for (Version version : crash.files().values()) {
       first = Math.max(first, version.earliest());
     }
-    List<Integer> points = new ArrayList<>();
-    for (int point = first; point < crash.point(); point++) {
-      if (!replay.isBetweenStores(point)) {
-        points.add(point);
-      }
-    }
-    search(points.size(), i -> crash.at(points.get(i)));
+    int[] points = replay.points(first, crash.point()).toArray();
+    search(points.length, i -> crash.at(points[i]));
   }
 
   /** A failure after the first output stays one, since it breaks a promise. */

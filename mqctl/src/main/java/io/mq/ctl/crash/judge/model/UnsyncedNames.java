@@ -111,15 +111,10 @@ record UnsyncedNames(
 
     private Optional<Change> removalOf(Call.Name old) {
       Call.Name none = new Call.Name(old.directory(), old.name(), Folder.NONE);
-      return Optional.of(
-              new Change(
-                  call,
-                  List.of(old.inode()),
-                  List.of(old),
-                  List.of(none),
-                  false,
-                  OptionalInt.empty()))
-          .filter(_ -> old.inode() != Folder.NONE);
+      Change removal =
+          new Change(
+              call, List.of(old.inode()), List.of(old), List.of(none), false, OptionalInt.empty());
+      return old.inode() == Folder.NONE ? Optional.empty() : Optional.of(removal);
     }
 
     /** Moves of directories depend on each other: out of order, they could form a circle. */
