@@ -15,6 +15,7 @@ import io.mq.ctl.crash.judge.CrashResult.Found;
 import io.mq.ctl.crash.judge.DamageKeys;
 import io.mq.ctl.crash.judge.FailedCommand;
 import io.mq.ctl.crash.judge.Grouping;
+import io.mq.ctl.crash.judge.Readings;
 import io.mq.ctl.crash.judge.Rejected;
 import io.mq.ctl.crash.judge.Warning;
 import io.mq.ctl.crash.judge.model.Damage;
@@ -113,7 +114,7 @@ final class Examination {
 
   /** Derives the rule. Returns false, after noting the doubt, if no state can be judged. */
   boolean prepare() throws IOException, InterruptedException {
-    if (plan.criterion().kind() == CrashPlan.Kind.OLD_OR_NEW) {
+    if (plan.criterion().isOfFiles()) {
       long until = Math.min(deadline, System.nanoTime() + plan.time().toNanos() / 4);
       files.learn(new Reruns(plan, workers.getFirst(), first, until));
     }
@@ -171,7 +172,7 @@ final class Examination {
                 all.all().earlier() == 0
                     ? ""
                     : ", except the " + all.all().earlier() + " that passed earlier"));
-    if (plan.criterion().kind() != CrashPlan.Kind.OLD_OR_NEW) {
+    if (!plan.criterion().isOfFiles()) {
       keepOneWorkerIfChecksCollide();
     }
     if (all.failedCalls().total() - all.failedCalls().done() > 1) {
@@ -197,8 +198,7 @@ final class Examination {
         wasInterrupted
             ? HURRIED_STEP
             : Collections.max(List.of(plan.time(), answers.limit().multipliedBy(2)));
-    boolean needsOutside =
-        recording.outside().isTouched() && plan.criterion().kind() != CrashPlan.Kind.OLD_OR_NEW;
+    boolean needsOutside = recording.outside().isTouched() && !plan.criterion().isOfFiles();
     List<Rejected> rejected = search.rejected();
     List<Found> all = new ArrayList<>();
     // A check that stays may hold a port.
@@ -212,10 +212,12 @@ final class Examination {
           }
           // A third of the time is kept for verifying, which matters more than a tried fix.
           long end = until - nanos / 3;
-          Grouping grouping = new Grouping(plan, files, clean, acceptance);
           // Sorting the states may take a check for each, and must leave time to explain them.
-          grouping.sort(rejected, answers.until(worker, end - (end - System.nanoTime()) / 2));
-          List<Found> found = grouping.findings(search.statesAtEnd(), answers.until(worker, end));
+          Readings whileSorting = answers.until(worker, end - (end - System.nanoTime()) / 2);
+          List<Found> found =
+              new Grouping(plan, files, clean, acceptance)
+                  .findings(
+                      rejected, search.statesAtEnd(), whileSorting, answers.until(worker, end));
           Verifier verifier = new Verifier(worker, answers, needsOutside, until, grace);
           all.addAll(verifier.verified(found));
           doubts.addAll(0, verifier.doubts());

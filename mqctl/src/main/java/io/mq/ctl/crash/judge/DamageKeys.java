@@ -181,7 +181,7 @@ public final class DamageKeys {
   }
 
   private boolean wasTried(AcceptedEntry entry) {
-    boolean isOfFiles = plan.criterion().kind() == CrashPlan.Kind.OLD_OR_NEW;
+    boolean isOfFiles = plan.criterion().isOfFiles();
     String speaker = isOfFiles ? ": --" : ": " + process() + ":";
     boolean hasPlace =
         hasFile(entry)

@@ -33,16 +33,12 @@ final class Diagnosis {
   }
 
   void learnLeftovers(Rejected clean) {
-    if (!isOfFiles()) {
+    if (!criterion.isOfFiles()) {
       leftovers.learn(
           clean.states().keySet(),
           (state, folder) ->
               ask(clean.run(), state.in(clean.run()).with(folder)).equals(Answer.PASSED));
     }
-  }
-
-  boolean isOfFiles() {
-    return criterion.kind() == CrashPlan.Kind.OLD_OR_NEW;
   }
 
   /**

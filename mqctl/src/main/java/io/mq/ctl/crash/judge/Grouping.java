@@ -56,7 +56,6 @@ public final class Grouping {
   private final Recorded clean;
   private final Diagnosis diagnosis;
   private final DamageKeys acceptance;
-  private List<Inquiry> inquiries = List.of();
   private Optional<CrashState> ofClean = Optional.empty();
   private final Map<String, Object> treatments = new HashMap<>();
 
@@ -168,24 +167,24 @@ public final class Grouping {
     return plan.isNote(state) ? Optional.empty() : acceptance.reason(run, state, damage);
   }
 
-  /** Sorts the rejected states by their damage. The run without a failed call comes first. */
-  public void sort(List<Rejected> runs, Readings readings) {
-    diagnosis.use(readings);
+  /**
+   * Sorts the rejected states by their damage, and explains them. Returns the violations, the
+   * doubts, what is accepted, and the notes.
+   *
+   * @param runs the one without a failed call comes first
+   * @param atEnd the states that a crash can leave once the command has ended
+   * @param whileSorting in place of the other readings, until the states are sorted
+   */
+  public List<Found> findings(
+      List<Rejected> runs, List<CrashState> atEnd, Readings whileSorting, Readings readings) {
+    diagnosis.use(whileSorting);
     diagnosis.learnLeftovers(runs.getFirst());
-    inquiries =
+    List<Inquiry> inquiries =
         runs.stream()
             .flatMap(this::inquiries)
             .sorted(Comparator.comparing(it -> it.subject.harm()))
             .toList();
     ofClean = runs.getFirst().states().keySet().stream().findFirst();
-  }
-
-  /**
-   * Explains what was sorted. Returns the violations, the doubts, what is accepted, and the notes.
-   *
-   * @param atEnd the states that a crash can leave once the command has ended
-   */
-  public List<Found> findings(List<CrashState> atEnd, Readings readings) {
     diagnosis.use(readings);
     List<Candidate> candidates = new ArrayList<>();
     for (Inquiry inquiry : inquiries) {
@@ -222,7 +221,7 @@ public final class Grouping {
   private List<Explanation> explain(Inquiry inquiry) {
     Set<CrashState> states = inquiry.states.keySet();
     if (!isMild(inquiry.subject.harm())) {
-      return Findings.of(inquiry.run.log(), inquiry.states, inquiry);
+      return Findings.of(inquiry.states, inquiry);
     }
     CrashState first =
         Collections.min(
@@ -231,7 +230,7 @@ public final class Grouping {
                 .thenComparing(CrashState::loss)
                 .thenComparingInt(CrashState::point));
     Explanation finding =
-        Findings.of(inquiry.run.log(), Map.of(first, inquiry.states.get(first)), inquiry)
+        Findings.of(Map.of(first, inquiry.states.get(first)), inquiry)
             .getFirst()
             .withStates(
                 states.stream().filter(it -> it.isOnlyPosix() == first.isOnlyPosix()).toList());
@@ -287,7 +286,7 @@ public final class Grouping {
             ? ""
             : ofClean.flatMap(it -> killWithSameCause(inquiry, it)).orElse(finding.cause());
     String kind =
-        diagnosis.isOfFiles()
+        plan.criterion().isOfFiles()
             ? damage.kind()
             : StableText.of(
                 damage
@@ -298,7 +297,7 @@ public final class Grouping {
     String place =
         file.matches("(?s).*[^/][.]\\w+") ? "*" : file.substring(0, file.lastIndexOf('/') + 1);
     int loss =
-        diagnosis.isOfFiles()
+        plan.criterion().isOfFiles()
             ? (files.history().isOverwrittenUnread(file) ? 0 : 1)
             : wiped.isPresent() ? 2 : files.tornFiles(clean, state.folder()).isEmpty() ? 0 : 1;
     return new Candidate(
@@ -311,7 +310,7 @@ public final class Grouping {
             .thenComparing(it -> !it.found().isDoubt())
             .thenComparing(it -> it.found().acceptedBecause().isEmpty())
             .thenComparing(it -> isMild(it.found().harm()))
-            .thenComparing(it -> it.found().finding().isBeforeOutput())
+            .thenComparing(it -> it.found().finding().state().isBeforeOutput())
             .thenComparing(it -> it.found().harm())
             // Lost bytes are beyond repair, unlike whole files that do not fit each other.
             .thenComparingInt(it -> -it.loss())
@@ -324,26 +323,21 @@ public final class Grouping {
     for (Candidate each : candidates) {
       Found found = each.found();
       String ofFile =
-          found.isNote()
-              + " "
-              + found.acceptedBecause().isPresent()
-              + " "
-              + found.harm()
-              + " "
-              + found.file();
+          "%s %s %s %s"
+              .formatted(
+                  found.isNote(), found.acceptedBecause().isPresent(), found.harm(), found.file());
       List<String> keys = new ArrayList<>(List.of(each.cause(), each.pattern()));
       String ofCall = ofFile + " " + found.finding().cause();
       if (found.failedCalls() > 1) {
         keys.add(ofCall); // A run in which only that call fails is the simpler example.
-      } else if (found.event()
-          == Event.KILL) { // Kills in one row of calls leave a file first empty and then short, and
-        // have one cure.
+      } else if (found.event() == Event.KILL) {
+        // Kills in one row of calls leave a file first empty and then short, and have one cure.
         found.finding().lines().forEach(line -> keys.add(ofFile + " " + line.call()));
       }
       Found same = keys.stream().map(byKey::get).filter(Objects::nonNull).findFirst().orElse(found);
       // A file that a kill destroys must be saved in another way, whatever else a power loss does
       // to it.
-      if (diagnosis.isOfFiles() && found.event() == Event.KILL) {
+      if (plan.criterion().isOfFiles() && found.event() == Event.KILL) {
         byKey.putIfAbsent(ofFile, same);
       } else if (found.event() == Event.POWER_LOSS && byKey.containsKey(ofFile)) {
         continue;
@@ -351,7 +345,7 @@ public final class Grouping {
       boolean isNewKind = kinds.computeIfAbsent(same, _ -> new HashSet<>()).add(each.kind());
       if (!same.equals(found)) {
         same.absorb(found);
-        if (isNewKind && !diagnosis.isOfFiles()) {
+        if (isNewKind && !plan.criterion().isOfFiles()) {
           same.otherReasons().add(found.finding().reason());
         }
       }
@@ -374,7 +368,7 @@ public final class Grouping {
     return killed
         .on(kill)
         .reason()
-        .map(reason -> Findings.of(clean.log(), Map.of(kill, reason), killed).getFirst().cause());
+        .map(reason -> Findings.of(Map.of(kill, reason), killed).getFirst().cause());
   }
 
   /**
@@ -413,7 +407,7 @@ public final class Grouping {
         .forEach(state -> check.on(state).reason().ifPresent(reason -> undone.put(state, reason)));
     return undone.keySet().stream()
         .max(Comparator.comparingInt(state -> state.fileSystems().size()))
-        .map(state -> Findings.of(clean.log(), Map.of(state, undone.get(state)), check).getFirst())
+        .map(state -> Findings.of(Map.of(state, undone.get(state)), check).getFirst())
         .map(
             finding ->
                 new Found(

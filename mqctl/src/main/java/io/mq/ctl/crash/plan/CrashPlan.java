@@ -68,6 +68,10 @@ public record CrashPlan(
    */
   public record Criterion(Kind kind, String line, boolean isDurable) {
 
+    public boolean isOfFiles() {
+      return kind == Kind.OLD_OR_NEW;
+    }
+
     public boolean isCheck() {
       return kind == Kind.CHECK || stays();
     }

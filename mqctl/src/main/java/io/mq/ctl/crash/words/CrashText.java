@@ -56,7 +56,7 @@ public final class CrashText {
     Coverage coverage = result.coverage();
     String kinds = count(coverage.all().shapes(), "kind");
     List<String> accepted = result.review().accepted().stream().map(FindingKey::place).toList();
-    boolean isOfFiles = result.plan().criterion().kind() == CrashPlan.Kind.OLD_OR_NEW;
+    boolean isOfFiles = result.plan().criterion().isOfFiles();
     String more = ", or raise --time from " + CrashPlan.text(result.plan().time());
     return switch (result.verdict()) {
       case VIOLATION -> title(result.findings().getFirst());

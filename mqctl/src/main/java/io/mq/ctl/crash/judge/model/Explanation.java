@@ -68,11 +68,6 @@ public record Explanation(
     return advice instanceof Advice.Sync;
   }
 
-  /** Returns true if the command had promised nothing yet. */
-  public boolean isBeforeOutput() {
-    return state.isBeforeOutput();
-  }
-
   /**
    * Returns the finding with other advice, to which the calls that were not reached add nothing.
    */

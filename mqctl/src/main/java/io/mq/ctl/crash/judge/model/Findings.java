@@ -1,7 +1,6 @@
 package io.mq.ctl.crash.judge.model;
 
 import io.mq.ctl.crash.events.Call;
-import io.mq.ctl.crash.events.CallLog;
 import io.mq.ctl.os.disk.Loss;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -106,9 +105,9 @@ public final class Findings {
   /**
    * Returns the findings, the most serious first.
    *
-   * @param failed the states of {@link CrashStates#of} for the log that failed, with the reasons
+   * @param failed the states of {@link CrashStates#of} for one log that failed, with the reasons
    */
-  public static List<Explanation> of(CallLog log, Map<CrashState, Damage> failed, Check check) {
+  public static List<Explanation> of(Map<CrashState, Damage> failed, Check check) {
     Findings findings = new Findings(check);
     failed.forEach((state, reason) -> findings.answers.put(state.key(), Answer.failed(reason)));
     Map<CrashState, Boolean> early = new HashMap<>();
@@ -130,26 +129,25 @@ public final class Findings {
               _ -> new ArrayList<>())
           .add(state);
     }
-    boolean hasFailedCall = log.calls().stream().anyMatch(Call.Failed.class::isInstance);
     List<Explanation> all = new ArrayList<>();
     byKind.forEach(
         (kind, alike) -> {
           findings.isCurrent =
               other ->
                   kind.map(other::equals).orElseGet(() -> !byKind.containsKey(Optional.of(other)));
-          all.addAll(
-              hasFailedCall
-                  ? List.of(
-                      new Explainer(alike.getFirst(), failed.get(alike.getFirst()), true)
-                          .ofFailure(check.file(alike.getFirst()))
-                          .withStates(alike))
-                  : findings.causesOf(alike));
+          all.addAll(findings.causesOf(alike, failed.get(alike.getFirst())));
         });
     all.sort(Comparator.comparing(Explanation::state, seriousFirst));
     return all;
   }
 
-  private List<Explanation> causesOf(List<CrashState> states) {
+  /** Takes the states with one kind of damage, and the reason of the first. */
+  private List<Explanation> causesOf(List<CrashState> states, Damage reason) {
+    CrashState first = states.getFirst();
+    if (!first.replay().failures().isEmpty()) {
+      return List.of(
+          new Explainer(first, reason, true).ofFailure(check.file(first)).withStates(states));
+    }
     byCause.clear();
     byLikeness.clear();
     states.forEach(state -> groupOf(state).states.add(state));

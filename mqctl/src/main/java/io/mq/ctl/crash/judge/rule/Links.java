@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Finds files as a program does that opens them: through symbolic links.
@@ -26,10 +27,6 @@ public record Links(String base) {
         .map(Entry::inode)
         .filter(inode -> !(inode instanceof Inode.Directory))
         .or(() -> Contents.file(folder, path));
-  }
-
-  public boolean hasData(Folder folder, String path) {
-    return file(folder, path).filter(it -> Contents.size(it) > 0).isPresent();
   }
 
   /** Returns the paths by which a link leads to files. There are none for other entries. */
@@ -77,7 +74,7 @@ public record Links(String base) {
   }
 
   private static List<String> parts(String path) {
-    return List.of(path.split("/", -1)).stream()
+    return Stream.of(path.split("/", -1))
         .filter(part -> !part.isEmpty() && !part.equals("."))
         .toList();
   }

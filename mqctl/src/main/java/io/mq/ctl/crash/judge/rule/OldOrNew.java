@@ -113,7 +113,7 @@ public final class OldOrNew implements Rule {
   }
 
   private boolean hasData(Folder folder, String path) {
-    return links.hasData(folder, path);
+    return file(folder, path).filter(it -> size(it) > 0).isPresent();
   }
 
   public FileHistory history() {
@@ -159,8 +159,7 @@ public final class OldOrNew implements Rule {
   /** Another run may write other bytes, as with a time in them. */
   private boolean isOwnVersion(Recorded run, String path, Inode found) {
     long usual = size(file(clean.last(), path).orElseThrow());
-    return isSame(Optional.of(found), file(run.last(), path))
-        && size(found) >= usual * (metFullDisk(run, found) ? 1 : 1 - VARIATION);
+    return isSame(Optional.of(found), file(run.last(), path)) && isLongEnough(run, found, usual);
   }
 
   /** Returns the last version of each file, and those that were complete when they got its name. */
@@ -256,16 +255,9 @@ public final class OldOrNew implements Rule {
         && renamed.contains(target.path())
         && Trees.differingPaths(run.first(), state).stream()
             .filter(path -> file(clean.last(), path).isEmpty())
-            .anyMatch(
-                path ->
-                    isSame(file(state, path), file(run.last(), path))
-                        && file(state, path)
-                            .filter(
-                                it ->
-                                    size(it)
-                                        >= size(target.contents())
-                                            * (metFullDisk(run, it) ? 1 : 1 - VARIATION))
-                            .isPresent());
+            .filter(path -> isSame(file(state, path), file(run.last(), path)))
+            .flatMap(path -> file(state, path).stream())
+            .anyMatch(it -> isLongEnough(run, it, size(target.contents())));
   }
 
   private Optional<Damage> ofSource(
@@ -367,22 +359,23 @@ public final class OldOrNew implements Rule {
       return false;
     }
     // No other run has these bytes, so they count as new unless they are cut short.
-
-    boolean mayBeWhole =
-        size(found) >= varying.get(path) * (metFullDisk(run, found) ? 1 : 1 - VARIATION);
+    boolean mayBeWhole = isLongEnough(run, found, varying.get(path));
     if (mayBeWhole) {
       passed.merge(path, size(found), Math::min);
     }
     return mayBeWhole;
   }
 
-  private static boolean metFullDisk(Recorded run, Inode file) {
-    return run.log().calls().stream()
-        .anyMatch(
-            call ->
-                call instanceof Call.Failed failed
-                    && failed.errno() == Failure.Errno.ENOSPC
-                    && file.equals(run.last().inode(failed.inode())));
+  /** A file that has met a full disk may not be shorter than usual at all. */
+  private static boolean isLongEnough(Recorded run, Inode file, long usual) {
+    for (Call call : run.log().calls()) {
+      if (call instanceof Call.Failed failed
+          && failed.errno() == Failure.Errno.ENOSPC
+          && file.equals(run.last().inode(failed.inode()))) {
+        return size(file) >= usual;
+      }
+    }
+    return size(file) >= usual * (1 - VARIATION);
   }
 
   @Override
@@ -429,7 +422,7 @@ public final class OldOrNew implements Rule {
         .forEach(
             (path, others) -> {
               if (versions.containsKey(path) && !others.equals(versions.get(path))) {
-                Stream.concat(others.stream(), versions.getOrDefault(path, List.of()).stream())
+                Stream.concat(others.stream(), versions.get(path).stream())
                     .forEach(version -> varying.merge(path, size(version), Math::min));
               }
             });

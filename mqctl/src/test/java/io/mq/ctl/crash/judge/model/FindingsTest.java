@@ -152,7 +152,7 @@ class FindingsTest {
 
     assertEquals(
         "Fix: sync the directory `.` after 4, before the command exits.",
-        advice(Findings.of(log, failed(log, check), check)));
+        advice(Findings.of(failed(log, check), check)));
   }
 
   @Test
@@ -230,7 +230,7 @@ class FindingsTest {
     CallLog log = saves(false, false).log();
 
     List<Explanation> findings =
-        Findings.of(log, failed(log, check(log, FindingsTest::hasVersion)), _ -> Answer.UNKNOWN);
+        Findings.of(failed(log, check(log, FindingsTest::hasVersion)), _ -> Answer.UNKNOWN);
 
     assertFalse(findings.isEmpty());
     assertTrue(findings.stream().noneMatch(Explanation::isFixTried), text(findings));
@@ -243,7 +243,7 @@ class FindingsTest {
       Findings.Check check = state -> state.folder().identity() % 7 == 0 ? REJECTED : Answer.PASSED;
       Map<CrashState, Damage> failed = failed(log, check);
 
-      List<Explanation> findings = Findings.of(log, failed, check);
+      List<Explanation> findings = Findings.of(failed, check);
 
       assertEquals(failed.size(), findings.stream().mapToInt(it -> it.states().size()).sum());
       assertTrue(findings.stream().allMatch(f -> check.on(f.state()).reason().isPresent()));
@@ -274,7 +274,7 @@ class FindingsTest {
   private static List<Explanation> findings(
       Program program, BiPredicate<Map<String, String>, String> passes) {
     CallLog log = program.log();
-    return Findings.of(log, failed(log, check(log, passes)), check(log, passes));
+    return Findings.of(failed(log, check(log, passes)), check(log, passes));
   }
 
   private static Findings.Check check(
