@@ -1,5 +1,6 @@
 package io.mq.ctl.crash.drive;
 
+import io.mq.ctl.crash.drive.Examination.FirstRun;
 import io.mq.ctl.crash.drive.record.Originals;
 import io.mq.ctl.crash.drive.worker.Job;
 import io.mq.ctl.crash.drive.worker.LiveWorker;
@@ -10,7 +11,6 @@ import io.mq.ctl.crash.events.Call;
 import io.mq.ctl.crash.events.Folder;
 import io.mq.ctl.crash.events.Inode;
 import io.mq.ctl.crash.events.Intervention;
-import io.mq.ctl.crash.events.Recorded;
 import io.mq.ctl.crash.events.Recording;
 import io.mq.ctl.crash.events.Untested;
 import io.mq.ctl.crash.judge.CrashResult;
@@ -30,7 +30,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /**
  * One test of a command: records it on this machine, and hands the record to an {@link
@@ -54,11 +53,7 @@ public final class CrashRun {
   private final List<Warning> warnings = new ArrayList<>();
   private final long began = System.nanoTime();
   private long deadline;
-  private String ending;
-  private long commandNanos;
-  private long recordedAt;
   private Untested ofSetup = Untested.NONE;
-  private Untested ofCommand = Untested.NONE;
 
   private CrashRun(CrashPlan plan, Progress progress) {
     this.plan = plan;
@@ -90,10 +85,9 @@ public final class CrashRun {
 
   private End run(Stage stage) throws IOException, InterruptedException {
     Folder real = LiveWorker.read(() -> Originals.survey(stage.roots()), plan.places().text());
-    Recording recording = record(stage, setUp(stage, real));
-    boolean isUsable = isUsable(recording, stage);
-    Examination.FirstRun first =
-        new Examination.FirstRun(recording, commandNanos, recordedAt, ending, ofSetup, ofCommand);
+    FirstRun first = record(stage, setUp(stage, real));
+    Recording recording = first.recording();
+    boolean isUsable = isUsable(recording, first.ending(), stage);
     Examination examination = new Examination(plan, workers, first, progress, deadline);
     examination.note(doubts, warnings);
     if (!isUsable || !examination.prepare()) {
@@ -105,13 +99,13 @@ public final class CrashRun {
         plan.earlierRuns().isPresent()
             ? Checkpoint.find(plan.earlierRuns().get(), test.toFind(plan.input()))
             : Optional.empty();
-    Recorded clean = Recorded.of(recording, Optional.empty());
-    long fingerprint = Agenda.fingerprint(clean.log());
-    Set<Long> passed = examination.examine(passedEarlier(earlier, fingerprint, clean));
+    long fingerprint = Agenda.fingerprint(recording.log());
+    Set<Long> passed = examination.examine(passedEarlier(earlier, fingerprint, first));
     String digest = test.toSave(plan.input(), earlier);
     return new End(
         examination.result(began),
-        Optional.of(new Checkpoint(digest, clean.first().identity(), fingerprint, passed)));
+        Optional.of(
+            new Checkpoint(digest, recording.log().initial().identity(), fingerprint, passed)));
   }
 
   /** Returns the folder on which the command starts. */
@@ -132,15 +126,16 @@ public final class CrashRun {
   }
 
   /** Returns the keys of what has passed in an unfinished run of this test. */
-  private Set<Long> passedEarlier(Optional<Checkpoint> earlier, long fingerprint, Recorded clean)
+  private Set<Long> passedEarlier(Optional<Checkpoint> earlier, long fingerprint, FirstRun first)
       throws IOException, InterruptedException {
+    Folder start = first.recording().log().initial();
     if (earlier.isPresent()
-        && earlier.get().start() == clean.first().identity()
+        && earlier.get().start() == start.identity()
         && earlier.get().recording() != fingerprint) {
       // Either the program has changed, or each run writes other bytes, if only the time of day.
-      TimeUnit.NANOSECONDS.sleep(recordedAt + TimeUnit.SECONDS.toNanos(1) - System.nanoTime());
-      Recording again = workers.getFirst().record(clean.first(), Intervention.NONE, deadline);
-      if (!Recorded.of(again, Optional.empty()).exit().equals(clean.exit())
+      first.awaitLaterSecond();
+      Recording again = workers.getFirst().record(start, Intervention.NONE, deadline);
+      if (!again.exit().equals(first.recording().exit())
           || Agenda.fingerprint(again.log()) == fingerprint) {
         progress.note("The command may have changed since the last run, so the test starts again.");
         return Set.of();
@@ -150,47 +145,47 @@ public final class CrashRun {
   }
 
   /** Runs the command without a fault, and settles its input. */
-  private Recording record(Stage stage, Folder start) throws IOException, InterruptedException {
+  private FirstRun record(Stage stage, Folder start) throws IOException, InterruptedException {
     CommandInput input = plan.input();
     if (input.needsTrial()) {
       long trialBegan = System.nanoTime();
-      Recording trial = record(stage, start, input::trial, deadline + InputRelay.SILENCE.toNanos());
-      if (trial.gap().isPresent() || trial.end() == Recording.End.TIMED_OUT) {
+      FirstRun trial = record(stage, start, input::trial, deadline + InputRelay.SILENCE.toNanos());
+      if (trial.recording().gap().isPresent()
+          || trial.recording().end() == Recording.End.TIMED_OUT) {
         return trial; // It may have read only a part of what it needs.
       }
       deadline += System.nanoTime() - trialBegan;
     }
     Path file = stage.scratch().resolve("input");
     input.saveAs(file);
-    Recording recording = record(stage, start, input::follow, deadline);
+    FirstRun run = record(stage, start, input::follow, deadline);
     if (input.needsAll()) {
       input.takeAll(deadline);
       input.saveAs(file);
-      recording = record(stage, start, input::follow, deadline);
+      run = record(stage, start, input::follow, deadline);
     }
     input.commit();
-    return recording;
+    return run;
   }
 
   /** Repeats a run until the stage suits what the command does outside the folders. */
-  private Recording record(Stage stage, Folder start, CommandInput.Feed feed, long until)
+  private FirstRun record(Stage stage, Folder start, CommandInput.Feed feed, long until)
       throws IOException, InterruptedException {
     LiveWorker first = workers.getFirst();
-    Recording recording;
-    int attempts = 0;
-    do {
-      long recordingBegan = System.nanoTime();
-      recording = feed.to(input -> first.record(start, Intervention.NOTE_READS, input, until));
-      recordedAt = System.nanoTime();
-      commandNanos = recordedAt - recordingBegan;
-    } while (++attempts < MAX_ATTEMPTS && stage.adapt(recording.outside()));
-    ofCommand = first.changedOutside(recording.outside().writtenThrough());
-    ending = Job.exit(recording.exitCode(), first.lastWords());
-    return recording;
+    for (int attempt = 1; ; attempt++) {
+      long runBegan = System.nanoTime();
+      Recording run = feed.to(input -> first.record(start, Intervention.NOTE_READS, input, until));
+      long endedAt = System.nanoTime();
+      if (attempt == MAX_ATTEMPTS || !stage.adapt(run.outside())) {
+        Untested ofCommand = first.changedOutside(run.outside().writtenThrough());
+        String ending = Job.exit(run.exitCode(), first.lastWords());
+        return new FirstRun(run, endedAt - runBegan, endedAt, ending, ofSetup, ofCommand);
+      }
+    }
   }
 
   /** Returns false, after noting the doubt, if no state can be made from a recording. */
-  private boolean isUsable(Recording recording, Stage stage) throws IOException {
+  private boolean isUsable(Recording recording, String ending, Stage stage) throws IOException {
     int exitCode = recording.exitCode();
     recording.refused().forEach(way -> doubts.add(new Doubt.Refused(way)));
     warnOfLinks(recording.log().last());

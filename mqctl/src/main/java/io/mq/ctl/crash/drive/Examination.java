@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
@@ -64,7 +65,13 @@ final class Examination {
       long endedAt,
       String ending,
       Untested ofSetup,
-      Untested ofCommand) {}
+      Untested ofCommand) {
+
+    /** Waits until the time of day differs from that of this run. */
+    void awaitLaterSecond() throws InterruptedException {
+      TimeUnit.NANOSECONDS.sleep(endedAt + TimeUnit.SECONDS.toNanos(1) - System.nanoTime());
+    }
+  }
 
   private final CrashPlan plan;
   private final List<Worker> workers;
@@ -118,7 +125,20 @@ final class Examination {
       long until = Math.min(deadline, System.nanoTime() + plan.time().toNanos() / 4);
       files.learn(new Reruns(plan, workers.getFirst(), first, until));
     }
-    if (!calibrate()) {
+    try {
+      answers = Calibration.of(plan, workers.getFirst().checker(), clean, files);
+    } catch (Calibration.Unfit e) {
+      if (doubts.isEmpty()) {
+        throw ClusterException.usage(
+            e.getMessage() + first.ofSetup().hint("setup") + first.ofCommand().hint("command"));
+      }
+      return false;
+    }
+    if (plan.criterion().isOfFiles() && files.isVacuous() && !plan.criterion().isDurable()) {
+      if (recording.exitCode() != 0) {
+        doubts.add(new Doubt.CommandFailed(first.ending()));
+      }
+      doubts.add(Doubt.Plain.VACUOUS_RULE);
       return false;
     }
     if (recording.journalsOverlap() && plan.events().isChosen(Event.POWER_LOSS)) {
@@ -261,29 +281,6 @@ final class Examination {
     } else {
       doubts.addFirst(new Doubt.CommandFailed(first.ending()));
     }
-  }
-
-  /** Returns false, after noting the doubt, if no state can be judged. */
-  private boolean calibrate() throws IOException, InterruptedException {
-    try {
-      answers = Calibration.of(plan, workers.getFirst().checker(), clean, files);
-    } catch (Calibration.Unfit e) {
-      if (doubts.isEmpty()) {
-        throw ClusterException.usage(
-            e.getMessage() + first.ofSetup().hint("setup") + first.ofCommand().hint("command"));
-      }
-      return false;
-    }
-    if (answers.rule() instanceof OldOrNew rule
-        && rule.isVacuous()
-        && !plan.criterion().isDurable()) {
-      if (recording.exitCode() != 0) {
-        doubts.add(new Doubt.CommandFailed(first.ending()));
-      }
-      doubts.add(Doubt.Plain.VACUOUS_RULE);
-      return false;
-    }
-    return true;
   }
 
   /** Checks that share a port or a file would fail for no fault of the state, or pass for none. */

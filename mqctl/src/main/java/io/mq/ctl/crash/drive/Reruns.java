@@ -30,15 +30,14 @@ record Reruns(CrashPlan plan, Worker worker, Examination.FirstRun first, long de
     long patience = patience(plan, first.nanos());
     Recording run =
         worker.record(start, Intervention.NONE, now + Math.min(patience, deadline - now));
-    Recorded recorded = Recorded.of(run, Optional.empty());
-    return run.gap().isEmpty() && recorded.exit().isPresent()
-        ? Optional.of(recorded)
+    return run.gap().isEmpty() && run.exit().isPresent()
+        ? Optional.of(Recorded.of(run, Optional.empty()))
         : Optional.empty();
   }
 
   @Override
   public Optional<Recorded> inLaterSecond(Folder start) throws IOException, InterruptedException {
-    TimeUnit.NANOSECONDS.sleep(first.endedAt() + TimeUnit.SECONDS.toNanos(1) - System.nanoTime());
+    first.awaitLaterSecond();
     return on(start);
   }
 

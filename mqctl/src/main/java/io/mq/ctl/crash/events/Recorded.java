@@ -27,10 +27,7 @@ public final class Recorded {
   }
 
   public static Recorded of(Recording run, Optional<Failure> failure) {
-    boolean hasExited =
-        run.end() == Recording.End.EXITED || run.end() == Recording.End.LEFT_PROCESSES;
-    return new Recorded(
-        run.log(), hasExited ? OptionalInt.of(run.exitCode()) : OptionalInt.empty(), failure);
+    return new Recorded(run.log(), run.exit(), failure);
   }
 
   public CallLog log() {

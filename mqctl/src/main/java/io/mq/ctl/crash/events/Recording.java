@@ -3,6 +3,7 @@ package io.mq.ctl.crash.events;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * One run of a command.
@@ -32,5 +33,12 @@ public record Recording(
     LEFT_PROCESSES,
     KILLED,
     TIMED_OUT
+  }
+
+  /** Returns the exit code, unless the command had to be killed. */
+  public OptionalInt exit() {
+    return end == End.EXITED || end == End.LEFT_PROCESSES
+        ? OptionalInt.of(exitCode)
+        : OptionalInt.empty();
   }
 }

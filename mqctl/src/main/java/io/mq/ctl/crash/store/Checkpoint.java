@@ -7,6 +7,7 @@ import io.mq.ctl.crash.judge.rule.OldOrNew;
 import io.mq.ctl.crash.judge.rule.Rule;
 import io.mq.ctl.crash.plan.CommandInput;
 import io.mq.ctl.crash.plan.CrashPlan;
+import io.mq.ctl.support.LocalFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -93,16 +94,13 @@ public record Checkpoint(String test, long start, long recording, Set<Long> pass
     if (!Files.isDirectory(runs)) {
       return Optional.empty();
     }
-    List<File> files;
-    try (Stream<Path> folders = Files.list(runs)) {
-      files =
-          folders
-              .map(folder -> folder.resolve(FILE).toFile())
-              .filter(file -> file.isFile() && file.canRead() && file.length() <= MAX_FILE_BYTES)
-              .sorted(Comparator.comparingLong(File::lastModified).reversed())
-              .limit(MAX_SEARCHED_RUNS)
-              .toList();
-    }
+    List<File> files =
+        LocalFiles.entries(runs).stream()
+            .map(folder -> folder.resolve(FILE).toFile())
+            .filter(file -> file.isFile() && file.canRead() && file.length() <= MAX_FILE_BYTES)
+            .sorted(Comparator.comparingLong(File::lastModified).reversed())
+            .limit(MAX_SEARCHED_RUNS)
+            .toList();
     for (File file : files) {
       try (Stream<String> lines = Files.lines(file.toPath(), StandardCharsets.ISO_8859_1)) {
         Iterator<String> each = lines.iterator();
@@ -112,8 +110,9 @@ public record Checkpoint(String test, long start, long recording, Set<Long> pass
           long recording = Long.parseLong(each.next());
           Set<Long> passed = new HashSet<>();
           each.forEachRemaining(line -> passed.add(Long.parseLong(line)));
-          return Optional.of(new Checkpoint(test, start, recording, passed))
-              .filter(_ -> !passed.isEmpty());
+          return passed.isEmpty()
+              ? Optional.empty()
+              : Optional.of(new Checkpoint(test, start, recording, passed));
         }
       } catch (NumberFormatException | NoSuchElementException e) {
         return Optional.empty(); // Starting again is always right.

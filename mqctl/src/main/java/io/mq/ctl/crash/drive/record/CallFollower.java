@@ -57,9 +57,6 @@ final class CallFollower {
         throw new IllegalStateException("the call must wait");
       };
 
-  /** The flag of {@code fallocate} that only reserves space. */
-  private static final int KEEP_SIZE = 1;
-
   /** The decoder needs a folder only for {@code syncfs}, which is decoded here. */
   private static final Path ROOT = Path.of("/");
 
@@ -314,13 +311,15 @@ final class CallFollower {
     } else if (result.getAsLong() > 0) {
       folder.wrote(file, write.from(), result.getAsLong());
       if (write.isSynchronous()) {
-        boolean isDataOnly = write.syncs() == FileCall.Scope.DATA;
-        String verb = isDataOnly ? "O_DSYNC" : "O_SYNC";
         long end = write.from() + result.getAsLong();
-        folder.add(
-            new Call.Sync(verb, file.number, folder.path(file), write.from(), end, isDataOnly));
+        syncedByFlag(file, write.from(), end, write.syncs() == FileCall.Scope.DATA);
       }
     }
+  }
+
+  private void syncedByFlag(Node file, long from, long to, boolean isDataOnly) throws IOException {
+    String verb = isDataOnly ? "O_DSYNC" : "O_SYNC";
+    folder.add(new Call.Sync(verb, file.number, folder.path(file), from, to, isDataOnly));
   }
 
   private Answer changeRange(Node file, Held held) throws IOException {
@@ -330,10 +329,7 @@ final class CallFollower {
     }
     int errno = new RangeCalls(folder, surroundings, file, held).run();
     if (errno == 0 && open.isSynchronous()) {
-      boolean isDataOnly = (open.flags() & Linux.O_SYNC) != Linux.O_SYNC;
-      String verb = isDataOnly ? "O_DSYNC" : "O_SYNC";
-      folder.add(
-          new Call.Sync(verb, file.number, folder.path(file), 0, Long.MAX_VALUE, isDataOnly));
+      syncedByFlag(file, 0, Long.MAX_VALUE, (open.flags() & Linux.O_SYNC) != Linux.O_SYNC);
     }
     return new Answer.Fail(errno);
   }
@@ -350,7 +346,7 @@ final class CallFollower {
     // The log has only the allocations that change the size, so only those can be the first.
     if (needsSpace
         && held.argument(2) + held.argument(3) > folder.bytes(file).size()
-        && (held.argument(1) & KEEP_SIZE) == 0) {
+        && (held.argument(1) & RangeCalls.KEEP_SIZE) == 0) {
       var _ = failing.begins(Kind.ALLOCATION, file);
     }
     if (needsSpace && failing.refuses(Kind.ALLOCATION, file)) {

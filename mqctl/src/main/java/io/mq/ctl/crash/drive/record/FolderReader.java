@@ -38,16 +38,11 @@ public final class FolderReader {
   private int entries;
 
   /**
-   * Reads a folder.
+   * Reads a folder, or with {@code isSurvey} all but the contents of its files.
    *
    * @param similar a folder whose memory is shared for the files that are the same
    * @throws IOException with a sentence, if it is unreadable or beyond the limits
    */
-  FolderReader(Roots roots, Folder similar) throws IOException {
-    this(roots, similar, false);
-  }
-
-  /** Reads a folder, or with {@code isSurvey} all but the contents of its files. */
   FolderReader(Roots roots, Folder similar, boolean isSurvey) throws IOException {
     this.isSurvey = isSurvey;
     for (Folder.Entry entry : similar.entries()) {
@@ -80,7 +75,7 @@ public final class FolderReader {
 
   /** Returns what the folders hold, and leaves unread what is unread in a similar one. */
   public static Folder read(Roots roots, Folder similar) throws IOException {
-    return new FolderReader(roots, similar).folder();
+    return new FolderReader(roots, similar, false).folder();
   }
 
   Folder folder() {

@@ -83,7 +83,7 @@ final class LiveFolder implements AutoCloseable {
             ? Optional.of(new SeparateJournals(this::deviceOf))
             : Optional.empty();
     Optional<Map<Object, Integer>> known = FolderMatch.of(roots, similar, true);
-    FolderReader reader = known.isPresent() ? null : new FolderReader(roots, similar);
+    FolderReader reader = known.isPresent() ? null : new FolderReader(roots, similar, false);
     numbers = known.orElseGet(() -> reader.numbers());
     initial = known.isPresent() ? similar : reader.folder();
     nextNumber = initial.nextNumber();
@@ -415,7 +415,7 @@ final class LiveFolder implements AutoCloseable {
     if (FolderMatch.of(roots, now, false).isPresent()) {
       return;
     }
-    List<Folder.Change> changes = Trees.differences(now, new FolderReader(roots, now).folder());
+    List<Folder.Change> changes = Trees.differences(now, FolderReader.read(roots, now));
     if (!changes.isEmpty()) {
       throw new IOException(
           changes.getFirst().path() + " was changed in a way that mqctl cannot see");

@@ -23,7 +23,9 @@ import java.util.Optional;
  */
 final class RangeCalls {
 
-  private static final int KEEP_SIZE = 1;
+  /** The flag of {@code fallocate} that only reserves space. */
+  static final int KEEP_SIZE = 1;
+
   private static final int PUNCH_HOLE = 2;
   private static final int COLLAPSE_RANGE = 8;
   private static final int ZERO_RANGE = 0x10;

@@ -90,7 +90,7 @@ public final class Recorder implements Tracer.Handler {
     Process process = tracer.start(Syscall.filter(architecture, reports));
     End end;
     try {
-      end = await(tracer, process, command.redirectError().file(), deadline);
+      end = await(process, command.redirectError().file(), deadline);
     } finally {
       tracer.kill();
     }
@@ -100,8 +100,7 @@ public final class Recorder implements Tracer.Handler {
     return finish(end, process.waitFor());
   }
 
-  private End await(Tracer tracer, Process process, File errors, long deadline)
-      throws InterruptedException {
+  private End await(Process process, File errors, long deadline) throws InterruptedException {
     long lastAlive = System.nanoTime();
     while (!tracer.isOver()) {
       long now = System.nanoTime();

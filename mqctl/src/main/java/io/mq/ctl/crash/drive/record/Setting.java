@@ -21,9 +21,4 @@ public record Setting(
     MountTable mounts,
     List<Path> writable,
     Set<Path> sources,
-    Map<String, Blocks> blocks) {
-
-  public Setting(Roots roots, MountTable mounts, List<Path> writable, Set<Path> sources) {
-    this(roots, mounts, writable, sources, Map.of());
-  }
-}
+    Map<String, Blocks> blocks) {}

@@ -42,7 +42,6 @@ final class Surroundings {
   /** A program loads its code first, so the files that it reads after these matter least. */
   private static final int MAX_READ = 100_000;
 
-  private static final int O_WRONLY = 1;
   private static final Path PROC = Path.of("/proc");
   private static final Set<String> WITH_REFLINKS = Set.of("xfs", "btrfs", "bcachefs", "zfs");
 
@@ -164,7 +163,7 @@ final class Surroundings {
     try {
       long directory = name == 0 ? Caller.AT_FDCWD : held.argument(0);
       Path file = caller.path(directory, held.argument(name), false);
-      if ((flags & (O_WRONLY | Linux.O_TRUNC | Linux.O_PATH)) == 0) {
+      if ((flags & (Linux.O_WRONLY | Linux.O_TRUNC | Linux.O_PATH)) == 0) {
         opened.accept(
             Files.isSymbolicLink(file) ? caller.path(directory, held.argument(name), true) : file);
       }

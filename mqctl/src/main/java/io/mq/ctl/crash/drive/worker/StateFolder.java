@@ -12,6 +12,7 @@ import io.mq.ctl.crash.events.Inode;
 import io.mq.ctl.crash.events.Times;
 import io.mq.ctl.crash.events.Trees;
 import io.mq.ctl.crash.plan.Roots;
+import io.mq.ctl.support.LocalFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -112,21 +113,8 @@ public final class StateFolder {
   /** Deletes all in a folder that holds no state. */
   static void empty(Path folder) throws IOException {
     setMode(folder, OWNER_ALL);
-    for (Path child : list(folder)) {
-      delete(child);
-    }
-  }
-
-  private static void delete(Path path) throws IOException {
-    if (Files.isDirectory(path, NOFOLLOW_LINKS)) {
-      empty(path);
-    }
-    Files.delete(path);
-  }
-
-  private static List<Path> list(Path directory) throws IOException {
-    try (Stream<Path> all = Files.list(directory)) {
-      return all.toList();
+    for (Path child : LocalFiles.entries(folder)) {
+      LocalFiles.deleteTree(child);
     }
   }
 
@@ -260,7 +248,7 @@ public final class StateFolder {
     setMode(directory, OWNER_ALL);
     List<Path> children =
         suspects.isTree(prefix)
-            ? list(directory)
+            ? LocalFiles.entries(directory)
             : suspects.namesIn(prefix).stream()
                 .map(directory::resolve)
                 .filter(child -> Files.exists(child, NOFOLLOW_LINKS))
@@ -269,7 +257,7 @@ public final class StateFolder {
       String name = Suspects.join(prefix, child.getFileName().toString());
       Map<String, Object> stamp = Files.readAttributes(child, STAMP, NOFOLLOW_LINKS);
       if (!isOfUse(name, wanted.get(name), stamp)) {
-        delete(child);
+        LocalFiles.deleteTree(child);
         shown.remove(name);
         continue;
       }

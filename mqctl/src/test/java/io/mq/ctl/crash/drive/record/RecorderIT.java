@@ -16,6 +16,7 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -71,7 +72,7 @@ class RecorderIT {
             .redirectError(errors.toFile());
     MountTable.Mount root = new MountTable.Mount(Path.of("/"), "0:0", usersFileSystem, List.of());
     MountTable mounts = new MountTable(List.of(root), List.of(root.point()));
-    Setting setting = new Setting(Roots.of(List.of(data)), mounts, List.of(), Set.of());
+    Setting setting = new Setting(Roots.of(List.of(data)), mounts, List.of(), Set.of(), Map.of());
     long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
     Recording recording = Recorder.record(command, setting, Folder.empty(), intervention, deadline);
     assertEquals(Recording.End.EXITED, recording.end());

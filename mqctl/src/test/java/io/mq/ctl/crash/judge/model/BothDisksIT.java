@@ -34,6 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -87,7 +88,7 @@ class BothDisksIT {
             python(data, arguments)
                 .redirectOutput(output)
                 .redirectError(home.resolve("errors").toFile()),
-            new Setting(Roots.of(List.of(data)), MountTable.read(), List.of(), Set.of()),
+            new Setting(Roots.of(List.of(data)), MountTable.read(), List.of(), Set.of(), Map.of()),
             Folder.empty(),
             intervention,
             System.nanoTime() + TimeUnit.MINUTES.toNanos(2));

@@ -173,7 +173,7 @@ final class RealDisk implements AutoCloseable {
     // The recorder is told that the user's folder lies on this file system.
     MountTable.Mount root = new MountTable.Mount(Path.of("/"), "0:0", kind, List.of());
     MountTable mounts = new MountTable(List.of(root), List.of(root.point()));
-    Setting setting = new Setting(roots, mounts, List.of(), Set.of());
+    Setting setting = new Setting(roots, mounts, List.of(), Set.of(), Map.of());
     long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
     Recording recording = Recorder.record(command, setting, start, intervention, deadline);
     Assertions.assertEquals(Optional.empty(), recording.gap(), "seed " + seed);

@@ -97,7 +97,8 @@ class RealKillsIT {
   private static Recording record(Run run, Intervention intervention) throws Exception {
     long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
     Setting setting =
-        new Setting(Roots.of(List.of(run.data())), MountTable.read(), List.of(), Set.of());
+        new Setting(
+            Roots.of(List.of(run.data())), MountTable.read(), List.of(), Set.of(), Map.of());
     Recording recording =
         Recorder.record(run.command(), setting, Folder.empty(), intervention, deadline);
     assertEquals(Optional.empty(), recording.gap());
