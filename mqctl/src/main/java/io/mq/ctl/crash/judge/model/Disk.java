@@ -26,7 +26,7 @@ import java.util.Set;
  * other than writes set go through a journal in order. A sync commits as much of the journal as its
  * inode needs, which differs between file systems.
  */
-final class Disk {
+final class Disk implements Cloneable {
 
   /** Losses that single out a file are tried for this many of the files written last. */
   private static final int RECENT_FILES = 8;
@@ -346,21 +346,12 @@ final class Disk {
     return result;
   }
 
+  /** A shallow copy is enough, because no value of a field is ever changed. */
   private Disk copy() {
-    Disk copy = new Disk(running);
-    copy.written = written;
-    copy.synced = synced;
-    copy.said = said;
-    copy.commits = commits;
-    copy.pending = pending;
-    copy.recent = recent;
-    copy.settled = settled;
-    copy.syncedAlone = syncedAlone;
-    copy.syncedOnlyOn = syncedOnlyOn;
-    copy.names = names;
-    copy.journaled = journaled;
-    copy.reshaped = reshaped;
-    copy.writtenZeros = writtenZeros;
-    return copy;
+    try {
+      return (Disk) super.clone();
+    } catch (CloneNotSupportedException e) {
+      throw new IllegalStateException(e);
+    }
   }
 }
