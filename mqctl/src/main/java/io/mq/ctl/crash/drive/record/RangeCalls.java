@@ -21,7 +21,7 @@ import java.util.Optional;
  * kernel. File systems support different ones, and the one that holds the copy of the tested folder
  * must not decide what the command does. Each method returns the call's errno, or 0.
  */
-final class RangeCalls {
+record RangeCalls(LiveFolder folder, Surroundings surroundings, Node file, Held held) {
 
   /** The flag of {@code fallocate} that only reserves space. */
   static final int KEEP_SIZE = 1;
@@ -38,22 +38,6 @@ final class RangeCalls {
 
   private static final Source ZEROS = (_, length) -> new byte[length];
 
-  private final LiveFolder folder;
-  private final Surroundings surroundings;
-  private final Node file;
-  private final Held held;
-  private final Caller caller;
-  private final Bytes before;
-
-  RangeCalls(LiveFolder folder, Surroundings surroundings, Node file, Held held) {
-    this.folder = folder;
-    this.surroundings = surroundings;
-    this.file = file;
-    this.held = held;
-    caller = new Caller(held.thread());
-    before = folder.bytes(file);
-  }
-
   int run() throws IOException {
     return held.call().orElseThrow() == Syscall.FALLOCATE
         ? fallocate((int) held.argument(1), held.argument(2), held.argument(3))
@@ -62,7 +46,7 @@ final class RangeCalls {
 
   private int fallocate(int mode, long from, long length) throws IOException {
     long to = from + length;
-    long size = before.size();
+    long size = folder.bytes(file).size();
     if (from < 0 || length <= 0) {
       return Linux.EINVAL;
     } else if (to < 0) {
@@ -101,6 +85,7 @@ final class RangeCalls {
 
   /** Works if it would in the user's folder, by the rules of {@code ioctl_ficlonerange(2)}. */
   private int reflink() throws IOException {
+    Caller caller = new Caller(held.thread());
     // struct file_clone_range: the source, its offset, the length, and the offset in the target.
     long[] range = {held.argument(2), 0, 0, 0};
     if ((int) held.argument(1) == Syscall.FICLONERANGE) {
@@ -129,7 +114,8 @@ final class RangeCalls {
     if (length == 0) {
       return 0;
     }
-    boolean endsBothFiles = start + length == source.size() && to >= before.size();
+    long size = folder.bytes(file).size();
+    boolean endsBothFiles = start + length == source.size() && to >= size;
     boolean overlaps =
         source.key().equals(Caller.target(file.pin.path()).orElseThrow().key())
             && Math.abs(start - from) < length;
@@ -142,7 +128,7 @@ final class RangeCalls {
     }
     try (PinnedFile pin = new PinnedFile(source.path())) {
       Source same = (at, count) -> pin.read(at - from + start, count);
-      change(Call.Remap.CLONE, from, to, to, Math.max(before.size(), to), same);
+      change(Call.Remap.CLONE, from, to, to, Math.max(size, to), same);
     }
     return 0;
   }
@@ -151,6 +137,7 @@ final class RangeCalls {
   private void change(String verb, long from, long to, long end, long size, Source source)
       throws IOException {
     folder.requireRoom(size < 0 ? Long.MAX_VALUE : size, 0);
+    Bytes before = folder.bytes(file);
     Bytes after = before.resize(size);
     for (long at = from; at < Math.min(end, size); at += PAGE - at % PAGE) {
       int count = (int) Math.min(PAGE - at % PAGE, Math.min(end, size) - at);
