@@ -10,21 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/**
- * The report of a search: its verdict with its story, its tables, and its other findings.
- *
- * @param storms a table that comes first; empty unless the system elects a leader
- * @param rows the headings first
- * @param sections the verdict first
- * @param tables further ones, each with its headings first
- */
-public record SearchPage(
-    List<List<String>> storms,
-    List<List<Cell>> rows,
-    List<String> legend,
-    List<Finding> sections,
-    List<AlsoSeen.Item> seen,
-    List<List<List<String>>> tables) {
+/** The report of a search: its verdict with its story, its tables, and its other findings. */
+public record SearchPage(Summary summary) {
   /** The class of a cell in the page's style. */
   public enum Look {
     PLAIN,
@@ -42,26 +29,11 @@ public record SearchPage(
     }
   }
 
-  static SearchPage of(Summary summary) {
-    return new SearchPage(
-        summary.storms.table(),
-        summary.table.rows(),
-        Stream.of(
-                summary.table.legend(),
-                List.of(summary.untried.sentence()),
-                summary.notes(),
-                summary.raftRules(),
-                summary.triage.review().notes())
-            .flatMap(List::stream)
-            .toList(),
-        summary.all(),
-        summary.seen.items(),
-        Stream.of(summary.pointCounts(), summary.points()).filter(it -> it.size() > 1).toList());
-  }
-
   /** Writes the page, which works offline. */
   void write(Path file) throws IOException {
-    StringBuilder html = new StringBuilder(section(sections.getFirst()) + table(storms));
+    List<List<String>> storms = summary.storms.table();
+    List<List<Cell>> rows = summary.table.rows();
+    StringBuilder html = new StringBuilder(section(summary.verdict()) + table(storms));
     html.append("<div class=\"sides\"><div><table>\n<tr>");
     rows.getFirst().forEach(cell -> html.append(element("th", cell.text())));
     for (List<Cell> row : rows.subList(1, rows.size())) {
@@ -76,11 +48,20 @@ public record SearchPage(
                       + "</td>"));
     }
     html.append("</tr>\n</table>\n");
-    legend.forEach(line -> html.append(element("p", line)));
+    Stream.of(
+            summary.table.legend(),
+            List.of(summary.untried.sentence()),
+            summary.notes(),
+            summary.raftRules(),
+            summary.triage.review().notes())
+        .flatMap(List::stream)
+        .forEach(line -> html.append(element("p", line)));
     html.append("</div><div>\n");
-    sections.stream().skip(1).map(this::section).forEach(html::append);
+    summary.all().stream().skip(1).map(this::section).forEach(html::append);
     html.append("</div></div>").append(alsoSeen());
-    tables.forEach(table -> html.append(table(table)));
+    Stream.of(summary.pointCounts(), summary.points())
+        .filter(table -> table.size() > 1)
+        .forEach(table -> html.append(table(table)));
     LocalFiles.writeResult(
         file,
         PageFile.of("search.html", Map.of())
@@ -90,6 +71,7 @@ public record SearchPage(
   }
 
   private String alsoSeen() {
+    List<AlsoSeen.Item> seen = summary.seen.items();
     StringBuilder html = new StringBuilder(seen.isEmpty() ? "" : element("h2", AlsoSeen.HEADING));
     for (AlsoSeen.Item item : seen) {
       html.append(
@@ -143,7 +125,7 @@ public record SearchPage(
   private String heading(Finding section) {
     return "<h2><b class=\"%s\">%1$s</b> %s</h2>\n"
         .formatted(
-            section.label(sections.getFirst().status()).replace(":", ""),
+            section.label(summary.verdict().status()).replace(":", ""),
             Escape.html(section.reason()));
   }
 

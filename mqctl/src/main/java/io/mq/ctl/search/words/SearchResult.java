@@ -149,6 +149,6 @@ public final class SearchResult {
               .collect(Collectors.joining()));
     }
     LocalFiles.writeResult(folder.resolve(AcceptReview.DRAFTS), review().drafts());
-    SearchPage.of(summary).write(new RunFolder(folder).report());
+    new SearchPage(summary).write(new RunFolder(folder).report());
   }
 }
