@@ -16,9 +16,11 @@ import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.words.report.JunitFile;
 import io.mq.ctl.search.Model.Effect;
+import io.mq.ctl.search.model.Observed;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Task;
+import io.mq.ctl.search.words.ResultParts;
 import io.mq.ctl.search.words.SearchResult;
 import io.mq.ctl.search.words.TrialKeys;
 import io.mq.ctl.support.ClusterException;
@@ -95,7 +97,8 @@ class AcceptanceTest {
     assertEquals(List.of("db", "BACK", "KEEPS_FAILING (accepted)"), column(search, 0));
     assertTrue(search.jobs.stream().allMatch(it -> it.job().task().findings().isEmpty()));
     assertEquals(
-        "db:failover: It is known. (KEEPS_FAILING of bug.)", result.accepted().getFirst().reason());
+        "db:failover: It is known. (KEEPS_FAILING of bug.)",
+        new ResultParts(result).accepted().getFirst().reason());
     assertEquals(
         List.of(JunitFile.Outcome.OK, JunitFile.Outcome.ACCEPTED),
         result.cases(false).stream().map(JunitFile.Case::outcome).toList());
@@ -267,7 +270,8 @@ class AcceptanceTest {
         it.tookMillis(),
         it.faults(),
         it.tests(),
-        it.sights());
+        it.sights(),
+        Observed.NOTHING);
   }
 
   @Test

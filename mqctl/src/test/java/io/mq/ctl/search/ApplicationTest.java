@@ -14,6 +14,7 @@ import io.mq.ctl.search.Model.Effect;
 import io.mq.ctl.search.SimulatedSearch.Running;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.Observed;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Result;
@@ -124,7 +125,7 @@ class ApplicationTest {
     SimulatedSearch search = new SimulatedSearch(model, 1, options).call(HOURS);
     assertEquals(Status.OK, search.status());
     assertEquals(
-        isDeep, search.result().notes().stream().noneMatch(it -> it.contains("many files of web")));
+        isDeep, search.parts().notes().stream().noneMatch(it -> it.contains("many files of web")));
     return trials(search).count();
   }
 
@@ -263,11 +264,18 @@ class ApplicationTest {
             .distorting(
                 it ->
                     new Result(
-                        back, true, false, it.tookMillis(), it.faults(), it.tests(), it.sights()))
+                        back,
+                        true,
+                        false,
+                        it.tookMillis(),
+                        it.faults(),
+                        it.tests(),
+                        it.sights(),
+                        Observed.NOTHING))
             .call(HOURS);
 
     assertEquals(Status.OK, search.status());
-    assertEquals(List.of(reason), search.result().notes());
+    assertEquals(List.of(reason), search.parts().notes());
   }
 
   @Test
@@ -280,7 +288,7 @@ class ApplicationTest {
             .filter(Attempt::isCell)
             .map(Attempt::key)
             .toList();
-    String notes = String.join(" ", search.result().notes());
+    String notes = String.join(" ", search.parts().notes());
     assertFalse(ran.isEmpty());
     ran.forEach(cell -> assertTrue(notes.contains(cell + " (BACK)"), notes));
   }

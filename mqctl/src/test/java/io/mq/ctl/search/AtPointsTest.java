@@ -78,7 +78,7 @@ class AtPointsTest {
     List<List<String>> table =
         search(Models.named("crash in recovery, after a scan of many files").fixed(), "", "")
             .call(120_000)
-            .result()
+            .parts()
             .points();
 
     assertEquals(List.of("at work", "recovering"), occasions(table, "write wal/"));
@@ -269,7 +269,7 @@ class AtPointsTest {
 
     assertEquals(Status.OK, sound.status(), sound.verdict());
     assertTrue(sound.progress().tallies().stream().noneMatch(it -> it.point().contains("wal/")));
-    assertTrue(sound.result().notes().getFirst().contains("(db) were left alone; --deep"));
+    assertTrue(sound.parts().notes().getFirst().contains("(db) were left alone; --deep"));
     assertEquals(
         List.of("kill before sync wal/# after write"),
         lucky.progress().findings().stream()

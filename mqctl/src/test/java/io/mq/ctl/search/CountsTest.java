@@ -184,7 +184,7 @@ class CountsTest {
 
     SimulatedSearch search = search(model, "db,kill", "").call(HOURS);
 
-    String notes = search.result().notes().toString();
+    String notes = search.parts().notes().toString();
     assertTrue(notes.contains("of the dependency db, to follow up a failure"), notes);
     assertFalse(notes.contains("left alone"), notes);
   }

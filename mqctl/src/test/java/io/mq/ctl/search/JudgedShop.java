@@ -18,6 +18,7 @@ import io.mq.ctl.search.drive.Reading;
 import io.mq.ctl.search.drive.Trials;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Move;
+import io.mq.ctl.search.model.Observed;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Task;
 import io.mq.ctl.search.model.Topology;
@@ -166,7 +167,8 @@ final class JudgedShop {
             false,
             own.failedRuns(),
             own.asked()),
-        course.sights());
+        course.sights(),
+        Observed.NOTHING);
   }
 
   boolean isInReach() {

@@ -22,6 +22,7 @@ import io.mq.ctl.search.judge.Proof;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.Observed;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Task;
@@ -90,10 +91,10 @@ class LoopTest {
 
     assertEquals(
         "Not tried: the service web; the faults slow, disk-fail, disk-full; all points.",
-        table.result().notTried());
+        table.parts().notTried());
     assertTrue(
-        points.result().notTried().endsWith("; 11 points, which points.tsv lists."),
-        points.result().notTried());
+        points.parts().notTried().endsWith("; 11 points, which points.tsv lists."),
+        points.parts().notTried());
   }
 
   @Test
@@ -272,7 +273,7 @@ class LoopTest {
     assertEquals(Status.OK, search.status(), search.verdict());
     assertEquals(
         List.of("Flaky without any fault, so only lasting failures count: flaky."),
-        search.result().notes());
+        search.parts().notes());
   }
 
   @Test
@@ -307,7 +308,14 @@ class LoopTest {
                   old.failedRuns(),
                   old.asked());
           return new Result(
-              it.outcome(), it.isWell(), false, it.tookMillis(), it.faults(), tests, it.sights());
+              it.outcome(),
+              it.isWell(),
+              false,
+              it.tookMillis(),
+              it.faults(),
+              tests,
+              it.sights(),
+              Observed.NOTHING);
         };
 
     SimulatedSearch search = search(soundShop(), "", "points").distorting(withReports).call(HOURS);
@@ -520,7 +528,7 @@ class LoopTest {
         search(Models.named("exits after a reset, tests pass once").fixed(), "", "").call(HOURS);
 
     assertEquals(Status.OK, search.status(), search.verdict());
-    assertTrue(search.result().notes().getLast().startsWith("The tests pass only once"));
+    assertTrue(search.parts().notes().getLast().startsWith("The tests pass only once"));
     assertTrue(
         search.verdict().endsWith("Points need tests that can run again, and were not tried."),
         search.verdict());

@@ -16,6 +16,7 @@ import io.mq.ctl.search.Model.Hit;
 import io.mq.ctl.search.Model.Occasion;
 import io.mq.ctl.search.Model.Spot;
 import io.mq.ctl.search.model.Move;
+import io.mq.ctl.search.model.Observed;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Pace;
 import io.mq.ctl.search.model.Result;
@@ -510,7 +511,8 @@ final class SimulatedCluster {
               model.elects,
               List.of(),
               List.of(),
-              model.topology));
+              model.topology),
+          Observed.NOTHING);
     }
 
     /** All that the victim of a plain outage does at work is near. */

@@ -19,6 +19,7 @@ import io.mq.ctl.search.model.Task;
 import io.mq.ctl.search.order.Heuristic;
 import io.mq.ctl.search.order.Lanes;
 import io.mq.ctl.search.words.Narrator;
+import io.mq.ctl.search.words.ResultParts;
 import io.mq.ctl.search.words.SearchLog;
 import io.mq.ctl.search.words.SearchResult;
 import io.mq.ctl.search.words.TrialKeys;
@@ -290,6 +291,10 @@ public final class SimulatedSearch {
 
   public SearchResult result() {
     return result(Path.of("runs"));
+  }
+
+  ResultParts parts() {
+    return new ResultParts(result());
   }
 
   public SearchResult result(Path folder) {

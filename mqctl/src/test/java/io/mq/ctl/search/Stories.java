@@ -6,6 +6,7 @@ import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.Model.Effect;
+import io.mq.ctl.search.model.Observed;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Result;
 import java.util.EnumSet;
@@ -36,7 +37,7 @@ public final class Stories {
 
   /** Returns the name of a service, and its cells. */
   public static List<String> column(SimulatedSearch search, int service) {
-    return search.result().table().rows().stream().map(row -> row.get(service + 1).text()).toList();
+    return search.parts().table().rows().stream().map(row -> row.get(service + 1).text()).toList();
   }
 
   /** Lets each run with a fault have one failure. */
@@ -62,7 +63,8 @@ public final class Stories {
                     false,
                     Course.FailedRuns.NONE,
                     Course.Asked.NONE),
-                it.sights())
+                it.sights(),
+                Observed.NOTHING)
             : it;
   }
 
@@ -74,7 +76,8 @@ public final class Stories {
         result.tookMillis(),
         result.faults(),
         result.tests(),
-        result.sights());
+        result.sights(),
+        Observed.NOTHING);
   }
 
   static Outcome failure(Result result, Symptom.Kind kind) {

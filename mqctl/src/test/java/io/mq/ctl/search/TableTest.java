@@ -14,6 +14,7 @@ import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.Model.Effect;
 import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.Observed;
 import io.mq.ctl.search.model.Remark;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Task;
@@ -117,7 +118,7 @@ class TableTest {
                 "OK The system came back from the fault, within 2 s. mqctl has seen no test reach"
                     + " web,"),
         search.verdict());
-    assertEquals(3, search.result().blindSpots().size());
+    assertEquals(3, search.parts().blindSpots().size());
     assertEquals(Status.UNDECIDED, search(model, "web:kill", "").call(HOURS).status());
   }
 
@@ -130,7 +131,7 @@ class TableTest {
     SimulatedSearch search = search(model, "db:kill", "").call(HOURS);
 
     assertEquals(Status.VIOLATION, search.status());
-    assertEquals(List.of(), search.result().blindSpots());
+    assertEquals(List.of(), search.parts().blindSpots());
   }
 
   @Test
@@ -147,7 +148,7 @@ class TableTest {
     SimulatedSearch notMissed = search(idler, "kill", "points").call(HOURS);
 
     assertEquals(List.of("web", "BACK"), column(missed, 1));
-    assertEquals(List.of(), missed.result().blindSpots());
+    assertEquals(List.of(), missed.parts().blindSpots());
     assertEquals(List.of("web", "no test"), column(notMissed, 1));
     assertTrue(
         notMissed.verdict().contains("mqctl has seen no test reach web,"), notMissed.verdict());
@@ -174,7 +175,7 @@ class TableTest {
     assertEquals(List.of(Outage.VANISH, Outage.REBOOT), repeatedAmongTrials.reversed());
     assertEquals(
         "The system got over a kill, but not over an outage that closes no connection.",
-        search.result().notes().getLast());
+        search.parts().notes().getLast());
   }
 
   @Test
@@ -205,7 +206,14 @@ class TableTest {
                   List.of("n1"),
                   Topology.UNKNOWN);
           return new Result(
-              it.outcome(), it.isWell(), false, it.tookMillis(), it.faults(), it.tests(), sights);
+              it.outcome(),
+              it.isWell(),
+              false,
+              it.tookMillis(),
+              it.faults(),
+              it.tests(),
+              sights,
+              Observed.NOTHING);
         };
 
     assertEquals(

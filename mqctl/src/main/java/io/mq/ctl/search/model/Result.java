@@ -25,17 +25,6 @@ public record Result(
     Tests tests,
     Sights sights,
     Observed observed) {
-  /** Creates the result of a run that has shown nothing beside its verdict. */
-  public Result(
-      Outcome outcome,
-      boolean isWell,
-      boolean isStarved,
-      long tookMillis,
-      Faults faults,
-      Tests tests,
-      Sights sights) {
-    this(outcome, isWell, isStarved, tookMillis, faults, tests, sights, Observed.NOTHING);
-  }
 
   /**
    * What became of the moves. The index of each record is that of its move.
@@ -111,7 +100,8 @@ public record Result(
         new Tests(
             0, 0, 0, Map.of(), List.of(), false, false, Course.FailedRuns.NONE, Course.Asked.NONE),
         new Sights(
-            List.of(), false, List.of(), 0, 0, false, List.of(), List.of(), Topology.UNKNOWN));
+            List.of(), false, List.of(), 0, 0, false, List.of(), List.of(), Topology.UNKNOWN),
+        Observed.NOTHING);
   }
 
   /** Returns true if the run has a symptom that its moves may have caused. */

@@ -40,7 +40,7 @@ public final class SearchResult {
     }
   }
 
-  private final Summary summary;
+  final Summary summary;
   private final Optional<String> backWithin;
   private final Stop stop;
 
@@ -83,38 +83,9 @@ public final class SearchResult {
     return summary.entries;
   }
 
-  /** Returns the findings and doubts that the team has accepted, with its reasons. */
-  public List<Finding> accepted() {
-    return summary.accepted;
-  }
-
   /** Returns the stale entries of the team's file, and those that it could add. */
   public AcceptReview review() {
     return summary.triage.review();
-  }
-
-  /** Returns what the user should know about how the tests were run and judged. */
-  public List<String> notes() {
-    return summary.notes();
-  }
-
-  /** Returns a sentence with all that no trial has covered. */
-  public String notTried() {
-    return summary.untried.sentence();
-  }
-
-  /** Returns what the tests say nothing about, the services first. */
-  public List<String> blindSpots() {
-    return summary.blindSpots;
-  }
-
-  /** Returns the headings and a row for each point; empty if none was looked for. */
-  public List<List<String>> points() {
-    return summary.points();
-  }
-
-  public OutageTable table() {
-    return summary.table;
   }
 
   /** Returns the result for people. */

@@ -1,0 +1,32 @@
+package io.mq.ctl.search.words;
+
+import io.mq.ctl.support.finding.Finding;
+import java.util.List;
+
+/** Shows a test the single parts of which the forms of a result are made. */
+public record ResultParts(SearchResult result) {
+
+  public List<Finding> accepted() {
+    return result.summary.accepted;
+  }
+
+  public List<String> notes() {
+    return result.summary.notes();
+  }
+
+  public String notTried() {
+    return result.summary.untried.sentence();
+  }
+
+  public List<String> blindSpots() {
+    return result.summary.blindSpots;
+  }
+
+  public List<List<String>> points() {
+    return result.summary.points();
+  }
+
+  public OutageTable table() {
+    return result.summary.table;
+  }
+}
