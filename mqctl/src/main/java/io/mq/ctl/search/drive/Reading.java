@@ -388,8 +388,7 @@ public final class Reading {
   }
 
   private String names(FaultBegun fault) {
-    return String.join(
-        " and ", victims(fault).stream().map(it -> layout.service(it).name()).toList());
+    return String.join(" and ", layout.names(victims(fault)));
   }
 
   /**

@@ -100,10 +100,7 @@ public final class Findings {
 
   /** Shortening may drop the move that an attempt is named after, but its tally keeps the name. */
   private Site site(Attempt attempt) {
-    return ledger
-        .tally(attempt.key())
-        .map(Site::of)
-        .orElseGet(() -> new Site(attempt.key(), attempt.point(), attempt.outage()));
+    return ledger.tally(attempt.key()).map(Site::of).orElseGet(() -> Site.of(attempt));
   }
 
   private void triage(Suspicion finding) {

@@ -109,7 +109,7 @@ public final class Oddities {
   /** Takes a trial that has ended with an attempt. */
   void tried(Attempt last, String place, Result result, Predicate<SeenFailure> isQuestion) {
     asked = asked.plus(result.tests().asked());
-    Optional<Site> site = Optional.of(new Site(last.key(), last.point(), last.outage()));
+    Optional<Site> site = Optional.of(Site.of(last));
     for (SeenFailure it : result.tests().failures()) {
       if (isQuestion.test(it)) {
         Outcome doubt =

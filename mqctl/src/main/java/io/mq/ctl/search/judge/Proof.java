@@ -73,7 +73,7 @@ public record Proof(
   }
 
   /** Returns true if no cluster has missed the full limit, although a new one was not back. */
-  boolean awaitsLimit() {
+  public boolean awaitsLimit() {
     return isShort() && watchedMillis() == 0;
   }
 

@@ -2,7 +2,6 @@ package io.mq.ctl.search.loop;
 
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.os.point.Point;
 import io.mq.ctl.search.judge.Journal;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.judge.Ledger;
@@ -354,7 +353,7 @@ public final class Progress {
   /** Returns the dependencies that have points on files, which are not planned. */
   public List<Service> spared() {
     return plan.catalog.all().stream()
-        .filter(it -> it.point().kind() == Point.Kind.FILE)
+        .filter(KnownPoint::isOfFile)
         .flatMap(it -> it.nodes().stream())
         .distinct()
         .filter(plan::sparesFiles)

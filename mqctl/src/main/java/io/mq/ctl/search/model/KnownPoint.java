@@ -94,6 +94,10 @@ public record KnownPoint(
         : 0;
   }
 
+  public boolean isOfFile() {
+    return point.kind() == Point.Kind.FILE;
+  }
+
   public boolean isRequest() {
     return point.verb().equals("request");
   }

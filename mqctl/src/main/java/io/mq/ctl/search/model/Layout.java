@@ -46,6 +46,11 @@ public record Layout(
         .orElseGet(() -> new Service(node, node, node, node, false, Set.of(), false));
   }
 
+  /** Returns the names by which people know some nodes. */
+  public List<String> names(List<String> nodes) {
+    return nodes.stream().map(node -> service(node).name()).toList();
+  }
+
   /** Returns the place of an attempt for people, who know its nodes by their names. */
   public String place(Attempt attempt) {
     return attempt.place(selector -> service(selector).name());

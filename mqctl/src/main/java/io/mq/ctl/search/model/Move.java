@@ -77,30 +77,12 @@ public record Move(
 
   /** Returns a move that begins some time after the system has served again. */
   public static Move after(long delayMillis, Outage outage, String nodes, long forMillis) {
-    return new Move(
-        outage,
-        nodes,
-        false,
-        delayMillis,
-        Optional.empty(),
-        forMillis,
-        Form.PLAIN,
-        Optional.empty(),
-        Optional.empty());
+    return plain(outage, nodes, false, delayMillis, forMillis, Optional.empty());
   }
 
   /** Returns a move that begins some time after the one before it has begun. */
   public static Move during(long delayMillis, Outage outage, String nodes, long forMillis) {
-    return new Move(
-        outage,
-        nodes,
-        true,
-        delayMillis,
-        Optional.empty(),
-        forMillis,
-        Form.PLAIN,
-        Optional.empty(),
-        Optional.empty());
+    return plain(outage, nodes, true, delayMillis, forMillis, Optional.empty());
   }
 
   /**
@@ -123,16 +105,26 @@ public record Move(
   }
 
   public static Move of(Storm storm, long forMillis) {
+    return plain(storm.harshest(), "all", false, Pace.SETTLE_MILLIS, forMillis, Optional.of(storm));
+  }
+
+  private static Move plain(
+      Outage outage,
+      String nodes,
+      boolean overlaps,
+      long delayMillis,
+      long forMillis,
+      Optional<Storm> storm) {
     return new Move(
-        storm.harshest(),
-        "all",
-        false,
-        Pace.SETTLE_MILLIS,
+        outage,
+        nodes,
+        overlaps,
+        delayMillis,
         Optional.empty(),
         forMillis,
         Form.PLAIN,
         Optional.empty(),
-        Optional.of(storm));
+        storm);
   }
 
   public Move before(Aim other) {

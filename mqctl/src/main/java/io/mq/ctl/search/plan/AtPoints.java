@@ -63,7 +63,7 @@ record AtPoints(Knowledge known, Plan plan) {
     List<Slot> slots = new ArrayList<>();
     List<Outcome.Lead> leads = known.leads();
     for (KnownPoint point : plan.catalog.all()) {
-      if (point.point().kind() == Point.Kind.FILE && !known.baseline.canSupervise()) {
+      if (point.isOfFile() && !known.baseline.canSupervise()) {
         continue;
       }
       for (Outage outage : outages(point)) {
@@ -167,7 +167,7 @@ record AtPoints(Knowledge known, Plan plan) {
    * but never to damage the file, since that would test the dependency.
    */
   private boolean isSpared(KnownPoint point, String node) {
-    return point.point().kind() == Point.Kind.FILE && plan.sparesFiles(node);
+    return point.isOfFile() && plan.sparesFiles(node);
   }
 
   /** Only the leader may reach a point, and on the next cluster another node leads. */
@@ -192,7 +192,7 @@ record AtPoints(Knowledge known, Plan plan) {
     }
     // Damage to files shows only at the next start.
     Stream.of(Outage.plainest(Returns.WITH_ONLY_SYNCED), Outage.plainest(Open.CLOSED))
-        .filter(_ -> point.point().kind() == Point.Kind.FILE || !known.isOfApplication())
+        .filter(_ -> point.isOfFile() || !known.isOfApplication())
         .filter(_ -> slot.victims().stream().anyMatch(this::hasPlannedFiles))
         .filter(check -> slot.victims().stream().allMatch(node -> plan.mayUse(node, check)))
         .findFirst()
@@ -215,8 +215,7 @@ record AtPoints(Knowledge known, Plan plan) {
 
   private boolean hasPlannedFiles(String node) {
     return !plan.sparesFiles(node)
-        && plan.catalog.all().stream()
-            .anyMatch(it -> it.point().kind() == Point.Kind.FILE && it.nodes().contains(node));
+        && plan.catalog.all().stream().anyMatch(it -> it.isOfFile() && it.nodes().contains(node));
   }
 
   private Move fault(Slot slot, boolean isSecond) {

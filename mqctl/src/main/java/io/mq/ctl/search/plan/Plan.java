@@ -1,7 +1,6 @@
 package io.mq.ctl.search.plan;
 
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.os.point.Point;
 import io.mq.ctl.search.judge.Judge;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.judge.Round;
@@ -116,9 +115,7 @@ public final class Plan implements Judge.Intent {
   public boolean prefersSupervisors() {
     return known.baseline.prefersSupervisors()
         && (!known.isOfApplication()
-            || catalog.all().stream()
-                .filter(it -> it.point().kind() == Point.Kind.FILE)
-                .anyMatch(it -> !isOfDependency(it)));
+            || catalog.all().stream().anyMatch(it -> it.isOfFile() && !isOfDependency(it)));
   }
 
   Samples samples() {
@@ -232,10 +229,7 @@ public final class Plan implements Judge.Intent {
     return attempts()
         .filter(it -> it.aimed() == 0 && it.follows().isEmpty() && known.isOpen(it))
         .filter(it -> it.aim().withinMillis() <= waiter.aim().withinMillis())
-        .filter(
-            it ->
-                seesFiles
-                    || catalog.get(it.point()).orElseThrow().point().kind() != Point.Kind.FILE)
+        .filter(it -> seesFiles || !catalog.get(it.point()).orElseThrow().isOfFile())
         .filter(it -> done.add(it.point()))
         .toList();
   }

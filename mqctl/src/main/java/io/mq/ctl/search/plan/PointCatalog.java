@@ -241,7 +241,7 @@ public final class PointCatalog {
   private void foldLoops(List<KnownPoint> seen) {
     List<KnownPoint> calls =
         seen.stream()
-            .filter(it -> it.occasion().isOfStart() && it.point().kind() == Point.Kind.FILE)
+            .filter(it -> it.occasion().isOfStart() && it.isOfFile())
             .filter(it -> !points.containsKey(it.key()) && !folded.containsKey(it.key()))
             .toList();
     int from = 0;
@@ -358,7 +358,8 @@ public final class PointCatalog {
       merge(key, point);
       return false;
     }
-    if (samplesFiles && points.size() >= Points.MAX_OF_KIND && isOneOfManyFiles(point)) {
+    boolean isShortOfRoom = samplesFiles && points.size() >= Points.MAX_OF_KIND;
+    if (isShortOfRoom && point.isOfFile() && Samples.isCrowded(point, points.values())) {
       return false; // It would add no trial, and the rest of the room is for those that do.
     }
     if (points.size() >= (samplesFiles ? 2 : 1) * Points.MAX_OF_KIND) {
@@ -368,10 +369,6 @@ public final class PointCatalog {
     points.put(key, point);
     isChanged = true;
     return true;
-  }
-
-  private boolean isOneOfManyFiles(KnownPoint point) {
-    return point.point().kind() == Point.Kind.FILE && Samples.isCrowded(point, points.values());
   }
 
   /** What a start does needs no more than a restart, however it was first seen. */

@@ -2,7 +2,6 @@ package io.mq.ctl.search.plan;
 
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Open;
-import io.mq.ctl.os.point.Point;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.model.KnownPoint;
 import io.mq.ctl.search.model.KnownPoint.Origin;
@@ -61,13 +60,14 @@ final class Samples {
             .sorted(order())
             .toList();
     // Whoever has many files of one kind finds more of each kind with each restart.
-    for (List<KnownPoint> files : groups(all.stream().filter(Samples::isFile), KnownPoint::nodes)) {
+    for (List<KnownPoint> files :
+        groups(all.stream().filter(KnownPoint::isOfFile), KnownPoint::nodes)) {
       if (groups(files.stream(), Samples::kind).stream().anyMatch(it -> it.size() > FEW)) {
         index(trees, files);
         groups(files.stream(), it -> it.point().verb()).forEach(it -> index(crowds, it));
       }
     }
-    groups(all.stream().filter(it -> !isFile(it)), Samples::kind).stream()
+    groups(all.stream().filter(it -> !it.isOfFile()), Samples::kind).stream()
         .filter(it -> it.size() > FEW || (isCostly && it.getFirst().origin() != Origin.WORK))
         .forEach(it -> index(crowds, it));
   }
@@ -93,7 +93,7 @@ final class Samples {
   }
 
   private static List<Object> kind(KnownPoint point) {
-    Matcher port = PORT.matcher(isFile(point) ? "" : point.point().name());
+    Matcher port = PORT.matcher(point.isOfFile() ? "" : point.point().name());
     return List.of(
         point.nodes(),
         point.point().verb(),
@@ -108,16 +108,12 @@ final class Samples {
   private static Comparator<KnownPoint> order() {
     return Comparator.comparing((KnownPoint it) -> it.origin() != Origin.WORK || it.count() < 2)
         .thenComparing(it -> TEMPORARY.matcher(it.point().name()).find())
-        .thenComparingLong(it -> isFile(it) ? it.waitMillis() : it.count())
+        .thenComparingLong(it -> it.isOfFile() ? it.waitMillis() : it.count())
         .thenComparing(KnownPoint::key);
   }
 
-  private static boolean isFile(KnownPoint point) {
-    return point.point().kind() == Point.Kind.FILE;
-  }
-
   boolean wants(KnownPoint point, Outage outage) {
-    if (isFile(point)) {
+    if (point.isOfFile()) {
       // A crash is tried at each verb, and the other faults once.
       boolean isCrash = outage.error().isEmpty() && outage.stopsNodes();
       boolean addsLittle =
@@ -147,10 +143,10 @@ final class Samples {
     if (!known.isOfApplication() || known.options.selection().names(point.point())) {
       return true;
     }
-    if (!isFile(point) && point.waitMillis() > RARE_MILLIS) {
+    if (!point.isOfFile() && point.waitMillis() > RARE_MILLIS) {
       return false; // Its second occurrence would keep the tests running for minutes.
     }
-    return isFile(point)
+    return point.isOfFile()
         ? !trees.containsKey(point.key())
         : point.origin() == Origin.WORK && !isCostly && stands(point, outage, crowds);
   }

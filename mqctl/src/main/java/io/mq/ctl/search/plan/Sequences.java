@@ -3,7 +3,6 @@ package io.mq.ctl.search.plan;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
-import io.mq.ctl.os.point.Point;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Attempt.Share;
@@ -129,7 +128,7 @@ record Sequences(Knowledge known, Plan plan) {
 
   private Stream<KnownPoint> files() {
     return plan.catalog.all().stream()
-        .filter(each -> each.point().kind() == Point.Kind.FILE && !plan.isOfDependency(each));
+        .filter(each -> each.isOfFile() && !plan.isOfDependency(each));
   }
 
   /** Returns three or more nodes that write the same files, or none. */

@@ -147,17 +147,18 @@ record AlsoSeen(Observations seen, Layout layout, Path folder) {
   }
 
   private Item item(Observed.Lag lag) {
+    String name = layout.service(lag.node()).name();
     return new Item(
         "lagging_replica",
         "%s stayed behind for %d s without a fault, and then caught up. It had applied %d when another node had applied %d."
-            .formatted(name(lag.node()), lag.millis() / 1_000, lag.applied(), lag.othersApplied()),
+            .formatted(name, lag.millis() / 1_000, lag.applied(), lag.othersApplied()),
         List.of(),
         lag.folder() + "/report.html",
-        Json.object("nodes", List.of(name(lag.node())), "behind_ms", lag.millis()));
+        Json.object("nodes", List.of(name), "behind_ms", lag.millis()));
   }
 
   private Item item(NodeError error) {
-    List<String> nodes = error.nodes().stream().map(this::name).toList();
+    List<String> nodes = layout.names(error.nodes());
     List<String> quotes = new ArrayList<>(error.messages());
     if (!error.frame().isEmpty()) {
       quotes.add(error.frame());
@@ -184,10 +185,6 @@ record AlsoSeen(Observations seen, Layout layout, Path folder) {
             error.cameWithoutFault(),
             "frame",
             error.frame().isEmpty() ? null : error.frame()));
-  }
-
-  private String name(String node) {
-    return layout.service(node).name();
   }
 
   /** Returns them all for programs. The names are stable. */

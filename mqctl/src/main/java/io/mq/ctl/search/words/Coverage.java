@@ -122,7 +122,7 @@ final class Coverage {
                 place ->
                     new Row(
                         place,
-                        names(place.point().nodes()),
+                        String.join(" ", progress.layout().names(place.point().nodes())),
                         Collections.frequency(loops, place.point().key())))
             .sorted(Comparator.comparing(Row::nodes).thenComparing(Row::name))
             .toList();
@@ -133,11 +133,6 @@ final class Coverage {
             .filter(it -> !it.isCell() && !storms.contains(it.attempt()))
             .mapToLong(Tally::runs)
             .sum();
-  }
-
-  private String names(List<String> nodes) {
-    return String.join(
-        " ", nodes.stream().map(it -> progress.layout().service(it).name()).toList());
   }
 
   private static long count(List<Row> some, Standing standing) {

@@ -4,7 +4,6 @@ import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.chaos.judge.Symptom;
-import io.mq.ctl.os.point.Point;
 import io.mq.ctl.search.judge.Ledger;
 import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.loop.Progress;
@@ -154,7 +153,7 @@ final class Notes {
     for (Service service : progress.spared()) {
       long points =
           progress.places().stream()
-              .filter(it -> it.point().point().kind() == Point.Kind.FILE && it.wasTried())
+              .filter(it -> it.point().isOfFile() && it.wasTried())
               .filter(it -> it.point().nodes().contains(service.node()))
               .count();
       if (points == 0) {

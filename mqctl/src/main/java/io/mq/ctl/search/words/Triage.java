@@ -229,7 +229,7 @@ final class Triage {
         tries(finding).shown() > 1
             ? "It happened again on a new cluster, but "
             : "The system has failed on two clusters, in different ways, but ";
-    if (proof.isShort() && proof.watchedMillis() == 0) {
+    if (proof.awaitsLimit()) {
       return again + "no cluster has had the full time to recover.";
     }
     return again

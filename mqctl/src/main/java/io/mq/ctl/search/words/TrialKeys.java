@@ -105,9 +105,7 @@ public record TrialKeys(AcceptedFindings file, Layout layout) {
   /** Returns a test of whether the finding of an entry has had its chance to show. */
   Predicate<AcceptedEntry> wasTried(Progress progress, Selection selection) {
     Set<String> open =
-        progress.open().stream()
-            .map(it -> place(new Site(it.key(), it.point(), it.outage())))
-            .collect(Collectors.toSet());
+        progress.open().stream().map(it -> place(Site.of(it))).collect(Collectors.toSet());
     Set<String> struck =
         Stream.concat(
                 progress.tallies().stream().filter(TrialKeys::hasActed).map(Site::of),

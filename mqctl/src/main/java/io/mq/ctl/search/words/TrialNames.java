@@ -77,9 +77,7 @@ public final class TrialNames {
   private static String place(Attempt attempt, List<String> nodes, int strikes, Layout layout) {
     String place = layout.place(attempt) + manner(attempt, strikes);
     if (attempt.aimed() >= 0) {
-      return String.join(" or ", nodes.stream().map(it -> layout.service(it).name()).toList())
-          + ": "
-          + place.replace(" to n*", "");
+      return String.join(" or ", layout.names(nodes)) + ": " + place.replace(" to n*", "");
     }
 
     return place;
