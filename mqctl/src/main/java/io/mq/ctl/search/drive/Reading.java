@@ -104,7 +104,7 @@ public final class Reading {
     this.moves = script.moves();
     this.pace = pace;
     this.lostMillis = lostMillis;
-    this.tests = operations().filter(TestsWorkload.TEST::is).toList();
+    this.tests = facts.operations().stream().filter(TestsWorkload.TEST::is).toList();
     this.origins = origins;
     this.faults = faults();
     this.outcome = moves.isEmpty() ? withoutFaults() : afterFaults();
@@ -172,7 +172,7 @@ public final class Reading {
   /** A server may talk long before it serves, if only to say that it is starting. */
   private List<Result.Start> starts() {
     List<Operation> served =
-        operations()
+        facts.operations().stream()
             .filter(
                 it ->
                     tests.isEmpty()
@@ -197,7 +197,7 @@ public final class Reading {
 
   private long readyNanos() {
     return tests.isEmpty()
-        ? operations().mapToLong(Operation::callNanos).min().orElse(0)
+        ? facts.operations().stream().mapToLong(Operation::callNanos).min().orElse(0)
         : tests.stream().filter(Phase.BEFORE::has).mapToLong(Operation::endNanos).max().orElse(0);
   }
 
@@ -244,15 +244,12 @@ public final class Reading {
         .count();
   }
 
-  private Stream<Operation> operations() {
-    return facts.history().history().operations().stream();
-  }
-
   /**
    * Returns true if the reads before the load have found more than the adds before them explain.
    */
   boolean hasFoundData() {
-    List<Operation> setup = operations().filter(it -> it.process().startsWith("setup")).toList();
+    List<Operation> setup =
+        facts.operations().stream().filter(it -> it.process().startsWith("setup")).toList();
     long adds = setup.stream().filter(it -> !it.f().endsWith("read")).count();
     return setup.stream()
         .filter(it -> it.outcome() == Operation.Outcome.OK && it.f().endsWith("read"))
@@ -447,7 +444,7 @@ public final class Reading {
           .count();
     }
     return tests.isEmpty()
-        ? operations().filter(each -> each.outcome() != Operation.Outcome.OK).count()
+        ? facts.operations().stream().filter(each -> each.outcome() != Operation.Outcome.OK).count()
         : afterSetup().filter(test -> !hasPassed(test)).count();
   }
 

@@ -163,7 +163,7 @@ public record SideEvidence(RunFolder run, Facts facts, List<Move> moves) {
     }
     long endNanos = stop.get().time();
     long sinceNanos =
-        facts.history().history().operations().stream()
+        facts.operations().stream()
             .filter(this::hasSucceeded)
             .mapToLong(Operation::endNanos)
             .max()
@@ -171,7 +171,7 @@ public record SideEvidence(RunFolder run, Facts facts, List<Move> moves) {
     // A slow suite may just not have got to its end.
     boolean hasFailedSince =
         !facts.isOfTests()
-            || facts.history().history().operations().stream()
+            || facts.operations().stream()
                 .filter(it -> TestsWorkload.TEST.is(it) && TestEnd.of(it) != TestEnd.CANCELLED)
                 .anyMatch(it -> it.endNanos() > sinceNanos);
     if (endNanos - sinceNanos < LONG_SILENCE_NANOS || !hasFailedSince) {

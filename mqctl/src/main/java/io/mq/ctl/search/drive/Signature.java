@@ -54,7 +54,7 @@ final class Signature {
     this.facts = verdict.facts();
     this.layout = layout;
     ended =
-        facts.history().history().operations().stream()
+        facts.operations().stream()
             .filter(it -> TestsWorkload.TEST.is(it) && TestEnd.of(it) != TestEnd.CANCELLED)
             .toList();
   }

@@ -17,11 +17,7 @@ public record Round(List<Attempt> attempts, Result result) {
 
   /** Returns the position in the run of the first move of an attempt. */
   public int first(int attempt) {
-    int moves = 0;
-    for (int i = 0; i < attempt; i++) {
-      moves += attempts.get(i).moves().size();
-    }
-    return moves;
+    return Attempt.moves(attempts.subList(0, attempt)).size();
   }
 
   /** Returns the position of the attempt to which a move belongs. */

@@ -3,6 +3,7 @@ package io.mq.ctl.search.store;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.search.loop.Saved;
 import io.mq.ctl.search.model.Layout;
+import io.mq.ctl.support.LocalFiles;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
@@ -14,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Converts the state of a search that a release up to 0.11.0 has saved into today's form. */
 final class OldSearch {
@@ -105,13 +105,14 @@ final class OldSearch {
 
   /** Returns the variables of the first trial that has a verdict. A value may be null. */
   private static Map<String, String> recorded(Path search) {
-    List<Path> verdicts;
-    try (Stream<Path> trials = Files.list(search)) {
-      verdicts = trials.sorted().map(each -> new RunFolder(each).verdict()).toList();
+    try {
+      return LocalFiles.entries(search).stream()
+          .flatMap(trial -> variables(new RunFolder(trial).verdict()).stream())
+          .findFirst()
+          .orElse(Map.of());
     } catch (IOException e) {
       return Map.of();
     }
-    return verdicts.stream().flatMap(each -> variables(each).stream()).findFirst().orElse(Map.of());
   }
 
   private static Optional<Map<String, String>> variables(Path verdict) {

@@ -11,6 +11,7 @@ import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.order.Lanes;
 import io.mq.ctl.support.ErrorCause;
 import io.mq.ctl.support.Excerpt;
+import io.mq.ctl.support.LocalFiles;
 import io.mq.shared.files.AtomicFile;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
@@ -25,7 +26,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -269,13 +269,11 @@ public final class SearchFolder implements Closeable {
 
   /** Returns the earlier searches, the latest first. */
   private static List<Head> searches(Path runs) throws IOException {
-    try (Stream<Path> all = Files.list(runs)) {
-      return all.filter(each -> Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS))
-          .filter(each -> Files.isRegularFile(each.resolve(STATE)))
-          .sorted(Comparator.reverseOrder())
-          .flatMap(each -> head(each).stream())
-          .toList();
-    }
+    return LocalFiles.entries(runs).reversed().stream()
+        .filter(each -> Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS))
+        .filter(each -> Files.isRegularFile(each.resolve(STATE)))
+        .flatMap(each -> head(each).stream())
+        .toList();
   }
 
   private static Optional<Head> head(Path folder) {
@@ -286,7 +284,7 @@ public final class SearchFolder implements Closeable {
               folder,
               json.object("inputs").as(Inputs.class),
               Optional.ofNullable(json.text("salt", null)),
-              json.has("end") ? Optional.of(json.object("end").as(End.class)) : Optional.empty()));
+              json.optional("end", End.class)));
     } catch (IOException e) {
       return Optional.empty(); // It is damaged or from a later release, and stays as it is.
     }
