@@ -58,7 +58,23 @@ public final class Baseline {
       boolean passesOnce,
       String supervisorProblem,
       Optional<Outcome> obstacle,
-      Optional<Outcome> badRun) {}
+      Optional<Outcome> badRun) {
+
+    /** Returns one that knows nothing of the nodes, the tests and the supervisors. */
+    public static Saved of(Optional<Pace> pace, long nextMillis, Optional<Outcome> obstacle) {
+      return new Saved(
+          pace,
+          nextMillis,
+          false,
+          List.of(),
+          List.of(),
+          Topology.UNKNOWN,
+          false,
+          "",
+          obstacle,
+          Optional.empty());
+    }
+  }
 
   private final Layout layout;
   private final Options options;

@@ -20,7 +20,6 @@ import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Outdated;
 import io.mq.ctl.search.model.Service;
-import io.mq.ctl.search.model.Topology;
 import io.mq.ctl.search.plan.PointCatalog;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -60,17 +59,7 @@ public record Saved(
 
   private static Saved start(List<KnownPoint> points, Optional<Outdated> outdated) {
     return new Saved(
-        new Baseline.Saved(
-            Optional.empty(),
-            0,
-            false,
-            List.of(),
-            List.of(),
-            Topology.UNKNOWN,
-            false,
-            "",
-            Optional.empty(),
-            Optional.empty()),
+        Baseline.Saved.of(Optional.empty(), 0, Optional.empty()),
         ParallelSafety.Answer.UNKNOWN,
         new PointCatalog.Saved(points, List.of(), Map.of(), false),
         List.of(),

@@ -21,7 +21,6 @@ import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Pace;
 import io.mq.ctl.search.model.Recipe;
 import io.mq.ctl.search.model.Service;
-import io.mq.ctl.search.model.Topology;
 import io.mq.ctl.search.plan.PointCatalog;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
@@ -76,22 +75,11 @@ final class FirstFormat {
     JsonObject rest =
         points.orElse(new JsonObject(Json.object("catalog", Map.of(), "plain", Map.of())));
     for (JsonObject point : rest.object("catalog").objects("points")) {
-      KnownPoint it =
-          changed(changed(point, "prefix", List.of()), "occasion", "WORK").as(KnownPoint.class);
-      List<Move> prefix = moves(point.objects("prefix"));
+      String occasion = point.text("origin").equals("LONG_OUTAGE") ? "CATCHING_UP" : "WORK";
+      List<Map<String, Object>> prefix =
+          moves(point.objects("prefix")).stream().map(JsonObject::fields).toList();
       known.add(
-          new KnownPoint(
-              it.service(),
-              it.point(),
-              it.nodes(),
-              it.count(),
-              it.origin(),
-              prefix,
-              it.selector(),
-              it.waitMillis(),
-              it.origin() == KnownPoint.Origin.LONG_OUTAGE
-                  ? KnownPoint.Occasion.CATCHING_UP
-                  : it.occasion()));
+          changed(changed(point, "prefix", prefix), "occasion", occasion).as(KnownPoint.class));
     }
     for (String cell : rest.object("plain").fields().keySet()) {
       JsonObject runs = rest.object("plain").object(cell);
@@ -131,17 +119,7 @@ final class FirstFormat {
             : Optional.empty();
     // That release learnt its points only after the table.
     long calmMillis = points.isPresent() ? rest.number("calmMillis") : 4_000;
-    return new Baseline.Saved(
-        pace,
-        calmMillis,
-        false,
-        List.of(),
-        List.of(),
-        Topology.UNKNOWN,
-        false,
-        "",
-        obstacle,
-        Optional.empty());
+    return Baseline.Saved.of(pace, calmMillis, obstacle);
   }
 
   private void readCell(JsonObject cell) throws JsonException {
@@ -197,14 +175,12 @@ final class FirstFormat {
 
   private void readFinding(JsonObject finding, long controlledMillis) throws JsonException {
     List<String> nodes = layout.targets().stream().map(Service::node).toList();
+    List<Move> moves = new ArrayList<>();
+    for (JsonObject move : moves(finding.objects("moves"))) {
+      moves.add(move.as(Move.class));
+    }
     Attempt attempt =
-        new Attempt(
-            "finding " + (findings.size() + 1),
-            "",
-            Share.WORK,
-            moves(finding.objects("moves")),
-            nodes,
-            "");
+        new Attempt("finding " + (findings.size() + 1), "", Share.WORK, moves, nodes, "");
     Optional<List<String>> fragile = Optional.empty();
     if (finding.has("fragile")) {
       fragile =
@@ -297,8 +273,9 @@ final class FirstFormat {
     };
   }
 
-  private static List<Move> moves(List<JsonObject> old) throws JsonException {
-    List<Move> moves = new ArrayList<>();
+  /** Returns some moves with the fields that they have today. */
+  private static List<JsonObject> moves(List<JsonObject> old) throws JsonException {
+    List<JsonObject> moves = new ArrayList<>();
     for (JsonObject move : old) {
       Move.Form form = move.truth("dropsSome", false) ? Move.Form.PARTIAL : Move.Form.PLAIN;
       // That release let the other threads run before a kill.
@@ -310,8 +287,7 @@ final class FirstFormat {
                   changed(move.object("aim"), "manner", FaultVariant.THREADS_RUN.name()).fields())
               : move;
       moves.add(
-          changed(changed(named, "outage", outage(move, "kind").name()), "form", form.name())
-              .as(Move.class));
+          changed(changed(named, "outage", outage(move, "kind").name()), "form", form.name()));
     }
     return moves;
   }
