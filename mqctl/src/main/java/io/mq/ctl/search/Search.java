@@ -167,10 +167,10 @@ public final class Search implements AutoCloseable {
     try {
       narrator.starts(loop.progress().layout());
       while (true) {
-        narrator.announce(loop.progress(), failsFast);
         if (failsFast && loop.progress().findings().stream().anyMatch(Suspicion::isProven)) {
           return Stop.FAILED_FAST;
         }
+        narrator.announce(loop.progress());
         loop.next(millisUntil(endNanos)).forEach(this::begin);
         releaseUnused();
         if (running == 0) {

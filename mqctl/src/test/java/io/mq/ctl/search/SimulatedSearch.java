@@ -248,7 +248,7 @@ public final class SimulatedSearch {
     } else if (ended.result().isPresent()) {
       List<Attempt> tried = loop.observe(ended.job(), ended.result().get(), ended.millis());
       narrator.ifPresent(it -> it.ran(ended.job(), ended.result().get(), tried, progress()));
-      narrator.ifPresent(it -> it.announce(progress(), false));
+      narrator.ifPresent(it -> it.announce(progress()));
     } else {
       loop.started(ended.job(), ended.millis());
     }

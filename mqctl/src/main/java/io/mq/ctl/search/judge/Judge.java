@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Says what the result of a run proves, and adds that to the {@link Knowledge}. */
-public final class Judge {
+public record Judge(Knowledge known, Intent intent) {
   /** What it must know of the plan. */
   public interface Intent {
     /** Returns the attempt with a key, if the user wants it tried. */
@@ -34,14 +34,6 @@ public final class Judge {
   }
 
   private static final long RACE_MILLIS = 120_000;
-
-  private final Knowledge known;
-  private final Intent intent;
-
-  public Judge(Knowledge known, Intent intent) {
-    this.known = known;
-    this.intent = intent;
-  }
 
   /**
    * Takes a run.

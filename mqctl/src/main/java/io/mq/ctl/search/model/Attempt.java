@@ -78,10 +78,6 @@ public record Attempt(
     public int weight(Layout layout) {
       return layout.hasTests() ? withTests : withWorkload;
     }
-
-    boolean isOfCells() {
-      return this == EVERYDAY || this == TABLE || this == LONG_CELLS || this == CELLS_OF_PEERS;
-    }
   }
 
   public boolean isStorm() {
@@ -94,7 +90,10 @@ public record Attempt(
   }
 
   public boolean isCell() {
-    return share.isOfCells();
+    return share == Share.EVERYDAY
+        || share == Share.TABLE
+        || share == Share.LONG_CELLS
+        || share == Share.CELLS_OF_PEERS;
   }
 
   /** Returns true for the first form of a cell, which shows what its outage does to the tests. */

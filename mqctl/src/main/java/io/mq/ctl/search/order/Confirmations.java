@@ -3,7 +3,6 @@ package io.mq.ctl.search.order;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.chaos.judge.Symptom;
-import io.mq.ctl.search.judge.Findings;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.model.Attempt.Share;
@@ -16,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Makes the jobs that findings need. See {@link Suspicion} for the path. */
-final class Confirmations {
+record Confirmations(Knowledge known, Lanes lanes) {
 
   private static final long NEW_CLUSTER_MILLIS = 10_000;
   private static final long MAX_CONTROL_MILLIS = 60_000;
@@ -31,16 +30,6 @@ final class Confirmations {
   /** The tests begin at most so often. */
   private static final long TEST_INTERVAL_MILLIS = 100;
 
-  private final Knowledge known;
-  private final Findings findings;
-  private final Lanes lanes;
-
-  Confirmations(Knowledge known, Lanes lanes) {
-    this.lanes = lanes;
-    this.known = known;
-    this.findings = known.findings;
-  }
-
   /**
    * Returns the job that is closest to a verdict on a new bug.
    *
@@ -49,7 +38,7 @@ final class Confirmations {
   Optional<Shares.Offer> urgent(boolean hasTime) {
     List<Integer> running = running();
     if (!running.stream()
-        .flatMap(id -> findings.get(id).stream())
+        .flatMap(id -> known.findings.get(id).stream())
         .allMatch(Suspicion::isLateByMinutes)) {
       return Optional.empty();
     }
@@ -60,7 +49,7 @@ final class Confirmations {
         .filter(it -> running.size() < 2 || running.contains(it.id()) || it.proof().repeats() > 0)
         .filter(
             it ->
-                !findings.hasViolation()
+                !known.findings.hasViolation()
                     || it.proof().repeats() > 0
                     || (hasTime && (!it.needsQuiet() || it.isFailureToRecover())))
         .findFirst()
@@ -99,7 +88,11 @@ final class Confirmations {
         .filter(_ -> finding.lacksFullLimit(known.options) && finding.isLateByMinutes())
         // A watch only runs the tests, which pass in spite of lost work.
         .filter(_ -> !finding.outcome().shows(Symptom.Kind.LOST_WORK::equals))
-        .filter(_ -> findings.due().contains(finding) && mayBeNewBug(finding) && !mayWaitForKernel);
+        .filter(
+            _ ->
+                known.findings.due().contains(finding)
+                    && mayBeNewBug(finding)
+                    && !mayWaitForKernel);
   }
 
   /**
@@ -124,7 +117,7 @@ final class Confirmations {
   private boolean isDuplicate(Suspicion finding) {
     return finding.subject().isCell()
         && finding.recipe().hasOneAttempt()
-        && findings.open().stream()
+        && known.findings.open().stream()
             .filter(
                 it ->
                     !it.subject().outage().leavesDeadConnections()
@@ -133,7 +126,7 @@ final class Confirmations {
   }
 
   private List<Suspicion> free() {
-    return findings.due().stream().filter(it -> next(it).isPresent()).toList();
+    return known.findings.due().stream().filter(it -> next(it).isPresent()).toList();
   }
 
   /** Returns what can begin now. The waits for a system that stays away overlap. */
@@ -141,10 +134,11 @@ final class Confirmations {
     boolean isRepeated = runs(Task.Repeat.class, finding);
     boolean isControlled = runs(Task.Control.class, finding);
     if (finding.isProven() || !finding.isLateByMinutes()) {
-      return findings.need(finding).filter(_ -> !isRepeated && !isControlled);
+      return known.findings.need(finding).filter(_ -> !isRepeated && !isControlled);
     }
     boolean waits = isRepeated || (finding.proof().repeats() > 0 && isWatched(finding));
-    return findings
+    return known
+        .findings
         .need(finding)
         .filter(need -> need instanceof Suspicion.Need.Run ? !waits : !isControlled)
         .or(

@@ -79,10 +79,7 @@ public final class Order {
       if (chosen.isEmpty() || (lanes.busy() > 0 && chosen.getFirst().demand().get().isAlone())) {
         break;
       }
-      List<Lanes.Demand> demands = chosen.stream().map(offer -> offer.demand().get()).toList();
-      for (int i = 0; i < chosen.size(); i++) {
-        jobs.add(begin(chosen.get(i), demands.get(i)));
-      }
+      chosen.forEach(offer -> jobs.add(begin(offer)));
     }
     lanes.dropIdleBesideConfirmations();
     forecast.tick(leftMillis, lanes.tasks().anyMatch(Task.Try.class::isInstance));
@@ -177,7 +174,8 @@ public final class Order {
         missing > 0 ? missing : 2, new Shares.Offer(Share.CALM, 0, () -> demand));
   }
 
-  private Job begin(Shares.Offer offer, Lanes.Demand demand) {
+  private Job begin(Shares.Offer offer) {
+    Lanes.Demand demand = offer.demand().get();
     // Only now that a round is packed is its length known.
     long millis = demand.task() instanceof Task.Try task ? rounds.millis(task.script().moves()) : 0;
     // After each change, the runs without faults come again, so they alone get no further.

@@ -78,13 +78,13 @@ public final class Plan implements Judge.Intent {
 
   /** Takes the points of a run, and returns true if there is anything new to try. */
   public boolean learn(Round round) {
-    PointCatalog.Additions added = catalog.add(round);
-    for (Attempt each : added.withNewPoints()) {
-      if (each.point().isEmpty() && each.isLong() && withNewPoints.size() < MAX_EXTENDED) {
-        withNewPoints.putIfAbsent(each.key(), each);
-      }
-    }
-    return added.isChanged();
+    return catalog.add(
+        round,
+        each -> {
+          if (each.point().isEmpty() && each.isLong() && withNewPoints.size() < MAX_EXTENDED) {
+            withNewPoints.putIfAbsent(each.key(), each);
+          }
+        });
   }
 
   public List<Attempt> withNewPoints() {

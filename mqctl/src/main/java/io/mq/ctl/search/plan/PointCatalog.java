@@ -64,14 +64,6 @@ public final class PointCatalog {
       Map<String, String> folded,
       boolean isCutOff) {}
 
-  /**
-   * What a run of attempts has added.
-   *
-   * @param isChanged whether there is anything new to try
-   * @param withNewPoints the attempts that have brought new points, or new kinds of log lines
-   */
-  record Additions(boolean isChanged, Set<Attempt> withNewPoints) {}
-
   private final Layout layout;
 
   /** Whether the plan takes only some files of a crowded kind; see {@link Samples}. */
@@ -194,10 +186,13 @@ public final class PointCatalog {
 
   /**
    * Takes a run of attempts. Each new point gets the moves of its attempt that had begun by then.
+   *
+   * @param withNewPoints receives the attempt that has brought a new point, or a new kind of log
+   *     line
+   * @return true if there is anything new to try
    */
-  Additions add(Round round) {
+  boolean add(Round round, Consumer<Attempt> withNewPoints) {
     isChanged = false;
-    Set<Attempt> withNewPoints = new LinkedHashSet<>();
     List<FaultBegun> begun = round.result().faults().begun();
     record Cause(FaultBegun fault, String node) {}
     Map<Cause, List<KnownPoint>> byCause = new LinkedHashMap<>();
@@ -222,11 +217,11 @@ public final class PointCatalog {
           foldLoops(seen);
           for (KnownPoint point : seen) {
             if (!folded.containsKey(point.key()) && add(point)) {
-              withNewPoints.add(owner(cause.fault(), round));
+              withNewPoints.accept(owner(cause.fault(), round));
             }
           }
         });
-    return new Additions(isChanged, withNewPoints);
+    return isChanged;
   }
 
   private static Attempt owner(FaultBegun fault, Round round) {

@@ -102,10 +102,7 @@ public final class Narrator {
   }
 
   /** Points to each bug as soon as it is confirmed. Only the result tells its story. */
-  public void announce(Progress progress, boolean failsFast) {
-    if (failsFast && progress.findings().stream().anyMatch(Suspicion::isProven)) {
-      return;
-    }
+  public void announce(Progress progress) {
     left = Left.of(progress).sentence().orElse("");
     for (Suspicion finding : progress.findings()) {
       if (finding.isProven()

@@ -32,7 +32,7 @@ record ResultJson(Summary summary) {
             "left_ms", summary.left.millis().stream().boxed().findFirst().orElse(null),
             "not_tried", summary.untried.untried(),
             "notes", summary.notes());
-    map.putAll(summary.triage.review().asMap());
+    map.putAll(summary.triage.review.asMap());
     map.put("storms", summary.storms.asMaps());
     map.put("diagnostics", Finding.asMaps(summary.all()));
     map.put("also_seen", summary.seen.asMaps());

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 record ResultLines(Summary summary) {
   List<String> lines(boolean isVerbose) {
     Status verdict = summary.verdict().status();
-    AcceptReview review = summary.triage.review();
+    AcceptReview review = summary.triage.review;
     List<Finding> shown = new ArrayList<>(summary.accepted);
     // Beside a finding, one line is enough for what is left.
     boolean foldsLeft = !isVerbose && summary.entries.size() > 1 && !summary.isFinished;
@@ -61,7 +61,7 @@ record ResultLines(Summary summary) {
     return Stream.of(
             summary.table.lines(false),
             summary.blindSpots,
-            summary.triage.review().notes(),
+            summary.triage.review.notes(),
             List.of(summary.verdict().status() + " " + summary.verdict().reason(), lastWord()))
         .flatMap(List::stream)
         .toList();

@@ -53,7 +53,7 @@ public record SearchPage(Summary summary) {
             List.of(summary.untried.sentence()),
             summary.notes(),
             summary.raftRules(),
-            summary.triage.review().notes())
+            summary.triage.review.notes())
         .flatMap(List::stream)
         .forEach(line -> html.append(element("p", line)));
     html.append("</div><div>\n");

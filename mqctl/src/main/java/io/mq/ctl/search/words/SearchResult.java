@@ -85,7 +85,7 @@ public final class SearchResult {
 
   /** Returns the stale entries of the team's file, and those that it could add. */
   public AcceptReview review() {
-    return summary.triage.review();
+    return summary.triage.review;
   }
 
   /** Returns the result for people. */

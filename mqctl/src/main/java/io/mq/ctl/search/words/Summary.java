@@ -111,7 +111,7 @@ final class Summary {
                     cells.stream().noneMatch(it -> it.finding().equals(Optional.of(finding))))
             .sorted(Comparator.comparing(finding -> !finding.isAtPoint()))
             .toList();
-    accepted = triage.findings().stream().filter(it -> it.accepted().isPresent()).toList();
+    accepted = triage.findings.stream().filter(it -> it.accepted().isPresent()).toList();
     blindSpots = Notes.blindSpots(progress);
     warnings = Notes.warnings(progress);
     Verdicts verdicts = new Verdicts(this, progress, options);

@@ -42,8 +42,9 @@ final class Triage {
   private final Journal journal;
   private final Layout layout;
   private final List<Item> items = new ArrayList<>();
-  private final List<Finding> findings;
-  private final AcceptReview review;
+
+  final List<Finding> findings;
+  final AcceptReview review;
 
   /**
    * Takes a search.
@@ -85,7 +86,9 @@ final class Triage {
           .filter(
               group ->
                   group.getFirst().covers(item)
-                      && keys.reason(group.getFirst().key()).equals(keys.reason(item.key())))
+                      && keys.file()
+                          .reason(group.getFirst().key())
+                          .equals(keys.file().reason(item.key())))
           .findFirst()
           .ifPresentOrElse(
               group -> group.add(item), () -> groups.add(new ArrayList<>(List.of(item))));
@@ -97,16 +100,8 @@ final class Triage {
                 findings.stream().map(Finding::keys).toList(), keys.wasTried(progress, selection));
   }
 
-  AcceptReview review() {
-    return review;
-  }
-
   Tries tries(Suspicion finding) {
     return Tries.of(finding, journal);
-  }
-
-  List<Finding> findings() {
-    return findings;
   }
 
   /** Returns a finding for each place, except for those with these outcomes. */
@@ -146,7 +141,7 @@ final class Triage {
     Outcome outcome = first.outcome();
     List<FindingKey> all = alike.stream().map(Item::key).distinct().toList();
     List<String> places = all.stream().map(FindingKey::place).distinct().toList();
-    Optional<String> accepted = keys.reason(first.key());
+    Optional<String> accepted = keys.file().reason(first.key());
     if (accepted.isPresent()) {
 
       return new Finding(

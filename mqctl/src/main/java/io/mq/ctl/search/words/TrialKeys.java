@@ -16,7 +16,6 @@ import io.mq.ctl.support.finding.AcceptedFindings;
 import io.mq.ctl.support.finding.FindingKey;
 import io.mq.shared.text.Suggestions;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -66,11 +65,7 @@ public record TrialKeys(AcceptedFindings file, Layout layout) {
   }
 
   public boolean accepts(Site site, Outcome outcome) {
-    return !file.entries().isEmpty() && reason(key(site, outcome)).isPresent();
-  }
-
-  Optional<String> reason(FindingKey key) {
-    return file.reason(key);
+    return !file.entries().isEmpty() && file.reason(key(site, outcome)).isPresent();
   }
 
   FindingKey key(Site site, Outcome outcome) {

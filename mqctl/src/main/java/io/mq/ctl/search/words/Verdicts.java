@@ -47,7 +47,7 @@ record Verdicts(Summary summary, Progress progress, Options options) {
                       progress.formerFailures().stream().map(Attempt::place).distinct().toList())
                   + "."));
     }
-    summary.triage.findings().stream().filter(it -> it.accepted().isEmpty()).forEach(entries::add);
+    summary.triage.findings.stream().filter(it -> it.accepted().isEmpty()).forEach(entries::add);
     if (!areNotAimedAccepted() && progress.findings().stream().noneMatch(Suspicion::isProven)) {
       summary.coverage.flatMap(Coverage::notAimed).ifPresent(it -> entries.add(untested(it)));
     }
@@ -75,7 +75,7 @@ record Verdicts(Summary summary, Progress progress, Options options) {
   }
 
   private List<String> acceptedPlaces() {
-    return summary.triage.review().accepted().stream().map(FindingKey::place).distinct().toList();
+    return summary.triage.review.accepted().stream().map(FindingKey::place).distinct().toList();
   }
 
   private Finding ofGoodTable() {
