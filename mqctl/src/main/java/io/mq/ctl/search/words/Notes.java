@@ -14,8 +14,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Sentences about the user's tests: what they miss, and how they were run and judged. */
 final class Notes {
@@ -44,11 +42,8 @@ final class Notes {
     return notes;
   }
 
-  /**
-   * Returns a sentence about the trials that had a finding before the last change, and have passed
-   * since.
-   */
-  private static Optional<String> notSeenAgain(Progress progress) {
+  /** Returns the trials that had a finding before the last change, and have passed since. */
+  private static List<String> notSeenAgain(Progress progress) {
     Map<String, Integer> tries = new LinkedHashMap<>();
     for (Attempt attempt : progress.failedBeforeChange()) {
       progress
@@ -58,49 +53,47 @@ final class Notes {
     }
     progress.formerFailures().forEach(it -> tries.remove(it.place()));
     progress.allFindings().forEach(it -> tries.remove(it.subject().place()));
-    List<String> places =
-        tries.entrySet().stream()
-            .map(
-                it ->
-                    "%s (%d %s)"
-                        .formatted(
-                            it.getKey(), it.getValue(), it.getValue() == 1 ? "try" : "tries"))
-            .toList();
-    return Optional.of(
-            "An earlier finding did not show again in "
-                + Words.some(places)
-                + ". If it depends on timing, that does not prove a fix; its repeat command makes"
-                + " more tries.")
-        .filter(_ -> !places.isEmpty());
-  }
-
-  /** A fix often removes the very call at which a fault had shown its bug. */
-  private static Optional<String> notReachedAgain(Progress progress) {
-    List<String> places =
-        progress.failedAtLostPoints().stream().map(Attempt::place).distinct().toList();
-    return Optional.of(
-            "An earlier finding did not show again, because its request or file operation has not"
-                + " occurred since the change: "
-                + Words.some(places)
-                + ".")
-        .filter(_ -> !places.isEmpty());
+    return tries.entrySet().stream()
+        .map(
+            it ->
+                "%s (%d %s)"
+                    .formatted(it.getKey(), it.getValue(), it.getValue() == 1 ? "try" : "tries"))
+        .toList();
   }
 
   /** Returns the notes that a result shows even without {@code -v}. */
   static List<String> warnings(Progress progress) {
-    Optional<String> ofTrial =
-        progress.tallies().stream()
-            .flatMap(it -> it.outcome().stream())
-            .filter(it -> it.kind() == Outcome.Kind.BACK && it.notes().forgotTerm())
-            .map(OutcomeText::reason)
-            .findFirst();
-    return Stream.of(
-            notSeenAgain(progress),
-            notReachedAgain(progress),
-            withoutSupervisors(progress),
-            ofTrial)
-        .flatMap(Optional::stream)
-        .toList();
+    List<String> notes = new ArrayList<>();
+    List<String> passed = notSeenAgain(progress);
+    if (!passed.isEmpty()) {
+      notes.add(
+          "An earlier finding did not show again in "
+              + Words.some(passed)
+              + ". If it depends on timing, that does not prove a fix; its repeat command makes"
+              + " more tries.");
+    }
+    // A fix often removes the very call at which a fault had shown its bug.
+    List<String> lost =
+        progress.failedAtLostPoints().stream().map(Attempt::place).distinct().toList();
+    if (!lost.isEmpty()) {
+      notes.add(
+          "An earlier finding did not show again, because its request or file operation has not"
+              + " occurred since the change: "
+              + Words.some(lost)
+              + ".");
+    }
+    if (progress.doesWithoutSupervisors()) {
+      notes.add(
+          "No fault was tried at a file operation, because the system failed when mqctl traced"
+              + " its files.");
+    }
+    progress.tallies().stream()
+        .flatMap(it -> it.outcome().stream())
+        .filter(it -> it.kind() == Outcome.Kind.BACK && it.notes().forgotTerm())
+        .map(OutcomeText::reason)
+        .findFirst()
+        .ifPresent(notes::add);
+    return notes;
   }
 
   static List<String> all(Progress progress) {
@@ -118,7 +111,19 @@ final class Notes {
           "Of the many files of %s, one stood for each kind of call; --deep tries them all."
               .formatted(Words.some(progress.sampled().stream().map(Service::name).toList())));
     }
-    unasked(progress).ifPresent(notes::add);
+    List<String> unasked =
+        progress.unasked().stream()
+            .map(
+                it ->
+                    it.attempt()
+                        + it.outcome().map(run -> " (" + OutcomeText.label(run) + ")").orElse(""))
+            .toList();
+    if (!unasked.isEmpty()) {
+      notes.add(
+          "The trials at points needed these outages too, which are not judged here: "
+              + String.join(", ", unasked)
+              + ".");
+    }
     if (progress.runsTestsAlone()) {
       notes.add(
           "One cluster worked at a time, because two runs of the tests get in each other's way.");
@@ -170,28 +175,6 @@ final class Notes {
               .formatted(Words.some(untouched)));
     }
     return notes;
-  }
-
-  private static Optional<String> withoutSupervisors(Progress progress) {
-    return progress.doesWithoutSupervisors()
-        ? Optional.of(
-            "No fault was tried at a file operation, because the system failed when mqctl traced"
-                + " its files.")
-        : Optional.empty();
-  }
-
-  private static Optional<String> unasked(Progress progress) {
-    return progress.unasked().stream()
-        .map(
-            it ->
-                it.attempt()
-                    + it.outcome().map(run -> " (" + OutcomeText.label(run) + ")").orElse(""))
-        .reduce((some, more) -> some + ", " + more)
-        .map(
-            all ->
-                "The trials at points needed these outages too, which are not judged here: "
-                    + all
-                    + ".");
   }
 
   private static boolean onlyDeadConnectionsHurt(List<Cell> cells) {
