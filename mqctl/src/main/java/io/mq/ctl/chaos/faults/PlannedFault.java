@@ -32,18 +32,6 @@ public record PlannedFault(
           "at when after during before times unsyncedBytes within threads until kind nodes for"
               .split(" "));
 
-  /** Creates a fault that waits neither for other faults nor for a point. */
-  public PlannedFault(
-      long atMillis,
-      Optional<Trigger> trigger,
-      FaultKind kind,
-      String name,
-      String nodes,
-      Settings settings,
-      long forMillis) {
-    this(atMillis, trigger, kind, name, nodes, settings, forMillis, Cue.NONE);
-  }
-
   /**
    * A condition that the fault waits for, such as {@code leader(n3) and lag(n2) > 50}.
    *
@@ -69,7 +57,7 @@ public record PlannedFault(
   public static PlannedFault at(long atMillis, String name, String nodes, long forMillis) {
     FaultKind kind = FaultCatalog.find(name).orElseThrow();
     return new PlannedFault(
-        atMillis, Optional.empty(), kind, name, nodes, Settings.NONE, forMillis);
+        atMillis, Optional.empty(), kind, name, nodes, Settings.NONE, forMillis, Cue.NONE);
   }
 
   /** Returns the same fault with one more setting. */

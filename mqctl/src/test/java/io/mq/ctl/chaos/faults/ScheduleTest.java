@@ -42,16 +42,16 @@ class ScheduleTest {
 
   @Test
   void same_seed_generates_the_same_schedule() {
-    Schedule first = ScheduleGenerator.generate(7, KINDS, FIVE, 1_000, 60_000);
+    Schedule first = ScheduleGenerator.generate(7, KINDS, FIVE, 1_000, 1_000, 60_000);
 
-    assertEquals(first, ScheduleGenerator.generate(7, KINDS, FIVE, 1_000, 60_000));
+    assertEquals(first, ScheduleGenerator.generate(7, KINDS, FIVE, 1_000, 1_000, 60_000));
     assertNotEquals(
-        first.faults(), ScheduleGenerator.generate(8, KINDS, FIVE, 1_000, 60_000).faults());
+        first.faults(), ScheduleGenerator.generate(8, KINDS, FIVE, 1_000, 1_000, 60_000).faults());
   }
 
   @Test
   void schedule_contains_all_kinds_and_ends_in_time() {
-    Schedule schedule = ScheduleGenerator.generate(1, KINDS, FIVE, 2_000, 80_000);
+    Schedule schedule = ScheduleGenerator.generate(1, KINDS, FIVE, 2_000, 2_000, 80_000);
 
     assertEquals(
         KINDS.stream().sorted().toList(),
@@ -65,7 +65,8 @@ class ScheduleTest {
     Traits two = Systems.traits(2, Optional.empty(), QueueWorkload.QUEUE);
     List<String> kinds = List.of("partition", "kill", "pause", "slow-force");
 
-    for (PlannedFault fault : ScheduleGenerator.generate(1, kinds, two, 500, 200_000).faults()) {
+    for (PlannedFault fault :
+        ScheduleGenerator.generate(1, kinds, two, 500, 500, 200_000).faults()) {
       assertTrue(
           fault.nodes().matches("leader( \\| rest)?|random|majority|all|n[12]"), fault.nodes());
     }
@@ -73,7 +74,7 @@ class ScheduleTest {
 
   @Test
   void a_schedule_ends_early_only_if_that_drops_a_fault() {
-    Schedule whole = ScheduleGenerator.generate(1, List.of("kill"), FIVE, 5_000, 20_000);
+    Schedule whole = ScheduleGenerator.generate(1, List.of("kill"), FIVE, 5_000, 5_000, 20_000);
 
     assertEquals(
         new Schedule(whole.seed(), 9_000, whole.faults().subList(0, 1)), whole.until(9_000));
@@ -82,7 +83,7 @@ class ScheduleTest {
 
   @Test
   void only_network_faults_are_restricted_to_messages() {
-    Schedule schedule = ScheduleGenerator.generate(1, KINDS, FIVE, 500, 200_000);
+    Schedule schedule = ScheduleGenerator.generate(1, KINDS, FIVE, 500, 500, 200_000);
 
     Map<String, List<Boolean>> restricted =
         schedule.faults().stream()
@@ -102,7 +103,8 @@ class ScheduleTest {
   void random_errors_of_the_disk_sometimes_fail_a_single_call() {
     Traits program = new Traits(3, FakeSystem.OFFERS.with(Need.DISKS), false);
     for (String kind : List.of("disk-fail", "disk-full")) {
-      Schedule schedule = ScheduleGenerator.generate(1, List.of(kind), program, 1_000, 60_000);
+      Schedule schedule =
+          ScheduleGenerator.generate(1, List.of(kind), program, 1_000, 1_000, 60_000);
 
       assertEquals(
           List.of("1", "all"),
@@ -124,7 +126,7 @@ class ScheduleTest {
 
   @Test
   void reads_what_it_writes() throws ConfigException {
-    Schedule drawn = ScheduleGenerator.generate(3, KINDS, FIVE, 1_500, 30_000);
+    Schedule drawn = ScheduleGenerator.generate(3, KINDS, FIVE, 1_500, 1_500, 30_000);
 
     assertEquals(drawn, parse(ScheduleFile.write(drawn)));
   }
@@ -167,7 +169,7 @@ class ScheduleTest {
   void rejects_faults_that_the_system_does_not_support() throws ConfigException {
     Traits program = new Traits(3, FakeSystem.OFFERS, false);
     for (String kind : List.of("duplicate", "reorder", "clock-jump")) {
-      Schedule schedule = ScheduleGenerator.generate(1, List.of(kind), FIVE, 1_000, 9_000);
+      Schedule schedule = ScheduleGenerator.generate(1, List.of(kind), FIVE, 1_000, 1_000, 9_000);
 
       ClusterException refused =
           assertThrows(
@@ -191,7 +193,7 @@ class ScheduleTest {
     assertTrue(refused.getMessage().contains("of a storm need keeps_data"), refused.getMessage());
     List<String> kinds = new SupportedFaults(program).names();
     new SupportedFaults(program)
-        .require(ScheduleGenerator.generate(1, kinds, program, 1_000, 60_000).faults());
+        .require(ScheduleGenerator.generate(1, kinds, program, 1_000, 1_000, 60_000).faults());
   }
 
   @Test
@@ -259,7 +261,7 @@ class ScheduleTest {
     Traits program = new Traits(5, FakeSystem.OFFERS, false);
 
     Schedule schedule =
-        ScheduleGenerator.generate(1, List.of("kill", "restart"), program, 1_000, 200_000);
+        ScheduleGenerator.generate(1, List.of("kill", "restart"), program, 1_000, 1_000, 200_000);
 
     assertEquals(
         List.of("leader", "minority", "n1", "n2", "n3", "n4", "n5"),
@@ -284,8 +286,9 @@ class ScheduleTest {
   void both_names_of_a_fault_give_the_same_schedule_under_the_name_that_was_asked_for() {
     Traits disks = new Traits(3, Offers.of(Need.DISKS), true);
 
-    Schedule old = ScheduleGenerator.generate(1, List.of("disk-slow"), disks, 1_000, 9_000);
-    Schedule same = ScheduleGenerator.generate(1, List.of("slow-force"), disks, 1_000, 9_000);
+    Schedule old = ScheduleGenerator.generate(1, List.of("disk-slow"), disks, 1_000, 1_000, 9_000);
+    Schedule same =
+        ScheduleGenerator.generate(1, List.of("slow-force"), disks, 1_000, 1_000, 9_000);
 
     new SupportedFaults(disks).require(old.faults());
     assertEquals("disk-slow", old.faults().getFirst().name());
@@ -325,7 +328,8 @@ class ScheduleTest {
     ClusterException unknown =
         assertThrows(
             ClusterException.class,
-            () -> ScheduleGenerator.generate(1, List.of("kill", "flood"), FIVE, 1_000, 9_000));
+            () ->
+                ScheduleGenerator.generate(1, List.of("kill", "flood"), FIVE, 1_000, 1_000, 9_000));
     assertTrue(unknown.getMessage().contains("no fault \"flood\""), unknown.getMessage());
   }
 

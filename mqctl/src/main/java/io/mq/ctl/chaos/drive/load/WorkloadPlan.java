@@ -29,7 +29,8 @@ public record WorkloadPlan(
     int timeoutMillis,
     List<Option> options) {
 
-  public static final WorkloadPlan DEFAULT = new WorkloadPlan(8, 400, 3, Sessions.HALF, 5_000);
+  public static final WorkloadPlan DEFAULT =
+      new WorkloadPlan(QueueWorkload.QUEUE.name(), 8, 400, 3, Sessions.HALF, 5_000, List.of());
 
   /** The option that says how long nodes may take to converge before their final reads. */
   public static final String CONVERGE = "converge";
@@ -44,19 +45,6 @@ public record WorkloadPlan(
     public static Option time(String name, long millis) {
       return new Option(name, Durations.format(millis));
     }
-  }
-
-  /** Creates a plan for queues. */
-  public WorkloadPlan(
-      int clients, int ratePerSecond, int topics, Sessions sessions, int timeoutMillis) {
-    this(
-        QueueWorkload.QUEUE.name(),
-        clients,
-        ratePerSecond,
-        topics,
-        sessions,
-        timeoutMillis,
-        List.of());
   }
 
   /** Returns what the clients do. */

@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.drive.load.AimedClients;
 import io.mq.ctl.chaos.drive.load.RunClock;
 import io.mq.ctl.chaos.drive.nemesis.Agenda.Item;
 import io.mq.ctl.chaos.events.Cued;
+import io.mq.ctl.chaos.faults.Cue;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.PlannedFault;
@@ -105,7 +106,8 @@ final class StormSteps {
                 kind,
                 kind.equals("partition") ? names + " | rest" : names,
                 known.read(settings),
-                0));
+                0,
+                Cue.NONE));
     require(item.state == Agenda.State.ACTIVE);
     active.add(item);
     if (kind.equals("pause")) {

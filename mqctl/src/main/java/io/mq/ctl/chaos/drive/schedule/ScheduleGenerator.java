@@ -38,12 +38,6 @@ public final class ScheduleGenerator {
     return new Schedule(OptionalLong.of(seed), durationMillis, faults);
   }
 
-  /** Plans faults that mostly end before the next one begins. */
-  public static Schedule generate(
-      long seed, List<String> kinds, Traits system, long intervalMillis, long durationMillis) {
-    return generate(seed, kinds, system, intervalMillis, intervalMillis, durationMillis);
-  }
-
   /**
    * Plans one fault per interval, with all kinds equally often.
    *

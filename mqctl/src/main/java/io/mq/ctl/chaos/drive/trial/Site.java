@@ -47,8 +47,4 @@ public record Site(
       return new Use(false, false, 0, false, usualErrors, Optional.empty(), true);
     }
   }
-
-  public Site(SystemUnderTest system, Optional<TestHost> testHost, boolean isShared) {
-    this(system, testHost, isShared, true, Use.plain(new UsualErrors()));
-  }
 }

@@ -33,7 +33,8 @@ class ChoicesTest {
     Traits one = Systems.traits(1, Optional.empty(), QueueWorkload.QUEUE);
 
     List<PlannedFault> faults =
-        ScheduleGenerator.generate(1, List.of("kill", "pause"), one, 1_000, 100_000).faults();
+        ScheduleGenerator.generate(1, List.of("kill", "pause"), one, 1_000, 1_000, 100_000)
+            .faults();
 
     assertEquals(
         List.of(), faults.stream().filter(each -> each.nodes().equals("minority")).toList());

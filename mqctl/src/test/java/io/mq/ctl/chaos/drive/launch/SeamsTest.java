@@ -12,6 +12,7 @@ import io.mq.ctl.chaos.drive.trial.Subject;
 import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.chaos.drive.trial.Trial.Limits;
 import io.mq.ctl.chaos.drive.trial.Trial.Patience;
+import io.mq.ctl.chaos.drive.watch.UsualErrors;
 import io.mq.ctl.chaos.drive.watch.Witness;
 import io.mq.ctl.chaos.drive.watch.Witnesses;
 import io.mq.ctl.chaos.judge.Facts;
@@ -59,7 +60,7 @@ class SeamsTest {
         ChaosRun.record(
             trial(),
             Testbed.draw(trial(), system.traits()),
-            new Site(system, Optional.empty(), false),
+            new Site(system, Optional.empty(), false, true, Site.Use.plain(new UsualErrors())),
             witnesses,
             _ -> {});
     RunFolder moved = new RunFolder(Files.move(recorded.path(), runs.resolve("elsewhere")));

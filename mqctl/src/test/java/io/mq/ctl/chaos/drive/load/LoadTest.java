@@ -32,7 +32,7 @@ class LoadTest {
   private final Generator workload = QueueWorkload.generator("", 1, 2_000);
   private final Load load =
       new Load(
-          new WorkloadPlan(2, 800, 1, Sessions.NONE, 9_000),
+          new WorkloadPlan("queue", 2, 800, 1, Sessions.NONE, 9_000, List.of()),
           system,
           workload,
           1,

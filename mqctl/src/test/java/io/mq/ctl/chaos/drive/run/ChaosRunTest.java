@@ -12,12 +12,14 @@ import io.mq.ctl.chaos.drive.run.FakeSystem.Bug;
 import io.mq.ctl.chaos.drive.schedule.Schedule;
 import io.mq.ctl.chaos.drive.schedule.ScheduleFile;
 import io.mq.ctl.chaos.drive.schedule.ScheduleShrinker;
+import io.mq.ctl.chaos.drive.system.SystemUnderTest;
 import io.mq.ctl.chaos.drive.trial.SchedulePlan;
 import io.mq.ctl.chaos.drive.trial.Site;
 import io.mq.ctl.chaos.drive.trial.Subject;
 import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.chaos.drive.trial.Trial.Limits;
 import io.mq.ctl.chaos.drive.trial.Trial.Patience;
+import io.mq.ctl.chaos.drive.watch.UsualErrors;
 import io.mq.ctl.chaos.drive.watch.Witnesses;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.FaultInjected;
@@ -53,7 +55,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(180)
 class ChaosRunTest {
 
-  private static final WorkloadPlan PLAN = new WorkloadPlan(4, 4_000, 2, Sessions.NONE, 1_000);
+  private static final WorkloadPlan PLAN =
+      new WorkloadPlan("queue", 4, 4_000, 2, Sessions.NONE, 1_000, List.of());
   private static final PlannedFault KILL = PlannedFault.at(10, "kill", "n1", 5);
   private static final PlannedFault CUT = PlannedFault.at(5, "partition", "n1 | rest", 5);
 
@@ -86,7 +89,7 @@ class ChaosRunTest {
             new Limits(1, patience),
             folder,
             "test");
-    Site site = new Site(system, Optional.empty(), true);
+    Site site = shared(system);
     return RunResult.judge(ChaosRun.record(trial, schedule, site, Witnesses.ALL, log::add));
   }
 
@@ -490,7 +493,7 @@ class ChaosRunTest {
             new Limits(1, PATIENT),
             folder,
             "test");
-    Site site = new Site(new FakeSystem(true, Bug.N1_DOES_NOT_START_AGAIN), Optional.empty(), true);
+    Site site = shared(new FakeSystem(true, Bug.N1_DOES_NOT_START_AGAIN));
 
     RunVerdict verdict =
         RunResult.judge(ChaosRun.record(trial, schedule, site, Witnesses.ALL, log::add)).verdict();
@@ -498,5 +501,9 @@ class ChaosRunTest {
     assertEquals(
         Symptom.Kind.WRONG_RESULT, new VerdictText(verdict).symptom().orElseThrow().kind());
     assertTrue(verdict.facts().recovery().isEmpty());
+  }
+
+  private static Site shared(SystemUnderTest system) {
+    return new Site(system, Optional.empty(), true, true, Site.Use.plain(new UsualErrors()));
   }
 }
