@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /** What client programs print to standard error, until a run saves it. Thread-safe. */
 final class ClientLogs {
@@ -16,12 +15,8 @@ final class ClientLogs {
 
   private final Map<String, StringBuilder> logs = new TreeMap<>();
 
-  /** Returns what takes the lines of a client. */
-  Consumer<String> of(String client) {
-    return line -> append(client, line);
-  }
-
-  private synchronized void append(String client, String line) {
+  /** Takes a line that a client has printed. */
+  synchronized void append(String client, String line) {
     StringBuilder log = logs.computeIfAbsent(client, _ -> new StringBuilder());
     log.append(line, 0, Math.min(line.length(), MAX_CHARS)).append('\n');
     if (log.length() > MAX_CHARS) {

@@ -74,6 +74,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
   private static final long STOP_MILLIS = 8_000;
 
   private final Cluster cluster;
+  private final Traits traits;
   private final AdminClient admin;
   private final Faults faults;
   private final LeasedFaults leasedFaults;
@@ -86,9 +87,10 @@ public abstract class ClusterSystem implements SystemUnderTest {
   private final Optional<Machines> machines;
   private final Map<NodeId, Long> logSizes = new TreeMap<>();
 
-  protected ClusterSystem(Cluster cluster) {
+  protected ClusterSystem(Cluster cluster, Traits traits) {
     OlderNodes.requireNone(cluster);
     this.cluster = cluster;
+    this.traits = traits;
     this.admin = new AdminClient(cluster.state());
     this.faults = new Faults(cluster::state);
     this.leasedFaults = new LeasedFaults(faults);
@@ -153,7 +155,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
             name,
             Inside.onClients(cluster.folder(), cluster.state(), command),
             addresses,
-            clientLogs.of(name));
+            line -> clientLogs.append(name, line));
     program.addVariables(FolderProcesses.mark(cluster.folder().path()));
     try {
       program.start();
@@ -165,6 +167,11 @@ public abstract class ClusterSystem implements SystemUnderTest {
 
   public final Cluster cluster() {
     return cluster;
+  }
+
+  @Override
+  public Traits traits() {
+    return traits;
   }
 
   @Override

@@ -129,27 +129,23 @@ public final class Messages {
       return Optional.of("the field " + result.field() + " is missing");
     }
     Object value = fields.get(result.field());
-    return switch (result.shape()) {
-      case ANY, STORED -> Optional.empty();
-      case WHOLE_NUMBER ->
-          isWholeNumber(value)
-              ? Optional.empty()
-              : Optional.of(result.field() + " must be a whole number");
-      case LIST ->
-          value == null || value instanceof List
-              ? Optional.empty()
-              : Optional.of(result.field() + " must be a list");
-      case OFFSETS ->
-          isObjectOf(value, Messages::isWholeNumber)
-              ? Optional.empty()
-              : Optional.of(result.field() + " must be an object with an offset for each key");
-      case MESSAGES ->
-          isObjectOf(value, Messages::isListOfMessages)
-              ? Optional.empty()
-              : Optional.of(
-                  result.field()
-                      + " must be an object with a list of [offset, message] for each key");
-    };
+    String expected =
+        switch (result.shape()) {
+          case ANY, STORED -> "";
+          case WHOLE_NUMBER -> isWholeNumber(value) ? "" : "a whole number";
+          case LIST -> value == null || value instanceof List ? "" : "a list";
+          case OFFSETS ->
+              isObjectOf(value, Messages::isWholeNumber)
+                  ? ""
+                  : "an object with an offset for each key";
+          case MESSAGES ->
+              isObjectOf(value, Messages::isListOfMessages)
+                  ? ""
+                  : "an object with a list of [offset, message] for each key";
+        };
+    return expected.isEmpty()
+        ? Optional.empty()
+        : Optional.of(result.field() + " must be " + expected);
   }
 
   private static boolean isObjectOf(Object value, Predicate<Object> isField) {

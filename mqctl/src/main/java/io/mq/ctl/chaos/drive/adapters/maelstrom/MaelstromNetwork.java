@@ -206,8 +206,7 @@ final class MaelstromNetwork implements AutoCloseable {
   private void observe(NodeId node, JsonObject body, boolean isSender) {
     if (body.has("term")) {
       synchronized (roles) {
-        (isSender ? roles.sent(node, body) : roles.received(node, body))
-            .ifPresent(role -> onRole.accept(node, role));
+        roles.observe(node, body, isSender).ifPresent(role -> onRole.accept(node, role));
       }
     }
   }

@@ -242,11 +242,11 @@ public final class MaelstromSystem implements SystemUnderTest {
   /** Sends a request to each of these nodes and waits until all have acknowledged it. */
   private void ask(List<NodeId> asked, Function<NodeId, Request> requests) {
     Map<NodeId, CompletableFuture<JsonObject>> answers = new TreeMap<>();
-    asked.stream()
-        .filter(_ -> failures.isEmpty())
-        .forEach(
-            id ->
-                answers.put(id, network.request(STARTER, id, Messages.toNode(requests.apply(id)))));
+    for (NodeId id : asked) {
+      if (failures.isEmpty()) {
+        answers.put(id, network.request(STARTER, id, Messages.toNode(requests.apply(id))));
+      }
+    }
     answers.forEach(
         (id, future) -> {
           Call call = requests.apply(id).call();

@@ -28,17 +28,8 @@ final class RaftRoles {
     return roles.getOrDefault(node, Role.UNKNOWN);
   }
 
-  /** Takes a message that a node has sent, and returns the node's role if that changed. */
-  Optional<Role> sent(NodeId node, JsonObject body) {
-    return change(node, body, true);
-  }
-
-  /** Takes a message that a node has received, and returns the node's role if that changed. */
-  Optional<Role> received(NodeId node, JsonObject body) {
-    return change(node, body, false);
-  }
-
-  private Optional<Role> change(NodeId node, JsonObject body, boolean isSender) {
+  /** Takes a message that a node has sent or received, and returns its role if that changed. */
+  Optional<Role> observe(NodeId node, JsonObject body, boolean isSender) {
     Role known = of(node);
     long term = body.number("term", 0);
     if (term < Math.max(1, known.term())) {

@@ -13,18 +13,11 @@ import java.util.Optional;
  */
 public class MqnodeQueues extends ClusterSystem {
 
-  private final Traits traits;
   final QueueClients clients;
 
   public MqnodeQueues(Cluster cluster, Traits traits) {
-    super(cluster);
-    this.traits = traits;
+    super(cluster, traits);
     clients = new QueueClients(cluster);
-  }
-
-  @Override
-  public Traits traits() {
-    return traits;
   }
 
   @Override

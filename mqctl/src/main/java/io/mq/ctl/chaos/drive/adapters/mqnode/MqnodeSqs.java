@@ -26,6 +26,9 @@ import java.util.Optional;
  */
 public final class MqnodeSqs extends Mqnode {
 
+  private static final Offers SQS_OFFERS =
+      OFFERS.without("SQS may deliver a message twice if a clock runs fast", Need.CLOCKS);
+
   private final List<String> command;
 
   private MqnodeSqs(Cluster cluster, List<String> command) {
@@ -70,16 +73,12 @@ public final class MqnodeSqs extends Mqnode {
   }
 
   public static Traits traits(int nodes) {
-    return traits(nodes, offers());
+    return traits(nodes, SQS_OFFERS);
   }
 
   @Override
   public Traits traits() {
-    return possible(offers());
-  }
-
-  private static Offers offers() {
-    return OFFERS.without("SQS may deliver a message twice if a clock runs fast", Need.CLOCKS);
+    return possible(SQS_OFFERS);
   }
 
   private static List<SidecarConfig.Node> address(Cluster cluster) {

@@ -11,19 +11,8 @@ import io.mq.shared.wire.ErrorCode;
 import java.util.Optional;
 
 /** A client of mqnode that retries, and follows the leader. */
-final class QueueClient implements Client {
-
-  private final MqClient client;
-  private final MqSession session;
-  private final boolean onlyPeeks;
-  private final QueueClients all;
-
-  QueueClient(MqClient client, MqSession session, boolean onlyPeeks, QueueClients all) {
-    this.all = all;
-    this.client = client;
-    this.session = session;
-    this.onlyPeeks = onlyPeeks;
-  }
+record QueueClient(MqClient client, MqSession session, boolean onlyPeeks, QueueClients all)
+    implements Client {
 
   @Override
   public Reply invoke(Request request, int timeoutMillis) {

@@ -20,20 +20,13 @@ import java.util.Optional;
 /** A cluster of any system, used through the client program that its cluster file names. */
 public final class AnySystem extends ClusterSystem {
 
-  private final Traits traits;
   private final OtherSystem system;
   private final Optional<ProgramMembers> members;
 
   public AnySystem(Cluster cluster, OtherSystem system, Traits traits) {
-    super(cluster);
-    this.traits = traits;
+    super(cluster, traits);
     this.system = system;
     this.members = ProgramMembership.of(cluster).map(found -> new ProgramMembers(cluster, found));
-  }
-
-  @Override
-  public Traits traits() {
-    return traits;
   }
 
   @Override

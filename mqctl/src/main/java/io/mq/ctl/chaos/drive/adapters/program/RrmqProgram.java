@@ -14,17 +14,9 @@ public final class RrmqProgram extends ClusterSystem {
 
   private final Http http;
 
-  private final Traits traits;
-
   public RrmqProgram(Cluster cluster, Traits traits) {
-    super(cluster);
-    this.traits = traits;
+    super(cluster, traits);
     http = new Http(CONNECT_MILLIS, CONNECTIONS, Credentials.NONE, cluster.host().route().dialer());
-  }
-
-  @Override
-  public Traits traits() {
-    return traits;
   }
 
   @Override
