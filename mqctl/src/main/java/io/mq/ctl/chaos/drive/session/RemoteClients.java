@@ -47,23 +47,11 @@ final class RemoteClients implements Connector {
       return first;
     }
     Map<String, Client> connections = new ConcurrentHashMap<>(Map.of(own.toString(), first));
-    Client following =
-        new LeaderClient(
-            own.toString(),
-            node ->
-                connections.computeIfAbsent(node, _ -> new Connection(NodeId.parse(node).get())),
-            () -> nodes.cluster().health().leader().map(leader -> leader.id().toString()));
-    return new Client() {
-      @Override
-      public Reply invoke(Request request, int timeoutMillis) {
-        return following.invoke(request, timeoutMillis);
-      }
-
-      @Override
-      public void close() {
-        connections.values().forEach(Client::close);
-      }
-    };
+    return new LeaderClient(
+        own.toString(),
+        node -> connections.computeIfAbsent(node, _ -> new Connection(NodeId.parse(node).get())),
+        () -> nodes.cluster().health().leader().map(leader -> leader.id().toString()),
+        () -> connections.values().forEach(Client::close));
   }
 
   @Override

@@ -54,7 +54,8 @@ public final class AnySystem extends ClusterSystem {
         ? new LeaderClient(
             node,
             next -> client(program, next),
-            () -> status().leader().map(leader -> leader.id().toString()))
+            () -> status().leader().map(leader -> leader.id().toString()),
+            program::close)
         : client(program, node);
   }
 

@@ -17,18 +17,24 @@ public final class LeaderClient implements Client {
   private final Function<String, Client> clients;
   private final Supplier<Optional<String>> leader;
   private final String node;
+  private final Runnable closeAll;
   private Optional<String> knownLeader = Optional.empty();
 
   /**
    * Creates a client of a node.
    *
-   * @param clients returns a client of a node; all of them share one program
+   * @param clients returns a client of a node
+   * @param closeAll closes all clients that it has returned
    */
   public LeaderClient(
-      String node, Function<String, Client> clients, Supplier<Optional<String>> leader) {
+      String node,
+      Function<String, Client> clients,
+      Supplier<Optional<String>> leader,
+      Runnable closeAll) {
     this.node = node;
     this.clients = clients;
     this.leader = leader;
+    this.closeAll = closeAll;
   }
 
   /** Sends a request again only after a definite refusal, so that it takes effect at most once. */
@@ -51,6 +57,6 @@ public final class LeaderClient implements Client {
 
   @Override
   public void close() {
-    clients.apply(node).close();
+    closeAll.run();
   }
 }

@@ -30,7 +30,8 @@ class LeaderClientTest {
   @CsvSource({"11, n2", "13, n1", "22, n1"})
   void only_a_node_that_is_unavailable_sends_its_client_to_the_leader(long code, String asked) {
     try (LeaderClient client =
-        new LeaderClient("n1", node -> new Refusing(node, code), () -> Optional.of("n2"))) {
+        new LeaderClient(
+            "n1", node -> new Refusing(node, code), () -> Optional.of("n2"), () -> {})) {
       assertEquals(
           asked, client.invoke(new Request(Call.named("write"), "k", null), 60_000).node());
     }
