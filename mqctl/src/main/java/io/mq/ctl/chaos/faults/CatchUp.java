@@ -53,7 +53,7 @@ public final class CatchUp {
     }
     SystemStatus now = status.get();
     polledNanos = clock.getAsLong();
-    long most = now.nodes().stream().mapToLong(CatchUp::applied).max().orElse(-1);
+    long most = now.nodes().stream().mapToLong(NodeStatus::applied).max().orElse(-1);
     for (NodeStatus node : now.nodes()) {
       if (!behind.contains(node.id())) {
         continue;
@@ -63,10 +63,10 @@ public final class CatchUp {
         continue;
       }
       Joined since = joined.computeIfAbsent(node.id(), _ -> new Joined(polledNanos, most));
-      if (applied(node) >= 0 && applied(node) >= since.applied()) {
+      if (node.applied() >= 0 && node.applied() >= since.applied()) {
         behind.remove(node.id());
         unconfirmed.remove(node.id());
-      } else if (applied(node) < 0 && polledNanos - since.nanos() >= GRACE_NANOS) {
+      } else if (node.applied() < 0 && polledNanos - since.nanos() >= GRACE_NANOS) {
         behind.remove(node.id());
         unconfirmed.add(node.id());
       }
@@ -77,10 +77,6 @@ public final class CatchUp {
     return node.state().isPresent()
         && !node.isCandidate()
         && leader.filter(known -> known.term() == node.term()).isPresent();
-  }
-
-  private static long applied(NodeStatus node) {
-    return node.state().map(NodeStatus.State::appliedIndex).orElse(-1L);
   }
 
   /** Returns true if no restarted node is still catching up. */

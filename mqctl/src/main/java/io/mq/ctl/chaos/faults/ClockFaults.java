@@ -10,6 +10,7 @@ import io.mq.shared.id.NodeId;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** Faults of the clocks of nodes: the timers of mqnode, and the wall clock of other programs. */
 final class ClockFaults {
@@ -57,16 +58,10 @@ final class ClockFaults {
           .filter(clock -> !clock.moves().isEmpty())
           .ifPresent(clock -> ids.put(node, clock.moves().getLast().fault()));
     }
+    Predicate<NodeId> hasRead =
+        node -> system.clock(node).filter(clock -> clock.wasRead(ids.get(node))).isPresent();
     return ids.isEmpty()
         ? injected
-        : injected.countingIf(
-            () ->
-                ids.keySet().stream()
-                    .anyMatch(
-                        node ->
-                            system
-                                .clock(node)
-                                .filter(clock -> clock.wasRead(ids.get(node)))
-                                .isPresent()));
+        : injected.countingIf(() -> ids.keySet().stream().anyMatch(hasRead));
   }
 }

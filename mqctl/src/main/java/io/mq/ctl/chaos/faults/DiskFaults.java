@@ -164,11 +164,9 @@ final class DiskFaults {
         fault.settings().get(DROP).equals("some")
             ? OptionalLong.of(target.random().nextLong())
             : OptionalLong.empty();
+    Disks disks = system.disks().get();
     Map<NodeId, PowerLoss> losses =
-        system
-            .disks()
-            .get()
-            .losePower(target.select(fault.nodes()), seed, fault.settings().get(TELLS));
+        disks.losePower(target.select(fault.nodes()), seed, fault.settings().get(TELLS));
     List<NodeId> nodes = List.copyOf(losses.keySet());
     return new Injected(
         "lost power, which dropped " + PowerLoss.total(losses.values()),

@@ -58,11 +58,7 @@ final class Effects {
   }
 
   /** Throws an {@link IllegalArgumentException} for values out of range. */
-  static void check(FaultKind kind, Settings settings) {
-    var _ = spec(kind, settings);
-  }
-
-  private static FaultSpec spec(FaultKind kind, Settings settings) {
+  static FaultSpec spec(FaultKind kind, Settings settings) {
     FaultSpec spec =
         new FaultSpec(
             kind.effect().orElseThrow().apply(settings),
@@ -111,12 +107,7 @@ final class Effects {
     return target.inject(
         FaultPlan.of(seeded, nodes, target.all()),
         nodes,
-        FaultDetails.of(spec.effect().describe() + where).onPort(port(fault)));
-  }
-
-  /** Returns the only port that a fault affects, or 0. */
-  static int port(PlannedFault fault) {
-    return fault.settings().has(PORT) ? fault.settings().get(PORT) : 0;
+        FaultDetails.of(spec.effect().describe() + where).onPort(fault.settings().get(PORT)));
   }
 
   /** Returns true if the settings of a fault select a port or the clients. */
@@ -145,7 +136,7 @@ final class Effects {
                   .filter(node -> after.get(node).hits(type) > before.get(node).hits(type))
                   .filter(hit::add)
                   .toList();
-          if (kind.has(Impact.RESTARTS) || kind.has(Impact.RESTARTS_OTHER_PROGRAMS)) {
+          if (kind.has(Impact.RESTARTS, Impact.RESTARTS_OTHER_PROGRAMS)) {
             target.stop(fresh, false);
             target.start(List.copyOf(hit));
           }

@@ -1,7 +1,6 @@
 package io.mq.ctl.chaos.faults;
 
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -87,7 +86,6 @@ public final class FaultCatalog {
    * none.
    */
   public static boolean has(String name, Impact... impacts) {
-    return ALL.stream()
-        .anyMatch(kind -> kind.isNamed(name) && Arrays.stream(impacts).anyMatch(kind::has));
+    return ALL.stream().anyMatch(kind -> kind.isNamed(name) && kind.has(impacts));
   }
 }

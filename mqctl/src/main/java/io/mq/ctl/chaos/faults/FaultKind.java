@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * The definition of one way to break a system. Commands, schedules, verdicts and the manual take
@@ -110,9 +111,9 @@ public record FaultKind(
     return name.equals(word) || aliases.contains(word);
   }
 
-  /** Returns true if the fault has that impact. */
-  public boolean has(Impact impact) {
-    return impacts.contains(impact);
+  /** Returns true if the fault has one of these impacts. */
+  public boolean has(Impact... some) {
+    return Stream.of(some).anyMatch(impacts::contains);
   }
 
   public List<String> settingNames() {
@@ -133,7 +134,7 @@ public record FaultKind(
     Settings values = new Settings(written);
     settings.forEach(values::get);
     if (effect.isPresent()) {
-      Effects.check(this, values);
+      var _ = Effects.spec(this, values);
     }
     return values;
   }

@@ -54,25 +54,16 @@ public final class FaultNames {
 
   /** The commands that inject a fault by hand, where {@code fault add} has none of its own. */
   private static final Map<String, String> COMMANDS =
-      Map.of(
-          "kill",
-          "kill",
-          "terminate",
-          "stop",
-          "pause",
-          "pause",
-          "crash-loop",
-          "crash-loop",
-          "power-loss",
-          "power-loss",
-          "isolate",
-          "isolate",
-          "partition",
-          "partition",
-          "election",
-          "elect",
-          "transfer",
-          "transfer-leader");
+      Map.ofEntries(
+          Map.entry("kill", "kill"),
+          Map.entry("terminate", "stop"),
+          Map.entry("pause", "pause"),
+          Map.entry("crash-loop", "crash-loop"),
+          Map.entry("power-loss", "power-loss"),
+          Map.entry("isolate", "isolate"),
+          Map.entry("partition", "partition"),
+          Map.entry("election", "elect"),
+          Map.entry("transfer", "transfer-leader"));
 
   private FaultNames() {}
 

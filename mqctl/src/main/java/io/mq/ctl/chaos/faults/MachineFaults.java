@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.faults;
 
 import io.mq.ctl.chaos.drive.system.Need;
+import io.mq.ctl.chaos.drive.system.NodeExit;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.OutagePart.Lasts;
 import io.mq.ctl.chaos.faults.OutagePart.Meets;
@@ -18,8 +19,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -184,13 +185,13 @@ final class MachineFaults {
     starting.forEach(node -> startOrExit(node, sinceMillis, target));
     // The time of the fault counts from their first attempts, however long they take to start.
     var _ =
-        Threads.poll(
+        Threads.await(
             POLL_MILLIS,
             Outage.ATTEMPT_MILLIS,
             () -> {
               Set<NodeId> done = new HashSet<>(callers(begun.victims(), sinceMillis, target));
               done.addAll(target.system().stopped());
-              return Optional.of(done).filter(all -> all.containsAll(starting));
+              return done.containsAll(starting);
             });
     return new Injected(
         begun.details().whileStarting(starting),
@@ -206,16 +207,12 @@ final class MachineFaults {
     try {
       target.start(List.of(node));
     } catch (ClusterException e) {
-      var _ =
-          Threads.poll(
-                  POLL_MILLIS,
-                  EXIT_MILLIS,
-                  () ->
-                      target.system().exits().stream()
-                          .filter(
-                              exit -> exit.node().equals(node) && exit.atMillis() >= sinceMillis)
-                          .findAny())
-              .orElseThrow(() -> e);
+      Predicate<NodeExit> isNew =
+          exit -> exit.node().equals(node) && exit.atMillis() >= sinceMillis;
+      if (!Threads.await(
+          POLL_MILLIS, EXIT_MILLIS, () -> target.system().exits().stream().anyMatch(isNew))) {
+        throw e;
+      }
     }
   }
 

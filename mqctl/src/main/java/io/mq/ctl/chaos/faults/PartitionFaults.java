@@ -82,10 +82,8 @@ final class PartitionFaults {
       FaultPlan plan,
       List<NodeId> victims,
       FaultDetails details) {
-    return target.inject(
-        plan.onPort(fault.settings().get(Effects.PORT)),
-        victims,
-        details.onPort(Effects.port(fault)));
+    int port = fault.settings().get(Effects.PORT);
+    return target.inject(plan.onPort(port), victims, details.onPort(port));
   }
 
   private static FaultKind.Builder shaped(String name, Shape shape, String summary) {

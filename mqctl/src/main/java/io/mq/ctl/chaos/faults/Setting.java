@@ -123,9 +123,9 @@ public record Setting<T>(
   }
 
   /** Returns a value as a schedule writes it. */
-  static String format(Object value) {
+  public static String format(Object value) {
     return value instanceof List<?> list
-        ? list.stream().map(Object::toString).collect(Collectors.joining(" "))
-        : value.toString();
+        ? list.stream().map(String::valueOf).collect(Collectors.joining(" "))
+        : String.valueOf(value);
   }
 }

@@ -41,20 +41,13 @@ public final class Target {
   private Consumer<List<NodeId>> beforeStart = _ -> {};
 
   /**
-   * Creates the target of a schedule.
+   * Creates a target.
    *
    * @param load the built-in clients, if the run has any
+   * @param mayLoseData whether it stops all nodes that are named, even if they lose their data
    * @param onChange receives all active plans after each change
    */
   public Target(
-      SystemUnderTest system,
-      Optional<Load> load,
-      RandomGenerator random,
-      Consumer<List<FaultPlan>> onChange) {
-    this(system, load, false, random, onChange);
-  }
-
-  private Target(
       SystemUnderTest system,
       Optional<Load> load,
       boolean mayLoseData,

@@ -71,4 +71,9 @@ public record NodeStatus(NodeId id, Condition condition, Optional<State> state) 
   public long term() {
     return state.map(State::term).orElse(-1L);
   }
+
+  /** Returns how much the node has applied, or a negative number if it does not tell. */
+  public long applied() {
+    return state.map(State::appliedIndex).orElse(-1L);
+  }
 }

@@ -213,6 +213,7 @@ class ScheduleTest {
         new Target(
             new FakeSystem(false),
             Optional.empty(),
+            false,
             new Random(1),
             plans -> active.add(plans.getLast()));
 
@@ -245,7 +246,11 @@ class ScheduleTest {
     List<FaultPlan> active = new ArrayList<>();
     Target target =
         new Target(
-            new FakeSystem(false), Optional.empty(), new Random(1), plans -> active.addAll(plans));
+            new FakeSystem(false),
+            Optional.empty(),
+            false,
+            new Random(1),
+            plans -> active.addAll(plans));
 
     PlannedFault fault = schedule.faults().getFirst();
     fault.inject(target);

@@ -12,7 +12,6 @@ import io.mq.ctl.chaos.drive.trial.Driver;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Recovery;
 import io.mq.ctl.chaos.events.tests.Outage;
-import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.PlannedFault;
@@ -105,8 +104,7 @@ public final class CommandDriver implements Driver {
         span.toNanos() == Long.MAX_VALUE
             ? Long.MAX_VALUE
             : startMillis + TimeUnit.NANOSECONDS.toMillis(span.toNanos()),
-        FaultCatalog.has(
-                kind.name(), Impact.RESTARTS, Impact.RESTARTS_OTHER_PROGRAMS, Impact.CLIENT_LINKS)
+        kind.has(Impact.RESTARTS, Impact.RESTARTS_OTHER_PROGRAMS, Impact.CLIENT_LINKS)
             || kind.needs().contains(Need.PAUSE),
         statusOf(kind));
   }

@@ -214,7 +214,7 @@ public final class Nemesis {
     return active.stream()
         .filter(each -> each.injected().victims().contains(node))
         .map(each -> each.plan().kind())
-        .anyMatch(kind -> kind.has(Impact.RESTARTS) || kind.has(Impact.RESTARTS_OTHER_PROGRAMS));
+        .anyMatch(kind -> kind.has(Impact.RESTARTS, Impact.RESTARTS_OTHER_PROGRAMS));
   }
 
   /**

@@ -81,9 +81,9 @@ public final class Replicas {
   }
 
   private void see(SystemStatus status) {
-    long ofLeader = status.leader().map(Replicas::applied).orElse(-1L);
+    long ofLeader = status.leader().map(NodeStatus::applied).orElse(-1L);
     for (NodeStatus node : status.nodes()) {
-      long now = applied(node);
+      long now = node.applied();
       Long before = now < 0 ? null : applied.put(node.id(), now);
       boolean hasRisen = before != null && now > before;
       // The number of a leader may be one that only leaders keep.
@@ -110,14 +110,14 @@ public final class Replicas {
     see(status);
     // With shards, the numbers of two nodes cannot be compared.
     if (goal < 0 && status.nodes().stream().filter(NodeStatus::claimsToLead).count() == 1) {
-      goal = applied(status.leader().orElseThrow());
+      goal = status.leader().orElseThrow().applied();
     }
     return status.nodes().stream()
         .filter(
             it ->
                 keptUp.contains(it.id())
-                    && applied(it) >= 0
-                    && applied(it) < goal
+                    && it.applied() >= 0
+                    && it.applied() < goal
                     && rises.getOrDefault(it.id(), 0) < ENOUGH_RISES)
         .findFirst()
         .map(
@@ -126,10 +126,6 @@ public final class Replicas {
                     it.id(),
                     "does not catch up: it has applied %d, and the leader %d"
                         .formatted(
-                            applied(it), status.leader().map(Replicas::applied).orElse(goal))));
-  }
-
-  private static long applied(NodeStatus node) {
-    return node.state().map(NodeStatus.State::appliedIndex).orElse(-1L);
+                            it.applied(), status.leader().map(NodeStatus::applied).orElse(goal))));
   }
 }

@@ -379,11 +379,7 @@ final class StormSteps {
 
   /** Returns how much a node has applied; negative if it does not tell. */
   long applied(NodeId node) {
-    return status(List.of(node))
-        .flatMap(it -> it.state().stream())
-        .mapToLong(NodeStatus.State::appliedIndex)
-        .max()
-        .orElse(-1);
+    return status(List.of(node)).mapToLong(NodeStatus::applied).max().orElse(-1);
   }
 
   /** Stops the usual load for the rest of the try, and gets the writers of the leader ready. */

@@ -115,7 +115,8 @@ public final class ChaosRun {
     this.check = check;
     this.replicas = monitor.replicas;
     this.exits = new ExitWatch(system, clock, evidence, run.log());
-    Target target = new Target(system, driver.load(), new Random(run.seed()), monitor::changeLinks);
+    Target target =
+        new Target(system, driver.load(), false, new Random(run.seed()), monitor::changeLinks);
     if (run.site().use().keepsData() && system.disks().isPresent()) {
       KeptData data = new KeptData(run.folder());
       target.beforeStart(
@@ -275,8 +276,7 @@ public final class ChaosRun {
   private void recordErrors(RunFolder folder) throws IOException {
     List<UsualErrors.Fault> faults = new ArrayList<>();
     for (Nemesis.Span span : nemesis.spans()) {
-      boolean restarts =
-          span.kind().has(Impact.RESTARTS) || span.kind().has(Impact.RESTARTS_OTHER_PROGRAMS);
+      boolean restarts = span.kind().has(Impact.RESTARTS, Impact.RESTARTS_OTHER_PROGRAMS);
       List<String> victims = span.victims().stream().map(Object::toString).toList();
       faults.add(new UsualErrors.Fault(span.fromNanos(), restarts ? victims : List.of()));
     }

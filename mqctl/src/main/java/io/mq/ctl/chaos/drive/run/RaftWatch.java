@@ -145,8 +145,7 @@ final class RaftWatch implements AutoCloseable {
     }
     long startMillis = clock.start().toEpochMilli();
     return !system.traits().keepsData()
-        && (kinds.stream()
-                .anyMatch(it -> it.has(Impact.RESTARTS) || it.has(Impact.RESTARTS_OTHER_PROGRAMS))
+        && (kinds.stream().anyMatch(it -> it.has(Impact.RESTARTS, Impact.RESTARTS_OTHER_PROGRAMS))
             || system.exits().stream().anyMatch(it -> it.atMillis() >= startMillis));
   }
 

@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.drive.adapters.Systems;
 import io.mq.ctl.chaos.drive.load.Connector;
 import io.mq.ctl.chaos.drive.run.RunResult;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
+import io.mq.ctl.chaos.faults.Setting;
 import io.mq.ctl.checker.workload.QueueWorkload;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.Clusters;
@@ -193,7 +194,8 @@ public final class TestSession {
       case "inject", "arm" -> {
         requireNoRun();
         Map<String, String> settings = new LinkedHashMap<>();
-        request.object("settings").fields().forEach((key, value) -> settings.put(key, text(value)));
+        Map<String, Object> given = request.object("settings").fields();
+        given.forEach((key, value) -> settings.put(key, Setting.format(value)));
         String kind = request.text("kind");
         yield request.text("type").equals("arm")
             ? faults.arm(kind, request.text("nodes"), settings, request.text("point"))
@@ -212,13 +214,6 @@ public final class TestSession {
               "this mqctl does not know the request \"%s\"; install a later one."
                   .formatted(request.text("type")));
     };
-  }
-
-  /** Joins lists with spaces, as a schedule does. */
-  private static String text(Object setting) {
-    return setting instanceof List<?> list
-        ? String.join(" ", list.stream().map(String::valueOf).toList())
-        : String.valueOf(setting);
   }
 
   /** A verdict is only fair if its run knows all faults. */
