@@ -234,8 +234,7 @@ public final class WorkloadDriver implements Driver {
   @Override
   public void close() {
     load.close();
-    Optional<Long> chokedAt = load.chokedAt().stream().asLongStream().boxed().findFirst();
-    run.evidence().add(new Course.LastServed(load.counts().lastDoneNanos(), chokedAt));
+    run.evidence().add(new Course.LastServed(load.counts().lastDoneNanos(), load.chokedAt()));
     if (run.site().isShared()) {
       Threads.finish(this::deleteKeys);
     }
@@ -243,11 +242,7 @@ public final class WorkloadDriver implements Driver {
 
   private void deleteKeys() {
     List<String> keys = generator.keys();
-    system
-        .delete(keys)
-        .ifPresent(
-            problem ->
-                run.log()
-                    .accept("Could not delete " + String.join(", ", keys) + ": " + problem + "."));
+    String failure = "Could not delete " + String.join(", ", keys);
+    system.delete(keys).ifPresent(problem -> run.log().accept(failure + ": " + problem + "."));
   }
 }

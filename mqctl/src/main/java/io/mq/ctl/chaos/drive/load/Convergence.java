@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Reads all nodes in passes until they have converged: each answers, none lacks a change, they
@@ -26,24 +27,7 @@ public final class Convergence {
 
   private record Read(Reader reader, Exchange exchange) {}
 
-  private final FinalState state;
-  private final List<Reader> readers;
-  private final RunClock clock;
-  private final long startMillis;
-  private final long endMillis;
-
-  private Convergence(
-      FinalState state, List<RecordedClient> clients, RunClock clock, long limitMillis) {
-    this.state = state;
-    this.readers =
-        clients.stream()
-            .map(
-                client -> new Reader(client, client.renamed(Findings.EARLY_READER + client.name())))
-            .toList();
-    this.clock = clock;
-    this.startMillis = clock.millis();
-    this.endMillis = startMillis + limitMillis;
-  }
+  private Convergence() {}
 
   /**
    * Returns true once the final reads are recorded, or false after the limit, when they remain to
@@ -54,14 +38,18 @@ public final class Convergence {
   public static boolean await(
       FinalState state, List<RecordedClient> clients, RunClock clock, long limitMillis)
       throws InterruptedException {
-    return new Convergence(state, clients, clock, limitMillis).await();
-  }
-
-  private boolean await() throws InterruptedException {
+    List<Reader> readers =
+        clients.stream()
+            .map(
+                client -> new Reader(client, client.renamed(Findings.EARLY_READER + client.name())))
+            .toList();
+    long startMillis = clock.millis();
+    long endMillis = startMillis + limitMillis;
     Optional<List<Object>> before = Optional.empty();
     while (clock.millis() < endMillis) {
       List<Read> pass = new ArrayList<>();
-      Optional<List<Object>> found = readAll(pass);
+      Optional<List<Object>> found =
+          readAll(state, readers, () -> clock.millis() >= endMillis, pass);
       if (found.isPresent() && found.equals(before)) {
         pass.forEach(read -> read.reader().last().record(read.exchange()));
         return true;
@@ -80,12 +68,13 @@ public final class Convergence {
   /**
    * Returns what all nodes have. Stops at the first read which shows that they have not converged.
    */
-  private Optional<List<Object>> readAll(List<Read> pass) {
+  private static Optional<List<Object>> readAll(
+      FinalState state, List<Reader> readers, BooleanSupplier isLate, List<Read> pass) {
     List<Object> contents = new ArrayList<>();
     for (Request request : state.reads()) {
       Optional<?> agreed = Optional.empty();
       for (Reader reader : readers) {
-        if (clock.millis() >= endMillis) {
+        if (isLate.getAsBoolean()) {
           return Optional.empty();
         }
         Exchange exchange = reader.last().send(request);

@@ -11,7 +11,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -63,7 +63,7 @@ public final class Load implements AutoCloseable {
   private volatile double share;
   private long adaptedNanos;
   private long adaptedAnswers;
-  private OptionalInt chokedAt = OptionalInt.empty();
+  private Optional<Long> chokedAt = Optional.empty();
 
   /** Creates a load; {@link #start} starts it. */
   public Load(
@@ -158,13 +158,13 @@ public final class Load implements AutoCloseable {
       return;
     }
     if (chokedAt.isEmpty()) {
-      chokedAt = OptionalInt.of((int) perSecond);
+      chokedAt = Optional.of(perSecond);
     }
     share = Math.max(MIN_SHARE, share / 2);
   }
 
   /** Returns the operations per second at which answers took a fifth of the timeout. */
-  public OptionalInt chokedAt() {
+  public Optional<Long> chokedAt() {
     return chokedAt;
   }
 

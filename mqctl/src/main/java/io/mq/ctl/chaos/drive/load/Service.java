@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** Remembers when each node has served each kind of request. Thread-safe. */
 public final class Service {
@@ -43,15 +44,10 @@ public final class Service {
 
   /** Returns kinds that a node has served between two times. */
   public synchronized Set<String> servedBetween(String node, long from, long to) {
-    Set<String> kinds = new TreeSet<>();
-    of(node)
-        .forEach(
-            (kind, times) -> {
-              if (times.served.stream().anyMatch(it -> it >= from && it < to)) {
-                kinds.add(kind);
-              }
-            });
-    return kinds;
+    return of(node).entrySet().stream()
+        .filter(kind -> kind.getValue().served.stream().anyMatch(it -> it >= from && it < to))
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** Returns true if a node has served any request that began at that time or later. */
