@@ -155,7 +155,9 @@ public final class ChaosRun {
     // Closed last, so that its end shows that all other files are complete.
     try (EvidenceLog evidence = new EvidenceLog(folder)) {
       evidence.add(plan);
-      recordSite(site, evidence);
+      if (!site.isUnharmed()) {
+        evidence.add(new Course.EarlierFaults(0));
+      }
       NodeNames names = recordNames(system, evidence);
       int comparisons;
       try (HistoryWriter history =
@@ -232,12 +234,6 @@ public final class ChaosRun {
   private static Consumer<String> timed(Consumer<String> log, RunClock clock, NodeNames names) {
     return line ->
         log.accept(String.format(Locale.ROOT, "%6.1f s  %s", clock.millis() / 1e3, names.in(line)));
-  }
-
-  private static void recordSite(Site site, EvidenceLog evidence) {
-    if (!site.isUnharmed()) {
-      evidence.add(new Course.EarlierFaults(0));
-    }
   }
 
   private static NodeNames recordNames(SystemUnderTest system, EvidenceLog evidence) {
@@ -380,7 +376,7 @@ public final class ChaosRun {
 
   private void recover(long healedNanos) {
     Patience patience = run.trial().limits().patience();
-    try (ExitWatch.Polling _ = exits.inBackground(bugs::hasMatch, driver::giveUp)) {
+    try (var _ = exits.inBackground(bugs::hasMatch, driver::giveUp)) {
       IntPredicate probe = driver.probe();
       Recovery recovery =
           Healing.await(

@@ -14,7 +14,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Saves data folders in the state in which a fault left them. During a run, it copies the folder of
@@ -81,11 +80,10 @@ public final class KeptData {
     if (!Files.isDirectory(drafts)) {
       return List.of();
     }
-    try (Stream<Path> all = Files.list(drafts)) {
-      return all.filter(Files::isDirectory)
-          .sorted(Comparator.comparingLong(KeptData::nanos))
-          .toList();
-    }
+    return LocalFiles.entries(drafts).stream()
+        .filter(Files::isDirectory)
+        .sorted(Comparator.comparingLong(KeptData::nanos))
+        .toList();
   }
 
   private static long nanos(Path draft) {
@@ -95,11 +93,9 @@ public final class KeptData {
   /** Keeps the copy that the fault of a trail has left, if there is one, and deletes the rest. */
   public Kept keep(Optional<FaultTrail> trail) throws IOException {
     for (Path draft : drafts()) {
-      if (trail
-          .filter(
-              it ->
-                  nanos(draft) >= it.fault().fromNanos() && Files.exists(draft.resolve(it.node())))
-          .isPresent()) {
+      if (trail.isPresent()
+          && nanos(draft) >= trail.get().fault().fromNanos()
+          && Files.exists(draft.resolve(trail.get().node()))) {
         Files.move(draft, kept);
         break;
       }

@@ -21,13 +21,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
@@ -53,8 +51,7 @@ final class Monitor implements AutoCloseable {
   private final TreeSet<Long> ledTerms = new TreeSet<>();
 
   private int terms;
-  private final AtomicReference<SystemStatus> last =
-      new AtomicReference<>(new SystemStatus(List.of()));
+  private volatile SystemStatus last = new SystemStatus(List.of());
   final Replicas replicas = new Replicas();
   private final Thread poller;
   private int initialTerms = -1;
@@ -71,11 +68,8 @@ final class Monitor implements AutoCloseable {
     this.file = file;
     this.out = Files.newBufferedWriter(file);
     this.poller = Thread.ofVirtual().name("monitor").unstarted(this::pollRepeatedly);
-    Map<String, Object> header = new LinkedHashMap<>();
-    header.put("events", 1);
-    header.put("started", clock.start().toString());
-    header.put("nodes", system.nodes().stream().map(NodeId::toString).toList());
-    write(header);
+    List<String> nodes = system.nodes().stream().map(NodeId::toString).toList();
+    write(Json.object("events", 1, "started", clock.start().toString(), "nodes", nodes));
   }
 
   void start() {
@@ -92,7 +86,7 @@ final class Monitor implements AutoCloseable {
     SystemStatus status = system.status();
     long nanos = clock.nanos();
     List<String> present = status.nodes().stream().map(node -> node.id().toString()).toList();
-    for (NodeStatus node : last.get().nodes()) {
+    for (NodeStatus node : last.nodes()) {
       if (!present.contains(node.id().toString())) {
         write(stateEvent(nanos, node, "gone"));
       }
@@ -122,16 +116,12 @@ final class Monitor implements AutoCloseable {
       initialTerms = initialTerms < 0 ? terms : initialTerms;
     }
     replicas.see(status, nanos);
-    last.set(status);
+    last = status;
   }
 
   private static Map<String, Object> stateEvent(long nanos, NodeStatus node, String condition) {
-    Map<String, Object> event = new LinkedHashMap<>();
-    event.put("time", nanos);
-    event.put("type", "state");
-    event.put("node", node.id().toString());
-    event.put("condition", condition);
-    return event;
+    return Json.object(
+        "time", nanos, "type", "state", "node", node.id().toString(), "condition", condition);
   }
 
   private void countElection(long term) {
@@ -162,11 +152,9 @@ final class Monitor implements AutoCloseable {
       return;
     }
     long nanos = clock.nanosOf(Instant.parse(event.at()));
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("time", nanos);
-    json.put("type", event.type());
-    json.put("node", event.node());
-    json.put("text", event.text());
+    Map<String, Object> json =
+        Json.object(
+            "time", nanos, "type", event.type(), "node", event.node(), "text", event.text());
     if (event.role() != null) {
       json.put("role", event.role());
       json.put("term", event.term());
@@ -187,9 +175,7 @@ final class Monitor implements AutoCloseable {
 
   /** Records which links the active faults affect. */
   void changeLinks(List<FaultPlan> active) {
-    Map<String, Object> event = new LinkedHashMap<>();
-    event.put("time", clock.nanos());
-    event.put("type", "links");
+    Map<String, Object> event = Json.object("time", clock.nanos(), "type", "links");
     event.put("cut", links(active, true));
     event.put("slow", links(active, false));
     write(event);
@@ -227,8 +213,7 @@ final class Monitor implements AutoCloseable {
 
   /** Returns a text such as {@code n3 leads term 5}. */
   String leadership() {
-    return last.get()
-        .leader()
+    return last.leader()
         .map(node -> node.id() + " leads" + (node.term() > 0 ? " term " + node.term() : ""))
         .orElse("no leader");
   }
@@ -236,7 +221,7 @@ final class Monitor implements AutoCloseable {
   /** Returns the state that triggers test. Counts elections since the run began. */
   Facts facts() {
     synchronized (ledTerms) {
-      return Facts.of(last.get(), Math.max(0, terms - Math.max(0, initialTerms)));
+      return Facts.of(last, Math.max(0, terms - Math.max(0, initialTerms)));
     }
   }
 

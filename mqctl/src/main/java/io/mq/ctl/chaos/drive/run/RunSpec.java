@@ -86,15 +86,10 @@ public record RunSpec(
     if (tests.isEmpty() && !workload.kind().equals(defaults.kind())) {
       command.append(" --workload ").append(workload.kind());
     }
-    workload
-        .options()
-        .forEach(
-            option ->
-                command
-                    .append(" --")
-                    .append(option.name())
-                    .append(' ')
-                    .append(Escape.shell(String.valueOf(option.value()))));
+    for (WorkloadPlan.Option option : workload.options()) {
+      command.append(" --").append(option.name()).append(' ');
+      command.append(Escape.shell(String.valueOf(option.value())));
+    }
     if (workload.clients() != tests.map(TestPlan::defaultClients).orElse(defaults.clients())) {
       command.append(" -c ").append(workload.clients());
     }

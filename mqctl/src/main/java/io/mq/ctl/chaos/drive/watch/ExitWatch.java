@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -104,19 +105,14 @@ public final class ExitWatch {
     poll(_ -> false);
   }
 
-  /** Ends when it is closed. */
-  public interface Polling extends AutoCloseable {
-    @Override
-    void close();
-  }
-
   /**
    * Keeps looking while the faults are over and the run waits for other things.
    *
    * @param isLost whether the run is lost for another reason than an exit
    * @param onLoss is called, again and again, once that holds or a node stays down
+   * @return stops looking when it is closed
    */
-  public Polling inBackground(BooleanSupplier isLost, Runnable onLoss) {
+  public ExecutorService inBackground(BooleanSupplier isLost, Runnable onLoss) {
     ScheduledExecutorService timer =
         Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("exits").factory());
@@ -128,7 +124,7 @@ public final class ExitWatch {
           }
         };
     var _ = timer.scheduleWithFixedDelay(look, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
-    return timer::close;
+    return timer;
   }
 
   private void poll(Predicate<NodeId> isVictim) {

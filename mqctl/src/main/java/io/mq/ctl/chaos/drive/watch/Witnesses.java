@@ -68,15 +68,11 @@ public final class Witnesses {
     long startMillis = clock.start().toEpochMilli();
     String problem = "";
     try {
-      system
-          .disks()
-          .get()
-          .records(startMillis)
-          .forEach(
-              (node, record) -> {
-                log.add(new SupervisedDisk(clock.nanos(), node.toString(), record.unmodelled()));
-                report(node.toString(), record, startMillis, log);
-              });
+      for (var each : system.disks().get().records(startMillis).entrySet()) {
+        String node = each.getKey().toString();
+        log.add(new SupervisedDisk(clock.nanos(), node, each.getValue().unmodelled()));
+        report(node, each.getValue(), startMillis, log);
+      }
     } catch (ClusterException e) {
       problem = e.getMessage();
     }
