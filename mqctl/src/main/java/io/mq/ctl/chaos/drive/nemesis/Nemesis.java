@@ -84,6 +84,10 @@ public final class Nemesis {
     PlannedFault plan() {
       return item.plan;
     }
+
+    Active retriedAt(long millis) {
+      return new Active(item, aimed, injected, op, millis, true, beganNanos, behind);
+    }
   }
 
   private static final Comparator<Active> QUORUM_LAST =
@@ -284,17 +288,7 @@ public final class Nemesis {
         if (!each.isRetry()) {
           log.accept("cannot clear " + each.plan().name() + " yet: " + e.getMessage());
         }
-        long retryMillis = clock.millis() + RETRY_MILLIS;
-        active.add(
-            new Active(
-                each.item(),
-                each.aimed(),
-                each.injected(),
-                each.op(),
-                retryMillis,
-                true,
-                each.beganNanos(),
-                each.behind()));
+        active.add(each.retriedAt(clock.millis() + RETRY_MILLIS));
       }
     }
   }

@@ -11,6 +11,7 @@ import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.shared.check.Sentence;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.id.NodeId;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -273,11 +274,8 @@ final class RandomStorm {
     serve();
     Map<NodeId, DataFiles> files = new LinkedHashMap<>();
     for (NodeId node : order) {
-      target
-          .system()
-          .disks()
-          .flatMap(it -> it.folderOf(node))
-          .ifPresent(it -> files.put(node, new DataFiles(it)));
+      Optional<Path> folder = target.system().disks().flatMap(it -> it.folderOf(node));
+      folder.ifPresent(it -> files.put(node, new DataFiles(it)));
     }
     return underFullLoad(
             files.isEmpty() ? 0 : FILE_MILLIS,
