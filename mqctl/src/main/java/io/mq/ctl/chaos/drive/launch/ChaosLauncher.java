@@ -46,22 +46,17 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Starts or selects the systems that trials name. Thread-safe. */
-public final class ChaosLauncher {
+/**
+ * Starts or selects the systems that trials name. Thread-safe.
+ *
+ * @param selected returns the cluster of trials that start none
+ */
+public record ChaosLauncher(Clusters clusters, Supplier<Cluster> selected) {
 
   private static final long START_MILLIS = 60_000;
 
   /** Numbers the temporary clusters of this process. */
   private static final AtomicInteger CLUSTERS = new AtomicInteger();
-
-  private final Clusters clusters;
-  private final Supplier<Cluster> selected;
-
-  /** Creates a launcher; {@code selected} returns the cluster of trials that start none. */
-  public ChaosLauncher(Clusters clusters, Supplier<Cluster> selected) {
-    this.clusters = clusters;
-    this.selected = selected;
-  }
 
   /**
    * Runs a trial. If one of the user's tests fails after a fault, runs the tests again on a new

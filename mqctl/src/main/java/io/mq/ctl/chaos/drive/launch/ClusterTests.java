@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.drive.tests.TestHost;
 import io.mq.ctl.chaos.events.tests.Traffic;
 import io.mq.ctl.chaos.judge.tests.Baseline;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.host.SupervisorClient;
@@ -197,17 +198,12 @@ final class ClusterTests implements TestHost, AutoCloseable {
   public Map<String, AssertionFolder> assertionsOfNodes() {
     ClusterState state = cluster.state();
     Map<String, AssertionFolder> folders = new LinkedHashMap<>();
-    state
-        .program()
-        .ifPresent(
-            other ->
-                state
-                    .nodeIds()
-                    .forEach(
-                        node ->
-                            folders.put(
-                                node.toString(),
-                                AssertionFolder.of(cluster.folder(), other.program(), node))));
+    if (state.program().isPresent()) {
+      OtherProgram program = state.program().get().program();
+      for (NodeId node : state.nodeIds()) {
+        folders.put(node.toString(), AssertionFolder.of(cluster.folder(), program, node));
+      }
+    }
     return folders;
   }
 

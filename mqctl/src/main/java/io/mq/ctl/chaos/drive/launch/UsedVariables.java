@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -88,18 +89,13 @@ final class UsedVariables {
         Stream.concat(texts.stream(), files.stream().map(UsedVariables::read))
             .collect(Collectors.joining("\n"))
             .replaceAll("(?m)^\\s*#.*", "");
+    Predicate<String> isFound = regex -> Pattern.compile(regex).matcher(all).find();
     return variables.stream()
+        .filter(name -> isFound.test("(?<![$\\\\])\\$(%1$s\\b|\\{%1$s(}|:?\\?))".formatted(name)))
         .filter(
             name ->
-                Pattern.compile("(?<![$\\\\])\\$(%1$s\\b|\\{%1$s(}|:?\\?))".formatted(name))
-                    .matcher(all)
-                    .find())
-        .filter(
-            name ->
-                !Pattern.compile(
-                        "\\b%1$s=(?!\"?\\$\\{?%1$s\\b)|\\b(for|read( -r)?) %1$s\\b".formatted(name))
-                    .matcher(all)
-                    .find())
+                !isFound.test(
+                    "\\b%1$s=(?!\"?\\$\\{?%1$s\\b)|\\b(for|read( -r)?) %1$s\\b".formatted(name)))
         .toList();
   }
 

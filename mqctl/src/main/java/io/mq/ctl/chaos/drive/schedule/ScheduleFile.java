@@ -166,7 +166,7 @@ public final class ScheduleFile {
       }
     }
     return new PlannedFault(
-        millis(fault, "at"),
+        optionalMillis(fault, "at").orElse(0),
         when.isPresent() ? Optional.of(trigger(when.get())) : Optional.empty(),
         kind,
         meaning.name(),
@@ -213,13 +213,8 @@ public final class ScheduleFile {
     if (nodes.elements().isEmpty()) {
       throw new ConfigException(nodes.place() + "the list is empty; name at least one node");
     }
-    List<String> parts = new ArrayList<>();
-    for (ConfigValue element : nodes.elements()) {
-      parts.add(text(element));
-    }
-    return String.join(
-        nodes.elements().stream().anyMatch(each -> each.value() instanceof List) ? " | " : " ",
-        parts);
+    boolean hasGroups = nodes.elements().stream().anyMatch(each -> each.value() instanceof List);
+    return joined(hasGroups ? " | " : " ", nodes);
   }
 
   /** A fault at a point takes whichever node gets there first. */
@@ -317,14 +312,15 @@ public final class ScheduleFile {
 
   /** Joins lists with spaces: {@code [append, vote]} is the same as {@code append vote}. */
   private static String text(ConfigValue setting) throws ConfigException {
-    if (!(setting.value() instanceof List)) {
-      return setting.scalar();
-    }
+    return setting.value() instanceof List ? joined(" ", setting) : setting.scalar();
+  }
+
+  private static String joined(String separator, ConfigValue list) throws ConfigException {
     List<String> words = new ArrayList<>();
-    for (ConfigValue element : setting.elements()) {
+    for (ConfigValue element : list.elements()) {
       words.add(text(element));
     }
-    return String.join(" ", words);
+    return String.join(separator, words);
   }
 
   private static Trigger trigger(ConfigValue when) throws ConfigException {
@@ -333,10 +329,6 @@ public final class ScheduleFile {
     } catch (ConfigException e) {
       throw new ConfigException(when.place() + e.getMessage());
     }
-  }
-
-  private static long millis(ConfigValue fault, String field) throws ConfigException {
-    return optionalMillis(fault, field).orElse(0);
   }
 
   private static long millis(ConfigValue time) throws ConfigException {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -34,17 +35,13 @@ final class TestProcess {
   private static final Duration LAST_OUTPUT = Duration.ofSeconds(2);
 
   private final Process process;
-  private final String id;
+  private final String id = UUID.randomUUID().toString();
   private final long forksBefore = Newcomers.forks();
   private final OutputTail output = new OutputTail();
   private final Thread reader;
 
-  /**
-   * Starts a command, with an empty standard input.
-   *
-   * @param id unique on this machine
-   */
-  TestProcess(List<String> command, Map<String, String> variables, Path directory, String id)
+  /** Starts a command, with an empty standard input. */
+  TestProcess(List<String> command, Map<String, String> variables, Path directory)
       throws IOException {
     List<String> words = new ArrayList<>(List.of("/bin/sh", "-c", GUARD, "mqctl"));
     words.addAll(command);
@@ -54,7 +51,6 @@ final class TestProcess {
             .redirectErrorStream(true);
     builder.environment().putAll(variables);
     builder.environment().put(MARK, id);
-    this.id = id;
     this.process = builder.start();
     // Not a virtual thread: one that waits for a pipe takes up a carrier.
     this.reader =

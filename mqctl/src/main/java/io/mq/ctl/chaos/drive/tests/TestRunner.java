@@ -288,8 +288,7 @@ final class TestRunner implements AutoCloseable {
   private TestProcess start(List<String> command, Map<String, String> given) throws IOException {
     Map<String, String> variables = new HashMap<>(given);
     variables.put("MQ_SEED", Long.toString(seed));
-    return new TestProcess(
-        host.commandLine(command), variables, plan.directory(), UUID.randomUUID().toString());
+    return new TestProcess(host.commandLine(command), variables, plan.directory());
   }
 
   private synchronized SdkFiles follow(AssertionFolder folder, AssertionFile.Listener listener) {
