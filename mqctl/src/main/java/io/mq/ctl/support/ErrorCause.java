@@ -40,6 +40,12 @@ public record ErrorCause(String message, String context) {
               + " .*|\\s*[\\w.$]*(Assertion\\w*Error|ComparisonFailure)( \\[\\w+])?: .*"
               + "|\\s+[\\w.$]+(Error|Exception) at \\w+\\.\\w+:\\d+");
 
+  /** In the TAP of Node.js, the message follows this line. A suite only counts its failures. */
+  private static final Pattern TAP_FAILURE = Pattern.compile(" +failureType: '(?!subtests).*");
+
+  /** Python draws this to the left of the traces in a group of exceptions. */
+  private static final Pattern MARGIN = Pattern.compile("^ +\\| ");
+
   private static final Pattern JEST_HEADING = Pattern.compile("  \\x{25CF} (?!Console$).+");
 
   /** Without the source between them, the exceptions of a chain follow each other directly. */
@@ -135,13 +141,23 @@ public record ErrorCause(String message, String context) {
               .mapToInt(it -> it.group().length() > 6 ? 0 : Integer.parseInt(it.group()))
               .max()
               .orElse(0);
-      return ofTest(lines).map(it -> failed > 1 ? it.plus("one of " + failed + " failures") : it);
+      return ofDeadTestFile(lines).or(() -> ofTest(lines)).map(it -> failed > 1 ? it.plus("one of " + failed + " failures") : it);
     }
     ErrorCause own = new ErrorCause(reason.strip(), "");
     return Optional.of(
         thrown
             .map(it -> it == end ? at(lines, it) : own.plus(at(lines, it).asEarlier()))
             .orElse(own));
+  }
+
+  /** If a test file dies, Node.js says only that it has failed, and has its output in comments. */
+  private static Optional<ErrorCause> ofDeadTestFile(List<String> tap) {
+    int end = Math.max(0, tap.lastIndexOf("  error: 'test failed'"));
+    return ofExit(
+        tap.subList(0, end).stream()
+            .filter(it -> it.startsWith("# ") && !it.startsWith("# Subtest: "))
+            .map(it -> it.substring(2))
+            .toList());
   }
 
   /** Returns the same cause, with the context that its message has in a fuller output. */
@@ -266,6 +282,9 @@ public record ErrorCause(String message, String context) {
           || !lines.get(index - 1).matches("E( .*)?")
           || PYTEST_RAISED.matcher(line).matches();
     }
+    if (index > 0 && TAP_FAILURE.matcher(lines.get(index - 1)).matches()) {
+      return line.strip().startsWith("error: ");
+    }
     boolean isBelowHeading =
         !line.isBlank()
             && lines.subList(0, index).reversed().stream()
@@ -279,17 +298,22 @@ public record ErrorCause(String message, String context) {
   private static ErrorCause at(List<String> lines, int index) {
     String first = lines.get(index).replaceFirst("^(\\s+=> |E   )", "").strip();
     List<String> below = lines.stream().skip(index + 1L).limit(MAX_TRACE_LINES).toList();
+    if (first.equals("error: |-")) {
+      String indent = " ".repeat(lines.get(index).indexOf(first) + 1);
+      List<String> text = below.stream().takeWhile(it -> it.isBlank() || it.startsWith(indent)).toList();
+      Stream<String> values = values(text.stream().skip(1).toList());
+      return ofReport(withValues(text.stream().findFirst().orElse(first).strip(), values), below);
+    }
     boolean hasValuesBelow =
         first.endsWith(":") || first.startsWith("expect(") || first.startsWith("assertion `left");
-    String message =
-        (hasValuesBelow ? values(below) : Stream.<String>empty())
-            .limit(MAX_FURTHER_LINES)
-            .map(String::strip)
-            .reduce(first, (text, line) -> text + " " + line);
+    String message = hasValuesBelow ? withValues(first, values(below)) : first;
     int start = traceStart(lines, index);
     List<String> trace;
     if (start < index) {
       trace = lines.subList(start, index);
+    } else if (MARGIN.matcher(lines.get(index)).find()) {
+      List<String> bare = lines.stream().map(it -> MARGIN.matcher(it).replaceFirst("")).toList();
+      trace = bare.subList(traceStart(bare, index), index);
     } else if (lines.get(index).matches("(E  |FAILED|ERROR) .*") && isOfRunner(lines, index)) {
       // pytest prints frames on both sides of a message. The last ones are of its last failure.
       boolean isLast =
@@ -302,6 +326,13 @@ public record ErrorCause(String message, String context) {
       trace = below.stream().takeWhile(DETAIL.asMatchPredicate()).toList();
     }
     return ofReport(message, trace);
+  }
+
+  private static String withValues(String first, Stream<String> values) {
+    return values
+        .limit(MAX_FURTHER_LINES)
+        .map(String::strip)
+        .reduce(first, (text, line) -> text + " " + line);
   }
 
   /** Returns the values below a message. Of a diff, only the lines that differ count. */

@@ -51,6 +51,66 @@ class ErrorCauseTest {
   }
 
   @Test
+  void a_check_in_the_tap_of_node_is_known_by_both_values() {
+    assertEquals(
+        "Expected values to be strictly equal: 0 !== 7 [in t.js]",
+        ofCheck(
+            """
+            not ok 1 - rows
+              ---
+              failureType: 'testCodeFailure'
+              error: |-
+                Expected values to be strictly equal:
+
+                0 !== 7
+
+              code: 'ERR_ASSERTION'
+              expected: 7
+              actual: 0
+              stack: |-
+                TestContext.<anonymous> (/shop/t.js:1:66)
+              ...
+            # fail 1
+            """));
+  }
+
+  @Test
+  void a_test_file_of_node_that_dies_is_known_by_its_exception() {
+    assertEquals(
+        "SyntaxError: Unexpected end of JSON input [in t.js:load]",
+        ofCheck(
+            """
+            # SyntaxError: Unexpected end of JSON input
+            #     at load (/shop/t.js:1:43)
+            # Node.js v20.20.2
+            # Subtest: /shop/t.js
+            not ok 1 - /shop/t.js
+              ---
+              exitCode: 1
+              error: 'test failed'
+              ...
+            # fail 1
+            """));
+  }
+
+  @Test
+  void an_exception_in_a_group_of_python_has_its_own_frame() {
+    assertEquals(
+        "| KeyError: 'k' [in app.py:work]",
+        ofCheck(
+            """
+              + Exception Group Traceback (most recent call last):
+              |   File "/shop/app.py", line 4, in main
+              | ExceptionGroup: unhandled errors in a TaskGroup (1 sub-exception)
+              +-+---------------- 1 ----------------
+                | Traceback (most recent call last):
+                |   File "/shop/app.py", line 2, in work
+                | KeyError: 'k'
+                +------------------------------------
+            """));
+  }
+
+  @Test
   void the_jvm_prints_the_root_cause_last() {
     assertEquals(
         "Caused by: java.net.ConnectException: Connection refused",
