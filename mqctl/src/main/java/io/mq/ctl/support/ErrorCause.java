@@ -141,7 +141,9 @@ public record ErrorCause(String message, String context) {
               .mapToInt(it -> it.group().length() > 6 ? 0 : Integer.parseInt(it.group()))
               .max()
               .orElse(0);
-      return ofDeadTestFile(lines).or(() -> ofTest(lines)).map(it -> failed > 1 ? it.plus("one of " + failed + " failures") : it);
+      return ofDeadTestFile(lines)
+          .or(() -> ofTest(lines))
+          .map(it -> failed > 1 ? it.plus("one of " + failed + " failures") : it);
     }
     ErrorCause own = new ErrorCause(reason.strip(), "");
     return Optional.of(
@@ -300,7 +302,8 @@ public record ErrorCause(String message, String context) {
     List<String> below = lines.stream().skip(index + 1L).limit(MAX_TRACE_LINES).toList();
     if (first.equals("error: |-")) {
       String indent = " ".repeat(lines.get(index).indexOf(first) + 1);
-      List<String> text = below.stream().takeWhile(it -> it.isBlank() || it.startsWith(indent)).toList();
+      List<String> text =
+          below.stream().takeWhile(it -> it.isBlank() || it.startsWith(indent)).toList();
       Stream<String> values = values(text.stream().skip(1).toList());
       return ofReport(withValues(text.stream().findFirst().orElse(first).strip(), values), below);
     }

@@ -24,6 +24,11 @@ public interface Generator {
   /** Performs the next operation of a client. */
   void operate(Session client, RandomGenerator random);
 
+  /** The same after the faults. It avoids what they may rightly have left blocked. */
+  default void operateAfterFaults(Session client, RandomGenerator random) {
+    operate(client, random);
+  }
+
   /** Performs a write, or any operation if the workload does not tell them apart. */
   default void write(Session client, RandomGenerator random) {
     operate(client, random);

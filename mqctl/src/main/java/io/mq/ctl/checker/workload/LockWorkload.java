@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
 /**
@@ -53,6 +54,7 @@ final class LockWorkload implements Workload {
   @Override
   public Generator generator(Setup setup) {
     List<String> keys = setup.numberedKeys();
+    AtomicLong lastLock = new AtomicLong(keys.size());
     return new Generator() {
       @Override
       public List<String> keys() {
@@ -62,6 +64,11 @@ final class LockWorkload implements Workload {
       @Override
       public void operate(Session client, RandomGenerator random) {
         hold(client, keys.get(random.nextInt(keys.size())), random.nextInt(MAX_HOLD_MILLIS));
+      }
+
+      @Override
+      public void operateAfterFaults(Session client, RandomGenerator random) {
+        hold(client, setup.prefix() + "k" + lastLock.incrementAndGet(), 0);
       }
 
       // Takes a spare lock: after a lost answer, each of the others may rightly stay held.

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
@@ -21,7 +22,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * The clients of a run. Each has a thread of its own, and does not share what it knows about the
@@ -39,6 +42,12 @@ public final class Load implements AutoCloseable {
   private static final double GENTLE_RATE = 50;
 
   private static final double MIN_SHARE = 0.01;
+
+  /**
+   * A kind of request that has not come up in so many operations is not judged. A limit in seconds
+   * would let a slow node pass without being asked.
+   */
+  private static final int MAX_ASKED = 100;
 
   private final WorkloadPlan plan;
   private final Connector system;
@@ -108,6 +117,8 @@ public final class Load implements AutoCloseable {
 
   /** Starts the clients and waits until all have connected, so that no fault passes unnoticed. */
   public void start() throws InterruptedException {
+    // The requests that prepare a workload, such as create-topic, are never sent again.
+    counts.service().forget();
     List<Callable<Worker>> connecting = new ArrayList<>();
     for (int i = 0; i < plan.clients(); i++) {
       int number = i;
@@ -206,11 +217,33 @@ public final class Load implements AutoCloseable {
     RecordedClient late =
         lateClients.computeIfAbsent(node, _ -> client("recovery0" + ++lateNames, true, node));
     do {
-      generator.operate(late, ThreadLocalRandom.current());
+      generator.operateAfterFaults(late, ThreadLocalRandom.current());
     } while (goesOn.getAsBoolean());
     if (late.wasOk()) {
       disconnect(lateClients.remove(node));
     }
+  }
+
+  /**
+   * Asks a node until it has served each of some kinds of request, or has failed to serve one. The
+   * workload chooses the requests, so it takes some until each kind has come up.
+   *
+   * @param node its index, which has that name
+   * @return the kinds that it was asked for in vain
+   */
+  public List<String> askFor(Set<String> kinds, int node, String name) {
+    Service service = counts.service();
+    long now = clock.nanos();
+    Predicate<String> isServed = it -> service.hasServedSince(name, it, now);
+    Predicate<String> isRefused = isServed.negate().and(it -> service.wasAskedSince(name, it, now));
+    AtomicInteger asked = new AtomicInteger();
+    operateAt(
+        node,
+        () ->
+            !kinds.stream().allMatch(isServed)
+                && kinds.stream().noneMatch(isRefused)
+                && asked.incrementAndGet() < MAX_ASKED);
+    return kinds.stream().filter(isRefused).toList();
   }
 
   /** Returns the clients that work only on request. */

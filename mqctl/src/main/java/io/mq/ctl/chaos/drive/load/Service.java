@@ -42,6 +42,10 @@ public final class Service {
     }
   }
 
+  synchronized void forget() {
+    byNode.clear();
+  }
+
   /** Returns kinds that a node has served between two times. */
   public synchronized Set<String> servedBetween(String node, long from, long to) {
     return of(node).entrySet().stream()
@@ -59,7 +63,7 @@ public final class Service {
     return of(node).getOrDefault(kind, new Times()).lastServedCall >= nanos;
   }
 
-  public synchronized boolean wasAskedSince(String node, String kind, long nanos) {
+  synchronized boolean wasAskedSince(String node, String kind, long nanos) {
     return of(node).getOrDefault(kind, new Times()).lastCall >= nanos;
   }
 

@@ -57,7 +57,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -74,9 +73,6 @@ public final class ChaosRun {
 
   /** A violation is certain by then, so its report waits no longer for the nodes. */
   private static final long REREAD_MILLIS = 5_000;
-
-  /** A kind of request that a client has not sent a node within this time is not judged. */
-  private static final long ASKING_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final Driver.Context run;
   private final SystemUnderTest system;
@@ -437,14 +433,8 @@ public final class ChaosRun {
       if (kinds.isEmpty()) {
         continue;
       }
-      // The workload chooses the requests, so it may take some until each kind has come up.
-      long now = clock.nanos();
-      Predicate<String> isAsked = it -> service.wasAskedSince(name, it, now);
-      load.operateAt(
-          nodes.indexOf(node),
-          () -> !kinds.stream().allMatch(isAsked) && clock.nanos() - now < ASKING_NANOS);
+      List<String> refused = load.askFor(kinds, nodes.indexOf(node), name);
       kinds.removeIf(isServed);
-      List<String> refused = kinds.stream().filter(isAsked).toList();
       if (!refused.isEmpty()) {
         String what = service.hasServedSince(name, last) ? Excerpt.and(refused) + " " : "";
         return Optional.of(
