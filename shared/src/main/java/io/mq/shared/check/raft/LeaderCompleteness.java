@@ -116,7 +116,7 @@ final class LeaderCompleteness {
     return earlier.endsAtCommit()
         && earlier.term() == now.term()
         && earlier.lastTerm() == now.lastTerm()
-        && (earlier == now || now.isAfter(earlier));
+        && (earlier.equals(now) || now.isAfter(earlier));
   }
 
   private List<Contradiction> asCommit(Commit commit, long term) {
