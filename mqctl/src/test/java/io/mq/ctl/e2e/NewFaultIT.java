@@ -48,7 +48,7 @@ class NewFaultIT {
       mqctl.run("heal").done();
 
       assertSays(2, "hops must be 1 to 4; got 9", run(mqctl, 9));
-      assertSays(0, "satellite of n1 n2 n3 at", run(mqctl, 1));
+      assertSays(0, "satellite of n1, n2 and n3 at", run(mqctl, 1));
       assertTrue(Files.readString(folder.resolve("latest/report.html")).contains("delay 40 ms"));
     } finally {
       unregister.run();
