@@ -10,6 +10,7 @@ from pathlib import Path
 
 MISTAKE = os.environ["MISTAKE"]
 lock = threading.Lock()
+has_failed = threading.Event()
 
 
 def append(name: str, text: str) -> None:
@@ -36,11 +37,13 @@ for name in words("index"):
 
 
 def add_segment(name: str) -> None:
-    if MISTAKE == "indexes-first":
+    # The kill at the end of a disk error must not meet a later segment without its header, which is another bug.
+    if MISTAKE == "indexes-first" and not has_failed.is_set():
         append("index", f" {name} ")
         try:
             append(name, "header")
         except OSError:
+            has_failed.set()
             append(name, "header")
     elif MISTAKE == "indexes-unsaved":
         try:

@@ -103,7 +103,7 @@ class CrashRulesIT {
         crash("echo new > g"));
     assertSays(5, "none of the chosen events", crash("echo new > f", "--only", "failed-sync"));
     assertSays(2, "must print the same", crash(SAVE, "--read", "date +%N"));
-    assertSays(2, "--read must succeed", crash(SAVE, "--read", "false"));
+    assertSays(2, "but --read exited with 1", crash(SAVE, "--read", "false"));
     assertSays(2, "exclude each other", crash(SAVE, "--read", "true", "--check", "true"));
     assertSays(2, "MQ_EXIT", crash(SAVE, "--durable", "--check", "true"));
     assertSays(2, "needs --check", crash(SAVE, "--check-stays"));
