@@ -131,7 +131,8 @@ def crash_tests(blocks: list[Block]) -> Story:
 
 
 def saved_runs(root: Path) -> Story:
-    story = Story("saved-runs", {"keep": ["accepted"]})
+    # These fields list sentences, some with the time of day, and quotes from logs.
+    story = Story("saved-runs", {"keep": ["accepted"], "volatile": ["hints", "lines", "notes", "service_errors"]})
     for file in sorted(root.glob("mqctl/src/test/runs/*.zip")):
         if file.stat().st_size <= MAX_SAVED_RUN_BYTES:
             with zipfile.ZipFile(file) as archive:
