@@ -19,7 +19,7 @@ public record Recovery(
   /** The evidence that all faults were cleared at that time, and of what followed. */
   public record Healed(long time, Recovery recovery) implements Observation {}
 
-  /** Returns the obstacle in plain text; empty if there is none. */
+  /** Returns why the system has not recovered, or an empty string if nothing prevents it. */
   public String problem() {
     return obstacle.map(it -> it.sentence().toString()).orElse("");
   }

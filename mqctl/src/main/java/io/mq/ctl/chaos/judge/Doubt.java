@@ -44,7 +44,7 @@ public sealed interface Doubt extends Objection {
   /** mqctl has changed the system in a way that could cause the violation that was seen. */
   record Distorted(Course.Distortion event) implements Voiding {}
 
-  /** A node has ended, and no fault can be held against it. */
+  /** A node has exited and stayed down, but that cannot be attributed to a fault. */
   record StayedDown(Exit exit, boolean isBeforeFaults) implements Doubt {}
 
   record Interrupted(Course.Interrupt event) implements Doubt {}

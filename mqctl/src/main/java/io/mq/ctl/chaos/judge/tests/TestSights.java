@@ -37,7 +37,7 @@ final class TestSights {
   private final SortedSet<String> skipped = new TreeSet<>();
   private boolean startsContainers;
 
-  /** Whether an answer became another by itself, and so may only have told of the outage. */
+  /** Whether an answer later changed by itself, so the first may only reflect the outage. */
   boolean hasLateWork;
 
   /** Takes any run of a command that has ended by itself. */
