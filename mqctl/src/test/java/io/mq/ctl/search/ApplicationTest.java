@@ -12,7 +12,6 @@ import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.search.Model.Effect;
 import io.mq.ctl.search.SimulatedSearch.Running;
-import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Observed;
 import io.mq.ctl.search.model.Options;
@@ -22,7 +21,6 @@ import io.mq.ctl.search.model.Task;
 import io.mq.ctl.search.model.Topology;
 import io.mq.ctl.search.words.TrialNames;
 import io.mq.ctl.support.finding.Status;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -64,36 +62,8 @@ class ApplicationTest {
             .verdict()
             .matches(
                 "UNDECIDED So far the system came back from [0-9]+ outages, among them a kill, .*"
-                    + " continues, for about [0-9]+ minutes. Left: .*"),
+                    + " continues. Left: .*"),
         search.verdict());
-  }
-
-  @Test
-  void the_estimate_after_the_everyday_outages_is_right_within_a_factor_of_two() {
-    for (long seed = 0; seed < 12; seed++) {
-      Model model = DrawnSystems.draw(seed, seed % 3 == 0).fixed();
-      model.flakiness = 0;
-      model.noticeMillis = 0;
-      model.collisions = 0;
-      SimulatedSearch search = search(model, "", "");
-      List<Long> ends = new ArrayList<>();
-
-      search.watching(
-          progress -> {
-            if (ends.isEmpty() && hasTriedEverydayOutages(progress)) {
-              ends.addAll(List.of(search.millis(), progress.leftMillis().orElseThrow()));
-            }
-          });
-      long endMillis = search.call(HOURS).millis();
-
-      double ratio = (endMillis - ends.getFirst()) / (double) ends.getLast();
-      assertTrue(ratio > 0.5 && ratio < 2, model.name + ": " + ratio);
-    }
-  }
-
-  private static boolean hasTriedEverydayOutages(Progress progress) {
-    return progress.cells().stream()
-        .noneMatch(it -> it.outage().isEveryday() && it.is(Outcome.Kind.UNTRIED));
   }
 
   private static long trialsWithFiles(int count, boolean isDeep) {

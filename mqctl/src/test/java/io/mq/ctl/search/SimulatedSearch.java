@@ -16,7 +16,6 @@ import io.mq.ctl.search.model.Pace;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Selection;
 import io.mq.ctl.search.model.Task;
-import io.mq.ctl.search.order.Heuristic;
 import io.mq.ctl.search.order.Lanes;
 import io.mq.ctl.search.words.Narrator;
 import io.mq.ctl.search.words.ResultParts;
@@ -33,13 +32,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -69,8 +66,6 @@ public final class SimulatedSearch {
   private final Random random;
   private Lanes.Capacity capacity = new Lanes.Capacity(8, false);
   private BiFunction<Task.Script, Result, Result> distortion = (_, result) -> result;
-  private final Set<Heuristic> heuristics = EnumSet.allOf(Heuristic.class);
-  private Consumer<Progress> watcher = _ -> {};
   private Optional<Narrator> narrator = Optional.empty();
   private Optional<Observations.FailedStart> failedStart = Optional.empty();
   private TrialKeys acceptance;
@@ -102,11 +97,6 @@ public final class SimulatedSearch {
         false);
   }
 
-  SimulatedSearch without(Heuristic... some) {
-    List.of(some).forEach(heuristics::remove);
-    return this;
-  }
-
   SimulatedSearch withJobs(int count) {
     capacity = new Lanes.Capacity(count, true);
     return this;
@@ -123,12 +113,6 @@ public final class SimulatedSearch {
     return this;
   }
 
-  /** Shows the progress after each job. */
-  SimulatedSearch watching(Consumer<Progress> other) {
-    watcher = other;
-    return this;
-  }
-
   /** Lets a narrator say what it would say outside a terminal. */
   SimulatedSearch narrating(Consumer<String> lines) {
     narrator =
@@ -140,7 +124,7 @@ public final class SimulatedSearch {
 
   /** Continues with a saved search. */
   public SimulatedSearch from(Saved saved) {
-    loop = new Loop(layout, options, capacity, saved, heuristics);
+    loop = new Loop(layout, options, capacity, saved);
     loop.accept(acceptance::accepts);
     return this;
   }
@@ -195,7 +179,6 @@ public final class SimulatedSearch {
         now = first.endMillis();
         running.remove(first);
         end(first);
-        watcher.accept(progress());
         clusters.keySet().removeIf(lane -> !loop.isUp(lane));
       }
     }

@@ -6,9 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.Cases;
 import io.mq.ctl.search.judge.Suspicion;
-import io.mq.ctl.search.order.Heuristic;
 import io.mq.ctl.support.finding.Status;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,28 +33,25 @@ class SimulationTest {
   /** The times until the first violation, by the names of the models. */
   private record Figures(Map<String, List<Long>> millis) {
 
-    static Figures of(List<Model> models, int seeds, Heuristic... without) {
+    static Figures of(List<Model> models, int seeds) {
       Map<String, List<Long>> millis = new LinkedHashMap<>();
       for (Model model : models) {
         millis.put(
             model.name,
-            LongStream.range(0, seeds).mapToObj(seed -> timeToFind(model, seed, without)).toList());
+            LongStream.range(0, seeds).mapToObj(seed -> timeToFind(model, seed)).toList());
       }
       return new Figures(millis);
     }
 
-    private static long timeToFind(Model model, long seed, Heuristic... without) {
-      SimulatedSearch search =
-          new SimulatedSearch(model, seed, SimulatedSearch.options("", "")).without(without);
+    private static long timeToFind(Model model, long seed) {
+      SimulatedSearch search = new SimulatedSearch(model, seed, SimulatedSearch.options("", ""));
       // With a slow suite, the everyday outages of all services take two of these minutes.
       long timeMillis = TIME_MILLIS + (model.suiteMillis >= SLOW_MILLIS ? 120_000 : 0);
       List<Suspicion> violations =
           search.callUntilViolation(timeMillis).progress().findings().stream()
               .filter(Suspicion::isProven)
               .toList();
-      if (without.length == 0) {
-        Recount.check(search);
-      }
+      Recount.check(search);
       violations.forEach(
           it -> assertEquals("bug", it.outcome().symptom().orElseThrow().cause(), model.name));
       return violations.isEmpty() ? MISSED_MILLIS : search.millis();
@@ -139,24 +134,5 @@ class SimulationTest {
       }
     }
     System.out.println("fixed systems after ten minutes: " + verdicts);
-  }
-
-  @Test
-  @Tag("soak")
-  @Tag("share-8")
-  void all_models_together_are_clearly_slower_without_any_one_heuristic() {
-    List<Model> all = Stream.concat(models(false).stream(), models(true).stream()).toList();
-    int seeds = Math.ceilDiv(SEEDS, 2);
-    List<Long> with = Figures.of(all, seeds).all();
-    System.out.println(Figures.line("with all heuristics", with));
-    List<Heuristic> useless = new ArrayList<>();
-    for (Heuristic heuristic : Heuristic.values()) {
-      List<Long> without = Figures.of(all, seeds, heuristic).all();
-      System.out.println(Figures.line("without " + heuristic, without));
-      if (Figures.meanSeconds(without) < 1.03 * Figures.meanSeconds(with)) {
-        useless.add(heuristic);
-      }
-    }
-    assertEquals(List.of(), useless);
   }
 }

@@ -80,7 +80,7 @@ class StormPlanTest {
   }
 
   @Test
-  void the_first_storm_is_counted_although_it_fails_and_is_no_measure_for_the_time_of_the_rest() {
+  void the_first_storm_is_counted_although_it_fails() {
     SimulatedSearch search =
         search(raft, "", "")
             .withJobs(1)
@@ -90,7 +90,7 @@ class StormPlanTest {
     String screen = String.join("\n", search.result().lines(false));
     assertTrue(
         screen.contains("1 storm ran, with 2 elections. Showed a failure: cut-leader."), screen);
-    assertFalse(screen.contains("about a minute") || screen.contains("new cluster"), screen);
+    assertFalse(screen.contains("new cluster"), screen);
   }
 
   @Test

@@ -13,14 +13,11 @@ import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Task;
-import io.mq.ctl.search.order.Heuristic;
 import io.mq.ctl.search.order.Lanes;
 import io.mq.ctl.search.order.Order;
 import io.mq.ctl.search.plan.Plan;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiPredicate;
 
 /**
@@ -48,20 +45,11 @@ public final class Loop {
 
   /** Begins or continues a search. */
   public Loop(Layout layout, Options options, Lanes.Capacity capacity, Saved saved) {
-    this(layout, options, capacity, saved, EnumSet.allOf(Heuristic.class));
-  }
-
-  public Loop(
-      Layout layout,
-      Options options,
-      Lanes.Capacity capacity,
-      Saved saved,
-      Set<Heuristic> heuristics) {
     known = new Knowledge(layout, options, saved);
     plan = new Plan(known, saved.catalog(), saved.fruitful());
     judge = new Judge(known, plan);
     lanes = new Lanes(mustRunAlone() ? new Lanes.Capacity(1, true) : capacity);
-    order = new Order(known, plan, lanes, saved.spentMillis(), heuristics);
+    order = new Order(known, plan, lanes, saved.spentMillis());
     observations = saved.observations().forNextCall();
     hasSupervised = known.baseline.pace().isPresent() && known.baseline.prefersSupervisors();
   }
@@ -117,7 +105,7 @@ public final class Loop {
 
   /** Returns a view of what is known now. */
   public Progress progress() {
-    return new Progress(known, plan, order.forecast, observations);
+    return new Progress(known, plan, observations);
   }
 
   /** Returns true while a lane has a cluster. The caller removes those of the others. */

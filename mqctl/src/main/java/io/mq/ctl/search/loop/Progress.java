@@ -19,7 +19,6 @@ import io.mq.ctl.search.model.Pace;
 import io.mq.ctl.search.model.Remark.Why;
 import io.mq.ctl.search.model.Service;
 import io.mq.ctl.search.model.Topology;
-import io.mq.ctl.search.order.Forecast;
 import io.mq.ctl.search.plan.Plan;
 import io.mq.ctl.search.plan.PointCatalog;
 import java.util.ArrayList;
@@ -29,7 +28,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -52,12 +50,10 @@ public final class Progress {
 
   private final Knowledge known;
   private final Plan plan;
-  private final Forecast forecast;
   private final Observations observations;
 
-  Progress(Knowledge known, Plan plan, Forecast forecast, Observations observations) {
+  Progress(Knowledge known, Plan plan, Observations observations) {
     this.observations = observations;
-    this.forecast = forecast;
     this.plan = plan;
     this.known = known;
   }
@@ -126,11 +122,6 @@ public final class Progress {
   /** Returns the storms of the plan, also those that have run. */
   public List<Attempt> storms() {
     return plan.attempts().filter(Attempt::isStorm).toList();
-  }
-
-  /** See {@link Forecast#leftMillis}. */
-  public OptionalLong leftMillis() {
-    return forecast.leftMillis();
   }
 
   /** Returns the services with so many files that one call of each kind stands for the others. */

@@ -13,7 +13,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Chooses the jobs that begin next. It only reorders and packs what the plan and the findings need.
@@ -22,36 +21,25 @@ public final class Order {
   /** Fewer attempts are not worth the runs that show whether the tests can run side by side. */
   private static final int WORTH_A_PAIR = 4;
 
-  public final Forecast forecast;
   private final Knowledge known;
   private final Plan plan;
   private final Lanes lanes;
   private final Shares shares;
   private final Rounds rounds;
   private final Confirmations confirmations;
-  private final boolean confirmsFirst;
 
   /** The watches that begin next. Each already holds a lane, which bounds this list. */
   private final List<Job> watches = new ArrayList<>();
 
   private boolean hasBegun;
 
-  public Order(
-      Knowledge known,
-      Plan plan,
-      Lanes lanes,
-      Map<String, Long> spentMillis,
-      Set<Heuristic> heuristics) {
+  public Order(Knowledge known, Plan plan, Lanes lanes, Map<String, Long> spentMillis) {
     this.known = known;
     this.plan = plan;
     this.lanes = lanes;
-    shares =
-        new Shares(
-            spentMillis, lanes, known.layout, heuristics.contains(Heuristic.WEIGHTED_SHARES));
-    rounds = new Rounds(new Ranking(known, plan, heuristics), lanes);
+    shares = new Shares(spentMillis, lanes, known.layout);
+    rounds = new Rounds(known, plan, lanes);
     confirmations = new Confirmations(known, lanes);
-    forecast = new Forecast(known, plan);
-    confirmsFirst = heuristics.contains(Heuristic.CONFIRM_FIRST);
   }
 
   public Map<String, Long> spentMillis() {
@@ -82,7 +70,6 @@ public final class Order {
       chosen.forEach(offer -> jobs.add(begin(offer)));
     }
     lanes.dropIdleBesideConfirmations();
-    forecast.tick(leftMillis, lanes.tasks().anyMatch(Task.Try.class::isInstance));
     return jobs;
   }
 
@@ -97,8 +84,7 @@ public final class Order {
 
   /** On a full machine, the first verdict would otherwise wait for a minute of other trials. */
   private List<Shares.Offer> beyondLimit(long leftMillis) {
-    boolean mayAdd =
-        confirmsFirst && lanes.hasSpare() && known.safety.isAllowed() && !known.baseline.isUrgent();
+    boolean mayAdd = lanes.hasSpare() && known.safety.isAllowed() && !known.baseline.isUrgent();
     return mayAdd ? confirmations.urgent(leftMillis > 0).stream().toList() : List.of();
   }
 
@@ -113,12 +99,12 @@ public final class Order {
     if (known.baseline.isUrgent()) {
       return baseline.stream().toList();
     }
-    Optional<Shares.Offer> urgent =
-        confirmations.urgent(leftMillis > 0).filter(_ -> leftMillis <= 0 || confirmsFirst);
+    // A finding that looks like a new bug is confirmed before anything else is tried.
+    Optional<Shares.Offer> urgent = confirmations.urgent(leftMillis > 0);
     if (urgent.isPresent() || leftMillis <= 0) {
       return urgent.stream().toList();
     }
-    if (confirmsFirst && lanes.busy() > 0 && confirmations.isRecoveryInDoubt()) {
+    if (lanes.busy() > 0 && confirmations.isRecoveryInDoubt()) {
       return List.of();
     }
     if (lanes.most() > 1 && (known.safety.isInDoubt(known.findings) || isPairWorthIt(leftMillis))) {
@@ -189,7 +175,6 @@ public final class Order {
   /** Ends a job. Its cluster is given up unless it is kept for another. */
   public void end(Job job, List<Attempt> begun, long millis, boolean isKept) {
     Lanes.Work work = lanes.end(job, begun, millis, isKept);
-    forecast.tried(job.task() instanceof Task.Try ? begun : List.of());
     // A job that runs alone takes the time of all lanes.
     boolean takesAll = work.demand().isAlone() && known.safety.isAllowed();
     shares.charge(work.share(), millis * (takesAll ? lanes.limit() : 1));

@@ -14,11 +14,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Sorts the attempts of the plan. Within each share of the time, the likeliest come first. */
-record Ranking(Knowledge known, Plan plan, Set<Heuristic> heuristics) {
+record Ranking(Knowledge known, Plan plan) {
   /** An attempt at a point. */
   private record Slot(Attempt attempt, KnownPoint point) {
     /** A kill before a sync leaves the same files as one after it. */
@@ -62,9 +61,9 @@ record Ranking(Knowledge known, Plan plan, Set<Heuristic> heuristics) {
     return Stream.of(plain, atPoints(true), atPoints(false)).flatMap(some -> some).toList();
   }
 
+  /** Returns true for an outage of a service that others connect to. Those begin the table. */
   boolean hitsDependency(Attempt attempt) {
-    return heuristics.contains(Heuristic.DEPENDENCIES_FIRST)
-        && attempt.isCell()
+    return attempt.isCell()
         && attempt.nodes().stream().anyMatch(known.baseline.topology()::isCalled);
   }
 
@@ -74,25 +73,23 @@ record Ranking(Knowledge known, Plan plan, Set<Heuristic> heuristics) {
         .filter(it -> it.follows().isEmpty() == isFirstPass)
         .forEach(
             it -> plan.catalog.get(it.point()).ifPresent(point -> slots.add(new Slot(it, point))));
-    if (heuristics.contains(Heuristic.RISKIEST_FIRST)) {
-      slots.sort(
-          Comparator.comparingInt(Slot::riskedPages)
-              .reversed()
-              .thenComparingInt(it -> it.point().frequency()));
-      plan.catalog
-          .surestStake()
-          .ifPresent(surest -> slots.sort(Comparator.comparing(it -> !surest.equals(it.point()))));
-    }
-    if (heuristics.contains(Heuristic.FAULTS_IN_TURN)) {
-      Map<List<Object>, Integer> lengths = new HashMap<>();
-      Map<String, Double> turns = new HashMap<>();
-      slots.forEach(
-          it ->
-              turns.put(
-                  it.attempt().key(),
-                  (lengths.merge(it.line(), 1, Integer::sum) - 0.5) / it.turns()));
-      slots.sort(Comparator.comparing(it -> turns.get(it.attempt().key())));
-    }
+    // Rare points and large syncs go first, because ordinary tests say the least about them.
+    slots.sort(
+        Comparator.comparingInt(Slot::riskedPages)
+            .reversed()
+            .thenComparingInt(it -> it.point().frequency()));
+    plan.catalog
+        .surestStake()
+        .ifPresent(surest -> slots.sort(Comparator.comparing(it -> !surest.equals(it.point()))));
+    // The kinds of faults take turns at the points, so that all begin in the first minutes.
+    Map<List<Object>, Integer> lengths = new HashMap<>();
+    Map<String, Double> turns = new HashMap<>();
+    slots.forEach(
+        it ->
+            turns.put(
+                it.attempt().key(),
+                (lengths.merge(it.line(), 1, Integer::sum) - 0.5) / it.turns()));
+    slots.sort(Comparator.comparing(it -> turns.get(it.attempt().key())));
     // Of the leads, a reset is the quickest, and its failure is the easiest to judge.
     slots.sort(
         Comparator.comparing(

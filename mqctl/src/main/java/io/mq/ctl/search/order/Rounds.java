@@ -43,11 +43,11 @@ final class Rounds {
   private List<Attempt> ranked;
   private long everydayMillis;
 
-  Rounds(Ranking ranking, Lanes lanes) {
+  Rounds(Knowledge known, Plan plan, Lanes lanes) {
+    this.known = known;
+    this.plan = plan;
     this.lanes = lanes;
-    this.ranking = ranking;
-    known = ranking.known();
-    plan = ranking.plan();
+    ranking = new Ranking(known, plan);
     rank();
   }
 
@@ -228,8 +228,7 @@ final class Rounds {
    */
   private Attempt unchecked(Attempt attempt) {
     boolean mayShare =
-        ranking.heuristics().contains(Heuristic.SHARED_RESTARTS)
-            && attempt.follows().isEmpty()
+        attempt.follows().isEmpty()
             && attempt.nodes().size() == 1
             && attempt.aimed() >= 0
             && attempt.aimed() == attempt.moves().size() - 2;
@@ -239,8 +238,7 @@ final class Rounds {
   }
 
   private boolean mayChain(Attempt attempt) {
-    return ranking.heuristics().contains(Heuristic.SHARED_RESTARTS)
-        && isForRounds(attempt)
+    return isForRounds(attempt)
         && attempt.follows().isEmpty()
         && known.ledger.runs(attempt.key()) == 0
         && plan.catalog

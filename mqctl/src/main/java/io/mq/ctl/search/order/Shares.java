@@ -23,13 +23,11 @@ final class Shares {
 
   private final Lanes lanes;
   private final Layout layout;
-  private final boolean isWeighted;
   private final Map<String, Long> spentMillis;
 
-  Shares(Map<String, Long> saved, Lanes lanes, Layout layout, boolean isWeighted) {
+  Shares(Map<String, Long> saved, Lanes lanes, Layout layout) {
     this.lanes = lanes;
     this.layout = layout;
-    this.isWeighted = isWeighted;
     spentMillis = new TreeMap<>(saved);
   }
 
@@ -53,7 +51,7 @@ final class Shares {
             .filter(it -> it.share() == offer.share())
             .mapToLong(Lanes.Work::millis)
             .sum();
-    return millis / (isWeighted ? offer.share().weight(layout) : 1);
+    return millis / offer.share().weight(layout);
   }
 
   void charge(Share share, long millis) {

@@ -8,17 +8,16 @@ import io.mq.ctl.support.Excerpt;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * What a search would still do if it were continued.
+ * What a search would still do if it were continued. It has no estimate of the time, which depends
+ * on the load of the machine and on the points that later trials discover.
  *
  * @param names of the outages and storms among that
  * @param unsettled the findings that need more runs
  * @param ofPoints what is left at points, in words
- * @param millis an estimate of the time for all trials
  */
 record Left(
     long storms,
@@ -26,9 +25,7 @@ record Left(
     long atPoints,
     List<String> names,
     List<Suspicion> unsettled,
-    List<String> ofPoints,
-    OptionalLong millis) {
-  private static final long MINUTE_MILLIS = 60_000;
+    List<String> ofPoints) {
 
   static Left of(Progress progress) {
     List<Attempt> open = progress.open();
@@ -54,8 +51,7 @@ record Left(
                 .distinct()
                 .toList()
             : progress.cells().stream().map(Cell::name).toList();
-    return new Left(
-        storms, outages, atPoints, names, progress.unsettled(), ofPoints, progress.leftMillis());
+    return new Left(storms, outages, atPoints, names, progress.unsettled(), ofPoints);
   }
 
   /** Returns a list for people. A violation that lacks some repeats is confirmed already. */
@@ -72,7 +68,7 @@ record Left(
         .toList();
   }
 
-  /** Returns a sentence with the numbers of the trials and their time; empty if none is left. */
+  /** Returns a sentence with the numbers of the trials; empty if none is left. */
   Optional<String> sentence() {
     List<String> parts = new ArrayList<>();
     if (storms > 0) {
@@ -84,21 +80,11 @@ record Left(
     if (atPoints > 0) {
       parts.add(Words.count(atPoints, "trial") + " at points");
     }
-    return parts.isEmpty()
-        ? Optional.empty()
-        : Optional.of("Left: " + Excerpt.and(parts) + time().map(it -> ", " + it).orElse("") + ".");
+    return parts.isEmpty() ? Optional.empty() : Optional.of("Left: " + Excerpt.and(parts) + ".");
   }
 
   /** A cell of the table may need several trials or none, so these are never called outages. */
   String ofOutages() {
     return Words.count(outages, "outage trial");
-  }
-
-  /** Returns a text such as {@code about 5 minutes}. */
-  Optional<String> time() {
-    return millis.stream()
-        .mapToObj(all -> Math.max(1, (all + MINUTE_MILLIS / 2) / MINUTE_MILLIS))
-        .map(minutes -> minutes == 1 ? "about a minute" : "about " + minutes + " minutes")
-        .findFirst();
   }
 }

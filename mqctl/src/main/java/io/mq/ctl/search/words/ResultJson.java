@@ -29,7 +29,7 @@ record ResultJson(Summary summary) {
             "points", summary.coverage.map(it -> it.asMap(others)).orElse(null),
             "test_failures", summary.failures.asMaps(),
             "left", summary.left.list(_ -> "confirming "),
-            "left_ms", summary.left.millis().stream().boxed().findFirst().orElse(null),
+            "left_ms", null,
             "not_tried", summary.untried.untried(),
             "notes", summary.notes());
     map.putAll(summary.triage.review.asMap());

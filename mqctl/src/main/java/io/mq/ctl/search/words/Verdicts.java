@@ -33,7 +33,7 @@ record Verdicts(Summary summary, Progress progress, Options options) {
               Status.UNDECIDED,
               summary.outages.soFar()
                   + summary.ending
-                  + summary.left.time().map(it -> ", for " + it + ".").orElse(".")
+                  + "."
                   + (left.isEmpty() ? "" : " Left: " + Words.some(left) + ".")
                   + summary.coverage.map(it -> " " + it.sentence()).orElse("")));
     }
