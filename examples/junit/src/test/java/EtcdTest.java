@@ -36,7 +36,9 @@ class EtcdTest {
     etcd.workload("lin-kv")
         .clients(node -> new EtcdClient(node, true))
         .faults("partition")
-        .duration(Duration.ofSeconds(15))
+        // A write at a cut-off node blocks its client, so it takes several to keep reading there.
+        .options("--clients", "18")
+        .duration(Duration.ofSeconds(30))
         .run()
         .assertViolation();
   }
