@@ -1,4 +1,4 @@
-# No fault needed: two overlapping gets took the same message.
+# No fault is needed: two overlapping gets take the same message.
 name: double-get
 nodes: 1
 command: [python3, double-get.py, "{config}", "{index}"]

@@ -404,12 +404,12 @@ class ComposeIT {
     List<ProcessHandle> started = new ArrayList<>();
     try {
       // On a busy machine the partition begins late, and ends after the power loss.
-      for (String line : List.of("lost power", "held back")) {
+      for (String line : List.of("lost power", "affected")) {
         waitFor(line).until(() -> !run.isAlive() || Files.readString(output).contains(line));
       }
       assertSays(
           0,
-          "kill: replica-1 killed(?=.* held back [1-9]).* primary lost power, which dropped [1-9]",
+          "kill: replica-1 killed(?=.* affected [1-9]).* primary lost power, which dropped [1-9]",
           new Ended(0, Files.readString(output), ""));
       Path cluster = clusters(home.resolve("state")).getFirst();
       ProcessHandle supervisor = process(cluster.resolve("pid")).orElseThrow();

@@ -38,11 +38,7 @@ class ProgramVerdictsIT {
 
   private static final Program UNUSUAL_ANSWERS = new Program("refuses-with-200", "none", 6, "OK ");
   private static final Program RACE =
-      new Program(
-          "double-get",
-          "none",
-          6,
-          "VIOLATION No fault needed: two overlapping gets took the same message \\(");
+      new Program("double-get", "none", 6, "VIOLATION No fault needed: values came out twice");
 
   static Stream<Program> quick() {
     return Stream.of(UNUSUAL_ANSWERS, RACE);
@@ -61,7 +57,7 @@ class ProgramVerdictsIT {
             "forgets",
             "kill",
             16,
-            "VIOLATION (Acknowledged messages are gone|A topic was created twice).* Before that, "),
+            "VIOLATION (Acknowledged values are gone|A topic was created twice).* Before that, "),
         new Program("stale-leader", "partition", 20, "VIOLATION .* Before that, "));
   }
 

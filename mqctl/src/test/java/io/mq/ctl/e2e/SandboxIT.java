@@ -259,7 +259,7 @@ class SandboxIT {
         "chaos run --cluster naive --faults isolate --interval 1s --duration 4s --runs " + folder;
     // Whether a run this short meets the program's bugs is up to chance.
     String said = mqctl.run(run).toString();
-    assertTrue(Pattern.compile("held back [1-9]\\d* of \\d+ packets").matcher(said).find(), said);
+    assertTrue(Pattern.compile("affected [1-9]\\d* of \\d+ packets").matcher(said).find(), said);
     assertTrue(Pattern.compile("operations \\([1-9]\\d* done").matcher(said).find(), said);
   }
 

@@ -37,7 +37,7 @@ public record Violation(
   public static final class Kind {
 
     /** A value was returned that was never put, written or added, or whose put was refused. */
-    public static final Kind PHANTOM = new Kind("PHANTOM", "values came out that were never put");
+    public static final Kind PHANTOM = new Kind("PHANTOM", "values came out that had not been put");
 
     public static final Kind BEFORE_PUT =
         new Kind("BEFORE_PUT", "a message came out before it was put");

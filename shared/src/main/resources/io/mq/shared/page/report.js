@@ -67,9 +67,6 @@ class Report {
     document.body.classList.toggle('broken', run.verdict === 'VIOLATION');
     byId('counts').innerHTML = Object.entries(run.counts).map(([name, count]) =>
       `<div><dt>${escape(name)}</dt><dd>${count.toLocaleString('en')}</dd></div>`).join('');
-    byId('packets').hidden = !run.packets.length;
-    byId('links').innerHTML = run.packets.map((cells) =>
-      `<tr>${cells.map((cell) => `<td>${escape(inSeconds(cell.toLocaleString('en')))}`).join('')}`).join('');
     const {events, notes} = run.told || {events: [], notes: []};
     byId('to-story').hidden = byId('happened').hidden = !events.length;
     byId('told').textContent = [...events.map(({clock, lines}) => `${clock} ${lines.join(`\n${' '.repeat(clock.length + 1)}`)}`), '', ...notes].join('\n');

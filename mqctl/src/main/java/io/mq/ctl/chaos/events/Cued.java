@@ -3,7 +3,6 @@ package io.mq.ctl.chaos.events;
 import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.os.point.Point;
 import io.mq.ctl.os.point.Points;
-import io.mq.shared.check.Sentence;
 import java.util.List;
 import java.util.Optional;
 
@@ -76,13 +75,7 @@ public final class Cued {
    * @param round the number of its try, from 1
    * @param text such as {@code partition of n2 (the leader), after reads alone}
    */
-  public record StormStep(long time, int round, String text, Sentence sentence)
-      implements Observation {
-
-    /** Keeps the plain text too, for those who read the file. */
-    public StormStep(long time, int round, Sentence sentence) {
-      this(time, round, sentence.toString(), sentence);
-    }
+  public record StormStep(long time, int round, String text) implements Observation {
 
     public String describe() {
       return "storm random, try " + round + ": " + text;

@@ -1,7 +1,6 @@
 package io.mq.ctl.chaos.events;
 
 import io.mq.ctl.chaos.faults.FaultCatalog;
-import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.shared.fault.FaultEvidence;
 import java.util.List;
@@ -58,10 +57,8 @@ public record FaultOutcome(
         .filter(doubt -> !doubt.isEmpty());
   }
 
-  /** Returns a text such as {@code held back 12 messages}, for network faults. */
+  /** Returns a text such as {@code affected 12 messages}, for network faults. */
   public Optional<String> describeTraffic() {
-    FaultKind.Evidence shown =
-        FaultCatalog.find(name).map(FaultKind::evidence).orElse(FaultKind.Evidence.CONFIRMATION);
-    return traffic.map(known -> shown.verb() + " " + known.describe());
+    return traffic.map(it -> "affected " + it.describe());
   }
 }

@@ -1,5 +1,7 @@
 package io.mq.ctl.chaos.events;
 
+import io.mq.ctl.support.Excerpt;
+import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
 import java.util.ArrayList;
@@ -26,7 +28,6 @@ public record SentMessage(
     String content) {
 
   private static final int MAX_CONTENT = 240;
-  private static final int MAX_ELEMENTS = 4;
 
   /** They only connect requests and answers, which the picture does. */
   private static final List<String> HIDDEN = List.of("type", "msg_id", "in_reply_to");
@@ -47,7 +48,10 @@ public record SentMessage(
         .forEach(
             (name, value) -> {
               if (!HIDDEN.contains(name)) {
-                fields.add(name.replace('_', ' ') + " " + brief(value));
+                fields.add(
+                    name.replace('_', ' ')
+                        + " "
+                        + (value instanceof String ? value : Json.write(value)));
               }
             });
     String content = String.join(", ", fields);
@@ -62,28 +66,7 @@ public record SentMessage(
         type,
         body.number("term", 0),
         type.equals("error"),
-        content.length() > MAX_CONTENT ? content.substring(0, MAX_CONTENT) + " ..." : content);
-  }
-
-  /** Returns the beginning of long lists, and how long they are. */
-  private static String brief(Object value) {
-    return switch (value) {
-      case null -> "null";
-      case List<?> list -> {
-        List<String> shown = new ArrayList<>();
-        list.stream().limit(MAX_ELEMENTS).map(SentMessage::brief).forEach(shown::add);
-        if (list.size() > MAX_ELEMENTS) {
-          shown.add("... " + list.size() + " in all");
-        }
-        yield "[" + String.join(", ", shown) + "]";
-      }
-      case Map<?, ?> map -> {
-        List<String> fields = new ArrayList<>();
-        map.forEach((name, field) -> fields.add(name + ": " + brief(field)));
-        yield "{" + String.join(", ", fields) + "}";
-      }
-      default -> value.toString();
-    };
+        Excerpt.of(content, MAX_CONTENT));
   }
 
   /** Returns a sentence such as {@code n1 to n2: append_entries, term 3}. */

@@ -2,7 +2,6 @@ package io.mq.ctl.chaos.faults;
 
 import io.mq.ctl.chaos.drive.system.Need;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
-import io.mq.ctl.chaos.faults.FaultKind.Evidence;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.Setting.Unit;
 import io.mq.ctl.cluster.fault.Disks;
@@ -121,7 +120,7 @@ final class DiskFaults {
   }
 
   private static FaultKind.Builder ofCalls(Effect.Type type, String summary) {
-    return FaultKind.named(type, summary).needs(Need.DISKS).evidence(Evidence.DISK_CALLS);
+    return FaultKind.named(type, summary).needs(Need.DISKS);
   }
 
   /** Replicas hide a missing fsync unless they all lose their power, so that comes most often. */

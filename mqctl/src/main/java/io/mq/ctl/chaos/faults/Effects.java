@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.faults;
 
+import io.mq.ctl.chaos.drive.system.Need;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
-import io.mq.ctl.chaos.faults.FaultKind.Evidence;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.Setting.Unit;
 import io.mq.ctl.cluster.fault.Disks;
@@ -82,7 +82,7 @@ final class Effects {
   /** Injects the effect of a fault, and starts its victims afterwards if it has ended them. */
   static Injected inject(PlannedFault fault, Target target) {
     FaultKind kind = fault.kind();
-    if (kind.evidence() == Evidence.DISK_CALLS && target.system().disks().isPresent()) {
+    if (kind.needs().contains(Need.DISKS) && target.system().disks().isPresent()) {
       return injectSupervised(fault, target);
     }
     Injected injected = inject(fault, target, () -> target.select(fault.nodes()));

@@ -3,7 +3,6 @@ package io.mq.ctl.chaos.faults;
 import io.mq.ctl.chaos.drive.system.Need;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest.Admin;
-import io.mq.ctl.chaos.faults.FaultKind.Evidence;
 import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.fault.Direction;
@@ -43,7 +42,6 @@ final class ElectionFaults {
   static final FaultKind STALE_LEADER =
       FaultKind.named("stale-leader", "Isolate the leader and slow its clock")
           .needs(Need.ELECTIONS, Need.NETWORK)
-          .evidence(Evidence.TRAFFIC)
           .planner(random -> random.lasting("leader"))
           .injector(ElectionFaults::staleLeader)
           .build();
@@ -52,7 +50,6 @@ final class ElectionFaults {
       FaultKind.named(
               "stale-candidate", "Withhold entries from a node, then start an election on it")
           .needs(Need.ELECTIONS, Need.NETWORK)
-          .evidence(Evidence.TRAFFIC)
           .planner(random -> random.lasting(random.node()))
           .injector(ElectionFaults::staleCandidate)
           .build();

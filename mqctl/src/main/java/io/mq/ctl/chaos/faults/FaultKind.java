@@ -37,7 +37,6 @@ public record FaultKind(
     List<Setting<?>> settings,
     Set<Need> needs,
     Set<Impact> impacts,
-    Evidence evidence,
     Optional<Function<RandomFault, PlannedFault>> planner,
     Optional<Function<Settings, Effect>> effect,
     UnaryOperator<FaultSpec> links,
@@ -62,29 +61,6 @@ public record FaultKind(
     CLIENT_LINKS,
     /** It acts on the clients, not on the nodes. */
     CLIENTS
-  }
-
-  /** What shows that a fault has taken effect. */
-  public enum Evidence {
-    /** Its victims have confirmed it. */
-    CONFIRMATION("affected"),
-    /** It has held back traffic. */
-    TRAFFIC("held back"),
-    /** It has copied traffic. */
-    COPIES("doubled"),
-    /** It has met a write or a sync, where a supervisor counts them. */
-    DISK_CALLS("affected");
-
-    private final String verb;
-
-    Evidence(String verb) {
-      this.verb = verb;
-    }
-
-    /** Returns what the fault has done to the traffic that it has met. */
-    public String verb() {
-      return verb;
-    }
   }
 
   /** Injects a fault during a chaos run. */
@@ -154,7 +130,6 @@ public record FaultKind(
     private final Set<Need> needs = EnumSet.noneOf(Need.class);
     private final Set<Impact> impacts = EnumSet.noneOf(Impact.class);
     private String example = "";
-    private Evidence evidence = Evidence.CONFIRMATION;
     private Optional<Function<RandomFault, PlannedFault>> planner = Optional.empty();
     private Optional<Function<Settings, Effect>> effect = Optional.empty();
     private UnaryOperator<FaultSpec> links = UnaryOperator.identity();
@@ -182,26 +157,17 @@ public record FaultKind(
       return this;
     }
 
-    public Builder evidence(Evidence other) {
-      evidence = other;
-      return this;
-    }
-
     /** Makes it a fault of the network that can be limited to some links and some traffic. */
     public Builder onLinks() {
       return needs(Need.NETWORK)
           .impacts(Impact.LINKS)
-          .evidence(Evidence.TRAFFIC)
           .settings(Effects.DIRECTION, Effects.PEERS, Effects.MESSAGES, Effects.PORT);
     }
 
     /** Makes it a fault between nodes and the clients, in a direction as seen from the nodes. */
     Builder onClientLinks(Direction way) {
       links = spec -> spec.between(List.of(NodeId.CLIENT)).with(way);
-      return needs(Need.SANDBOX)
-          .impacts(Impact.LINKS, Impact.CLIENT_LINKS)
-          .evidence(Evidence.TRAFFIC)
-          .settings(Effects.PORT);
+      return needs(Need.SANDBOX).impacts(Impact.LINKS, Impact.CLIENT_LINKS).settings(Effects.PORT);
     }
 
     /** Lets schedules use the fault. */
@@ -241,7 +207,6 @@ public record FaultKind(
           List.copyOf(settings),
           Set.copyOf(needs),
           Set.copyOf(impacts),
-          evidence,
           planner,
           effect,
           links,

@@ -1,7 +1,6 @@
 package io.mq.ctl.chaos.faults;
 
 import io.mq.ctl.chaos.drive.system.Need;
-import io.mq.ctl.chaos.faults.FaultKind.Evidence;
 import io.mq.ctl.chaos.faults.Setting.Unit;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.Effect.Bandwidth;
@@ -53,7 +52,6 @@ final class LinkFaults {
           .settings(Effects.rate("10%", "Share of messages to duplicate"))
           .onLinks()
           .needs(Need.PACKETS)
-          .evidence(Evidence.COPIES)
           .effect(given -> new Duplicate(given.get(Effects.RATE)))
           .example("--rate 10%")
           .planner(random -> random.onLinks(fault -> random.atRate(fault, 10, 50)))

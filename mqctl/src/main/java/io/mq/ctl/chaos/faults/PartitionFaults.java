@@ -2,7 +2,6 @@ package io.mq.ctl.chaos.faults;
 
 import io.mq.ctl.chaos.drive.system.Need;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
-import io.mq.ctl.chaos.faults.FaultKind.Evidence;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.cluster.fault.Partition;
@@ -72,7 +71,6 @@ final class PartitionFaults {
     return FaultKind.named(name, summary)
         .needs(Need.NETWORK)
         .impacts(Impact.LINKS)
-        .evidence(Evidence.TRAFFIC)
         .settings(Effects.PORT);
   }
 

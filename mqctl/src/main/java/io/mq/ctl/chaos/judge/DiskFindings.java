@@ -8,8 +8,6 @@ import io.mq.ctl.chaos.events.MissingNode;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.os.disk.DiskRecord;
 import io.mq.ctl.os.disk.PowerLoss;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,23 +43,15 @@ public record DiskFindings(
     List<DiskEvents.Loss> losses = evidence.all(DiskEvents.Loss.class);
     Map<String, DiskRecord> records = new LinkedHashMap<>();
     for (DiskEvents.SupervisedDisk disk : evidence.all(DiskEvents.SupervisedDisk.class)) {
+      List<DiskRecord.Syncs> synced =
+          syncs.stream()
+              .filter(it -> it.node().equals(disk.node()))
+              .map(it -> new DiskRecord.Syncs(it.time() / 1_000_000, it.count()))
+              .toList();
+      List<PowerLoss> lost =
+          losses.stream().filter(it -> it.node().equals(disk.node())).map(it -> it.loss()).toList();
       records.put(
-          disk.node(),
-          new DiskRecord(
-              syncs.stream()
-                  .filter(each -> each.node().equals(disk.node()))
-                  .map(
-                      each ->
-                          new DiskRecord.Syncs(
-                              TimeUnit.NANOSECONDS.toMillis(each.time()), each.count()))
-                  .toList(),
-              losses.stream()
-                  .filter(each -> each.node().equals(disk.node()))
-                  .map(DiskEvents.Loss::loss)
-                  .toList(),
-              List.of(),
-              disk.unmodelled(),
-              List.of()));
+          disk.node(), new DiskRecord(synced, lost, List.of(), disk.unmodelled(), List.of()));
     }
     Map<String, String> refusing =
         refusing(evidence.all(MissingNode.class), evidence.all(FaultOutcome.class));
@@ -91,36 +81,6 @@ public record DiskFindings(
   /** Returns a time by which a loss had happened. */
   public static long nanos(PowerLoss loss) {
     return TimeUnit.MILLISECONDS.toNanos(loss.atMillis() + 1);
-  }
-
-  /** Most replicas never sync, and have lost this. */
-  public record MissingSyncs(List<String> nodes, List<PowerLoss> losses, PowerLoss.File largest) {}
-
-  /** Returns the replicas that never sync, and had lost data by some time, if they are most. */
-  public Optional<MissingSyncs> missingSyncs(long nanos) {
-    long millis = TimeUnit.NANOSECONDS.toMillis(nanos);
-    List<String> nodes = new ArrayList<>();
-    List<PowerLoss> losses = new ArrayList<>();
-    records.forEach(
-        (node, record) -> {
-          List<PowerLoss> own =
-              record.losses().stream()
-                  .filter(loss -> loss.atMillis() <= millis && loss.files() > 0)
-                  .toList();
-          if (record.syncs().isEmpty() && !own.isEmpty()) {
-            nodes.add(node);
-            losses.addAll(own);
-          }
-        });
-    if (records.size() == 1 || 2 * nodes.size() <= records.size()) {
-      return Optional.empty();
-    }
-    PowerLoss.File largest =
-        losses.stream()
-            .flatMap(loss -> loss.listed().stream())
-            .max(Comparator.comparingLong(PowerLoss.File::bytes))
-            .orElseThrow();
-    return Optional.of(new MissingSyncs(nodes, losses, largest));
   }
 
   /**

@@ -17,7 +17,18 @@ import java.util.Optional;
  */
 public sealed interface Failure extends Objection {
 
-  Symptom.Kind kind();
+  default Symptom.Kind kind() {
+    return switch (this) {
+      case WrongAnswer it when it.violation().kind().equals(Availability.UNAVAILABLE) ->
+          Symptom.Kind.UNAVAILABLE;
+      case WrongAnswer _, BrokenRule _, Breached _ -> Symptom.Kind.WRONG_RESULT;
+      case LoggedBug _ -> Symptom.Kind.ASSERTION;
+      case Exited _ -> Symptom.Kind.EXIT;
+      case Stalled _ -> Symptom.Kind.STALLED;
+      case NoNodeStarts _, NotReady _, NotBack _ -> Symptom.Kind.NOT_BACK;
+      case OfTest it -> it.way();
+    };
+  }
 
   /** Returns when it began to show. */
   long nanos();
@@ -39,13 +50,6 @@ public sealed interface Failure extends Objection {
   /** The checker of a workload has found an answer that no correct system gives. */
   record WrongAnswer(Violation violation, boolean isLostWrite) implements Failure {
     @Override
-    public Symptom.Kind kind() {
-      return violation.kind().equals(Availability.UNAVAILABLE)
-          ? Symptom.Kind.UNAVAILABLE
-          : Symptom.Kind.WRONG_RESULT;
-    }
-
-    @Override
     public long nanos() {
       return violation.operations().stream().mapToLong(Operation::endNanos).max().orElseThrow();
     }
@@ -53,11 +57,6 @@ public sealed interface Failure extends Objection {
 
   /** The nodes have reported states that a rule of Raft forbids. */
   record BrokenRule(Contradiction breach) implements Failure {
-    @Override
-    public Symptom.Kind kind() {
-      return Symptom.Kind.WRONG_RESULT;
-    }
-
     @Override
     public long nanos() {
       return breach.nanos();
@@ -67,11 +66,6 @@ public sealed interface Failure extends Objection {
   /** A node has broken the protocol, or has itself found that it differs from the others. */
   record Breached(Breach breach) implements Failure {
     @Override
-    public Symptom.Kind kind() {
-      return Symptom.Kind.WRONG_RESULT;
-    }
-
-    @Override
     public long nanos() {
       return breach.time();
     }
@@ -79,11 +73,6 @@ public sealed interface Failure extends Objection {
 
   /** A node has logged a line that {@code fail_on_log} declares to mean a bug. */
   record LoggedBug(BugLine bug) implements Failure {
-    @Override
-    public Symptom.Kind kind() {
-      return Symptom.Kind.ASSERTION;
-    }
-
     @Override
     public long nanos() {
       return bug.time();
@@ -93,47 +82,22 @@ public sealed interface Failure extends Objection {
   /** A node has ended and stayed down, perhaps just after a fault had restarted it. */
   record Exited(Exit exit, boolean isAtStart) implements Failure {
     @Override
-    public Symptom.Kind kind() {
-      return Symptom.Kind.EXIT;
-    }
-
-    @Override
     public long nanos() {
       return exit.time();
     }
   }
 
   /** The system acknowledges nothing, or only some kinds of request, without an active fault. */
-  record Stalled(long nanos, Recovery.Healed healed) implements Failure {
-    @Override
-    public Symptom.Kind kind() {
-      return Symptom.Kind.STALLED;
-    }
-  }
+  record Stalled(long nanos, Recovery.Healed healed) implements Failure {}
 
   /** No node starts after a power loss, even at the second attempt. */
-  record NoNodeStarts(long nanos) implements Failure {
-    @Override
-    public Symptom.Kind kind() {
-      return Symptom.Kind.NOT_BACK;
-    }
-  }
+  record NoNodeStarts(long nanos) implements Failure {}
 
   /** A node was missing when the wait for a recovery ended. */
-  record NotReady(long nanos, MissingNode node, Optional<String> limit) implements Failure {
-    @Override
-    public Symptom.Kind kind() {
-      return Symptom.Kind.NOT_BACK;
-    }
-  }
+  record NotReady(long nanos, MissingNode node, Optional<String> limit) implements Failure {}
 
   /** All nodes answered when that wait ended, but the system had not recovered. */
-  record NotBack(long nanos, Recovery recovery, Optional<String> limit) implements Failure {
-    @Override
-    public Symptom.Kind kind() {
-      return Symptom.Kind.NOT_BACK;
-    }
-  }
+  record NotBack(long nanos, Recovery recovery, Optional<String> limit) implements Failure {}
 
   /**
    * One of the user's tests or assertions has failed.
@@ -141,7 +105,7 @@ public sealed interface Failure extends Objection {
    * @param quote the line of its output that says why
    */
   record OfTest(
-      Symptom.Kind kind,
+      Symptom.Kind way,
       long nanos,
       Violation violation,
       Optional<String> quote,
@@ -150,7 +114,7 @@ public sealed interface Failure extends Objection {
 
     /** Returns true if it had not passed again when the limit ended. */
     public boolean keepsFailing() {
-      return kind == Symptom.Kind.KEEPS_FAILING || kind == Symptom.Kind.NOT_BACK;
+      return way == Symptom.Kind.KEEPS_FAILING || way == Symptom.Kind.NOT_BACK;
     }
 
     public Operation test() {

@@ -1,6 +1,5 @@
 package io.mq.ctl.chaos.judge;
 
-import io.mq.ctl.chaos.events.Breach;
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.LogEvents.BugLine;
 import io.mq.ctl.chaos.events.MissingNode;
@@ -23,26 +22,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds the events that show what was wrong in a run. A story never leaves out any of them. */
 record ProofEvents(RunVerdict verdict, Facts facts) {
   private static final int TEST_LINES = 3;
-  private static final int MAX_DROPPED = 3;
 
   List<Event> all() {
     List<Event> events = new ArrayList<>(facts.isOfTests() ? tests() : operations());
     if (verdict.status() != Status.OK) {
       events.addAll(breaches());
-      events.addAll(droppedCopies());
-      facts
-          .evidence()
-          .all(BugLine.class)
-          .forEach(
-              it ->
-                  events.add(
-                      new Story.Logged(it.time(), it.node(), List.of(it.line()), List.of())));
+      for (BugLine it : facts.evidence().all(BugLine.class)) {
+        events.add(new Story.Logged(it.time(), it.node(), List.of(it.line()), List.of()));
+      }
       events.addAll(nodes());
     }
     return events;
@@ -69,24 +61,9 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
         .toList();
   }
 
-  /** Returns the messages with a missing value that a fault has dropped, if they were recorded. */
-  private List<Event> droppedCopies() {
-    Optional<Violation> loss = facts.history().worst().filter(Scene::isLoss);
-    if (loss.isEmpty()) {
-      return List.of();
-    }
-    String value = String.valueOf(loss.get().operations().getFirst().value());
-    Pattern whole = Pattern.compile("\\b" + Pattern.quote(value) + "\\b");
-    return facts.messages().orElse(List.of()).stream()
-        .filter(it -> it.isLost() && whole.matcher(it.content()).find())
-        .limit(MAX_DROPPED)
-        .<Event>map(it -> new Story.Dropped(it.nanos(), it))
-        .toList();
-  }
-
   private List<Event> tests() {
     List<Operation> failed =
-        facts.history().history().operations().stream()
+        facts.operations().stream()
             .filter(it -> TestsWorkload.TEST.is(it) && it.outcome() == Operation.Outcome.FAIL)
             .toList();
     Set<Operation> shown =
@@ -136,15 +113,7 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
       Stream.concat(first.others().stream(), Stream.of(first.accused()))
           .forEach(it -> events.add(new Story.Reported(it.nanos(), first, it)));
     }
-    for (Breach breach : facts.otherBreaches()) {
-      if (breach.kind() == Breach.Kind.TWO_LEADERS) {
-        facts
-            .timeline()
-            .rivals()
-            .forEach(it -> events.add(new Story.Leads(it.fromNanos(), it.node(), it.term())));
-      }
-      events.add(new Story.Observed(breach.time(), breach.sentence()));
-    }
+    facts.otherBreaches().forEach(it -> events.add(new Story.Observed(it.time(), it.sentence())));
     return events;
   }
 
@@ -159,26 +128,13 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
     if (!exited.isEmpty()) {
       return events;
     }
-    for (String node : unrecovered()) {
-      facts.history().history().operations().stream()
-          .filter(it -> it.outcome() == Operation.Outcome.OK && node.equals(it.node()))
-          .mapToLong(Operation::endNanos)
-          .filter(_ -> !facts.isOfTests())
-          .max()
-          .stream()
-          .filter(nanos -> nanos <= healedNanos())
-          .forEach(nanos -> events.add(new Story.LastServed(nanos, node)));
+    for (MissingNode it : missing()) {
+      events.add(new Story.Missing(it.time(), it.node(), !it.hasExited(), lastUpNanos(it.node())));
     }
-    missing()
-        .forEach(
-            it ->
-                events.add(
-                    new Story.Missing(
-                        it.time(), it.node(), !it.hasExited(), lastUpNanos(it.node()))));
     if (missing().isEmpty() && failedRecovery().isPresent()) {
-      Recovery failed = failedRecovery().get();
-      events.add(
-          new Story.GaveUp(healedNanos() + TimeUnit.MILLISECONDS.toNanos(failed.millis()), failed));
+      Recovery.Healed healed = facts.evidence().last(Recovery.Healed.class).orElseThrow();
+      long waited = TimeUnit.MILLISECONDS.toNanos(healed.recovery().millis());
+      events.add(new Story.GaveUp(healed.time() + waited, healed.recovery()));
     }
     return events;
   }
@@ -216,10 +172,6 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
 
   private Optional<Recovery> failedRecovery() {
     return facts.recovery().filter(it -> !it.succeeded());
-  }
-
-  private long healedNanos() {
-    return facts.evidence().last(Recovery.Healed.class).map(Recovery.Healed::time).orElse(0L);
   }
 
   private long lastUpNanos(String node) {

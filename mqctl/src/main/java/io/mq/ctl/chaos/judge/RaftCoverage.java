@@ -2,9 +2,7 @@ package io.mq.ctl.chaos.judge;
 
 import io.mq.shared.check.raft.RaftRule;
 import io.mq.shared.check.raft.RaftState;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -29,8 +27,6 @@ public record RaftCoverage(
   static final RaftCoverage TERMS_ONLY =
       new RaftCoverage(
           List.of(RaftRule.ELECTION_SAFETY), List.of(), false, false, List.of(), Optional.empty());
-
-  private static final int MAX_NOTES = 7;
 
   /** A field of the answer to {@code status}. */
   public enum Field {
@@ -63,16 +59,13 @@ public record RaftCoverage(
 
   /** Returns what this and a later run have checked together. */
   public RaftCoverage plus(RaftCoverage later) {
-    Map<String, String> byField = new LinkedHashMap<>();
-    // The sentences about one field differ only in the value that they quote.
-    Stream.concat(notes.stream(), later.notes.stream())
-        .forEach(it -> byField.putIfAbsent(it.split(",", 2)[0], it));
+    // The sentences about one field differ in the value that they quote, so they would add up.
     return new RaftCoverage(
         Stream.concat(checked.stream(), later.checked.stream()).distinct().sorted().toList(),
         Stream.concat(fields.stream(), later.fields.stream()).distinct().sorted().toList(),
         hasLostData || later.hasLostData,
         wantsStored || later.wantsStored,
-        byField.values().stream().limit(MAX_NOTES).toList(),
+        later.notes.size() > notes.size() ? later.notes : notes,
         suspected.or(later::suspected));
   }
 

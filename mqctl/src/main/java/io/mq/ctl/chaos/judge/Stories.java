@@ -1,11 +1,9 @@
 package io.mq.ctl.chaos.judge;
 
-import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.FaultSpan;
 import io.mq.ctl.chaos.events.LoggedError;
 import io.mq.ctl.chaos.events.TimedLine;
-import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.judge.Story.Event;
 import io.mq.ctl.os.disk.PowerLoss;
 import java.util.ArrayList;
@@ -14,12 +12,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -39,18 +36,12 @@ public final class Stories {
   private final Facts facts;
   private final ProofEvents proofs;
   private final List<FaultSpan> faults;
-  private final List<Long> linkChanges;
 
   private Stories(RunVerdict verdict) {
     this.verdict = verdict;
     facts = verdict.facts();
     proofs = new ProofEvents(verdict, facts);
     faults = FaultSpan.withoutTwins(facts.spans());
-    linkChanges =
-        facts.events().stream()
-            .filter(it -> it.text("type", "").equals("links"))
-            .map(it -> it.number("time", 0))
-            .toList();
   }
 
   /**
@@ -76,9 +67,8 @@ public final class Stories {
             .distinct()
             .toList();
     List<Event> anchors = sorted(proof, quotes.errors(failed, proof));
-    List<Event> context = context(proof);
-    List<Event> events = sorted(around(anchors, context), sorted(anchors, quotes.mentions(proof)));
-    return new Story(events, sorted(context, proof), randomSteps(events));
+    List<Event> context = context();
+    return new Story(sorted(around(anchors, context), anchors), sorted(context, proof));
   }
 
   private static List<Event> sorted(List<Event> some, List<Event> more) {
@@ -89,7 +79,7 @@ public final class Stories {
   }
 
   /** Returns all faults, elections and restarts of the run. */
-  private List<Event> context(List<Event> proof) {
+  private List<Event> context() {
     List<Event> events = new ArrayList<>();
 
     List<String> failed = proofs.unrecovered();
@@ -99,8 +89,7 @@ public final class Stories {
       if (!failed.isEmpty()) {
         losses.keySet().retainAll(failed);
       }
-      events.add(
-          new Story.FaultBegan(fault.fromNanos(), fault, losses, confirmedNanos(fault, proof)));
+      events.add(new Story.FaultBegan(fault.fromNanos(), fault, losses));
       if (fault.toNanos() != Long.MAX_VALUE && !fault.isOverAtOnce()) {
         events.add(new Story.FaultEnded(fault.toNanos(), fault));
       }
@@ -110,9 +99,10 @@ public final class Stories {
         && facts.events().stream()
             .anyMatch(
                 it -> it.number("term", 0) > 0 || !it.text("role", "LEADER").equals("LEADER"))) {
-      facts
-          .timeline()
-          .leaders()
+      // A leader that misses a poll is seen again in the same term, which is no news.
+      Set<List<Object>> told = new HashSet<>();
+      facts.timeline().leaders().stream()
+          .filter(it -> it.term() == 0 || told.add(List.of(it.node(), it.term())))
           .forEach(it -> events.add(new Story.Leads(it.fromNanos(), it.node(), it.term())));
     }
     return sorted(
@@ -121,21 +111,6 @@ public final class Stories {
             .filter(Exit::isRestarted)
             .<Event>map(it -> new Story.Exited(it.time(), it))
             .toList());
-  }
-
-  /**
-   * Returns when a fault of the network was confirmed, if that matters. Injecting one takes a
-   * moment, and a write that succeeded meanwhile would otherwise seem to have crossed a cut.
-   */
-  private OptionalLong confirmedNanos(FaultSpan fault, List<Event> proof) {
-    return linkChanges.stream()
-        .mapToLong(Long::longValue)
-        .filter(nanos -> fault.has(Impact.LINKS) && fault.overlaps(nanos, nanos))
-        .limit(1)
-        .filter(
-            nanos ->
-                proof.stream().anyMatch(it -> it.nanos() > fault.fromNanos() && it.nanos() < nanos))
-        .findFirst();
   }
 
   /** Returns the part of the context that is told, and a gap wherever some of it is left out. */
@@ -161,27 +136,23 @@ public final class Stories {
                     it.nanos() >= from
                         && it.nanos() <= last + (it instanceof Story.Leads ? POLL_NANOS : 0))
             .toList();
-    Set<Event> told =
-        period.stream()
-            .sorted(
-                Comparator.comparingLong(
-                    event ->
-                        anchors.stream()
-                            .mapToLong(it -> Math.abs(it.nanos() - event.nanos()))
-                            .min()
-                            .orElseThrow()))
-            .limit(MAX_CONTEXT)
-            .collect(Collectors.toCollection(HashSet::new));
-    // A fault that was active during the proof matters however long before it began.
+    ToLongFunction<Event> distance =
+        event ->
+            anchors.stream().mapToLong(it -> Math.abs(it.nanos() - event.nanos())).min().orElse(0);
+    Set<Event> told = new HashSet<>();
     period.stream()
-        .filter(
-            event ->
-                event instanceof Story.FaultBegan it
-                    && (named.contains(it.fault())
-                        || anchors.stream()
-                            .anyMatch(
-                                anchor -> it.fault().overlaps(anchor.nanos(), anchor.nanos()))))
+        .sorted(Comparator.comparingLong(distance))
+        .limit(MAX_CONTEXT)
         .forEach(told::add);
+    // A fault that was active during the proof matters however long before it began.
+    Predicate<FaultSpan> isActive =
+        fault -> anchors.stream().anyMatch(it -> fault.overlaps(it.nanos(), it.nanos()));
+    for (Event event : period) {
+      if (event instanceof Story.FaultBegan(_, FaultSpan it, _)
+          && (named.contains(it) || isActive.test(it))) {
+        told.add(event);
+      }
+    }
     List<Event> events =
         withGaps(
             period.stream().dropWhile(it -> !told.contains(it) && it.nanos() < first).toList(),
@@ -213,15 +184,5 @@ public final class Stories {
       next += untold > 2 ? untold : 1;
     }
     return events;
-  }
-
-  /** The events show the faults of the random storm, but not the moments that it chose for them. */
-  private List<Cued.StormStep> randomSteps(List<Event> told) {
-    List<Cued.StormStep> steps =
-        facts.evidence().all(Cued.StormStep.class).stream()
-            .filter(
-                it -> it.time() >= told.getFirst().nanos() && it.time() <= told.getLast().nanos())
-            .toList();
-    return steps.stream().filter(it -> it.round() == steps.getLast().round()).toList();
   }
 }

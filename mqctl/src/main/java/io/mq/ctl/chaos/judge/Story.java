@@ -1,10 +1,8 @@
 package io.mq.ctl.chaos.judge;
 
-import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.FaultSpan;
 import io.mq.ctl.chaos.events.Recovery;
-import io.mq.ctl.chaos.events.SentMessage;
 import io.mq.ctl.os.disk.PowerLoss;
 import io.mq.shared.check.Sentence;
 import io.mq.shared.check.raft.Contradiction;
@@ -12,16 +10,14 @@ import io.mq.shared.check.raft.RaftState;
 import io.mq.shared.history.Operation;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 
 /**
  * What led to a finding, in order. Times are in nanoseconds since the run began.
  *
  * @param events the whole proof, and the faults and elections that are nearest to it
  * @param all every event of mqctl in the same period, for the merged log
- * @param randomSteps those of the last round of the random storm in that period
  */
-public record Story(List<Event> events, List<Event> all, List<Cued.StormStep> randomSteps) {
+public record Story(List<Event> events, List<Event> all) {
   /** A headline lists so many different faults, and its story has all of those. */
   public static final int MAX_NAMED_FAULTS = 4;
 
@@ -30,14 +26,8 @@ public record Story(List<Event> events, List<Event> all, List<Cued.StormStep> ra
     long nanos();
   }
 
-  /**
-   * mqctl has begun to inject a fault, which has dropped some unsynced data of these nodes.
-   *
-   * @param confirmedNanos when it was seen to be in force; present if a part of the proof came
-   *     before that
-   */
-  public record FaultBegan(
-      long nanos, FaultSpan fault, Map<String, PowerLoss> losses, OptionalLong confirmedNanos)
+  /** mqctl has begun to inject a fault, which has dropped some unsynced data of these nodes. */
+  public record FaultBegan(long nanos, FaultSpan fault, Map<String, PowerLoss> losses)
       implements Event {}
 
   public record FaultEnded(long nanos, FaultSpan fault) implements Event {}
@@ -53,9 +43,6 @@ public record Story(List<Event> events, List<Event> all, List<Cued.StormStep> ra
   public record TestEnded(long nanos, Operation test, List<String> output) implements Event {}
 
   public record Exited(long nanos, Exit exit) implements Event {}
-
-  /** A node has acknowledged a request for the last time in the run. */
-  public record LastServed(long nanos, String node) implements Event {}
 
   /** A node was missing at the end of the run, and had passed no status check since some time. */
   public record Missing(long nanos, String node, boolean isRunning, long sinceNanos)
@@ -73,9 +60,6 @@ public record Story(List<Event> events, List<Event> all, List<Cued.StormStep> ra
   /** A node has logged some lines. Other nodes may have logged the same. */
   public record Logged(long nanos, String node, List<String> lines, List<String> others)
       implements Event {}
-
-  /** A fault has dropped a message with the value that is missing. */
-  public record Dropped(long nanos, SentMessage message) implements Event {}
 
   /** So many events that are no part of the proof are left out here. */
   public record Gap(long nanos, int events) implements Event {}

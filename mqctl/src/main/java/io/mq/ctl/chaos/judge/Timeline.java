@@ -47,14 +47,4 @@ public record Timeline(List<String> nodes, List<Leader> leaders) {
     leaders.sort(Comparator.comparingLong(Leader::fromNanos));
     return new Timeline(List.copyOf(nodes), leaders);
   }
-
-  /** Returns the leaders of the first term that had several, or an empty list. */
-  List<Leader> rivals() {
-    return leaders.stream()
-        .filter(one -> one.term() > 0)
-        .map(one -> leaders.stream().filter(other -> other.term() == one.term()).toList())
-        .filter(all -> all.stream().map(Leader::node).distinct().count() > 1)
-        .findFirst()
-        .orElse(List.of());
-  }
 }

@@ -6,7 +6,6 @@ import io.mq.shared.json.JsonObject;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -16,6 +15,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.function.LongUnaryOperator;
 
 /**
  * The messages of a run whose system records them.
@@ -28,6 +29,8 @@ public record SentMessages(List<SentMessage> sorted, long total) {
   /** Browsers load and draw so many at once. */
   private static final int MAX_MESSAGES = 10_000;
 
+  private static final String TIME = "{\"time\":";
+
   /** How long a message is drawn to travel if its receiver says nothing earlier. */
   private static final long FLIGHT_NANOS = 2_000_000;
 
@@ -39,79 +42,44 @@ public record SentMessages(List<SentMessage> sorted, long total) {
    */
   public static SentMessages read(RunFolder folder, Instant started, Collection<Long> moments)
       throws IOException {
-    return Files.exists(folder.messages())
-        ? new Reader(folder.messages(), started, moments).read()
-        : new SentMessages(List.of(), 0);
+    if (!Files.exists(folder.messages())) {
+      return new SentMessages(List.of(), 0);
+    }
+    LongUnaryOperator distance =
+        nanos -> moments.stream().mapToLong(it -> Math.abs(it - nanos)).min().orElse(nanos);
+    Queue<SentMessage> nearest =
+        new PriorityQueue<>(Comparator.comparingLong(it -> -distance.applyAsLong(it.nanos())));
+    Map<String, String> names = new HashMap<>();
+    long total = 0;
+    try (BufferedReader lines = Files.newBufferedReader(folder.messages())) {
+      Instant recording = Instant.parse(Json.parse(lines.readLine()).text("started"));
+      long startNanos = ChronoUnit.NANOS.between(recording, started);
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        if (line.startsWith("{\"client\":")) {
+          JsonObject client = Json.parse(line);
+          names.put(client.text("client"), client.text("name"));
+          continue;
+        }
+        // Each line begins with its time, so one that is left out need not be parsed.
+        long nanos = Long.parseLong(line, TIME.length(), line.indexOf(','), 10) - startNanos;
+        if (nanos >= 0
+            && (++total <= MAX_MESSAGES
+                || distance.applyAsLong(nanos) < distance.applyAsLong(nearest.element().nanos()))) {
+          nearest.add(SentMessage.read(Json.parse(line), startNanos, names));
+        }
+        if (nearest.size() > MAX_MESSAGES) {
+          nearest.remove();
+        }
+      }
+    }
+    return new SentMessages(
+        nearest.stream().sorted(Comparator.comparingLong(SentMessage::nanos)).toList(), total);
   }
 
   /** Returns the beginning of a run, from its events. */
   public static Instant started(List<JsonObject> events) {
     String start = events.isEmpty() ? "" : events.getFirst().text("started", "");
     return start.isEmpty() ? Instant.EPOCH : Instant.parse(start);
-  }
-
-  /** Reads the file twice: lines can be so long that they do not all fit into memory. */
-  private static final class Reader {
-
-    private interface LineConsumer {
-      void accept(long nanos, String line) throws IOException;
-    }
-
-    private final Path file;
-    private final Collection<Long> moments;
-    private final long startNanos;
-    private final Map<String, String> names = new HashMap<>();
-    private final PriorityQueue<Long> distances = new PriorityQueue<>(Comparator.reverseOrder());
-    private final List<SentMessage> messages = new ArrayList<>();
-    private long total;
-
-    Reader(Path file, Instant started, Collection<Long> moments) throws IOException {
-      this.file = file;
-      this.moments = moments;
-      try (BufferedReader lines = Files.newBufferedReader(file)) {
-        Instant recording = Instant.parse(Json.parse(lines.readLine()).text("started"));
-        this.startNanos = ChronoUnit.NANOS.between(recording, started);
-      }
-    }
-
-    SentMessages read() throws IOException {
-      scan(
-          (nanos, _) -> {
-            total++;
-            distances.add(distance(nanos));
-            if (distances.size() > MAX_MESSAGES) {
-              distances.remove();
-            }
-          });
-      scan(
-          (nanos, line) -> {
-            if (distance(nanos) <= distances.peek() && messages.size() < MAX_MESSAGES) {
-              messages.add(SentMessage.read(Json.parse(line), startNanos, names));
-            }
-          });
-      return new SentMessages(messages, total);
-    }
-
-    /** Passes on the messages of the run. Each line begins with its time. */
-    private void scan(LineConsumer consumer) throws IOException {
-      try (BufferedReader lines = Files.newBufferedReader(file)) {
-        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-          if (line.startsWith("{\"time\":")) {
-            long nanos = Long.parseLong(line.substring(8, line.indexOf(',')));
-            if (nanos >= startNanos) {
-              consumer.accept(nanos - startNanos, line);
-            }
-          } else if (line.startsWith("{\"client\":")) {
-            JsonObject client = Json.parse(line);
-            names.put(client.text("client"), client.text("name"));
-          }
-        }
-      }
-    }
-
-    private long distance(long nanos) {
-      return moments.stream().mapToLong(moment -> Math.abs(moment - nanos)).min().orElse(nanos);
-    }
   }
 
   /**

@@ -4,15 +4,11 @@ import io.mq.ctl.chaos.events.ClockEvents.MovedClock;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.FaultOutcome;
-import io.mq.ctl.chaos.events.Recovery;
 import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.chaos.judge.Facts;
 import io.mq.ctl.chaos.judge.RunVerdict;
-import io.mq.ctl.os.disk.DiskRecord;
-import io.mq.ctl.os.disk.PowerLoss;
 import io.mq.ctl.support.finding.Status;
-import io.mq.shared.check.Accounting;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -28,13 +24,6 @@ public record CountsText(RunVerdict verdict, Wording wording) {
   /** Returns the counts that still matter beside a violation. */
   public List<String> brief() {
     List<String> lines = new ArrayList<>(List.of(new HistoryText(verdict.history()).counts()));
-    Accounting messages = verdict.history().report().accounting();
-    if (messages.unaccounted() > messages.lost()
-        && verdict.history().isOfQueue()
-        && verdict.facts().drained().filter(it -> !it.problem().isEmpty()).isPresent()) {
-      lines.add(
-          "The topics were not emptied at the end, so missing messages may still be in them.");
-    }
     lines.addAll(testFailures());
     lines.add(faults());
     return lines;
@@ -47,34 +36,20 @@ public record CountsText(RunVerdict verdict, Wording wording) {
         .limit(MAX_LINES)
         .forEach(it -> lines.add(it.describe()));
     lines.addAll(bounded(facts.counted().stream().map(this::traffic).toList(), "network faults"));
-    if (facts.hasClientsUnderFaults()) {
-      long done = verdict.history().history().doneDuringFaults();
-      lines.add("acknowledged while a fault was active: " + done);
-    }
-    facts.disks().records().forEach((node, record) -> lines.add(disk(node, record)));
     for (MovedClock clock : facts.evidence().all(MovedClock.class)) {
       lines.add(
           "%s read its clock during %d of %d faults of the clock"
               .formatted(wording.name(clock.node()), clock.movesRead(), clock.moves()));
     }
-    if (facts.comparisons() > 0) {
-      lines.add("comparisons of committed entries between nodes: " + facts.comparisons());
-    }
     facts.raftCoverage().map(RaftText::coverage).ifPresent(lines::addAll);
-    facts.recovery().map(this::recovery).ifPresent(lines::add);
-    facts
-        .evidence()
-        .last(Course.LastServed.class)
-        .flatMap(Course.LastServed::chokedAt)
-        .map(
-            "answers took more than a second at %d operations per second, without a fault"
-                ::formatted)
-        .ifPresent(lines::add);
-    if (verdict.history().isOfQueue() && facts.drained().isPresent()) {
-      Course.Drain drain = facts.drained().get();
-      String problem = drain.problem().isEmpty() ? "" : "; " + wording.recorded(drain.problem());
-      lines.add("drained " + drain.messages() + " messages" + problem);
-    }
+    Optional<Long> rate =
+        facts.evidence().last(Course.LastServed.class).flatMap(Course.LastServed::chokedAt);
+    rate.ifPresent(
+        it ->
+            lines.add(
+                "answers took more than a second at "
+                    + it
+                    + " operations per second, without a fault"));
     return lines;
   }
 
@@ -105,25 +80,6 @@ public record CountsText(RunVerdict verdict, Wording wording) {
         + " "
         + fault.describeTraffic().orElseThrow()
         + fault.doubt().map(doubt -> ", but " + wording.recorded(doubt)).orElse("");
-  }
-
-  private String disk(String node, DiskRecord record) {
-    return "%s synced %d times, and lost %s in %d %s"
-        .formatted(
-            wording.name(node),
-            record.syncs().stream().mapToLong(DiskRecord.Syncs::count).sum(),
-            PowerLoss.total(record.losses()),
-            record.losses().size(),
-            record.losses().size() == 1 ? "fault" : "faults");
-  }
-
-  private String recovery(Recovery nodes) {
-    if (!nodes.succeeded()) {
-      return new FailureText(verdict.facts(), wording).unrecovered(nodes);
-    }
-    Optional<Long> millis = verdict.facts().recoveryMillis();
-    return millis.map(it -> "recovered in " + it).orElse("the nodes were ready " + nodes.millis())
-        + " ms after all faults were cleared";
   }
 
   /** Returns a line for each way in which the user's tests have failed, whatever the verdict. */

@@ -1,12 +1,9 @@
 package io.mq.ctl.chaos.words;
 
-import io.mq.ctl.chaos.events.Course;
-import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.FaultSpan;
 import io.mq.ctl.chaos.events.LogEvents.NewError;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
-import io.mq.ctl.chaos.judge.DiskFindings;
 import io.mq.ctl.chaos.judge.Doubt;
 import io.mq.ctl.chaos.judge.Facts;
 import io.mq.ctl.chaos.judge.Failure;
@@ -16,16 +13,12 @@ import io.mq.ctl.chaos.judge.Occasion;
 import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.chaos.judge.ServiceErrors;
 import io.mq.ctl.chaos.judge.Story;
-import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.chaos.judge.TestVerdict;
 import io.mq.ctl.os.disk.DiskError;
-import io.mq.ctl.os.disk.FileSystemKind;
 import io.mq.ctl.os.disk.PowerLoss;
 import io.mq.ctl.os.point.Point;
 import io.mq.ctl.support.Excerpt;
 import io.mq.ctl.support.finding.Status;
-import io.mq.shared.check.raft.Contradiction;
-import io.mq.shared.check.raft.RaftState;
 import io.mq.shared.json.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,10 +65,6 @@ public record EvidenceText(RunVerdict verdict, Optional<Story> story, Wording wo
       exit.lastLines().forEach(line -> lines.add(wording.name(exit.node()) + " | " + line));
     }
     lines.addAll(serviceErrors());
-    for (Contradiction first : verdict.facts().raft().violations().stream().limit(1).toList()) {
-      Stream<RaftState> states = Stream.concat(first.others().stream(), Stream.of(first.accused()));
-      lines.addAll(new StoryText(wording).table(states.toList()));
-    }
     FaultTrail.of(verdict).stream()
         .filter(it -> !isNoted(it))
         .forEach(it -> lines.addAll(trail(it)));
@@ -101,23 +90,13 @@ public record EvidenceText(RunVerdict verdict, Optional<Story> story, Wording wo
   private List<String> notes() {
     Facts facts = verdict.facts();
     List<String> notes = new ArrayList<>();
-    new HistoryText(facts.history()).reasoning().forEach(it -> notes.add(wording.of(it)));
+    facts.history().worst().stream()
+        .flatMap(it -> new HistoryText(facts.history()).reasoning(it).stream())
+        .forEach(it -> notes.add(wording.of(it)));
     // All other failures are events of the story.
     facts.raft().violations().stream()
         .filter(it -> !verdict.failure().equals(Optional.of(new Failure.BrokenRule(it))))
         .forEach(it -> notes.add("Also, " + wording.of(RaftText.finding(it)) + "."));
-    if (verdict.occasion() == Occasion.Plain.NO_FAULT
-        && !facts.spans().isEmpty()
-        && facts.evidence().last(Course.Control.class).isEmpty()) {
-      notes.add(
-          "This happened without any fault: the first one began at %s."
-              .formatted(wording.clock(facts.spans().getFirst().fromNanos())));
-    }
-    List<Cued.StormStep> steps = story.orElseThrow().randomSteps();
-    if (!steps.isEmpty()) {
-      notes.add("The last steps of the random storm were:");
-      steps.forEach(it -> notes.add("  " + wording.of(it.sentence())));
-    }
     FaultTrail.of(verdict).stream().filter(this::isNoted).forEach(it -> notes.addAll(trail(it)));
     hints().forEach(it -> notes.add(it + "."));
     // The story of a broken rule has the states that matter already.
@@ -141,23 +120,12 @@ public record EvidenceText(RunVerdict verdict, Optional<Story> story, Wording wo
     if (!(worst instanceof Failure.Stalled || worst instanceof Doubt.FailedDrain)) {
       InvalidAnswers.describe(facts).map(wording::of).ifPresent(hints::add);
     }
-    if (worst instanceof Failure it && it.kind() == Symptom.Kind.WRONG_RESULT) {
-      facts.disks().missingSyncs(it.nanos()).map(this::missingSyncs).ifPresent(hints::add);
-    }
     if (TestVerdict.mayBeOutage(verdict)) {
       hints.add(
           "If the system may answer like that during faults, let the test exit with 75 then, or"
               + " name the error with --tolerate");
     }
     return hints;
-  }
-
-  private String missingSyncs(DiskFindings.MissingSyncs missing) {
-    return "%s never synced in this run, and had lost %s by then; the largest loss was in `%s`. A write that must outlive a power loss needs a sync before it is acknowledged"
-        .formatted(
-            wording.names(missing.nodes()),
-            PowerLoss.total(missing.losses()),
-            missing.largest().name());
   }
 
   /** Returns lines such as {@code app | Error: closed (12 times)}. */
@@ -215,14 +183,11 @@ public record EvidenceText(RunVerdict verdict, Optional<Story> story, Wording wo
     error.map(DiskError::describe).ifPresent(lines::add);
     Map<String, PowerLoss> lost = verdict.facts().disks().losses(fault);
     lines.addAll(new StoryText(wording).losses(lost));
+    // A loss that only some file systems allow names them itself.
     if (error.isEmpty()
         && lost.values().stream().noneMatch(PowerLoss::needsSomeFileSystems)
         && fault.has(Impact.RESTARTS)) {
-      lines.add(
-          lost.isEmpty()
-              ? "No written data was dropped, so this can happen on any file system."
-              : "This can happen on %s."
-                  .formatted(FileSystemKind.describe(List.of(FileSystemKind.values()))));
+      lines.add("This can happen on any file system.");
     }
     return lines;
   }

@@ -5,6 +5,8 @@ import io.mq.ctl.chaos.judge.Facts;
 import io.mq.ctl.chaos.judge.Failure;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.shared.check.Sentence;
+import io.mq.shared.check.Violation;
+import io.mq.shared.history.Operation;
 import java.util.Optional;
 
 /** The words for what a system has done wrong. */
@@ -20,7 +22,7 @@ record FailureText(Facts facts, Wording wording) {
       case Failure.WrongAnswer it ->
           it.isLostWrite()
               ? "an acknowledged write was lost: no node returns it any more"
-              : wording.shortKeys(new WrongAnswerText(wording, it.violation()).pattern());
+              : wrongAnswer(it.violation());
       case Failure.BrokenRule it -> wording.of(RaftText.finding(it.breach()));
       case Failure.Breached it -> wording.of(it.breach().sentence());
       case Failure.LoggedBug it ->
@@ -42,6 +44,19 @@ record FailureText(Facts facts, Wording wording) {
           new StoryText(wording).operation(it.test())
               + (it.keepsFailing() ? " and did not pass again within " + it.limit().get() : "");
     };
+  }
+
+  private String wrongAnswer(Violation worst) {
+    String lacking = worst.operations().getLast().node();
+    if (worst.kind().name().equals("MISSING") && lacking != null) {
+      return "values that other nodes have are missing on " + wording.name(lacking);
+    }
+    // The checker may accuse a read that looked right when it came, and so missed no write.
+    long accused = worst.operations().stream().mapToLong(Operation::returnIndex).max().orElse(0);
+    return worst.kind() == Violation.Kind.STALE_READ
+            && worst.subHistory().stream().anyMatch(it -> it.callIndex() > accused)
+        ? "later answers contradicted a read"
+        : worst.kind().headline();
   }
 
   /** Returns the same as a sentence of its own. The name of a node keeps its spelling. */

@@ -56,7 +56,6 @@ public record FaultText(Wording wording) {
   public String begin(FaultSpan fault) {
     return switch (fault.catalogName()) {
       case "new-address", "reschedule", "failover" -> nodes(fault) + " went down" + point(fault);
-      case "isolate" -> clause(fault) + (isLoneCut(fault) ? " from the other nodes" : "");
       case "terminate" -> nodes(fault) + was(fault) + "stopped with SIGTERM" + point(fault);
       case "delay", "client-delay", "drop", "client-drop" ->
           clause(fault) + " (" + detail(fault) + ")";
@@ -72,11 +71,7 @@ public record FaultText(Wording wording) {
         switch (fault.catalogName()) {
           case "pause" -> nodes + was(fault) + "resumed";
           case "partition", "isolate", "one-way" -> "the cut of " + nodes + " was healed";
-          case "delay" -> "the delay of " + nodes + " ended";
-          case "reset" -> "the resets of " + nodes + " ended";
           case "new-address", "reschedule", "failover" -> restarted + ", at a new address";
-          case "overloaded", "maintenance", "warming-up" -> "requests reached " + nodes + " again";
-          case "membership" -> "the change of members ended";
           default ->
               fault.has(Impact.RESTARTS)
                   ? restarted
@@ -92,89 +87,66 @@ public record FaultText(Wording wording) {
     if (!hasNodes(fault)) {
       return "the fault " + fault.kind() + " was injected";
     }
-    return nodes(fault)
-        + ofProcess(fault)
-            .or(() -> ofNetwork(fault))
-            .orElseGet(
-                () ->
-                    " had the fault "
-                        + (detail(fault).startsWith(fault.kind())
-                            ? detail(fault)
-                            : fault.kind()
-                                + (detail(fault).isEmpty() ? "" : " (" + detail(fault) + ")")))
-        + point(fault);
+    return nodes(fault) + predicate(fault) + point(fault);
   }
 
-  private Optional<String> ofProcess(FaultSpan fault) {
+  private String predicate(FaultSpan fault) {
     String was = was(fault);
     List<String> started = fault.details().callers();
     String callers =
         " while "
             + (started.isEmpty() ? its(fault) + " callers" : wording.names(started))
             + " started";
-    return Optional.ofNullable(
-        switch (fault.catalogName()) {
-          case "kill", "restart" -> was + "killed";
-          case "terminate" -> was + "restarted";
-          case "pause" -> was + "paused";
-          case "power-loss" -> " lost power";
-          case "vanish" -> " vanished";
-          case "new-address" -> " came back at a new address";
-          case "reschedule" -> was + "gone and came back at a new address";
-          case "failover" -> " vanished and came back at a new address";
-          case "late-start" -> was + "down" + callers;
-          case "late-boot" -> was + "silent" + callers;
-          case "recreate" -> was + "recreated";
-          case "reboot" -> was + "rebooted";
-          case "hang" -> " hung and died without answering";
-          case "overloaded" -> " answered 429 for a while";
-          case "maintenance" -> " answered 503";
-          case "warming-up" -> " answered 503" + callers;
-          case "disk-fail" -> fault.point().isEmpty() ? " had syncs fail" : " had one sync fail";
-          case "disk-full" -> " found " + its(fault) + " disk full";
-          case "wipe" -> " lost " + its(fault) + " disk";
-          case "transfer" -> " took over as leader";
-          case "election" -> " started an election";
-          default -> null;
-        });
+    return switch (fault.catalogName()) {
+      case "kill", "restart" -> was + "killed";
+      case "terminate" -> was + "restarted";
+      case "pause" -> was + "paused";
+      case "power-loss" -> " lost power";
+      case "vanish" -> " vanished";
+      case "new-address" -> " came back at a new address";
+      case "reschedule" -> was + "gone and came back at a new address";
+      case "failover" -> " vanished and came back at a new address";
+      case "late-start" -> was + "down" + callers;
+      case "late-boot" -> was + "silent" + callers;
+      case "recreate" -> was + "recreated";
+      case "reboot" -> was + "rebooted";
+      case "hang" -> " hung and died without answering";
+      case "overloaded" -> " answered 429 for a while";
+      case "maintenance" -> " answered 503";
+      case "warming-up" -> " answered 503" + callers;
+      case "disk-fail" -> fault.point().isEmpty() ? " had syncs fail" : " had one sync fail";
+      case "disk-full" -> " found " + its(fault) + " disk full";
+      case "wipe" -> " lost " + its(fault) + " disk";
+      case "transfer" -> " took over as leader";
+      case "election" -> " started an election";
+      case "partition", "isolate" -> was + cut(fault);
+      case "one-way" -> was + "cut off in one direction (" + detail(fault) + ")";
+      case "bridge" -> " became the only link between two halves of the cluster";
+      case "client-cut" -> was + "cut off from the clients";
+      case "delay", "client-delay" -> was + "slow";
+      case "drop", "client-drop" -> " lost some traffic";
+      case "reset", "lost-reply" ->
+          fault.point().isEmpty()
+              ? " had " + its(fault) + " connections reset"
+              : " had one connection reset";
+      default ->
+          " had the fault "
+              + (detail(fault).startsWith(fault.kind())
+                  ? detail(fault)
+                  : fault.kind() + (detail(fault).isEmpty() ? "" : " (" + detail(fault) + ")"));
+    };
   }
 
-  /** Returns true if a cut concerns all ports, and leaves at most two groups. */
-  private static boolean isPlain(FaultSpan cut) {
-    return cut.details().port() == 0 && cut.details().groups().size() <= 2;
-  }
-
-  private boolean isLoneCut(FaultSpan cut) {
-    return hasNodes(cut) && isPlain(cut) && cut.victims().size() == 1 && cut.point().isEmpty();
-  }
-
-  private Optional<String> ofNetwork(FaultSpan fault) {
-    String was = was(fault);
+  private String cut(FaultSpan fault) {
     List<List<String>> groups = fault.details().groups();
-    boolean isPlain = isPlain(fault);
-    List<String> others = groups.stream().skip(1).flatMap(List::stream).toList();
-    String cut = was + "cut off";
-    return Optional.ofNullable(
-        switch (fault.catalogName()) {
-          case "partition" ->
-              isPlain
-                  ? cut + (others.isEmpty() ? "" : " from " + wording.names(others))
-                  : was + detail(fault);
-          case "isolate" ->
-              isPlain
-                  ? cut + (fault.victims().size() == 1 ? "" : " from each other and the rest")
-                  : was + detail(fault);
-          case "one-way" -> cut + " in one direction (" + detail(fault) + ")";
-          case "bridge" -> " became the only link between two halves of the cluster";
-          case "client-cut" -> cut + " from the clients";
-          case "delay", "client-delay" -> was + "slow";
-          case "drop", "client-drop" -> " lost some traffic";
-          case "reset", "lost-reply" ->
-              fault.point().isEmpty()
-                  ? " had " + its(fault) + " connections reset"
-                  : " had one connection reset";
-          default -> null;
-        });
+    if (fault.details().port() != 0 || groups.size() > 2) {
+      return detail(fault);
+    }
+    if (groups.size() == 2) {
+      return "cut off from " + wording.names(groups.getLast());
+    }
+    boolean areApart = fault.catalogName().equals("isolate") && fault.victims().size() > 1;
+    return areApart ? "cut off from each other and the rest" : "cut off";
   }
 
   private static boolean hasNodes(FaultSpan fault) {

@@ -23,12 +23,8 @@ record HeadlineText(RunVerdict verdict, Failure failure, Wording wording) {
 
   /** Returns the whole line. */
   String line() {
-    String counts = counts();
-    String first =
-        sentence()
-            + words().ending(failure).map(it -> ": " + it).orElse("")
-            + (counts.isEmpty() ? "" : " (" + counts + ")");
-    return (first + ". " + remarks()).strip();
+    String ending = words().ending(failure).map(it -> ": " + it).orElse("");
+    return (sentence() + ending + ". " + remarks()).strip();
   }
 
   /** Returns a sentence such as {@code A read missed an earlier write.} */
@@ -38,19 +34,13 @@ record HeadlineText(RunVerdict verdict, Failure failure, Wording wording) {
 
   /** Returns what a page shows below the title; may be empty. */
   String detail() {
-    return Stream.of(words().ending(failure).orElse(""), counts(), remarks())
+    return Stream.of(words().ending(failure).orElse(""), remarks())
         .filter(it -> !it.isEmpty())
         .collect(Collectors.joining(". "));
   }
 
   private FailureText words() {
     return new FailureText(verdict.facts(), wording);
-  }
-
-  private String counts() {
-    return failure instanceof Failure.WrongAnswer
-        ? WrongAnswerText.counts(verdict.history().report().accounting())
-        : "";
   }
 
   private String sentence() {

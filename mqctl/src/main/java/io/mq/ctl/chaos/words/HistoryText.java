@@ -24,11 +24,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The words for what the checker of a workload has found in a history. */
 public final class HistoryText {
-  private static final int MAX_EVIDENCE = Violation.MAX_SHOWN;
 
   private final HistoryVerdict checked;
   private final History history;
@@ -60,81 +58,19 @@ public final class HistoryText {
     if (checked.worst().isEmpty()) {
       return testOutput();
     }
-    Violation violation = checked.worst().get();
+    Violation worst = checked.worst().get();
+    List<Operation> shown = Violation.shown(worst.operations(), worst.subHistory());
     List<String> lines = new ArrayList<>();
-    violation.cycle().stream()
-        .limit(MAX_EVIDENCE)
-        .map(edge -> edge.sentence().toString())
-        .forEach(lines::add);
-    if (violation.cycle().size() > MAX_EVIDENCE) {
-      lines.add("and more edges, which -o json lists");
-    }
-    List<Operation> shown = Violation.shown(violation.operations(), violation.subHistory());
     shown.forEach(each -> lines.add(Workloads.describe(history, each)));
-    if (shown.size() < violation.subHistory().size()) {
-      lines.add(tally(violation.subHistory().stream().filter(each -> !shown.contains(each))));
-    }
     shown.stream()
-        .filter(violation.operations()::contains)
+        .filter(worst.operations()::contains)
         .flatMap(operation -> history.faultsDuring(operation).stream())
         .distinct()
-        .limit(MAX_EVIDENCE)
-        .map(HistoryText::describe)
-        .forEach(lines::add);
-    Set<Violation.Kind> named = new HashSet<>(List.of(violation.kind()));
-    report.violations().stream()
-        .filter(more -> named.add(more.kind()))
-        .forEach(more -> lines.add("also " + more.kind() + ": " + more.explanation()));
+        .limit(Violation.MAX_SHOWN)
+        .forEach(fault -> lines.add(describe(fault)));
+    remarks(worst).forEach(it -> lines.add(it.toString()));
     lines.addAll(testOutput());
     return lines;
-  }
-
-  /** Returns why the operations of the proof are a violation, and which other kinds were found. */
-  List<Sentence> reasoning() {
-    List<Sentence> lines = new ArrayList<>();
-    Set<Violation.Kind> named = new HashSet<>();
-    checked
-        .worst()
-        .ifPresent(
-            worst -> {
-              named.add(worst.kind());
-              if (!TestsWorkload.wrote(history)) {
-                lines.add(Sentence.of("%s: %s", checked.kindOf(worst), worst.sentence()));
-              }
-              worst.cycle().stream().map(Violation.Edge::sentence).forEach(lines::add);
-              List<Operation> shown = Violation.shown(worst.operations(), worst.subHistory());
-              if (shown.size() < worst.subHistory().size()) {
-                lines.add(
-                    Sentence.data(
-                        tally(worst.subHistory().stream().filter(each -> !shown.contains(each)))));
-              }
-            });
-    report.violations().stream()
-        .filter(more -> named.add(more.kind()))
-        .forEach(
-            more -> lines.add(Sentence.of("also %s: %s", checked.kindOf(more), more.sentence())));
-    return lines;
-  }
-
-  /** Returns a line such as {@code and more operations, which -o json lists: 40 add (ok)}. */
-  private static String tally(Stream<Operation> operations) {
-    Map<String, Integer> counts = new LinkedHashMap<>();
-    operations.forEach(
-        each ->
-            counts.merge(
-                "%s (%s)".formatted(each.f(), each.outcome().name().toLowerCase(Locale.ROOT)),
-                1,
-                Integer::sum));
-    return counts.entrySet().stream()
-        .map(count -> count.getValue() + " " + count.getKey())
-        .collect(Collectors.joining(", ", "and more operations, which -o json lists: ", ""));
-  }
-
-  /** Returns the output of the user's test that has decided the verdict, if one has. */
-  List<String> testOutput() {
-    return report.details().get(TestsWorkload.OUTPUT) instanceof List<?> lines
-        ? lines.stream().map(line -> "| " + line).toList()
-        : List.of();
   }
 
   private static String describe(FaultEvent fault) {
@@ -144,6 +80,38 @@ public final class HistoryText {
         + (fault.detail() == null ? "" : " (" + fault.detail() + ")")
         + " from "
         + Operation.millis(fault.timeNanos());
+  }
+
+  /** Returns why the operations of a proof are a violation, and then the remarks on it. */
+  List<Sentence> reasoning(Violation worst) {
+    List<Sentence> lines = remarks(worst);
+    if (!TestsWorkload.wrote(history)) {
+      lines.addFirst(Sentence.of("%s: %s", checked.kindOf(worst), worst.sentence()));
+    }
+    return lines;
+  }
+
+  /** Returns the edges of a proof, what is left out of it, and which other kinds were found. */
+  private List<Sentence> remarks(Violation worst) {
+    List<Sentence> lines = new ArrayList<>();
+    worst.cycle().stream().limit(Violation.MAX_SHOWN).forEach(it -> lines.add(it.sentence()));
+    if (worst.subHistory().size() > Violation.MAX_SHOWN) {
+      lines.add(
+          Sentence.of("-o json lists all %d operations of the proof", worst.subHistory().size()));
+    }
+    Set<Violation.Kind> named = new HashSet<>(List.of(worst.kind()));
+    report.violations().stream()
+        .filter(more -> named.add(more.kind()))
+        .forEach(
+            more -> lines.add(Sentence.of("also %s: %s", checked.kindOf(more), more.sentence())));
+    return lines;
+  }
+
+  /** Returns the output of the user's test that has decided the verdict, if one has. */
+  List<String> testOutput() {
+    return report.details().get(TestsWorkload.OUTPUT) instanceof List<?> lines
+        ? lines.stream().map(line -> "| " + line).toList()
+        : List.of();
   }
 
   /**

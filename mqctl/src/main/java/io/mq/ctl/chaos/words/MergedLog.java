@@ -35,13 +35,10 @@ public final class MergedLog {
     long to = story.events().getLast().nanos() + MARGIN_NANOS;
     StoryText words = new StoryText(wording);
     List<TimedLine> lines = new ArrayList<>();
-    story
-        .all()
-        .forEach(
-            event ->
-                words.of(event).stream()
-                    .flatMap(String::lines)
-                    .forEach(text -> lines.add(new TimedLine(event.nanos(), MQCTL, text))));
+    for (Story.Event event : story.all()) {
+      String text = String.join("\n", words.of(event));
+      text.lines().forEach(it -> lines.add(new TimedLine(event.nanos(), MQCTL, it)));
+    }
     logs.values().forEach(lines::addAll);
     lines.removeIf(line -> line.nanos() < from || line.nanos() > to);
     // The sort is stable, so the lines of a stack trace stay together.
@@ -50,19 +47,13 @@ public final class MergedLog {
         logs.keySet().stream()
             .mapToInt(it -> wording.name(it).length())
             .reduce(MQCTL.length(), Math::max);
+    String format = "%s %-" + width + "s | %s\n";
     try (Writer out =
         new BufferedWriter(
             new OutputStreamWriter(Files.newOutputStream(file), StandardCharsets.UTF_8))) {
       for (TimedLine line : lines) {
-        String name = wording.name(line.node());
         out.write(
-            wording.clock(line.nanos())
-                + " "
-                + name
-                + " ".repeat(width - name.length())
-                + " | "
-                + line.text()
-                + "\n");
+            format.formatted(wording.clock(line.nanos()), wording.name(line.node()), line.text()));
       }
     }
   }

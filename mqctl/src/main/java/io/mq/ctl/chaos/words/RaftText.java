@@ -24,7 +24,7 @@ public final class RaftText {
   private RaftText() {}
 
   /** Returns the paper's name of a rule, or ours if it has none. */
-  public static String name(RaftRule rule) {
+  static String name(RaftRule rule) {
     return switch (rule) {
       case ELECTION_SAFETY -> "Election Safety";
       case LEADER_COMPLETENESS -> "Leader Completeness";

@@ -1,6 +1,5 @@
 package io.mq.ctl.chaos.words;
 
-import io.mq.ctl.chaos.events.SentMessage;
 import io.mq.ctl.chaos.judge.Story;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
@@ -24,8 +23,7 @@ public record StoryText(Wording wording) {
   public List<String> of(Story.Event event) {
     FaultText faults = new FaultText(wording);
     return switch (event) {
-      case Story.FaultBegan it ->
-          above(faults.begin(it.fault()) + confirmed(it), "  ", losses(it.losses()));
+      case Story.FaultBegan it -> above(faults.begin(it.fault()), "  ", losses(it.losses()));
       case Story.FaultEnded it -> faults.end(it.fault()).stream().toList();
       case Story.Leads it ->
           List.of(
@@ -43,8 +41,6 @@ public record StoryText(Wording wording) {
           List.of(
               wording.ended(it.exit())
                   + (it.exit().isRestarted() ? ", and its restart policy started it again" : ""));
-      case Story.LastServed it ->
-          List.of(wording.name(it.node()) + " acknowledged a request for the last time");
       case Story.Missing it ->
           List.of(
               wording.name(it.node())
@@ -61,10 +57,6 @@ public record StoryText(Wording wording) {
       case Story.Reported it -> List.of(wording.of(RaftText.reported(it.breach(), it.state())));
       case Story.Observed it -> List.of(wording.of(it.text()));
       case Story.Logged it -> logged(it);
-      case Story.Dropped(_, SentMessage it) ->
-          List.of(
-              "a fault dropped the %s from %s to %s (%s)"
-                  .formatted(it.type(), it.from(), it.to(), it.content()));
       case Story.Gap it -> List.of("(" + it.events() + " more events are in the logs)");
     };
   }
@@ -92,55 +84,30 @@ public record StoryText(Wording wording) {
             + (operation.error() == null ? "" : " (" + Excerpt.of(operation.error()) + ")"));
   }
 
-  private String confirmed(Story.FaultBegan fault) {
-    return fault.confirmedNanos().isPresent()
-        ? " (this took until " + wording.clock(fault.confirmedNanos().getAsLong()) + " at most)"
-        : "";
-  }
-
   /** A proof depends on which operations overlap, so a line also says when its request was sent. */
   private String asked(Operation operation) {
     return " (sent by " + operation.process() + " at " + wording.clock(operation.callNanos()) + ")";
   }
 
-  private List<String> logged(Story.Logged logged) {
+  /** Names the files that each node has lost data of. */
+  List<String> losses(Map<String, PowerLoss> losses) {
     List<String> lines = new ArrayList<>();
-    logged
-        .lines()
-        .forEach(
-            line ->
-                lines.add(
-                    wording.name(logged.node())
-                        + (lines.isEmpty() ? " | " : " |   ")
-                        + Excerpt.of(wording.shortKeys(line))));
-    if (!logged.others().isEmpty()) {
-      lines.add(wording.names(logged.others()) + " logged the same error");
-    }
+    losses.forEach(
+        (node, loss) -> {
+          lines.add(loss.describe(wording.name(node)));
+          loss.listed().stream().skip(1).forEach(file -> lines.add("  " + file.describe()));
+        });
     return lines;
   }
 
-  /** Names the files that each node has lost data of. Replicas often lose the same ones. */
-  List<String> losses(Map<String, PowerLoss> losses) {
-    Map<List<Object>, List<String>> alike = new LinkedHashMap<>();
-    losses.forEach(
-        (node, loss) ->
-            alike
-                .computeIfAbsent(
-                    List.of(
-                        loss.listed().stream().map(PowerLoss.File::name).sorted().toList(),
-                        loss.firstName()),
-                    _ -> new ArrayList<>())
-                .add(node));
+  private List<String> logged(Story.Logged logged) {
     List<String> lines = new ArrayList<>();
-    for (List<String> nodes : alike.values()) {
-      PowerLoss loss = losses.get(nodes.getFirst());
-      lines.add(loss.describe(wording.name(nodes.getFirst())));
-      loss.listed().stream().skip(1).forEach(file -> lines.add("  " + file.describe()));
-      if (nodes.size() > 1) {
-        lines.add(
-            wording.names(nodes.subList(1, nodes.size()))
-                + " lost unsynced data of the same files.");
-      }
+    for (String line : logged.lines()) {
+      String bar = lines.isEmpty() ? " | " : " |   ";
+      lines.add(wording.name(logged.node()) + bar + Excerpt.of(wording.shortKeys(line)));
+    }
+    if (!logged.others().isEmpty()) {
+      lines.add(wording.names(logged.others()) + " logged the same error");
     }
     return lines;
   }

@@ -16,10 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -69,11 +66,10 @@ class HeadlineTest {
     RunVerdict verdict = result.verdict();
 
     assertEquals(
-        "Acknowledged values are gone (1 lost). Before that, n2 was paused, and then n1 was"
-            + " killed.",
+        "Acknowledged values are gone. Before that, n2 was paused, and then n1 was" + " killed.",
         result.reason());
     assertEquals(
-        "After n1 was killed, acknowledged values are gone (1 lost).",
+        "After n1 was killed, acknowledged values are gone.",
         result.with(verdict.needing(List.of(verdict.earlierFaults().getLast()))).reason());
   }
 
@@ -94,33 +90,8 @@ class HeadlineTest {
     recorder.endFault(second * SECOND + SECOND / 2, op, action, "ended", nodes);
   }
 
-  private static PowerLoss loss(int second, PowerLoss.File... files) {
-    long bytes = Stream.of(files).mapToLong(PowerLoss.File::bytes).sum();
-    return new PowerLoss(
-        second * 1_000L, "power loss", bytes, files.length, List.of(files), 0, "", List.of());
-  }
-
   private static DiskRecord record(List<DiskRecord.Syncs> syncs, PowerLoss... losses) {
     return new DiskRecord(syncs, List.of(losses), List.of(), List.of(), List.of());
-  }
-
-  @Test
-  void replicas_that_never_sync_are_named_with_what_they_had_lost_by_the_violation() {
-    PowerLoss.File meta = new PowerLoss.File("meta", 31, -1, true, false);
-    PowerLoss.File journal = new PowerLoss.File("journal", 400, -1, false, false);
-    Map<String, DiskRecord> records = new TreeMap<>();
-    records.put("n1", record(List.of(), loss(3, meta, journal), loss(9, journal)));
-    records.put("n2", record(List.of(new DiskRecord.Syncs(2_500, 1)), loss(3, journal)));
-    records.put("n3", record(List.of(), loss(4, meta)));
-    DiskFindings replicas = new DiskFindings(true, records, Map.of(), "");
-
-    DiskFindings.MissingSyncs missing = replicas.missingSyncs(5 * SECOND).orElseThrow();
-    assertEquals(List.of("n1", "n3"), missing.nodes());
-    assertEquals("462 bytes", PowerLoss.total(missing.losses()));
-    assertEquals(journal, missing.largest());
-    assertEquals(Optional.empty(), replicas.missingSyncs(2 * SECOND));
-    // By then only one of three had lost anything.
-    assertEquals(Optional.empty(), replicas.missingSyncs(7 * SECOND / 2));
   }
 
   @Test
@@ -139,8 +110,7 @@ class HeadlineTest {
             });
 
     assertEquals(
-        "Acknowledged values are gone (1 lost). Before that, n1 was restarted, and then n1 was"
-            + " killed.",
+        "Acknowledged values are gone. Before that, n1 was restarted, and then n1 was" + " killed.",
         headline);
   }
 
@@ -188,8 +158,7 @@ class HeadlineTest {
               recorder.ok(4, second, "m1", "n1", 200);
             });
 
-    assertEquals(
-        "No fault needed: two overlapping gets took the same message (1 doubled).", headline);
+    assertEquals("No fault needed: values came out twice.", headline);
   }
 
   @Test
@@ -201,7 +170,7 @@ class HeadlineTest {
               get(recorder, "q2", "m1");
             });
 
-    assertEquals("No fault needed: a message put to q3 came out of q2 (1 invented).", headline);
+    assertEquals("No fault needed: values came out that had not been put.", headline);
   }
 
   @Test
@@ -213,9 +182,7 @@ class HeadlineTest {
               get(recorder, "q1", "m1");
             });
 
-    assertEquals(
-        "No fault needed: a message was delivered although its put had been refused (1 invented).",
-        headline);
+    assertEquals("No fault needed: values came out that had not been put.", headline);
   }
 
   @Test
@@ -246,7 +213,7 @@ class HeadlineTest {
               recorder.ok(4, recorder.invoke(3, "c1", "final-read", "s", null), List.of(), "n1", 0);
             });
 
-    assertEquals("Acknowledged values are gone (2 lost). Before that, n1 was killed.", headline);
+    assertEquals("Acknowledged values are gone. Before that, n1 was killed.", headline);
   }
 
   @Test

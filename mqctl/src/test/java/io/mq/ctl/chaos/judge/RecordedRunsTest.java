@@ -35,7 +35,7 @@ class RecordedRunsTest {
       List.of(
           new Words(
               "unsynced-file",
-              "^VIOLATION Acknowledged values are gone \\(\\d+ lost\\)\\. Before that, n1, n2 and"
+              "^VIOLATION Acknowledged values are gone\\. Before that, n1, n2 and"
                   + " n3 lost power\\..*n1 had not synced `set.log` for \\d+ ms; \\d+ (bytes|kB)"
                   + " were dropped\\."),
           new Words(

@@ -205,13 +205,6 @@ class RunVerdictTest {
   @Test
   void a_run_without_acknowledgements_during_faults_says_so() throws IOException {
     String history = Files.readString(folder.history());
-    Files.writeString(
-        folder.history(),
-        history
-            + """
-            {"index":5,"time":960,"process":"nemesis","op":1,"type":"info","f":"kill","value":"ended","node":"n1"}
-            """);
-    assertTrue(judge().counts().contains("acknowledged while a fault was active: 1"));
 
     Files.writeString(
         folder.history(),
@@ -240,14 +233,13 @@ class RunVerdictTest {
 
     assertEquals(Status.VIOLATION, result.verdict().status());
     assertEquals(
-        "Messages came out that were never put (1 invented). Before that, n1 was killed.",
-        result.reason());
+        "Values came out that had not been put. Before that, n1 was killed.", result.reason());
     assertEquals(
         Map.of(
             "title",
-            "Messages came out that were never put.",
+            "Values came out that had not been put.",
             "detail",
-            "1 invented. Before that, n1 was killed."),
+            "Before that, n1 was killed."),
         result.asMap().get("headline"));
     String evidence = result.asMap().get("evidence").toString();
     assertTrue(
@@ -306,7 +298,7 @@ class RunVerdictTest {
     assertTrue(
         busy.counts().stream()
             .anyMatch(
-                it -> it.matches("isolate of n1 at .* held back 90 bytes, 1 connection attempt")),
+                it -> it.matches("isolate of n1 at .* affected 90 bytes, 1 connection attempt")),
         busy.counts().toString());
   }
 
@@ -320,7 +312,7 @@ class RunVerdictTest {
         result.reason().contains("it stopped n1 while n2 may still have been catching up"),
         result.reason());
     assertEquals(
-        "Messages came out that were never put (1 invented). Before that, n1 was killed.",
+        "Values came out that had not been put. Before that, n1 was killed.",
         judge("kill", Optional.empty(), KILLED.victims()).reason());
   }
 
@@ -445,14 +437,16 @@ class RunVerdictTest {
     assertEquals(
         List.of(
             "effective faults: 1 power-loss",
-            "acknowledged while a fault was active: 1",
-            "n1 synced 5 times, and lost 1 name in 1 fault",
             "n1 read its clock during 1 of 2 faults of the clock",
-            "comparisons of committed entries between nodes: 4",
-            "did not recover within 7 ms after all faults were cleared: n1 is down",
-            "answers took more than a second at 30 operations per second, without a fault",
-            "drained 3 messages"),
+            "answers took more than a second at 30 operations per second, without a fault"),
         result.counts().stream().skip(1).toList());
+    assertEquals(
+        List.of(4L, 7L, "n1 is down", 3L),
+        Stream.of("stretches_compared", "recovery_ms", "recovery_trouble", "drained")
+            .map(result.asMap()::get)
+            .toList());
+    assertEquals(Map.of("n1", List.of(List.of(0L, 5L))), result.verdict().facts().disks().syncs());
+    assertEquals("log", result.verdict().facts().disks().losses().getFirst().firstName());
     assertEquals(
         List.of("interrupt", "own-failure", "unknown-clocks", "control"),
         Stream.of(

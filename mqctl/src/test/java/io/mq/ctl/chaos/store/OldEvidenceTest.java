@@ -19,7 +19,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Only a folder that lacks the parts of a sentence has its text parsed. */
+/** The evidence of earlier releases is read in today's form. */
 class OldEvidenceTest {
 
   @TempDir private Path path;
@@ -41,7 +41,7 @@ class OldEvidenceTest {
   }
 
   @Test
-  void the_nodes_and_times_of_an_old_sentence_are_found_outside_its_quotes() throws IOException {
+  void an_old_sentence_stays_as_it_was() throws IOException {
     String text = "n1 logged \"n2 at 1.00 ms\" in n3/log at 12.30 ms, for up to 5.00 ms";
     Evidence saved =
         old(
@@ -51,10 +51,7 @@ class OldEvidenceTest {
                 .formatted(Json.quote(text)));
     Sentence sentence = saved.last(Breach.class).orElseThrow().sentence();
 
-    assertEquals(text, sentence.toString());
-    assertEquals(
-        "<n1> logged \"n2 at 1.00 ms\" in n3/log at <12300000>, for up to 5.00 ms",
-        marked(sentence));
+    assertEquals(text, marked(sentence));
   }
 
   @Test
@@ -88,8 +85,7 @@ class OldEvidenceTest {
             {"type":"test-quote","time":4,"op":1,"quote":"at org.junit.Assert.fail(Assert.java:89)"}
             """);
 
-    assertEquals(
-        "pause of <n1>", marked(saved.last(Cued.StormStep.class).orElseThrow().sentence()));
+    assertEquals("pause of n1", saved.last(Cued.StormStep.class).orElseThrow().text());
     assertEquals(List.of(), saved.last(Course.Talks.class).orElseThrow().http());
     assertEquals(Optional.of("panic: no log"), saved.last(Exit.class).orElseThrow().cause());
     assertEquals(List.of(), saved.all(Course.TestQuote.class));

@@ -53,7 +53,7 @@ class SentMessagesTest {
   }
 
   @Test
-  void long_lists_are_shortened_and_clients_get_the_names_of_the_history() throws IOException {
+  void clients_get_the_names_of_the_history() throws IOException {
     SentMessages messages =
         read(
             List.of(),
@@ -61,8 +61,6 @@ class SentMessagesTest {
                 + line(
                     1_000, "n1", "c1001", "'type':'read_ok','in_reply_to':3,'value':[1,2,3,4,5]"));
 
-    assertEquals(
-        "n1 to drain1: read_ok, value [1, 2, 3, 4, ... 5 in all]",
-        messages.sorted().getFirst().says());
+    assertEquals("n1 to drain1: read_ok, value [1,2,3,4,5]", messages.sorted().getFirst().says());
   }
 }

@@ -110,11 +110,6 @@ public final class ScriptedRun {
     return this;
   }
 
-  ScriptedRun confirmsCut() {
-    events.add(Json.write(Json.object("time", step(), "type", "links")));
-    return this;
-  }
-
   ScriptedRun storms(Situation situation, Runnable steps) {
     sees(time -> new Cued.FaultBegun(time, time, 0, "storm", List.of(), "", Optional.empty()));
     steps.run();

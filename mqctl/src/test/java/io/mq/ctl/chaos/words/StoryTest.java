@@ -40,8 +40,7 @@ class StoryTest {
   }
 
   @Test
-  void a_stale_read_is_told_in_order_with_its_fault_its_leaders_and_the_lines_about_its_key()
-      throws IOException {
+  void a_stale_read_is_told_in_order_with_its_fault_and_its_leaders() throws IOException {
     run.leads("n1", 1)
         .writes("n1", 237)
         .suffers("isolate", "n1")
@@ -56,10 +55,9 @@ class StoryTest {
         A read missed an earlier write. Before that, n1 was cut off.
         12:00:00.000 n1 reported that it leads term 1
         12:00:00.200 write 237 to k7 on n1: ok (sent by c1 at 12:00:00.100)
-        12:00:00.300 n1 was cut off from the other nodes
+        12:00:00.300 n1 was cut off
         12:00:00.400 the cut of n1 was healed
         12:00:00.600 n2 reported that it leads term 2
-        12:00:00.700 n2 | dropping k7
         12:00:00.900 read k7 on n2: got nothing (sent by c2 at 12:00:00.800)  <- the violation
 
         STALE_READ: c2 read nothing from k7 at 12:00:00.900, but k7 cannot have been empty then: the write of 237 had ended at 12:00:00.200.
@@ -128,16 +126,11 @@ class StoryTest {
   }
 
   @Test
-  void a_cut_has_the_time_of_its_beginning_and_says_if_a_write_may_have_slipped_through()
-      throws IOException {
-    run.during("isolate", "n1", () -> run.writes("n1", 1).confirmsCut().reads("n2", null));
+  void a_leader_that_is_seen_again_in_its_term_is_told_once() throws IOException {
+    run.writes("n1", 1).leads("n3", 6).suffers("kill", "n3").leads("n3", 6).reads("n2", null);
 
     String screen = screen();
-    assertTrue(
-        screen.contains(
-            "12:00:00.100 n1 was cut off from the other nodes (this took until 12:00:00.300 at"
-                + " most)\n12:00:00.200 write 1"),
-        screen);
+    assertEquals(1, screen.lines().filter(it -> it.endsWith("leads term 6")).count(), screen);
   }
 
   @Test
@@ -145,8 +138,7 @@ class StoryTest {
     run.writes("n1", 1).reads("n2", null).suffers("kill", "n2");
 
     String screen = screen();
-    assertTrue(
-        screen.startsWith("No fault needed: ") && screen.contains("without any fault"), screen);
+    assertTrue(screen.startsWith("No fault needed: "), screen);
     assertFalse(screen.contains("killed"), screen);
   }
 
@@ -156,7 +148,6 @@ class StoryTest {
 
     String screen = screen();
     assertTrue(screen.startsWith("After the faults of earlier trials"), screen);
-    assertFalse(screen.contains("without any fault"), screen);
   }
 
   @Test
@@ -175,8 +166,7 @@ class StoryTest {
     assertEquals(
         """
         n2 was running, but still failed mqctl's status check after 60s. Before that, n2 was cut off.
-        12:00:00.200 n2 acknowledged a request for the last time
-        12:00:00.300 n2 was cut off from the other nodes
+        12:00:00.300 n2 was cut off
         12:00:00.400 the cut of n2 was healed
         12:00:00.700 n2 | ERROR the index went back
         12:00:00.900 n2 | ERROR already closed

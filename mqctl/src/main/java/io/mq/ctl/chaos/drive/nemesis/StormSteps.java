@@ -127,7 +127,7 @@ final class StormSteps {
 
   /** Records a step of the random storm, whose fault has just begun. */
   void note(int round, Sentence text) {
-    nemesis.note(new Cued.StormStep(clock.nanos(), round, text));
+    nemesis.note(new Cued.StormStep(clock.nanos(), round, text.toString()));
   }
 
   /**

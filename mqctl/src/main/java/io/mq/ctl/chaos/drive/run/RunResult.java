@@ -31,7 +31,6 @@ import io.mq.ctl.support.finding.Status;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
-import io.mq.shared.history.Operation;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
@@ -84,11 +83,7 @@ public record RunResult(
     RaftEventFile.read(folder, raft);
     Optional<List<SentMessage>> messages = Optional.empty();
     if (Files.exists(folder.messages())) {
-      List<Long> moments =
-          checked
-              .worst()
-              .map(it -> it.operations().stream().map(Operation::callNanos).toList())
-              .orElse(history.faults().stream().map(FaultEvent::timeNanos).toList());
+      List<Long> moments = history.faults().stream().map(FaultEvent::timeNanos).toList();
       messages =
           Optional.of(SentMessages.read(folder, SentMessages.started(events), moments).sorted());
     }

@@ -41,8 +41,6 @@ record Highlight(
     Map<Long, Operation> operations =
         history.operations().stream().collect(Collectors.toMap(Operation::op, Function.identity()));
     List<Highlight> all = new ArrayList<>();
-    // They are about the first finding, which is the worst.
-    List<String> hints = new ArrayList<>(verdict.texts("hints"));
     for (JsonObject violation : verdict.objects("violations")) {
       List<Operation> named = select(violation, "ops", operations);
       List<Operation> proof =
@@ -53,14 +51,10 @@ record Highlight(
       long end = evidence.stream().mapToLong(Operation::endNanos).max().orElse(0);
       boolean isLost = all.isEmpty() && verdict.truth("lost_write", false);
       String name = isLost ? "LOST_WRITE" : violation.text("kind");
-      all.add(of(name, violation, end, evidence, wording).with(hints));
-      hints.clear();
+      all.add(of(name, violation, end, evidence, wording));
     }
     for (JsonObject breach : verdict.objects("findings")) {
-      all.add(
-          of(breach.text("kind"), breach, breach.number("time", 0), List.of(), wording)
-              .with(hints));
-      hints.clear();
+      all.add(of(breach.text("kind"), breach, breach.number("time", 0), List.of(), wording));
     }
     Map<String, Highlight> first = new LinkedHashMap<>();
     all.forEach(finding -> first.putIfAbsent(finding.kind(), finding));
@@ -82,15 +76,6 @@ record Highlight(
         evidence,
         sentences,
         json.objects("cycle").stream().map(JsonObject::fields).toList());
-  }
-
-  private Highlight with(List<String> hints) {
-    StringBuilder all = new StringBuilder(explanation);
-    if (!hints.isEmpty() && !explanation.endsWith(".")) {
-      all.append('.');
-    }
-    hints.forEach(hint -> all.append(' ').append(hint).append('.'));
-    return new Highlight(kind, topic, all.toString(), atNanos, operations, sentences, cycle);
   }
 
   private static List<Operation> select(

@@ -15,8 +15,6 @@ import io.mq.ctl.chaos.words.Wording;
 import io.mq.ctl.checker.txn.Transactions;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.support.NodeNames;
-import io.mq.shared.fault.FaultEvidence;
-import io.mq.shared.fault.PacketCount;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.HistoryReader;
@@ -30,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The data of a report, as JSON.
@@ -76,7 +75,6 @@ record ReportData(String journal, String run) {
     run.put("schedule", Files.exists(folder.schedule()) ? Files.readString(folder.schedule()) : "");
     run.put("names", names.byNode());
     run.put("counts", counts(verdict));
-    run.put("packets", packets(verdict, names));
     run.put("output", verdict.texts(TestsWorkload.OUTPUT));
     run.put("errors", verdict.texts("service_errors"));
     run.put("faultTime", verdict.number("fault_time", 0) / 1e6);
@@ -119,14 +117,12 @@ record ReportData(String journal, String run) {
   /** A run ends so soon after an exit that no poll may have seen the node down by its last test. */
   private static List<JsonObject> withExits(List<JsonObject> events, List<Exit> exits) {
     List<JsonObject> all = new ArrayList<>(events);
-    exits.stream()
-        .filter(exit -> !exit.isRestarted())
-        .forEach(
-            exit ->
-                all.add(
-                    new JsonObject(
-                        Json.object(
-                            "time", exit.time(), "node", exit.node(), "condition", "down"))));
+    for (Exit it : exits) {
+      if (!it.isRestarted()) {
+        all.add(
+            new JsonObject(Json.object("time", it.time(), "node", it.node(), "condition", "down")));
+      }
+    }
     return all;
   }
 
@@ -151,58 +147,26 @@ record ReportData(String journal, String run) {
     map.put("cycle", finding.cycle());
     Map<String, String> members = new LinkedHashMap<>();
     for (Operation each : finding.cycle().isEmpty() ? List.<Operation>of() : finding.operations()) {
-      String name = Transactions.name(each);
-      members.put(name, finding.sentences().get(each.op()).replace(" " + name, ""));
+      members.put(Transactions.name(each), finding.sentences().get(each.op()));
     }
     map.put("members", members);
     map.put("operations", finding.operations().stream().map(Operation::op).toList());
     return map;
   }
 
-  /** Returns the rows of the table of packets, which is empty outside a sandbox. */
-  private static List<List<Object>> packets(JsonObject verdict, NodeNames names)
-      throws IOException {
-    List<List<Object>> rows = new ArrayList<>();
-    for (JsonObject fault : verdict.objects("network_faults")) {
-      FaultEvidence evidence = fault.as(FaultEvidence.class);
-      String name =
-          "%s of %s at %s"
-              .formatted(
-                  fault.text("kind"),
-                  names.in(fault.text("nodes")),
-                  Operation.millis(fault.number("time")));
-      for (PacketCount link : evidence.links()) {
-        rows.add(
-            List.of(name, names.in(link.link()), link.seen(), link.affected(), link.overflowed()));
-      }
-      if (evidence.missed() > 0) {
-        rows.add(List.of(name, "any, because the switch was too slow", "", "", evidence.missed()));
-      }
-    }
-    return rows;
-  }
-
   private static Map<String, Object> counts(JsonObject verdict) throws IOException {
     Map<String, Object> counts = new LinkedHashMap<>();
-    if (verdict.has(TestsWorkload.COUNTS)) {
-      verdict
-          .object(TestsWorkload.COUNTS)
-          .fields()
-          .forEach((name, count) -> count(counts, "tests " + name, count));
+    for (String field : List.of(TestsWorkload.COUNTS, "accounting", "faults")) {
+      String prefix = field.equals(TestsWorkload.COUNTS) ? "tests " : "";
+      if (verdict.has(field)) {
+        verdict
+            .object(field)
+            .fields()
+            .forEach((name, count) -> counts.put(prefix + name.replace('_', ' '), count));
+      }
     }
-    if (verdict.has("accounting")) {
-      verdict.object("accounting").fields().forEach((name, count) -> count(counts, name, count));
-    }
-    if (verdict.has("faults")) {
-      verdict.object("faults").fields().forEach((name, count) -> count(counts, name, count));
-    }
+    counts.values().removeIf(count -> !(count instanceof Long));
     return counts;
-  }
-
-  private static void count(Map<String, Object> counts, String name, Object count) {
-    if (count instanceof Long) {
-      counts.put(name.replace('_', ' '), count);
-    }
   }
 
   private static void addOperations(
@@ -222,20 +186,11 @@ record ReportData(String journal, String run) {
     }
     run.put("operations", operations);
     run.put("sampled", step);
+    long endNanos = all.stream().mapToLong(Operation::endNanos).reduce(lastFindingNanos, Math::max);
     // One microsecond more, so that rounding never puts the last answer after the end.
-    run.put(
-        "end",
-        millis(
-            Math.max(lastFindingNanos, all.stream().mapToLong(Operation::endNanos).max().orElse(0))
-                + 1_000));
-    run.put(
-        "workload",
-        millis(
-            all.stream()
-                .filter(operation -> LOAD.matcher(client(operation)).matches())
-                .mapToLong(Operation::endNanos)
-                .max()
-                .orElse(0)));
+    run.put("end", millis(endNanos + 1_000));
+    Stream<Operation> ofLoad = all.stream().filter(it -> LOAD.matcher(client(it)).matches());
+    run.put("workload", millis(ofLoad.mapToLong(Operation::endNanos).max().orElse(0)));
   }
 
   /** Maps {@code c3.1} to {@code c3}: a client continues under a new name after a timeout. */

@@ -104,12 +104,8 @@ final class RunJournal {
     for (FaultSpan fault : faults) {
       long id = add(0, fault.fromNanos(), NOBODY, words.begin(fault) + ".", new Detail.Nothing());
       if (fault.toNanos() != Long.MAX_VALUE) {
-        add(
-            id,
-            fault.toNanos(),
-            NOBODY,
-            words.end(fault).orElse("the fault ended") + ".",
-            new Detail.Nothing());
+        String end = words.end(fault).orElse("the fault ended");
+        add(id, fault.toNanos(), NOBODY, end + ".", new Detail.Nothing());
       }
     }
   }
@@ -133,6 +129,8 @@ final class RunJournal {
     boolean hasRoles =
         reports.stream()
             .anyMatch(each -> each.term() > 0 || !List.of("", "leader").contains(each.role()));
+    boolean hasElections =
+        hasRoles && reports.stream().map(NodeReport::node).distinct().count() > 1;
     for (NodeReport report : reports) {
       String node = report.node();
       NodeReport before = last.put(node, report);
@@ -140,26 +138,17 @@ final class RunJournal {
       if (isNew || !before.state().equals(report.state())) {
         boolean isElected =
             report.leads() && (isNew || !before.leads() || before.term() != report.term());
+        boolean isBack = isElected || (!isNew && before.isDown() && !report.isDown());
         String says =
-            isElected
-                ? (hasRoles ? leads(report, reports) : wording.name(node) + " is up.")
-                : !isNew && before.isDown() && !report.isDown()
-                    ? wording.name(node) + " is back."
-                    : "";
+            isElected && hasElections
+                ? says(new Story.Leads(report.nanos(), node, report.term()))
+                : isBack ? wording.name(node) + " is up." : "";
         add(0, report.nanos(), node, says, new Detail.NodeChanged(state(report, hasRoles)));
       }
       if (!isNew && !before.condition().equals(report.condition())) {
         addCondition(before, report);
       }
     }
-  }
-
-  /** A single node leads nothing, and many systems have no terms. */
-  private String leads(NodeReport leader, List<NodeReport> reports) {
-    if (reports.stream().allMatch(report -> report.node().equals(leader.node()))) {
-      return wording.name(leader.node()) + " is up.";
-    }
-    return says(new Story.Leads(leader.nanos(), leader.node(), leader.term()));
   }
 
   private void addCondition(NodeReport before, NodeReport report) {

@@ -41,7 +41,7 @@ class FindingTest {
 
     assertEquals(List.of("final-read"), finding.operations().stream().map(Operation::f).toList());
     assertEquals(
-        "and more operations, which -o json lists: 100 add (ok)",
+        "-o json lists all 101 operations of the proof",
         new HistoryText(verdict).evidence().getLast());
   }
 }

@@ -261,7 +261,10 @@ public final class MaelstromSystem implements SystemUnderTest {
             }
           } catch (IOException e) {
             if (!failures.containsKey(id) || !nodes.get(id).isRunning()) {
-              throw silent(id, call, e.getMessage());
+              // The reason for an end has the last words of the node already.
+              String why = e.getMessage() + (nodes.get(id).isRunning() ? printed(id) : "");
+              throw ClusterException.unreachable(
+                  id + " did not answer " + call.type() + ": " + why + ".");
             }
           }
         });
@@ -272,7 +275,7 @@ public final class MaelstromSystem implements SystemUnderTest {
     boolean lackedNewline = false;
     for (long waited = 0; waited < START_MILLIS; waited += NEWLINE_MILLIS) {
       if (disks.excuses(node) && !nodes.get(node).isRunning()) {
-        throw new IOException("it has ended");
+        throw new IOException("it has ended" + printed(node));
       }
       if (failures.containsKey(node) && !answer.isDone()) {
         throw new IOException(failures.get(node));
@@ -297,15 +300,9 @@ public final class MaelstromSystem implements SystemUnderTest {
             + " output");
   }
 
-  private ClusterException silent(NodeId node, Call call, String reason) {
+  private String printed(NodeId node) {
     String last = lastOutput(node);
-    return ClusterException.unreachable(
-        "%s did not answer %s: %s%s."
-            .formatted(
-                node,
-                call.type(),
-                reason,
-                last.isEmpty() || reason.contains(last) ? "" : "; it printed: " + last));
+    return last.isEmpty() ? "" : "; it printed: " + last;
   }
 
   private void reject(NodeId node, Call call, JsonObject answer, String problem) {
