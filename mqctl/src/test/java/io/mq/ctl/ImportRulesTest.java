@@ -145,6 +145,7 @@ class ImportRulesTest {
     usesOnly(
         "io.mq.ctl.os.sandbox..",
         others.or(resideInAnyPackage("io.mq.ctl.os.[linux|point|sidecar]", "io.mq.ctl.support")));
+    usesOnly("io.mq.ctl.os.sandbox.sql", others);
     usesOnly("io.mq.ctl.os.sandbox.view", others.or(resideInAPackage("io.mq.ctl.os.linux")));
     usesOnly(
         "io.mq.ctl.os.sidecar",

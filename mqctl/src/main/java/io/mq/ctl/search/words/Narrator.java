@@ -255,7 +255,7 @@ public final class Narrator {
     boolean isBack = outcome.kind() == Outcome.Kind.BACK;
     return switch (tally.get().state()) {
       case PASSED -> isBack ? "ok" : suspected(outcome, progress);
-      case MISSED -> "not tried, because the node did not make that call again";
+      case MISSED -> "not tried, because the point was not reached";
       case FAILED -> suspected(outcome, progress);
       case UNCLEAR, STARVED ->
           outcome.symptom().isPresent() ? suspected(outcome, progress) : "unclear";

@@ -1,7 +1,6 @@
 package io.mq.ctl.os.sandbox.net;
 
 import io.mq.ctl.os.point.StableText;
-import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -19,11 +18,6 @@ final class FirstWord {
   /** A line of text, or a command of Redis. */
   private static final Pattern WORD =
       Pattern.compile("(?:[*][0-9]+\\r\\n[$][0-9]+\\r\\n)?([A-Za-z][A-Za-z_.-]{1,23})(?:\\s|$)");
-
-  /** PostgreSQL and MySQL put a few bytes before a statement. */
-  private static final Pattern SQL =
-      Pattern.compile(
-          "(?is).{0,3}\\x00.{1,4}?(SELECT|INSERT|UPDATE|DELETE|BEGIN|COMMIT|ROLLBACK)\\b");
 
   private static final Pattern INTERIM = Pattern.compile("HTTP/1[.]1 10[023] ");
 
@@ -44,10 +38,6 @@ final class FirstWord {
       return http.group(1) + " " + http.group(2) + StableText.of(http.group(3));
     }
     Matcher word = WORD.matcher(start);
-    if (word.lookingAt()) {
-      return StableText.of(word.group(1));
-    }
-    Matcher sql = SQL.matcher(start);
-    return sql.lookingAt() ? sql.group(1).toUpperCase(Locale.ROOT) : "";
+    return word.lookingAt() ? StableText.of(word.group(1)) : "";
   }
 }

@@ -3,6 +3,7 @@ package io.mq.ctl.os.sandbox.net;
 import io.mq.ctl.os.point.Point;
 import io.mq.ctl.os.point.Points;
 import io.mq.ctl.os.point.Trap;
+import io.mq.ctl.os.sandbox.sql.Request;
 import io.mq.shared.id.NodeId;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -64,6 +65,7 @@ final class MessagePoints {
   private final Points points;
   private final Wire wire;
   private final IntPredicate isOwnPort;
+  private final SqlConnections databases = new SqlConnections();
   private final Set<End> listening = ConcurrentHashMap.newKeySet();
   private final Map<NodeId, String> names = new ConcurrentHashMap<>();
   private final SequencedMap<Ends, Flow> flows = new LinkedHashMap<>();
@@ -87,15 +89,18 @@ final class MessagePoints {
     }
   }
 
-  boolean isWatching() {
-    return points.wants(Point.Kind.MESSAGE) || !held.isEmpty();
+  /** Sees each packet. Returns true if it has taken one, which then must not be passed on. */
+  boolean takes(NodeId from, NodeId to, MemorySegment bytes) {
+    Optional<Request> sql = databases.follow(from, to, bytes);
+    return (points.wants(Point.Kind.MESSAGE) || !held.isEmpty()) && holds(from, to, bytes, sql);
   }
 
-  /** Returns true if it has taken a packet, which then must not be passed on. */
-  synchronized boolean takes(NodeId from, NodeId to, MemorySegment bytes, Packet start) {
+  private synchronized boolean holds(
+      NodeId from, NodeId to, MemorySegment bytes, Optional<Request> sql) {
+    Packet start = PacketSwitch.headers(bytes);
     Optional<Trap> trap = Optional.empty();
     if (!held.containsKey(from)) {
-      Optional<Point> reached = point(from, to, start);
+      Optional<Point> reached = point(from, to, start, sql);
       trap =
           points
               .restraining(from.toString())
@@ -138,7 +143,7 @@ final class MessagePoints {
     held.remove(from);
   }
 
-  private Optional<Point> point(NodeId from, NodeId to, Packet packet) {
+  private Optional<Point> point(NodeId from, NodeId to, Packet packet, Optional<Request> sql) {
     End source = new End(from, packet.sourcePort());
     End destination = new End(to, packet.destinationPort());
     if (packet.has(Packet.SYN)) {
@@ -161,10 +166,15 @@ final class MessagePoints {
     if (!isRequest && FirstWord.isInterim(packet.dataAsText(FirstWord.MAX_BYTES))) {
       return Optional.empty(); // The body that follows belongs to the same request.
     }
+    if (sql.isPresent() && !sql.get().isAnswered()) {
+      return Optional.empty(); // It would make the next request look like its continuation.
+    }
     boolean continues = flow.wasRequest.equals(Optional.of(isRequest));
     flow.wasRequest = Optional.of(isRequest);
     if (isRequest && !continues) {
-      flow.word = FirstWord.of(packet.dataAsText(FirstWord.MAX_BYTES));
+      flow.word =
+          sql.map(Request::word)
+              .orElseGet(() -> FirstWord.of(packet.dataAsText(FirstWord.MAX_BYTES)));
     }
     if (from.equals(NodeId.CLIENT)) {
       return Optional.empty();

@@ -263,8 +263,7 @@ public final class PacketSwitch implements Network {
     if (standIn.isWatching() && standIn.takes(sender.id(), receiver.id(), bytes, headers(bytes))) {
       return;
     }
-    if (messages.isWatching()
-        && messages.takes(sender.id(), receiver.id(), bytes, headers(bytes))) {
+    if (messages.takes(sender.id(), receiver.id(), bytes)) {
       return;
     }
     if (links.isClear(sender.id(), receiver.id())) {
@@ -307,7 +306,7 @@ public final class PacketSwitch implements Network {
     return MemorySegment.ofArray(change.apply(new Packet(bytes.toArray(JAVA_BYTE))).array());
   }
 
-  private static Packet headers(MemorySegment bytes) {
+  static Packet headers(MemorySegment bytes) {
     return new Packet(
         bytes.asSlice(0, Math.min(bytes.byteSize(), HEADER_BYTES)).toArray(JAVA_BYTE));
   }

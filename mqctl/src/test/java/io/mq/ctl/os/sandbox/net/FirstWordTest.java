@@ -17,8 +17,6 @@ class FirstWordTest {
             "GET /4711 HTTP/1.1\r\n", "GET /#",
             "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n", "SET",
             "PUBLISH 7\n", "PUBLISH",
-            "Q\0\0\0\u0010commit;\0", "COMMIT",
-            "\u0009\0\0\0\u0003SELECT 1", "SELECT",
             "\u0017\u0003\u0003\0 secret", "",
             "{\"op\":\"put\"}", "")
         .forEach((start, word) -> assertEquals(word, FirstWord.of(start), start));
