@@ -259,7 +259,7 @@ class SearchIT {
             kill $!; wait
             """);
 
-    assertSays(0, "Stopped without a result: n1:kill|The trial n1:kill was stopped", stopped);
+    assertSays(0, "The trial n1:kill was stopped", stopped);
     assertSays(
         0,
         "n1 logged an exception .*IllegalStateException: cold\\v +[|] at"

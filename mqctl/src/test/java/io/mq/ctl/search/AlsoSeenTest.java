@@ -184,8 +184,7 @@ class AlsoSeenTest {
     assertTrue(screen(search).contains("Stopped before their end: random."), screen(search));
     assertTrue(
         screen(search)
-            .contains(
-                "No request had succeeded for 108 s, the last 100 s of them without a fault."),
+            .contains("Nothing had succeeded for 108 s, the last 100 s of them without a fault."),
         screen(search));
     assertEquals(Status.UNDECIDED, search.status());
   }

@@ -58,11 +58,7 @@ class ApplicationTest {
             .toList();
     assertEquals(List.of(), first.stream().filter(it -> !it.isEveryday()).toList());
     assertTrue(
-        search
-            .verdict()
-            .matches(
-                "UNDECIDED So far the system came back from [0-9]+ outages, among them a kill, .*"
-                    + " continues. Left: .*"),
+        search.verdict().matches("UNDECIDED .* continues. Left: .*"),
         search.verdict());
   }
 

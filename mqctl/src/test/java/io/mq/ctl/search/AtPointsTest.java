@@ -81,10 +81,8 @@ class AtPointsTest {
             .parts()
             .points();
 
-    assertEquals(List.of("at work", "recovering"), occasions(table, "write wal/"));
-    assertEquals(
-        List.of("recovering", "recovering, in a loop over 26 kinds of files"),
-        occasions(table, "unlink first/"));
+    assertEquals(List.of("recovering", "work"), occasions(table, "write wal/"));
+    assertEquals(List.of("recovering", "recovering"), occasions(table, "unlink first/"));
   }
 
   private static List<String> occasions(List<List<String>> table, String start) {
@@ -168,7 +166,7 @@ class AtPointsTest {
   }
 
   @Test
-  void trials_that_a_run_did_not_get_to_are_not_said_to_have_missed_their_points() {
+  void trials_that_a_run_did_not_get_to_are_not_said_to_have_passed() {
     SimulatedSearch search =
         search(Models.named("crash while installing a snapshot").fixed(), "", "storm")
             .call(120_000);
@@ -189,8 +187,8 @@ class AtPointsTest {
             search.progress());
 
     assertEquals(
-        List.of("A round of 2 trials: 1 ok; 1 put off"),
-        lines.stream().map(line -> line.replaceFirst("^\\[.*?] ", "")).toList());
+        List.of("2 trials: BACK, but a fault did not strike"),
+        lines.stream().map(line -> line.replaceFirst(" \\[.*", "")).toList());
   }
 
   @Test
@@ -269,7 +267,7 @@ class AtPointsTest {
 
     assertEquals(Status.OK, sound.status(), sound.verdict());
     assertTrue(sound.progress().tallies().stream().noneMatch(it -> it.point().contains("wal/")));
-    assertTrue(sound.parts().notes().getFirst().contains("(db) were left alone; --deep"));
+    assertTrue(sound.parts().notes().getFirst().contains("(db) are tried only to follow up"));
     assertEquals(
         List.of("kill before sync wal/# after write"),
         lucky.progress().findings().stream()

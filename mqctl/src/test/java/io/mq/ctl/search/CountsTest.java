@@ -76,8 +76,8 @@ class CountsTest {
 
     List<Integer> left =
         lines.stream()
-            .filter(it -> it.matches("\\[\\d+ outage trials? left.*"))
-            .map(it -> Integer.parseInt(it.substring(1, it.indexOf(' '))))
+            .filter(it -> it.matches("\\S+:\\S+.*: BACK \\[\\d+ trials? left]"))
+            .map(it -> Integer.parseInt(it.replaceAll(".*\\[| trial.*", "")))
             .toList();
     long trials = search.jobs.stream().filter(it -> !it.job().task().attempts().isEmpty()).count();
     assertEquals(IntStream.range(0, (int) trials).boxed().toList().reversed(), left);
@@ -126,7 +126,7 @@ class CountsTest {
   }
 
   @Test
-  void a_repeat_that_fails_in_another_way_is_not_said_to_fail_again() {
+  void a_repeat_that_fails_in_another_way_is_not_counted_as_the_same_failure() {
     SimulatedSearch search =
         search(soundShop(), "db:kill", "")
             .narrating(lines::add)
@@ -138,7 +138,6 @@ class CountsTest {
 
     assertTrue(lines.contains("db:kill on a new cluster: STALE READ"), lines.toString());
     assertTrue(screen(search).contains("It has shown in 1 of 2 tries"), screen(search));
-    assertTrue(screen(search).contains("Another try showed STALLED."), screen(search));
   }
 
   @Test
@@ -153,8 +152,7 @@ class CountsTest {
     assertTrue(
         struck < search.progress().findings().getFirst().recipe().moves().getFirst().times());
     assertTrue(
-        lines.contains("db:kill " + struck + " times on a new cluster: EXIT again"),
-        lines.toString());
+        lines.contains("db:kill " + struck + " times on a new cluster: EXIT"), lines.toString());
   }
 
   @Test
@@ -166,27 +164,10 @@ class CountsTest {
         search(model, "storm cut-leader", "").narrating(lines::add).call(HOURS);
 
     assertTrue(
-        lines.stream().anyMatch(it -> it.endsWith(": no try reached its situation")),
+        lines.stream().anyMatch(it -> it.contains(": no try reached its situation")),
         lines.toString());
-    assertTrue(lines.stream().noneMatch(it -> it.endsWith(": ok")), lines.toString());
+    assertTrue(lines.stream().noneMatch(it -> it.matches("storm .*: BACK.*")), lines.toString());
     Recount.check(search);
-  }
-
-  @Test
-  void the_files_of_a_dependency_are_not_said_to_be_left_alone_after_a_kill_at_one() {
-    AtomicInteger kills = new AtomicInteger();
-    Model model =
-        shop(
-                Effect.WRONG_ONCE,
-                (hit, _, _) ->
-                    hit.stops() && hit.node().equals("n1") && kills.incrementAndGet() == 1)
-            .at("n1", 500, "write pg_wal/#");
-
-    SimulatedSearch search = search(model, "db,kill", "").call(HOURS);
-
-    String notes = search.parts().notes().toString();
-    assertTrue(notes.contains("of the dependency db, to follow up a failure"), notes);
-    assertFalse(notes.contains("left alone"), notes);
   }
 
   @Test

@@ -90,10 +90,11 @@ class LoopTest {
     SimulatedSearch points = search(soundShop(), "kill before sync wal/*", "").call(HOURS);
 
     assertEquals(
-        "Not tried: the service web; the faults slow, disk-fail, disk-full; all points.",
+        "Not tried: 1 service (web); 3 faults (slow, disk-fail, disk-full); all points (single"
+            + " requests or file operations).",
         table.parts().notTried());
     assertTrue(
-        points.parts().notTried().endsWith("; 11 points, which points.tsv lists."),
+        points.parts().notTried().endsWith("; 11 points (single requests or file operations)."),
         points.parts().notTried());
   }
 
@@ -418,7 +419,8 @@ class LoopTest {
         .ran(trial.job(), trial.result().orElseThrow(), List.of(onAny), search.progress());
 
     assertTrue(
-        lines.getFirst().endsWith("] db: kill before reply INSERT on 5432: ok"), lines.toString());
+        lines.getFirst().startsWith("db: kill before reply INSERT on 5432: BACK ["),
+        lines.toString());
   }
 
   @Test
@@ -452,9 +454,7 @@ class LoopTest {
             .narrating(lines::add)
             .call(HOURS);
 
-    assertTrue(
-        lines.contains("[1 outage trial left] db:kill: KEEPS_FAILING? (to be confirmed)"),
-        lines.toString());
+    assertTrue(lines.contains("db:kill: KEEPS_FAILING? [1 trial left]"), lines.toString());
     assertEquals(1, lines.stream().filter(it -> it.contains("VIOLATION")).count());
     assertEquals(1, search.result().entries().size());
   }

@@ -66,7 +66,7 @@ class NightlySearchTest {
     String said =
         "An earlier finding did not show again in "
             + found.findings().getFirst().subject().place()
-            + " (1 try).";
+            + ". If it depends on timing";
     assertTrue(
         fixed.result().lines(false).toString().contains(said),
         fixed.result().lines(false).toString());
@@ -91,7 +91,7 @@ class NightlySearchTest {
 
     String screen = night(fixed, options, found, HOURS).result().lines(false).toString();
 
-    assertTrue(screen.matches("(?s).*did not show again, because its .*checkpoint.tmp.*"), screen);
+    assertTrue(screen.matches("(?s).*did not show again in [^.]*checkpoint.tmp.*"), screen);
   }
 
   @Test

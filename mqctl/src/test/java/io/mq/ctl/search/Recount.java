@@ -9,6 +9,7 @@ import io.mq.ctl.chaos.events.Cued.FaultBegun;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.chaos.words.report.JunitFile;
 import io.mq.ctl.os.point.PointPattern;
+import io.mq.ctl.search.judge.Journal;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Outcome;
@@ -30,8 +31,7 @@ import java.util.stream.Stream;
 final class Recount {
   private static final Pattern SHOWN =
       Pattern.compile(
-          "It has shown (?:once, in one try|in (\\d+) of (\\d+) tries)(?:.*?not show in (\\d+)"
-              + " run)?");
+          "It has shown (?:once, in one try|in the only try|in (\\d+) of (\\d+) tries)");
 
   private final SimulatedSearch search;
   private final SearchResult result;
@@ -87,7 +87,11 @@ final class Recount {
           Matcher counts = SHOWN.matcher(entry.evidence().repeat().getLast());
           assertTrue(counts.find(), screen);
           int tries = number(counts.group(2), 1);
-          assertEquals(1 + repeats.size(), tries + number(counts.group(3), 0), screen);
+          long missedShortenings =
+              search.progress().journal().of(finding.id()).stream()
+                  .filter(it -> it.purpose() == Journal.Purpose.SHORTENING && !it.shows(finding))
+                  .count();
+          assertEquals(1 + repeats.size(), tries + missedShortenings, screen);
           long alike =
               repeats.stream()
                   .filter(it -> it.outcome().text().equals(finding.outcome().text()))
@@ -135,7 +139,11 @@ final class Recount {
         back++;
       }
     }
-    assertTrue(back == 0 || screen.contains("Passed: " + back + " outage"), screen);
+    assertTrue(
+        back == 0
+            || !screen.contains("from all ")
+            || screen.contains("from all " + back + " faults"),
+        screen);
   }
 
   private void checkPoints() throws IOException {

@@ -45,7 +45,7 @@ class StormPlanTest {
     assertTrue(
         search.verdict().matches("OK .*51 storms ran, with 102 elections. Passed: cut-leader, .*"),
         search.verdict());
-    assertFalse(search.parts().table().lines(true).toString().contains("overloaded"));
+    assertFalse(search.result().lines(true).toString().contains("overloaded"));
   }
 
   @Test

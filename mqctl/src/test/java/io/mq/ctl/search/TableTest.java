@@ -155,8 +155,7 @@ class TableTest {
   }
 
   @Test
-  void
-      a_wait_on_a_dead_connection_is_pointed_out_without_a_guessed_cure_and_does_not_put_off_another_bug() {
+  void a_wait_on_a_dead_connection_does_not_put_off_another_bug() {
     Model model =
         shop(
             Effect.DAMAGE,
@@ -173,9 +172,6 @@ class TableTest {
             .toList();
 
     assertEquals(List.of(Outage.VANISH, Outage.REBOOT), repeatedAmongTrials.reversed());
-    assertEquals(
-        "The system got over a kill, but not over an outage that closes no connection.",
-        search.parts().notes().getLast());
   }
 
   @Test

@@ -11,26 +11,32 @@ import java.util.stream.Stream;
  * come first.
  */
 public enum Situation {
-  CUT_LEADER("a leader is cut from its peers, but not from its clients"),
-  RANDOM("random faults hit any node at any moment"),
-  QUICK_LEADERS("leaders follow each other quickly, on slow links"),
-  STALE_LOG("a deposed leader with uncommitted writes takes part in an election"),
-  BLACKOUT("all nodes lose power at once"),
-  SHORT_LOG("a node that has missed writes takes part in an election"),
-  VOTER_RESTART("voters restart within an election"),
-  PARTIAL_CUT("links fail in one direction, or between some nodes only"),
-  STAGGERED_STOPS("all nodes stop one by one, and the first of them return first"),
-  OLD_ENTRIES("a leader returns, and falls again while it replicates entries of its old term"),
-  LATE_MESSAGES("messages of a leader arrive after its term"),
-  FAR_BEHIND("a node falls far behind, and restarts as it catches up"),
-  MEMBER_CHANGE("a member is replaced while links fail");
-
-  /** For people. A bug may show before a storm has got that far. */
-  public final String aim;
-
-  Situation(String aim) {
-    this.aim = aim;
-  }
+  /** A leader is cut from its peers, but not from its clients. */
+  CUT_LEADER,
+  /** Random faults hit any node at any moment. */
+  RANDOM,
+  /** Leaders follow each other quickly, on slow links. */
+  QUICK_LEADERS,
+  /** A deposed leader with uncommitted writes takes part in an election. */
+  STALE_LOG,
+  /** All nodes lose power at once. */
+  BLACKOUT,
+  /** A node that has missed writes takes part in an election. */
+  SHORT_LOG,
+  /** Voters restart within an election. */
+  VOTER_RESTART,
+  /** Links fail in one direction, or between some nodes only. */
+  PARTIAL_CUT,
+  /** All nodes stop one by one, and the first of them return first. */
+  STAGGERED_STOPS,
+  /** A leader returns, and falls again while it replicates entries of its old term. */
+  OLD_ENTRIES,
+  /** Messages of a leader arrive after its term. */
+  LATE_MESSAGES,
+  /** A node falls far behind, and restarts as it catches up. */
+  FAR_BEHIND,
+  /** A member is replaced while links fail. */
+  MEMBER_CHANGE;
 
   /** Returns the outages that it cannot do without, the harshest first. */
   public List<Outage> outages() {

@@ -39,8 +39,13 @@ public final class Journal {
       Optional<Integer> finding,
       String failure,
       boolean isEvidence,
-      boolean isStarved,
-      List<Cued.Stormed> storms) {}
+      List<Cued.Stormed> storms) {
+
+    /** A repeat that has failed in another way confirms a finding, but has not shown it. */
+    public boolean shows(Suspicion other) {
+      return isEvidence && failure.equals(other.outcome().text());
+    }
+  }
 
   private final Deque<Entry> entries;
 
@@ -89,7 +94,6 @@ public final class Journal {
             finding,
             failure,
             isEvidence,
-            result.isStarved(),
             outcome.notes().storms()));
     if (entries.size() > MAX_ENTRIES) {
       entries.removeFirst();

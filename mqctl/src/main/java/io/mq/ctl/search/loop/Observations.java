@@ -18,12 +18,10 @@ import java.util.stream.Stream;
  * see it, so it cannot change a verdict. Each list is bounded, and keeps its most notable entries.
  *
  * @param errors the most notable first
- * @param hasMoreErrors whether some kinds of errors were dropped
  * @param lags the longest first
  */
 public record Observations(
     List<NodeError> errors,
-    boolean hasMoreErrors,
     List<Observed.Lag> lags,
     List<Stopped> stopped,
     List<FailedStart> failedStarts,
@@ -31,7 +29,7 @@ public record Observations(
     Optional<Observed.Forgotten> forgotten) {
   public static final Observations NONE =
       new Observations(
-          List.of(), false, List.of(), List.of(), List.of(), Optional.empty(), Optional.empty());
+          List.of(), List.of(), List.of(), List.of(), Optional.empty(), Optional.empty());
 
   public static final int MAX_ERRORS = 100;
   private static final int MAX_OTHERS = 100;
@@ -80,7 +78,6 @@ public record Observations(
         .forEach(it -> byKind.merge(it.kind(), it, NodeError::plus));
     return new Observations(
         byKind.values().stream().sorted(NodeError.MOST_NOTABLE_FIRST).limit(MAX_ERRORS).toList(),
-        hasMoreErrors || byKind.size() > MAX_ERRORS,
         Stream.concat(lags.stream(), run.lags().stream())
             .sorted(Comparator.comparingLong(Observed.Lag::millis).reversed())
             .limit(MAX_OTHERS)
@@ -113,8 +110,7 @@ public record Observations(
     } else if (all.size() < MAX_OTHERS) {
       all.add(start);
     }
-    return new Observations(
-        errors, hasMoreErrors, lags, stopped, List.copyOf(all), raft, forgotten);
+    return new Observations(errors, lags, stopped, List.copyOf(all), raft, forgotten);
   }
 
   /** A later call runs the stopped trials again, but may not see again what they have seen. */
@@ -129,12 +125,6 @@ public record Observations(
 
   private Observations withStopped(Stream<Stopped> runs) {
     return new Observations(
-        errors,
-        hasMoreErrors,
-        lags,
-        runs.limit(MAX_OTHERS).toList(),
-        failedStarts,
-        raft,
-        forgotten);
+        errors, lags, runs.limit(MAX_OTHERS).toList(), failedStarts, raft, forgotten);
   }
 }

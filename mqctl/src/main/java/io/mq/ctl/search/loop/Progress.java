@@ -111,14 +111,6 @@ public final class Progress {
     return plan.attempts().filter(known.outdated::hasFailed).toList();
   }
 
-  /** Returns those of them that were given up, because their point no longer comes. */
-  public List<Attempt> failedAtLostPoints() {
-    return failedBeforeChange().stream()
-        .filter(it -> !it.point().isEmpty() && !known.isOpen(it))
-        .filter(it -> tally(it.key()).filter(run -> run.state() == Ledger.State.MISSED).isPresent())
-        .toList();
-  }
-
   /** Returns the storms of the plan, also those that have run. */
   public List<Attempt> storms() {
     return plan.attempts().filter(Attempt::isStorm).toList();

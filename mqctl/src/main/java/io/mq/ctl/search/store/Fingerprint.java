@@ -76,16 +76,10 @@ public final class Fingerprint {
 
   /** Returns a clause that says how an earlier search differs; see {@link InputList}. */
   String describeChange(Path search, boolean hasSameCommand) {
-    Optional<InputList> old = InputList.read(search);
-    return old.flatMap(it -> list.describeChange(it, hasSameCommand))
-        .orElseGet(
-            () ->
-                hasSameCommand
-                    ? changeSince(search)
-                        .map(it -> "files have changed, such as " + it)
-                        .orElse("a file or the cluster has changed")
-                    : (old.isPresent() ? "a variable" : "an option, a variable")
-                        + " or the contents of a file have changed");
+    return InputList.read(search)
+        .flatMap(it -> list.describeChange(it, hasSameCommand))
+        .or(() -> changeSince(search).map(it -> "files have changed, such as " + it))
+        .orElse("an option, a variable, a file or the cluster has changed");
   }
 
   /** Returns the inputs as they are saved. */

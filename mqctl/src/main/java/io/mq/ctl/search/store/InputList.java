@@ -1,5 +1,6 @@
 package io.mq.ctl.search.store;
 
+import io.mq.ctl.support.Excerpt;
 import io.mq.ctl.support.LocalFiles;
 import io.mq.shared.json.Json;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The {@link Inputs} of a search one by one, so that a later call can say which has changed. It has
@@ -69,9 +69,8 @@ public record InputList(
       String which = variables.size() == 1 ? "the variable " : "one of the variables ";
       return Optional.of(which + String.join(", ", variables) + " has another value");
     }
-    return Optional.of(changes.isEmpty() ? filesChangedSince(old) : changes)
-        .filter(all -> !all.isEmpty())
-        .map(InputList::join);
+    List<String> all = changes.isEmpty() ? filesChangedSince(old) : changes;
+    return all.isEmpty() ? Optional.empty() : Optional.of(Excerpt.some(all, MAX_NAMED));
   }
 
   /** Returns a clause for each setting that differs, and each variable that came or went. */
@@ -116,13 +115,5 @@ public record InputList(
 
   private Map<String, Source> byPath() {
     return files.stream().collect(Collectors.toMap(Source::path, Function.identity(), (a, _) -> a));
-  }
-
-  private static String join(List<String> changes) {
-    int more = changes.size() - MAX_NAMED;
-    return Stream.concat(
-            changes.stream().limit(MAX_NAMED),
-            Stream.of("and " + more + " more").filter(_ -> more > 0))
-        .collect(Collectors.joining(", "));
   }
 }

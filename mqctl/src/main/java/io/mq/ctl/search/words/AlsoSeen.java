@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 record AlsoSeen(Observations seen, Layout layout, Path folder) {
   static final String HEADING = "Also seen, and not judged:";
 
-  private static final int BRIEF_ERRORS = 3;
-  private static final int BRIEF_OTHERS = 3;
+  /** A terminal shows so many of each sort. */
+  private static final int BRIEF = 3;
 
   /**
    * One observation.
@@ -36,21 +36,24 @@ record AlsoSeen(Observations seen, Layout layout, Path folder) {
   record Item(
       String kind, String sentence, List<String> quotes, String path, Map<String, Object> fields) {}
 
-  /** Returns all observations, in the order in which people should read them. */
-  List<Item> items() {
+  /**
+   * Returns the observations, or the most notable ones, in the order in which people should read
+   * them.
+   */
+  List<Item> items(boolean areAll) {
     return Stream.of(
             seen.forgotten().stream().map(this::item),
             seen.failedStarts().stream().map(this::item),
             seen.stopped().stream().map(this::item),
             seen.lags().stream().map(this::item),
-            seen.errors().stream().map(this::item))
-        .flatMap(some -> some)
+            seen.errors().stream().filter(it -> areAll || !it.isRoutine()).map(this::item))
+        .flatMap(some -> areAll ? some : some.limit(BRIEF))
         .toList();
   }
 
   /** Returns a heading and indented lines; none if nothing was seen that deserves a terminal. */
   List<String> lines(boolean isVerbose) {
-    List<Item> shown = isVerbose ? items() : brief();
+    List<Item> shown = items(isVerbose);
     List<String> lines = new ArrayList<>();
     for (Item item : shown) {
       lines.add("  " + item.sentence());
@@ -60,39 +63,14 @@ record AlsoSeen(Observations seen, Layout layout, Path folder) {
               + (item.path().endsWith(".log") ? "log: " : "trial: ")
               + folder.resolve(item.path()));
     }
-    List<String> quiet =
-        seen.stopped().stream().filter(it -> !it.hasSeenSomething()).map(Stopped::trial).toList();
-    if (!isVerbose && !quiet.isEmpty()) {
-      lines.add("  Stopped without a result: " + Words.some(quiet) + ".");
-    }
-    int more = isVerbose ? 0 : items().size() - shown.size() - quiet.size();
+    int more = items(true).size() - shown.size();
     if (!lines.isEmpty() && more > 0) {
       lines.add("  The report lists " + more + " more.");
-    }
-    if (isVerbose && seen.hasMoreErrors()) {
-      lines.add("  The logs have further kinds of errors.");
     }
     if (!lines.isEmpty()) {
       lines.addFirst(HEADING);
     }
     return lines;
-  }
-
-  private List<Item> brief() {
-    return Stream.of(
-            seen.forgotten().stream().map(this::item),
-            seen.failedStarts().stream().limit(BRIEF_OTHERS).map(this::item),
-            seen.stopped().stream()
-                .filter(Stopped::hasSeenSomething)
-                .limit(BRIEF_OTHERS)
-                .map(this::item),
-            seen.lags().stream().limit(1).map(this::item),
-            seen.errors().stream()
-                .filter(it -> !it.isRoutine())
-                .limit(BRIEF_ERRORS)
-                .map(this::item))
-        .flatMap(some -> some)
-        .toList();
   }
 
   private Item item(Observed.Forgotten lapse) {
@@ -126,7 +104,7 @@ record AlsoSeen(Observations seen, Layout layout, Path folder) {
                 run.trial(),
                 run.failure()
                     .map(it -> " It had shown a failure: " + it)
-                    .or(() -> run.silence().map(this::words))
+                    .or(() -> run.silence().map(AlsoSeen::words))
                     .orElse("")),
         List.of(),
         run.folder() + "/report.html",
@@ -136,14 +114,9 @@ record AlsoSeen(Observations seen, Layout layout, Path folder) {
             "silent_ms", run.silence().map(Observed.Silence::millis).orElse(null)));
   }
 
-  private String words(Observed.Silence silence) {
-    long seconds = silence.faultlessMillis() / 1_000;
-    String faults = seconds == 0 ? "" : ", the last " + seconds + " s of them without a fault";
-    return " %s for %d s%s."
-        .formatted(
-            layout.hasTests() ? "The tests had not passed" : "No request had succeeded",
-            silence.millis() / 1_000,
-            silence.faultlessMillis() == 0 ? ", and a fault was still active" : faults);
+  private static String words(Observed.Silence silence) {
+    return " Nothing had succeeded for %d s, the last %d s of them without a fault."
+        .formatted(silence.millis() / 1_000, silence.faultlessMillis() / 1_000);
   }
 
   private Item item(Observed.Lag lag) {
@@ -190,7 +163,7 @@ record AlsoSeen(Observations seen, Layout layout, Path folder) {
   /** Returns them all for programs. The names are stable. */
   List<Map<String, Object>> asMaps() {
     List<Map<String, Object>> maps = new ArrayList<>();
-    for (Item item : items()) {
+    for (Item item : items(true)) {
       Map<String, Object> map =
           Json.object(
               "kind", item.kind(),

@@ -9,16 +9,12 @@ import io.mq.ctl.search.model.KnownPoint;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Remark;
 import io.mq.shared.json.Json;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,20 +26,13 @@ final class Coverage {
 
   /** A point counts as tried only if a fault has struck there, and a check has followed. */
   private enum Standing {
-    TRIED("tried"),
-    LEFT("left"),
-    UNREACHED("not reached again"),
-    SKIPPED("skipped");
-
-    final String words;
-
-    Standing(String words) {
-      this.words = words;
-    }
+    TRIED,
+    LEFT,
+    NOT_REACHED_AGAIN,
+    SKIPPED
   }
 
-  /** A point, and how many other calls of a loop it stands for. */
-  private record Row(Progress.Place place, String nodes, long folded) {
+  private record Row(Progress.Place place, String nodes) {
 
     String name() {
       return place.point().point().name();
@@ -58,7 +47,7 @@ final class Coverage {
       }
       return place.tallies().isEmpty() && place.point().origin() != KnownPoint.Origin.FIRST_USE
           ? Standing.SKIPPED
-          : Standing.UNREACHED;
+          : Standing.NOT_REACHED_AGAIN;
     }
 
     /** A point at which one fault has been tried is still left for the others. */
@@ -72,38 +61,16 @@ final class Coverage {
           name(),
           Long.toString(place.point().count()),
           word(place.point().origin()),
-          standing().words,
+          word(standing()),
           place.tallies().stream()
               .map(it -> it.outage().word() + " " + word(it.state()))
               .distinct()
               .collect(Collectors.joining(", ")),
-          word(place.point().occasion())
-              + (folded == 0 ? "" : ", in a loop over " + (folded + 2) + " kinds of files"));
+          word(place.point().occasion()));
     }
 
-    private static String word(KnownPoint.Origin origin) {
-      return switch (origin) {
-        case WORK -> "at work";
-        case NEW_CLUSTER -> "on a new cluster";
-        case RECOVERY -> "after a restart";
-        case LONG_OUTAGE -> "after a long outage";
-        case FAULT_AT_POINT -> "after a fault at a point";
-        case TWO_FAULTS -> "after two faults at points";
-        case FIRST_USE -> "as the load began";
-      };
-    }
-
-    private static String word(KnownPoint.Occasion occasion) {
-      return switch (occasion) {
-        case WORK -> "at work";
-        case STARTING -> "starting";
-        case RECOVERING -> "recovering";
-        case CATCHING_UP -> "catching up";
-      };
-    }
-
-    private static String word(State state) {
-      return (state == State.STARVED ? State.UNCLEAR : state).name().toLowerCase(Locale.ROOT);
+    private static String word(Enum<?> value) {
+      return value.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
   }
 
@@ -115,15 +82,12 @@ final class Coverage {
   /** Takes the number of the trials at points that are left. */
   Coverage(Progress progress, long left) {
     this.progress = progress;
-    Collection<String> loops = progress.catalog().folded().values();
     rows =
         progress.places().stream()
             .map(
                 place ->
                     new Row(
-                        place,
-                        String.join(" ", progress.layout().names(place.point().nodes())),
-                        Collections.frequency(loops, place.point().key())))
+                        place, String.join(" ", progress.layout().names(place.point().nodes()))))
             .sorted(Comparator.comparing(Row::nodes).thenComparing(Row::name))
             .toList();
     this.left = left;
@@ -135,24 +99,12 @@ final class Coverage {
             .sum();
   }
 
-  private static long count(List<Row> some, Standing standing) {
-    return some.stream().filter(row -> row.is(standing)).count();
-  }
-
-  long passed() {
-    return rows.stream()
-        .filter(
-            it ->
-                it.place().wasTried()
-                    && it.place().tallies().stream()
-                        .allMatch(
-                            tally ->
-                                tally.state() == State.PASSED || tally.state() == State.MISSED))
-        .count();
+  private long count(Standing standing) {
+    return rows.stream().filter(row -> row.is(standing)).count();
   }
 
   boolean hasTried() {
-    return count(rows, Standing.TRIED) > 0;
+    return count(Standing.TRIED) > 0;
   }
 
   /** Returns true if no trial at a point is left, and no run that may show more of them. */
@@ -174,11 +126,11 @@ final class Coverage {
     if (rows.isEmpty()) {
       return "mqctl saw no request or file operation at which to inject a fault.";
     }
-    long unreached = count(rows, Standing.UNREACHED);
-    long skipped = count(rows, Standing.SKIPPED);
+    long unreached = count(Standing.NOT_REACHED_AGAIN);
+    long skipped = count(Standing.SKIPPED);
     return "Faults were tried at %d of %d points (single requests or file operations), in %s%s%s."
         .formatted(
-            count(rows, Standing.TRIED),
+            count(Standing.TRIED),
             rows.size(),
             Words.count(trials, "trial"),
             unreached == 0 ? "" : "; " + unreached + " did not occur again",
@@ -198,30 +150,13 @@ final class Coverage {
    */
   Optional<String> notAimed() {
     List<String> words = progress.notAimed().stream().map(Outage::word).sorted().toList();
-    return Optional.of(
+    return words.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
             "These faults were not tried at some points, because they already fail as plain"
                 + " outages: "
                 + String.join(", ", words)
-                + ".")
-        .filter(_ -> !words.isEmpty());
-  }
-
-  /** Returns the headings, and then a row for each group of nodes. Empty without points. */
-  List<List<String>> summary() {
-    List<List<String>> table = new ArrayList<>();
-    rows.stream()
-        .collect(Collectors.groupingBy(Row::nodes, TreeMap::new, Collectors.toList()))
-        .forEach(
-            (nodes, own) -> {
-              List<String> row = new ArrayList<>(List.of(nodes, Integer.toString(own.size())));
-              Stream.of(Standing.values()).forEach(it -> row.add(Long.toString(count(own, it))));
-              table.add(row);
-            });
-    if (!table.isEmpty()) {
-      Stream<String> words = Stream.of(Standing.values()).map(standing -> standing.words);
-      table.addFirst(Stream.concat(Stream.of("nodes", "points"), words).toList());
-    }
-    return table;
+                + ".");
   }
 
   /** Returns the headings, and then a row for each point. No cell has a tab or a line break. */
@@ -235,17 +170,15 @@ final class Coverage {
         "seen",
         (long) rows.size(),
         "tried",
-        count(rows, Standing.TRIED),
+        count(Standing.TRIED),
         "not_reached_again",
-        count(rows, Standing.UNREACHED),
+        count(Standing.NOT_REACHED_AGAIN),
         "skipped",
-        count(rows, Standing.SKIPPED),
+        count(Standing.SKIPPED),
         "trials",
         trials,
         "trials_left",
         left,
-        "kinds_of_log_lines",
-        (long) progress.catalog().logLines().size(),
         "findings",
         findings);
   }

@@ -49,42 +49,28 @@ record FailureList(Progress progress) {
         .anyMatch(line -> line.endsWith(end));
   }
 
-  /** Returns a heading, and a row for each of the first few. */
-  List<String> rows(int most) {
+  /** Returns a heading, and a line for each of the first few. */
+  List<String> lines(boolean isVerbose) {
     List<Shown> all = notJudged();
-    List<String> rows = new ArrayList<>();
-    all.stream()
-        .limit(most)
-        .map(Shown::failure)
-        .forEach(it -> rows.add("  " + it.counted() + ": " + it.quoted()));
-    if (!all.isEmpty()) {
-      rows.addFirst(heading(all) + (all.size() > most ? "; -v shows more." : "."));
-    }
-    return rows;
-  }
-
-  private static String heading(List<Shown> notJudged) {
-    return "Not judged: " + Words.count(notJudged.size(), "kind") + " of test failure";
-  }
-
-  /** Returns a sentence for each. */
-  List<String> lines() {
-    List<Shown> all = notJudged();
+    int most = isVerbose ? MAX_LINES : MAX_LINES / 2;
     List<String> lines = new ArrayList<>();
-    all.stream().limit(MAX_LINES).map(FailureList::sentence).forEach(lines::add);
-    if (all.size() > MAX_LINES) {
-      lines.add("And " + (all.size() - MAX_LINES) + " more failures, which search.json lists.");
+    for (Shown it : all.subList(0, Math.min(most, all.size()))) {
+      String place = it.place().isEmpty() ? "without a fault" : "first in " + it.place();
+      lines.add(
+          "  "
+              + it.failure().counted()
+              + ": "
+              + it.failure().quoted()
+              + (isVerbose ? ", " + place + "; " + it.failure().sign().clause + "." : ""));
+    }
+    if (!all.isEmpty()) {
+      lines.addFirst(heading(all) + (all.size() > most ? ", which search.json lists." : "."));
     }
     return lines;
   }
 
-  private static String sentence(Shown it) {
-    return "Not judged: %s, %s: %s; %s."
-        .formatted(
-            it.failure().counted(),
-            it.place().isEmpty() ? "without a fault" : "first in " + it.place(),
-            it.failure().quoted(),
-            it.failure().sign().clause);
+  private static String heading(List<Shown> notJudged) {
+    return "Not judged: " + Words.count(notJudged.size(), "kind") + " of test failure";
   }
 
   /** Says what an OK covers, also to a reader who sees nothing but that line. */

@@ -4,11 +4,10 @@ import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Attempt;
-import io.mq.ctl.support.Excerpt;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
@@ -20,8 +19,6 @@ import java.util.stream.Stream;
  * @param ofPoints what is left at points, in words
  */
 record Left(
-    long storms,
-    long outages,
     long atPoints,
     List<String> names,
     List<Suspicion> unsettled,
@@ -29,9 +26,7 @@ record Left(
 
   static Left of(Progress progress) {
     List<Attempt> open = progress.open();
-    long storms = open.stream().filter(Attempt::isStorm).count();
-    long outages = open.stream().filter(Attempt::isCell).count();
-    long atPoints = open.size() - storms - outages;
+    long atPoints = open.stream().filter(it -> !it.isStorm() && !it.isCell()).count();
     boolean hasPlan = progress.pace().isPresent();
     List<String> ofPoints = new ArrayList<>();
     if (progress.seeksPoints() && !hasPlan) {
@@ -51,40 +46,16 @@ record Left(
                 .distinct()
                 .toList()
             : progress.cells().stream().map(Cell::name).toList();
-    return new Left(storms, outages, atPoints, names, progress.unsettled(), ofPoints);
+    return new Left(atPoints, names, progress.unsettled(), ofPoints);
   }
 
-  /** Returns a list for people. A violation that lacks some repeats is confirmed already. */
   List<String> list() {
-    return list(it -> it.isProven() ? "more repeats of " : "confirming ");
-  }
-
-  List<String> list(Function<Suspicion, String> verb) {
     return Stream.of(
             names.stream(),
-            unsettled.stream().map(it -> verb.apply(it) + it.subject().place()),
+            unsettled.stream().map(it -> "confirming " + it.subject().place()),
             ofPoints.stream())
         .flatMap(some -> some)
         .toList();
   }
 
-  /** Returns a sentence with the numbers of the trials; empty if none is left. */
-  Optional<String> sentence() {
-    List<String> parts = new ArrayList<>();
-    if (storms > 0) {
-      parts.add(Words.count(storms, "storm trial"));
-    }
-    if (outages > 0) {
-      parts.add(ofOutages());
-    }
-    if (atPoints > 0) {
-      parts.add(Words.count(atPoints, "trial") + " at points");
-    }
-    return parts.isEmpty() ? Optional.empty() : Optional.of("Left: " + Excerpt.and(parts) + ".");
-  }
-
-  /** A cell of the table may need several trials or none, so these are never called outages. */
-  String ofOutages() {
-    return Words.count(outages, "outage trial");
-  }
 }

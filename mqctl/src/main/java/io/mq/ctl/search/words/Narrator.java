@@ -3,9 +3,6 @@ package io.mq.ctl.search.words;
 import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.chaos.store.RunFolder;
-import io.mq.ctl.search.judge.Journal;
-import io.mq.ctl.search.judge.Ledger;
-import io.mq.ctl.search.judge.Oddities;
 import io.mq.ctl.search.judge.Round;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Progress;
@@ -19,15 +16,10 @@ import io.mq.ctl.support.Excerpt;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Says what a search is doing: a line when a run ends, and at most one a minute in between. */
 public final class Narrator {
@@ -98,12 +90,12 @@ public final class Narrator {
                 it ->
                     it.name() + " (" + (clockMillis.getAsLong() - it.sinceMillis()) / 1_000 + " s)")
             .toList();
-    return ("Running " + Excerpt.some(names, 1) + ". " + left).strip();
+    return "Running " + Excerpt.some(names, 1) + left + ".";
   }
 
   /** Points to each bug as soon as it is confirmed. Only the result tells its story. */
   public void announce(Progress progress) {
-    left = Left.of(progress).sentence().orElse("");
+    left = left(progress);
     for (Suspicion finding : progress.findings()) {
       if (finding.isProven()
           && announced.stream()
@@ -138,137 +130,52 @@ public final class Narrator {
    * @param progress after the loop has taken the result
    */
   public void ran(Job job, Result result, List<Attempt> tried, Progress progress) {
-    Round round = new Round(tried, result);
     Outcome outcome = result.outcome();
+    String name = TrialNames.of(new Round(tried, result), progress.layout());
     String load = progress.layout().hasTests() ? "The tests" : "The workload";
     String time =
         " for " + Math.max(1, result.tookMillis() / 1_000) + " s: " + OutcomeText.label(outcome);
     says(
         switch (job.task()) {
           case Task.Start _ -> throw new IllegalArgumentException("a start has no result");
-          case Task.Baseline _ -> load + " without faults" + time;
+          case Task.Baseline _, Task.Control _ -> load + " without faults" + time;
           case Task.Pair _ -> load + " without faults, beside a second cluster," + time;
-          case Task.Control _ -> load + " without faults, for comparison," + time;
           case Task.Watch _ ->
               "The cluster that was waited for "
                   + (result.isWell() ? "is back." : "is still not back.");
-          case Task.Repeat task -> repeat(task, round, progress);
-          case Task.Try _ -> tried.size() == 1 ? trial(round, progress) : round(round, progress);
+          case Task.Repeat _ ->
+              name
+                  + " on a new cluster: "
+                  + (result.accuses() ? OutcomeText.label(outcome) : "not repeated");
+          case Task.Try _ -> name + ": " + trial(tried, outcome, progress) + left(progress);
         });
     if (job.task() instanceof Task.Baseline && progress.tallies().isEmpty()) {
       Notes.blindSpots(progress).forEach(log.news());
     }
   }
 
-  private static String repeat(Task.Repeat task, Round round, Progress progress) {
-    List<Journal.Entry> runs = progress.journal().of(task.finding());
-    Journal.Entry run = runs.getLast();
-    boolean isAgain =
-        runs.stream().limit(runs.size() - 1L).anyMatch(it -> it.failure().equals(run.failure()));
-    String what =
-        Set.copyOf(round.attempts()).size() == 1
-            ? TrialNames.of(round, progress.layout())
-            : round.attempts().size() + " trials";
-    String text = run.failure() + (isAgain ? " again" : "");
-    return what
-        + (run.purpose() == Journal.Purpose.SHORTENING ? " with fewer faults" : "")
-        + " on a new cluster: "
-        + (run.failure().isEmpty() ? "not repeated" : text)
-        + (run.failure().isEmpty() || run.isEvidence()
-            ? ""
-            : ", which does not confirm the finding");
-  }
-
-  private static String trial(Round round, Progress progress) {
-    Attempt attempt = round.attempts().getFirst();
-    Outcome outcome = round.result().outcome();
-    String name = TrialNames.of(round, progress.layout());
-    if (attempt.isCell()) {
-
-      boolean isUnasked =
-          progress.unasked().stream().anyMatch(it -> it.attempt().equals(attempt.key()));
-      boolean isUnseen =
-          outcome.kind() == Outcome.Kind.BACK
-              && attempt.nodes().stream().allMatch(progress.topology()::isUnseen);
-      return (isUnasked ? "[for comparison] " : "[" + Left.of(progress).ofOutages() + " left] ")
-          + name
-          + ": "
-          + (isUnseen ? "no test" : suspected(outcome, progress))
-          + question(outcome, progress);
-    }
-    if (attempt.isStorm()) {
-      Optional<Cued.Stormed> storm = outcome.notes().storms().stream().findFirst();
-      String passed =
-          storm.filter(it -> it.reached() > 0).isPresent() ? "ok" : "no try reached its situation";
-      return storm.map(Cued.Stormed::describe).orElse(name)
-          + ": "
-          + (outcome.kind() == Outcome.Kind.BACK ? passed : suspected(outcome, progress));
-    }
-    String question = question(outcome, progress);
-    String text =
-        question.isEmpty() ? text(attempt, outcome, progress) : OutcomeText.label(outcome);
-    return pointCount(progress) + name + ": " + text + question;
-  }
-
-  /** The system may come back from a trial in which a test has got a wrong answer. */
-  private static String question(Outcome outcome, Progress progress) {
-    boolean isOpen =
-        outcome.kind() == Outcome.Kind.BACK
-            && Stream.concat(
-                    progress.doubts().stream().map(Oddities.Doubt::outcome),
-                    progress.findings().stream().map(Suspicion::outcome))
-                .anyMatch(
-                    it ->
-                        it.run().folder().equals(outcome.run().folder()) && outcome.failures() > 0);
-    return isOpen ? ", but a test may have got a wrong answer" : "";
-  }
-
-  private static String round(Round round, Progress progress) {
-    Outcome outcome = round.result().outcome();
-    String start = pointCount(progress) + "A round of " + round.attempts().size() + " trials: ";
+  /** Returns the label of a run, unless that would hide that it has waited in vain. */
+  private static String trial(List<Attempt> tried, Outcome outcome, Progress progress) {
+    String label = OutcomeText.label(outcome);
     if (outcome.symptom().isPresent()) {
-      return start + suspected(outcome, progress);
+      // A failure has a question mark until it repeats, but one wrong answer is proof.
+      return label + (outcome.shows(Symptom.Kind.WRONG_RESULT::equals) ? "" : "?");
     }
-    Map<String, Long> counts =
-        round.attempts().stream()
-            .collect(
-                Collectors.groupingBy(
-                    it -> text(it, outcome, progress), LinkedHashMap::new, Collectors.counting()));
-    return start
-        + counts.entrySet().stream()
-            .map(it -> it.getValue() + " " + it.getKey())
-            .collect(Collectors.joining("; "));
+    List<Cued.Stormed> storms = outcome.notes().storms();
+    if (!storms.isEmpty() && storms.stream().allMatch(it -> it.reached() == 0)) {
+      return "no try reached its situation";
+    }
+    boolean haveStruck =
+        tried.stream()
+            .allMatch(
+                it -> progress.tally(it.key()).filter(run -> run.state().hasStruck()).isPresent());
+    return label
+        + (haveStruck || outcome.kind() != Outcome.Kind.BACK ? "" : ", but a fault did not strike");
   }
 
-  private static String pointCount(Progress progress) {
-    return "[%s, %s left] "
-        .formatted(
-            Words.count(progress.catalog().points().size(), "point"),
-            Words.count(Left.of(progress).atPoints(), "trial"));
-  }
-
-  private static String text(Attempt attempt, Outcome outcome, Progress progress) {
-    Optional<Ledger.Tally> tally = progress.tally(attempt.key());
-    if (tally.isEmpty()) {
-      return "put off"; // A chain of faults did not get to it, so it is simply tried later.
-    }
-    boolean isBack = outcome.kind() == Outcome.Kind.BACK;
-    return switch (tally.get().state()) {
-      case PASSED -> isBack ? "ok" : suspected(outcome, progress);
-      case MISSED -> "not tried, because the point was not reached";
-      case FAILED -> suspected(outcome, progress);
-      case UNCLEAR, STARVED ->
-          outcome.symptom().isPresent() ? suspected(outcome, progress) : "unclear";
-    };
-  }
-
-  /** A failure has a question mark until it repeats, but one wrong answer is proof. */
-  private static String suspected(Outcome outcome, Progress progress) {
-    if (progress.allFindings().stream()
-        .anyMatch(it -> progress.isAccepted(it) && it.outcome().equals(outcome))) {
-      return OutcomeText.label(outcome) + " (accepted)";
-    }
-    return OutcomeText.label(outcome)
-        + (outcome.shows(kind -> kind != Symptom.Kind.WRONG_RESULT) ? "? (to be confirmed)" : "");
+  private static String left(Progress progress) {
+    return progress.pace().isEmpty()
+        ? ""
+        : " [" + Words.count(progress.open().size(), "trial") + " left]";
   }
 }

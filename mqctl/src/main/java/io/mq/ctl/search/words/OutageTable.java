@@ -1,26 +1,22 @@
 package io.mq.ctl.search.words;
 
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.faults.OutagePart.Lasts;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.search.loop.Cell;
-import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Pace;
+import io.mq.ctl.search.model.Remark;
 import io.mq.ctl.search.model.Service;
 import io.mq.ctl.support.finding.ResultText;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The table of a search, with a row for each outage and a column for each service. */
-public record OutageTable(List<Cell> cells, Layout layout, Optional<Pace> pace, Options options) {
-  private static final int BRIEF_ROWS = 5;
+public record OutageTable(List<Cell> cells, Optional<Pace> pace, Options options) {
 
   private static String mark(Cell cell) {
     if (cell.twin().isPresent() || cell.isAccepted()) {
@@ -38,27 +34,23 @@ public record OutageTable(List<Cell> cells, Layout layout, Optional<Pace> pace, 
     };
   }
 
-  /** Returns the table, a wide one in parts; or only its worst rows and columns. */
-  public List<String> lines(boolean isVerbose) {
-    if (isEmpty()) {
-      return List.of();
-    }
-    List<Cell> worst =
-        cells.stream()
-            .sorted(
-                Comparator.comparingInt((Cell it) -> it.is(Outcome.Kind.UNTRIED) ? 1 : -it.weight())
-                    .thenComparing(Cell::outage))
-            .toList();
+  /**
+   * Returns the table, a wide one in parts. Only a verbose one has rows in which nothing was tried.
+   */
+  List<String> lines(boolean isVerbose) {
     List<Outage> outages =
-        worst.stream()
+        cells.stream()
+            .filter(
+                it ->
+                    isVerbose
+                        || !it.is(Outcome.Kind.UNTRIED)
+                        || it.outcome().is(Remark.Why.STOPPED))
             .map(Cell::outage)
             .distinct()
-            .limit(isVerbose ? cells.size() : BRIEF_ROWS)
             .toList();
-    List<Service> left =
-        (isVerbose ? cells : worst).stream().map(Cell::service).distinct().toList();
+    List<Service> left = cells.stream().map(Cell::service).distinct().toList();
     List<String> lines = new ArrayList<>();
-    do {
+    while (!left.isEmpty() && !outages.isEmpty()) {
       int count = left.size();
       while (count > 1
           && ResultText.rows(part(left.subList(0, count), outages)) > outages.size() + 1) {
@@ -66,21 +58,15 @@ public record OutageTable(List<Cell> cells, Layout layout, Optional<Pace> pace, 
       }
       lines.addAll(part(left.subList(0, count), outages));
       left = left.subList(count, left.size());
-    } while (isVerbose && !left.isEmpty());
-    lines.addAll(isVerbose ? legend() : List.of());
+    }
     return lines;
   }
 
   private List<String> part(List<Service> services, List<Outage> outages) {
     return ResultText.table(
-        rows(layout.services().stream().filter(services::contains).toList(), outages).stream()
+        rows(services, outages).stream()
             .map(row -> row.stream().map(SearchPage.Cell::text).toList())
             .toList());
-  }
-
-  /** Returns true if the search has ended before its first cell. */
-  public boolean isEmpty() {
-    return cells.stream().allMatch(cell -> cell.is(Outcome.Kind.UNTRIED));
   }
 
   /** Returns the headings, and then the rows. */
@@ -137,29 +123,31 @@ public record OutageTable(List<Cell> cells, Layout layout, Optional<Pace> pace, 
     return cell.is(Outcome.Kind.BACK) ? SearchPage.Look.PASSED : SearchPage.Look.UNTRIED;
   }
 
-  /** Returns short lines that explain the marks which occur, and the times. */
-  public List<String> legend() {
+  /**
+   * Returns short lines that explain the marks and the times; unless verbose, only the brackets.
+   */
+  List<String> legend(boolean isVerbose) {
+    if (!isVerbose) {
+      return cells.stream()
+          .filter(it -> it.is(Outcome.Kind.BACK) && it.outcome().failures() > 0)
+          .limit(1)
+          .map(_ -> "In brackets: the test runs or requests that failed meanwhile.")
+          .toList();
+    }
     List<String> lines = new ArrayList<>(cells.stream().map(OutageTable::mark).distinct().toList());
-    String ofLong =
-        has(it -> it.has(Lasts.OVER_A_MINUTE))
-            ? ", a long one " + Durations.format(options.longMillis())
-            : "";
     pace.ifPresent(
-        it -> lines.add("Each fault lasted " + Durations.format(it.forMillis()) + ofLong + "."));
+        it ->
+            lines.add(
+                "Each fault lasted %s, a long one %s."
+                    .formatted(
+                        Durations.format(it.forMillis()), Durations.format(options.longMillis()))));
     if (options.backWithinMillis() > 0) {
       lines.add(
-          "The limit for coming back was "
-              + Durations.format(options.backWithinMillis())
-              + (has(Outage::isSlowToEnd) && options.patientMillis() > options.backWithinMillis()
-                  ? ", or "
-                      + Durations.format(options.patientMillis())
-                      + " where clients are slow to notice."
-                  : "."));
+          "The limit for coming back was %s, and %s where clients are slow to notice."
+              .formatted(
+                  Durations.format(options.backWithinMillis()),
+                  Durations.format(options.patientMillis())));
     }
     return lines;
-  }
-
-  private boolean has(Predicate<Outage> test) {
-    return cells.stream().map(Cell::outage).anyMatch(test);
   }
 }

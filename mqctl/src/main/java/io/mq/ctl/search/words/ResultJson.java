@@ -28,7 +28,7 @@ record ResultJson(Summary summary) {
             "cells", summary.cells.stream().map(this::asMap).toList(),
             "points", summary.coverage.map(it -> it.asMap(others)).orElse(null),
             "test_failures", summary.failures.asMaps(),
-            "left", summary.left.list(_ -> "confirming "),
+            "left", summary.left.list(),
             "left_ms", null,
             "not_tried", summary.untried.untried(),
             "notes", summary.notes());

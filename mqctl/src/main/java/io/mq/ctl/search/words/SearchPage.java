@@ -31,9 +31,8 @@ public record SearchPage(Summary summary) {
 
   /** Writes the page, which works offline. */
   void write(Path file) throws IOException {
-    List<List<String>> storms = summary.storms.table();
     List<List<Cell>> rows = summary.table.rows();
-    StringBuilder html = new StringBuilder(section(summary.verdict()) + table(storms));
+    StringBuilder html = new StringBuilder(section(summary.verdict()));
     html.append("<div class=\"sides\"><div><table>\n<tr>");
     rows.getFirst().forEach(cell -> html.append(element("th", cell.text())));
     for (List<Cell> row : rows.subList(1, rows.size())) {
@@ -48,30 +47,22 @@ public record SearchPage(Summary summary) {
                       + "</td>"));
     }
     html.append("</tr>\n</table>\n");
-    Stream.of(
-            summary.table.legend(),
-            List.of(summary.untried.sentence()),
-            summary.notes(),
-            summary.raftRules(),
-            summary.triage.review.notes())
-        .flatMap(List::stream)
+    Stream.concat(summary.table.legend(true).stream(), summary.scope(true).stream())
         .forEach(line -> html.append(element("p", line)));
     html.append("</div><div>\n");
     summary.all().stream().skip(1).map(this::section).forEach(html::append);
     html.append("</div></div>").append(alsoSeen());
-    Stream.of(summary.pointCounts(), summary.points())
-        .filter(table -> table.size() > 1)
-        .forEach(table -> html.append(table(table)));
     LocalFiles.writeResult(
         file,
         PageFile.of("search.html", Map.of())
             .replace(
-                "{question}", storms.isEmpty() ? "Does it come back?" : "Do the replicas agree?")
+                "{question}",
+                summary.storms.isEmpty() ? "Does it come back?" : "Do the replicas agree?")
             .replace("<table></table>", html));
   }
 
   private String alsoSeen() {
-    List<AlsoSeen.Item> seen = summary.seen.items();
+    List<AlsoSeen.Item> seen = summary.seen.items(true);
     StringBuilder html = new StringBuilder(seen.isEmpty() ? "" : element("h2", AlsoSeen.HEADING));
     for (AlsoSeen.Item item : seen) {
       html.append(
@@ -85,17 +76,6 @@ public record SearchPage(Summary summary) {
       }
     }
     return html.toString();
-  }
-
-  private static String table(List<List<String>> table) {
-    StringBuilder html = new StringBuilder();
-    for (List<String> row : table) {
-      String tag = html.isEmpty() ? "th" : "td";
-      html.append("\n<tr>");
-      row.forEach(text -> html.append(element(tag, text)));
-      html.append("</tr>");
-    }
-    return table.isEmpty() ? "" : "\n<table>" + html + "\n</table>";
   }
 
   private String section(Finding finding) {

@@ -156,23 +156,6 @@ record StormReport(List<Row> rows, long storms) {
     return Optional.of(text.toString());
   }
 
-  /** Returns the headings and a row for each situation; empty if no storm is planned. */
-  List<List<String>> table() {
-    return Stream.concat(
-            Stream.of(List.of("storm", "result", "complete tries", "elections", "aim"))
-                .filter(_ -> !isEmpty()),
-            rows.stream()
-                .map(
-                    it ->
-                        List.of(
-                            it.situation().toString(),
-                            it.standing().heading.toLowerCase(Locale.ROOT),
-                            it.reached() + " of " + it.tries(),
-                            Long.toString(it.elections()),
-                            it.situation().aim)))
-        .toList();
-  }
-
   /** Returns the same for programs. The names are stable. */
   List<Map<String, Object>> asMaps() {
     return rows.stream()

@@ -10,7 +10,9 @@ import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Pace;
 import io.mq.ctl.support.finding.Finding;
+import io.mq.ctl.support.finding.Status;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +23,6 @@ import java.util.stream.Stream;
  * is made from this, and none reads those records itself.
  */
 final class Summary {
-  static final String UNFINISHED = "UNFINISHED";
 
   final Path folder;
   final boolean isFinished;
@@ -38,7 +39,6 @@ final class Summary {
   final List<Cell> cells;
 
   final OutageTable table;
-  final Outages outages;
   final StormReport storms;
 
   /** Empty unless the search has looked for points. */
@@ -53,15 +53,13 @@ final class Summary {
   /** Which rules of Raft were checked; empty if the nodes report too little for any. */
   final Optional<RaftCoverage> raft;
 
-  /** The findings that no cell shows. */
-  final List<Suspicion> otherFindings;
-
   /** What the tests say nothing about, the services first. */
   final List<String> blindSpots;
 
-  /** The notes that a terminal always shows, and those that it shows if it has room. */
-  final List<String> warnings;
+  /** The findings that no cell shows. */
+  final List<Suspicion> otherFindings;
 
+  /** What the user should know about how the tests were run. */
   final List<String> remarks;
 
   /** The verdict of the search first, and then all else that is not well. */
@@ -98,10 +96,8 @@ final class Summary {
                             || it.outage().status().isEmpty()
                             || it.finding().isPresent())
                 .toList(),
-            progress.layout(),
             pace,
             options);
-    outages = Outages.of(cells, progress.layout());
     untried = Untried.of(progress, coverage, stopped);
     failures = new FailureList(progress);
     otherFindings =
@@ -113,7 +109,6 @@ final class Summary {
             .toList();
     accepted = triage.findings.stream().filter(it -> it.accepted().isPresent()).toList();
     blindSpots = Notes.blindSpots(progress);
-    warnings = Notes.warnings(progress);
     Verdicts verdicts = new Verdicts(this, progress, options);
     remarks = Stream.concat(Notes.all(progress).stream(), verdicts.acceptedGap().stream()).toList();
     entries = verdicts.entries();
@@ -143,19 +138,25 @@ final class Summary {
     return Stream.concat(entries.stream(), accepted.stream()).toList();
   }
 
-  /** Returns what the user should know about how the tests were run and judged. */
+  /** Returns the remarks, and the failures of the tests that were not judged. */
   List<String> notes() {
-    return Stream.of(warnings, remarks, failures.lines()).flatMap(List::stream).toList();
+    return Stream.concat(remarks.stream(), failures.lines(true).stream().map(String::strip))
+        .toList();
   }
 
-  /** Returns a line that names the rules of Raft that were checked, and one for each gap. */
-  List<String> raftRules() {
-    return raft.map(RaftText::coverage).orElse(List.of());
-  }
-
-  /** Returns the headings and rows of a table that counts the points; empty without any. */
-  List<List<String>> pointCounts() {
-    return coverage.map(Coverage::summary).orElse(List.of());
+  /** Returns what was covered beyond the table, and what was not. */
+  List<String> scope(boolean isVerbose) {
+    List<String> lines = new ArrayList<>();
+    if (verdict().status() != Status.OK) { // The sentence of an OK has these already.
+      storms.sentence().ifPresent(lines::add);
+      coverage.filter(Coverage::hasTried).map(Coverage::sentence).ifPresent(lines::add);
+    }
+    untried.sentence(isVerbose).ifPresent(lines::add);
+    lines.addAll(remarks);
+    lines.addAll(failures.lines(isVerbose));
+    raft.map(RaftText::coverage).ifPresent(lines::addAll);
+    lines.addAll(triage.review.notes());
+    return lines;
   }
 
   /** Returns the headings and a row for each point; empty if none was looked for. */

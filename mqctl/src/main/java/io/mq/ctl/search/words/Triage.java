@@ -201,9 +201,19 @@ final class Triage {
     }
     List<String> repeat =
         finding
-            .map(it -> tries(it).lines(run.command(), layout.place(it.subject()), otherTrials))
+            .map(it -> repeat(it, run.command(), otherTrials))
             .orElse(Repeat.uncounted(run.command()));
     return new Finding.Evidence(brief, run.details(), run.command(), run.folder(), repeat);
+  }
+
+  private List<String> repeat(Suspicion finding, String command, int otherTrials) {
+    Tries tries = tries(finding);
+    return Repeat.ofSearch(
+        command,
+        layout.place(finding.subject()),
+        tries.newClusters(),
+        tries.shown() - 1,
+        otherTrials);
   }
 
   /** Returns a sentence with what a finding still lacks to be a violation. */
@@ -213,17 +223,9 @@ final class Triage {
       return "This is not confirmed, because it has not been tried on a new cluster.";
     }
     if (proof.repeats() == 0) {
-      return "It did not show again on "
-          + Words.count(proof.tries(), "new cluster")
-          + "."
-          + (tries(finding).wasStarved()
-              ? " mqctl was short of processor time in its trial, so load may have caused it."
-              : "");
+      return "It did not show again on " + Words.count(proof.tries(), "new cluster") + ".";
     }
-    String again =
-        tries(finding).shown() > 1
-            ? "It happened again on a new cluster, but "
-            : "The system has failed on two clusters, in different ways, but ";
+    String again = "The system has also failed on a new cluster, but ";
     if (proof.awaitsLimit()) {
       return again + "no cluster has had the full time to recover.";
     }

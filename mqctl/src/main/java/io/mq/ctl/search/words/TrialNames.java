@@ -49,10 +49,11 @@ public final class TrialNames {
     };
   }
 
-  /**
-   * Returns the name of the only attempt of a run, with the node and the faults that it really had.
-   */
+  /** Returns the name of a run that has ended, with the node and the faults that it really had. */
   static String of(Round round, Layout layout) {
+    if (Set.copyOf(round.attempts()).size() != 1) {
+      return Words.count(round.attempts().size(), "trial");
+    }
     Attempt attempt = round.attempts().getFirst();
     // It may have waited for whichever node came to the point.
     List<String> nodes =

@@ -4,7 +4,6 @@ import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Service;
-import io.mq.ctl.support.Excerpt;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,6 +19,8 @@ import java.util.stream.Collectors;
  * @param knowsPoints whether the search has looked for points
  */
 record Untried(Map<String, List<String>> untried, boolean knowsPoints) {
+
+  private static final int MAX_NAMED = 3;
 
   /** A trial that was stopped has no result, but its faults have struck, and a result lists it. */
   static Untried of(Progress progress, Optional<Coverage> coverage, List<Attempt> stopped) {
@@ -50,53 +51,30 @@ record Untried(Map<String, List<String>> untried, boolean knowsPoints) {
     return new Untried(untried, coverage.isPresent());
   }
 
-  String sentence() {
-
+  /**
+   * Returns a sentence that names them, or counts them unless it is verbose; empty if all was
+   * tried.
+   */
+  Optional<String> sentence(boolean isVerbose) {
     List<String> parts = new ArrayList<>();
     for (String kind : List.of("service", "fault")) {
       List<String> names = untried.get(kind + "s");
       if (!names.isEmpty()) {
-        parts.add("the " + kind + (names.size() == 1 ? " " : "s ") + String.join(", ", names));
+        parts.add(
+            Words.count(names.size(), kind)
+                + (isVerbose || names.size() <= MAX_NAMED
+                    ? " (" + String.join(", ", names) + ")"
+                    : ""));
       }
     }
     int points = untried.get("points").size();
-    if (!knowsPoints) {
-      parts.add("all points");
-    } else if (points > 0) {
-      parts.add(
-          points == 1
-              ? "the point \"" + untried.get("points").getFirst() + '"'
-              : points + " points, which points.tsv lists");
-    }
-    return parts.isEmpty()
-        ? "Each service, each kind of fault and each point was tried."
-        : "Not tried: " + String.join("; ", parts) + ".";
-  }
-
-  /** Returns a short sentence that counts what is too much to name; empty if all was tried. */
-  Optional<String> row() {
-
-    List<String> parts = new ArrayList<>();
-    few(untried.get("services"), "service", "services").ifPresent(parts::add);
-    few(untried.get("faults"), "outage", "kinds of outage").ifPresent(parts::add);
-    int points = untried.get("points").size();
     if (points > 0) {
       parts.add(
-          !knowsPoints
-              ? "faults at single requests or file operations"
-              : "faults at "
-                  + Words.count(points, "point")
-                  + " (single requests or file operations)");
+          (knowsPoints ? Words.count(points, "point") : "all points")
+              + " (single requests or file operations)");
     }
-    return Optional.of("Not tried: " + String.join("; ", parts) + ".")
-        .filter(_ -> !parts.isEmpty());
-  }
-
-  private static Optional<String> few(List<String> names, String noun, String many) {
-    return Optional.of(
-            names.size() > 3
-                ? names.size() + " " + many
-                : "the " + noun + (names.size() == 1 ? " " : "s ") + Excerpt.and(names))
-        .filter(_ -> !names.isEmpty());
+    return parts.isEmpty()
+        ? Optional.empty()
+        : Optional.of("Not tried: " + String.join("; ", parts) + ".");
   }
 }

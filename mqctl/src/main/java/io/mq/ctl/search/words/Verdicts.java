@@ -13,6 +13,7 @@ import io.mq.ctl.support.finding.Status;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 
 /**
@@ -29,13 +30,11 @@ record Verdicts(Summary summary, Progress progress, Options options) {
       List<String> left = summary.left.list();
       entries.add(
           Finding.of(
-              Summary.UNFINISHED,
+              "UNFINISHED",
               Status.UNDECIDED,
-              summary.outages.soFar()
-                  + summary.ending
+              summary.ending
                   + "."
-                  + (left.isEmpty() ? "" : " Left: " + Words.some(left) + ".")
-                  + summary.coverage.map(it -> " " + it.sentence()).orElse("")));
+                  + (left.isEmpty() ? "" : " Left: " + Words.some(left) + ".")));
     }
     if (!progress.formerFailures().isEmpty()) {
       entries.add(
@@ -80,8 +79,15 @@ record Verdicts(Summary summary, Progress progress, Options options) {
 
   private Finding ofGoodTable() {
     StormReport storms = summary.storms;
-    int back = summary.outages.back().size();
-    long failed = summary.outages.accepted();
+    // An outage that stands for equal replicas counts once.
+    List<Cell> own = summary.cells.stream().filter(it -> it.twin().isEmpty()).toList();
+    LongSummaryStatistics times =
+        own.stream()
+            .filter(it -> it.is(Outcome.Kind.BACK))
+            .mapToLong(it -> it.outcome().backMillis())
+            .summaryStatistics();
+    long back = times.getCount();
+    long failed = own.stream().filter(Cell::isAccepted).count();
     List<String> idle =
         summary.cells.stream()
             .filter(it -> it.is(Outcome.Kind.IDLE) && !progress.unreached().contains(it.service()))
@@ -113,10 +119,10 @@ record Verdicts(Summary summary, Progress progress, Options options) {
               : "No fault had anything to act on: " + Words.some(idle) + ".");
     }
     return ok(
-        "The system came back from %s, %s%s"
+        "The system came back from %s, within %d s.%s"
                 .formatted(
                     faults(back, failed),
-                    summary.outages.within(),
+                    Math.max(1, Math.ceilDiv(times.getMax(), 1_000)),
                     idle.isEmpty() ? "" : " These had nothing to act on: " + Words.some(idle) + ".")
             + accepted
             + (progress.unreached().isEmpty() ? "" : " " + summary.blindSpots.getFirst())
@@ -140,7 +146,7 @@ record Verdicts(Summary summary, Progress progress, Options options) {
     return Finding.of("UNTESTED", Status.UNDECIDED, reason);
   }
 
-  private static String faults(int back, long accepted) {
+  private static String faults(long back, long accepted) {
     if (accepted > 0) {
       return back + " of " + (back + accepted) + " faults";
     }

@@ -290,7 +290,7 @@ class SearchFolderTest {
     assertEquals(
         List.of("n1:pause", "n1:slow", "confirming n1:kill"), search.result().asMap().get("left"));
     String screen = String.join("\n", search.result().lines(true));
-    assertTrue(screen.contains("more repeats of n1:kill"), screen);
+    assertTrue(screen.contains("confirming n1:kill"), screen);
     assertEquals(
         List.of("n1", "UNAVAILABLE", "BACK", "BACK"), Stories.column(search.call(HOURS), 0));
   }
@@ -307,14 +307,10 @@ class SearchFolderTest {
     assertTrue(
         search.verdict().matches("VIOLATION After n1 was killed before .*add up to 99.*"),
         search.verdict());
+    String screen = String.join("\n", search.result().lines(false));
     assertTrue(
-        search
-            .result()
-            .entries()
-            .get(1)
-            .reason()
-            .endsWith("at 13 of 17 points (single requests or file operations), in 16 trials."),
-        search.result().entries().toString());
+        screen.contains("at 13 of 17 points (single requests or file operations), in 16 trials."),
+        screen);
     assertTrue(search.call(HOURS).progress().isFinished());
     for (SimulatedSearch.Running each : search.jobs) {
       if (each.job().task() instanceof Task.Try(List<Attempt> attempts, _)) {
@@ -327,11 +323,10 @@ class SearchFolderTest {
   void a_search_of_release_0_6_keeps_its_cells_and_points_and_is_finished() throws IOException {
     SimulatedSearch search = ofRelease("0.6-points.json", options("kill,pause", ""));
 
+    String screen = String.join("\n", search.result().lines(false));
     assertTrue(
-        search
-            .verdict()
-            .endsWith("at 1 of 15 points (single requests or file operations), in 3 trials."),
-        search.verdict());
+        screen.contains("at 1 of 15 points (single requests or file operations), in 3 trials."),
+        screen);
     assertTrue(search.call(HOURS).progress().isFinished());
     assertEquals(List.of("n1", "back in 1 s (12)", "back in 1 s"), Stories.column(search, 0));
   }

@@ -15,7 +15,7 @@ public record ResultParts(SearchResult result) {
   }
 
   public String notTried() {
-    return result.summary.untried.sentence();
+    return result.summary.untried.sentence(true).orElse("");
   }
 
   public List<String> blindSpots() {
