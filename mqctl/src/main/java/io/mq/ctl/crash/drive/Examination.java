@@ -42,7 +42,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 
 /** Searches the states of a recorded command, and runs what the judge asks for, within the time. */
 final class Examination {
@@ -364,7 +363,7 @@ final class Examination {
         coverage,
         findings,
         List.copyOf(doubts),
-        Stream.concat(warnings.stream(), acceptance.misplaced().stream()).toList(),
+        List.copyOf(warnings),
         first.ofCommand(),
         buffering,
         acceptance.review(coverage.isComplete()),

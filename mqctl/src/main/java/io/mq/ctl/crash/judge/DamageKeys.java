@@ -13,7 +13,6 @@ import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.support.finding.AcceptReview;
 import io.mq.ctl.support.finding.AcceptedEntry;
 import io.mq.ctl.support.finding.FindingKey;
-import io.mq.shared.text.Suggestions;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -34,7 +33,6 @@ import java.util.stream.Stream;
  */
 public final class DamageKeys {
 
-  private static final int MAX_WARNINGS = 10;
   private static final Pattern ID =
       Pattern.compile("(?=[a-f]*[0-9])[0-9a-f]{8,}+([-_T:]?[0-9a-f]{2,}+)*+");
 
@@ -149,30 +147,6 @@ public final class DamageKeys {
                         Collectors.toList()))
                 .values(),
             entry -> isComplete && wasTried(entry));
-  }
-
-  /**
-   * Returns warnings of entries that seem to mean a file of this test, but name it in another way.
-   * Other unknown files may belong to another test.
-   */
-  public List<Warning> misplaced() {
-    List<String> unaccepted =
-        review(false).open().stream().map(FindingKey::place).limit(MAX_WARNINGS).toList();
-    List<Warning> warnings = new ArrayList<>();
-    for (AcceptedEntry entry : plan.accepted().entries()) {
-      String place = entry.place();
-      if (warnings.size() < MAX_WARNINGS
-          && seen.keySet().stream().noneMatch(entry::names)
-          && !hasFile(entry)) {
-        Stream.concat(
-                files.history().paths().stream()
-                    .filter(it -> place.endsWith("/" + it) || it.endsWith("/" + place)),
-                Suggestions.of(place, unaccepted).stream())
-            .findFirst()
-            .ifPresent(it -> warnings.add(new Warning.MisplacedEntry(entry, it)));
-      }
-    }
-    return warnings;
   }
 
   private boolean hasFile(AcceptedEntry entry) {

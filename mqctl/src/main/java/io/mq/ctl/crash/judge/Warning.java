@@ -2,7 +2,6 @@ package io.mq.ctl.crash.judge;
 
 import io.mq.ctl.crash.events.Untested;
 import io.mq.ctl.crash.judge.model.Damage;
-import io.mq.ctl.support.finding.AcceptedEntry;
 import java.util.Optional;
 
 /** What the user should know of a test, although it does not change the verdict. */
@@ -26,7 +25,4 @@ public sealed interface Warning {
   record ChecksCollide(Damage reason) implements Warning {}
 
   record MissedCalls(int count) implements Warning {}
-
-  /** An accepted entry seems to mean a file that it names in another way. */
-  record MisplacedEntry(AcceptedEntry entry, String meant) implements Warning {}
 }

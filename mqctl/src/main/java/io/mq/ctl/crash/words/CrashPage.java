@@ -22,19 +22,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/**
- * The report of a crash test: each finding with its calls on a timeline, and then the whole run.
- */
+/** The report of a crash test: its verdict, and each finding with the calls around it. */
 public final class CrashPage {
 
   private static final int MAX_FINDINGS = 50;
-  private static final int MAX_LISTED_CALLS = 1_000;
 
   /** How many calls are listed before and after each one that a finding names. */
   private static final int CONTEXT = 2;
-
-  /** How many calls a finding's timeline shows before and after those. */
-  private static final int MARGIN = 30;
 
   private final StringBuilder html = new StringBuilder();
 
@@ -52,7 +46,7 @@ public final class CrashPage {
     if (findings.size() > MAX_FINDINGS) {
       page.add("p", "soft", "verdict.json has all " + findings.size() + " findings.");
     }
-    page.addRun(result.log().calls());
+    page.add("p", "soft", "calls.txt has all calls of the run without a crash.");
     LocalFiles.writeResult(
         folder.resolve("report.html"),
         PageFile.of("crash.html", Map.of()).replace("<main>", "<main>" + page.html));
@@ -116,11 +110,6 @@ public final class CrashPage {
       listed.addAll(around(line.call(), calls.size()));
     }
     listed.addAll(around(point - 1, calls.size()));
-    if (!listed.isEmpty()) {
-      int from = Math.max(0, listed.first() - MARGIN);
-      int to = Math.min(calls.size(), listed.last() + 1 + MARGIN);
-      html.append(CallTimeline.svg(calls, from, to, lost, point));
-    }
     addCalls(calls, listed, remarks, lost, point);
     add("p", "named", FindingText.advice(found.finding(), calls));
     CrashText.remarks(found).forEach(sentence -> add("p", "", sentence));
@@ -133,20 +122,6 @@ public final class CrashPage {
     return IntStream.range(Math.max(0, call - CONTEXT), Math.min(count, call + CONTEXT + 1))
         .boxed()
         .toList();
-  }
-
-  private void addRun(List<Call> calls) {
-    if (calls.isEmpty()) {
-      return;
-    }
-    add("h2", "", "The run without a crash");
-    html.append(CallTimeline.svg(calls, 0, calls.size(), Set.of(), CallTimeline.NO_CRASH));
-    int count = Math.min(calls.size(), MAX_LISTED_CALLS);
-    SortedSet<Integer> listed = new TreeSet<>(IntStream.range(0, count).boxed().toList());
-    addCalls(calls, listed, Map.of(), Set.of(), CallTimeline.NO_CRASH);
-    if (count < calls.size()) {
-      add("p", "soft", "calls.txt has all " + calls.size() + " calls.");
-    }
   }
 
   private void addCalls(

@@ -1,7 +1,5 @@
 package io.mq.ctl.crash.words;
 
-import io.mq.ctl.crash.events.Folder;
-import io.mq.ctl.crash.events.Trees;
 import io.mq.ctl.crash.judge.Buffering;
 import io.mq.ctl.crash.judge.CrashResult;
 import io.mq.ctl.crash.judge.CrashResult.Count;
@@ -10,7 +8,6 @@ import io.mq.ctl.crash.judge.CrashResult.Found;
 import io.mq.ctl.crash.judge.CrashResult.RealKill;
 import io.mq.ctl.crash.judge.CrashResult.Tally;
 import io.mq.ctl.crash.judge.model.Explanation;
-import io.mq.ctl.crash.judge.rule.Contents;
 import io.mq.ctl.crash.plan.CrashPlan;
 import io.mq.ctl.crash.plan.Event;
 import io.mq.ctl.crash.store.SavedStates;
@@ -266,7 +263,12 @@ public final class CrashText {
       if (result.verdict() == Status.VIOLATION || !result.doubts().isEmpty()) {
         lines.add("The test " + covered(coverage) + ".");
       }
-      lines.add(scope(result));
+      lines.add(
+          "The simulated file system is "
+              + (result.plan().isPosixBinding()
+                  ? "any that POSIX allows"
+                  : FileSystemKind.describe(result.plan().fileSystems()))
+              + ".");
       if (coverage.all().earlier() > 0) {
         lines.add(
             "Of these states and failed calls, %d passed in earlier runs of this test; --fresh checks them again."
@@ -299,54 +301,10 @@ public final class CrashText {
     return switch (criterion.kind()) {
       case CHECK, STAYING_CHECK -> List.of();
       case READ -> List.of("Rule: the output of --read must be old or new" + end);
-      case OLD_OR_NEW -> {
-        String rule =
-            "Rule: each file must be wholly old or wholly new"
-                + end
-                + (removesData(result)
-                    ? " Data that moves to another file must be complete in one of them."
-                    : "");
-        yield result.verdict() == Status.OK && changesSeveralFiles(result)
-            ? List.of(
-                rule,
-                "Next: to test that the files are also consistent with each other, add --read CMD"
-                    + " with a command that prints the program's data.")
-            : List.of(rule);
-      }
+      case OLD_OR_NEW ->
+          List.of(
+              "Rule: each file must be wholly old or wholly new" + end,
+              "Only --read or --check can test that several files are consistent with each other.");
     };
-  }
-
-  private static boolean removesData(CrashResult result) {
-    Folder first = result.log().initial();
-    Folder last = result.log().last();
-    return Trees.differingPaths(first, last).stream()
-        .anyMatch(path -> Contents.hasData(first, path) && !Contents.hasData(last, path));
-  }
-
-  private static boolean changesSeveralFiles(CrashResult result) {
-    Folder last = result.log().last();
-    return Trees.differingPaths(result.log().initial(), last).stream()
-            .filter(path -> Contents.hasData(last, path))
-            .count()
-        > 1;
-  }
-
-  /** Returns what was covered beyond {@link #covered}. */
-  private static String scope(CrashResult result) {
-    Coverage coverage = result.coverage();
-    Count posix = coverage.posixStates();
-    List<String> more = new ArrayList<>();
-    if (coverage.statesAfterFailedCalls() > 0) {
-      more.add(counted(coverage.statesAfterFailedCalls(), "state") + " after the failed calls");
-    }
-    if (posix.total() > 0) {
-      more.add(count(posix, "state") + " that only POSIX allows");
-    }
-    return "The simulated file system is "
-        + (result.plan().isPosixBinding()
-            ? "any that POSIX allows"
-            : FileSystemKind.describe(result.plan().fileSystems()))
-        + "."
-        + (more.isEmpty() ? "" : " The test also checked " + String.join(", and ", more) + ".");
   }
 }

@@ -1,18 +1,12 @@
 package io.mq.ctl.crash.words;
 
-import io.mq.ctl.crash.events.Bytes;
-import io.mq.ctl.crash.events.Inode;
 import io.mq.ctl.crash.events.Untested;
 import io.mq.ctl.crash.judge.CrashResult;
 import io.mq.ctl.crash.judge.Warning;
 import io.mq.ctl.crash.judge.model.Damage;
 import io.mq.ctl.crash.judge.model.Doubt;
 import io.mq.ctl.crash.judge.model.Harm;
-import io.mq.ctl.crash.judge.rule.Contents;
 import io.mq.ctl.crash.plan.CrashPlan;
-import io.mq.ctl.support.Excerpt;
-import io.mq.ctl.support.finding.AcceptedEntry;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +21,7 @@ public final class DoubtText {
   }
 
   public static List<String> warnings(CrashResult result) {
-    return result.warnings().stream().map(warning -> of(warning, result.plan())).toList();
+    return result.warnings().stream().map(DoubtText::of).toList();
   }
 
   private static String of(Doubt doubt, CrashResult result) {
@@ -52,7 +46,7 @@ public final class DoubtText {
               + " those first";
       case Doubt.Plain.NOT_VERIFIED ->
           "the time ran out before a finding was verified; raise --time";
-      case Doubt.MayRecover it -> mayRecover(it, plan);
+      case Doubt.MayRecover it -> mayRecover(it);
       case Doubt.Refused(String way) ->
           "the command asked for %s, whose writes mqctl cannot see, and was refused; turn that off"
               .formatted(way);
@@ -86,7 +80,7 @@ public final class DoubtText {
   }
 
   /** Says first how to let the program decide about a damage from which it may recover. */
-  private static String mayRecover(Doubt.MayRecover found, CrashPlan plan) {
+  private static String mayRecover(Doubt.MayRecover found) {
     String what =
         FindingText.event(found.finding()) + ", " + FindingText.of(found.finding().reason());
     if (found.finding().reason().harm() == Harm.OLD_BACKUP) {
@@ -95,24 +89,12 @@ public final class DoubtText {
           : "is %s only a backup? If so, add --ignore for it. If not, write a new file and rename it. After %s"
               .formatted(found.file(), what);
     }
-    Path file =
-        Path.of("").toAbsolutePath().relativize(plan.places().roots().base().resolve(found.file()));
-    Inode magic =
-        new Inode.File(Bytes.of("SQLite format 3".getBytes(StandardCharsets.US_ASCII)), 0);
-    boolean isSqlite =
-        file.toString().matches("[\\w./][\\w./-]*")
-            && Contents.file(found.run().last(), found.file())
-                .filter(it -> Contents.startsWith(it, magic))
-                .isPresent();
-    String read =
-        isSqlite ? "'sqlite3 " + file + " .dump'" : "CMD with a command that prints the data";
-    return "add --read "
-        + read
-        + ", since only the program can tell whether data is lost: after "
+    return "add --read CMD with a command that prints the data, since only the program can tell"
+        + " whether data is lost: after "
         + what;
   }
 
-  private static String of(Warning warning, CrashPlan plan) {
+  private static String of(Warning warning) {
     String blind = ", so it may notice no loss of data";
     String collide = " that run at once disturb each other (%s), so one runs at a time";
     return switch (warning) {
@@ -141,9 +123,6 @@ public final class DoubtText {
                   .formatted(ending, accepted.get().replaceFirst("[.]$", ""));
       case Warning.MissedCalls(int count) ->
           CrashText.counted(count, "call") + " that should fail did not occur again";
-      case Warning.MisplacedEntry(AcceptedEntry entry, String meant) ->
-          "%s, line %d, names %s, which is not in the tested folders; write %s if you mean that"
-              .formatted(plan.accepted().file(), entry.line(), Excerpt.of(entry.place()), meant);
     };
   }
 }

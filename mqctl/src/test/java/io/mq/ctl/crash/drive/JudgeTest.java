@@ -8,7 +8,6 @@ import io.mq.ctl.crash.judge.CrashResult;
 import io.mq.ctl.crash.judge.model.Harm;
 import io.mq.ctl.crash.plan.Event;
 import io.mq.ctl.crash.words.CrashText;
-import io.mq.ctl.crash.words.DoubtText;
 import io.mq.ctl.crash.words.FindingText;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.finding.AcceptedEntry;
@@ -105,13 +104,6 @@ class JudgeTest {
         "a.yaml, line 7: there is no event \"kil\"; did you mean kill?",
         assertThrows(ClusterException.class, () -> accepting(script, entry("f", "kil: is empty")))
             .getMessage());
-    assertEquals(
-        List.of(
-            "a.yaml, line 7, names d/f, which is not in the tested folders; write f if you mean"
-                + " that"),
-        DoubtText.warnings(accepting(script, entry("d/f", "kill: is empty"))));
-    assertEquals(
-        List.of(), accepting(script, entry("of-another-test", "kill: is empty")).warnings());
   }
 
   @Test
