@@ -105,7 +105,7 @@ class CrashGuideIT {
 
     String page = Files.readString(folder.resolve("runs/latest/report.html"));
 
-    assertTrue(page.contains("<tr class=\"lost") && page.contains(" crash\">"));
+    assertTrue(page.contains("the power fails after this"));
     assertTrue(page.contains("&lt;b>gone") && page.contains("write 2 bytes to &lt;b> at 0"));
     assertFalse(page.contains("<b>"));
   }

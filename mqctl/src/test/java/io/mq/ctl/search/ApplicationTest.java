@@ -57,9 +57,7 @@ class ApplicationTest {
             .map(it -> attempt(it).outage())
             .toList();
     assertEquals(List.of(), first.stream().filter(it -> !it.isEveryday()).toList());
-    assertTrue(
-        search.verdict().matches("UNDECIDED .* continues. Left: .*"),
-        search.verdict());
+    assertTrue(search.verdict().matches("UNDECIDED .* continues. Left: .*"), search.verdict());
   }
 
   private static long trialsWithFiles(int count, boolean isDeep) {

@@ -1,9 +1,7 @@
 package io.mq.ctl.crash.words;
 
-import io.mq.ctl.crash.events.Call;
 import io.mq.ctl.crash.judge.CrashResult;
 import io.mq.ctl.crash.judge.CrashResult.Found;
-import io.mq.ctl.crash.judge.model.Explanation.Line;
 import io.mq.ctl.crash.plan.CrashPlan;
 import io.mq.ctl.crash.plan.Event;
 import io.mq.ctl.support.Escape;
@@ -13,22 +11,13 @@ import io.mq.ctl.support.finding.Status;
 import io.mq.shared.page.PageFile;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.stream.IntStream;
 
-/** The report of a crash test: its verdict, and each finding with the calls around it. */
+/** The report of a crash test: its verdict, and each finding with its calls. */
 public final class CrashPage {
 
   private static final int MAX_FINDINGS = 50;
-
-  /** How many calls are listed before and after each one that a finding names. */
-  private static final int CONTEXT = 2;
 
   private final StringBuilder html = new StringBuilder();
 
@@ -100,52 +89,10 @@ public final class CrashPage {
             + (found.isViolation()
                 ? sentence(finding.reason())
                 : finding.label(Status.VIOLATION) + " " + finding.reason()));
-    List<Call> calls = found.log().calls();
-    int point = found.finding().state().point();
-    Set<Integer> lost = new HashSet<>(found.finding().state().lost());
-    Map<Integer, String> remarks = new HashMap<>();
-    SortedSet<Integer> listed = new TreeSet<>();
-    for (Line line : found.finding().lines()) {
-      remarks.put(line.call(), FindingText.remark(found.finding(), line));
-      listed.addAll(around(line.call(), calls.size()));
-    }
-    listed.addAll(around(point - 1, calls.size()));
-    addCalls(calls, listed, remarks, lost, point);
-    add("p", "named", FindingText.advice(found.finding(), calls));
-    CrashText.remarks(found).forEach(sentence -> add("p", "", sentence));
+    add("pre", "", String.join("\n", finding.evidence().full()));
     if (!finding.evidence().command().isEmpty()) {
       addCode("Debug", finding.evidence().command());
     }
-  }
-
-  private static List<Integer> around(int call, int count) {
-    return IntStream.range(Math.max(0, call - CONTEXT), Math.min(count, call + CONTEXT + 1))
-        .boxed()
-        .toList();
-  }
-
-  private void addCalls(
-      List<Call> calls,
-      SortedSet<Integer> listed,
-      Map<Integer, String> remarks,
-      Set<Integer> lost,
-      int point) {
-    html.append("<table>\n");
-    for (int call : listed) {
-      if (call > listed.first() && !listed.contains(call - 1)) {
-        html.append("<tr><td>…</td><td></td><td></td></tr>\n");
-      }
-      String role = remarks.containsKey(call) ? "named" : call < point ? "" : "soft";
-      html.append(
-          "<tr class=\"%s%s\"><td>%s</td><td>%s</td><td>%s</td></tr>\n"
-              .formatted(
-                  lost.contains(call) ? "lost" : role,
-                  call == point - 1 ? " crash" : "",
-                  call + 1,
-                  Escape.html(calls.get(call).text()),
-                  Escape.html(remarks.getOrDefault(call, ""))));
-    }
-    html.append("</table>\n");
   }
 
   private static String sentence(String text) {

@@ -176,14 +176,11 @@ public final class CrashText {
   public static List<String> remarks(Found found) {
     List<String> lines = new ArrayList<>();
     if (found.event().failsCalls()) {
-      OptionalInt exit = found.question().exit();
+      OptionalInt exit = found.run().exit();
       lines.add(
           exit.isPresent()
-              ? "The command exited with " + exit.getAsInt() + "."
-              : found.run().exit().stream()
-                  .mapToObj(code -> "If it keeps running, the command exits with " + code + ".")
-                  .findFirst()
-                  .orElse("The command did not end."));
+              ? "Left to run, the command exits with " + exit.getAsInt() + "."
+              : "The command did not end.");
     }
     if (found.event() == Event.FULL_DISK) {
       lines.add(

@@ -63,32 +63,19 @@ public record InputList(
    * @param hasSameCommand whether the digests of the options, the folder and the variables match
    */
   Optional<String> describeChange(InputList old, boolean hasSameCommand) {
-    List<String> changes = settingsChangedSince(old);
+    List<String> changes =
+        settings.stream()
+            .distinct()
+            .filter(it -> !old.settings.contains(it))
+            .map(it -> it.name() + " has changed")
+            .toList();
     if (changes.isEmpty() && !hasSameCommand && folder.equals(old.folder) && !variables.isEmpty()) {
       // A hash of each single value would tell which, but make it easier to guess.
       String which = variables.size() == 1 ? "the variable " : "one of the variables ";
-      return Optional.of(which + String.join(", ", variables) + " has another value");
+      return Optional.of(which + String.join(", ", variables) + " is new or has another value");
     }
     List<String> all = changes.isEmpty() ? filesChangedSince(old) : changes;
     return all.isEmpty() ? Optional.empty() : Optional.of(Excerpt.some(all, MAX_NAMED));
-  }
-
-  /** Returns a clause for each setting that differs, and each variable that came or went. */
-  private List<String> settingsChangedSince(InputList old) {
-    List<String> changes = new ArrayList<>();
-    settings.stream()
-        .distinct()
-        .filter(it -> !old.settings.contains(it))
-        .forEach(it -> changes.add(it.name() + " has changed"));
-    if (changes.isEmpty()) { // Another command may well mention other variables.
-      variables.stream()
-          .filter(name -> !old.variables.contains(name))
-          .forEach(name -> changes.add("the variable " + name + " is new"));
-      old.variables.stream()
-          .filter(name -> !variables.contains(name))
-          .forEach(name -> changes.add("the variable " + name + " is gone"));
-    }
-    return changes;
   }
 
   /** Returns a clause for each file that is seen to differ, the latest first. */

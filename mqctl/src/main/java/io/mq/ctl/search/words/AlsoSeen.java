@@ -20,7 +20,6 @@ import java.util.stream.Stream;
  * @param folder of the search
  */
 record AlsoSeen(Observations seen, Layout layout, Path folder) {
-  static final String HEADING = "Also seen, and not judged:";
 
   /** A terminal shows so many of each sort. */
   private static final int BRIEF = 3;
@@ -33,14 +32,14 @@ record AlsoSeen(Observations seen, Layout layout, Path folder) {
    * @param path of the file or the run that shows it, within the folder of the search
    * @param fields its other fields for programs
    */
-  record Item(
+  private record Item(
       String kind, String sentence, List<String> quotes, String path, Map<String, Object> fields) {}
 
   /**
    * Returns the observations, or the most notable ones, in the order in which people should read
    * them.
    */
-  List<Item> items(boolean areAll) {
+  private List<Item> items(boolean areAll) {
     return Stream.of(
             seen.forgotten().stream().map(this::item),
             seen.failedStarts().stream().map(this::item),
@@ -68,7 +67,7 @@ record AlsoSeen(Observations seen, Layout layout, Path folder) {
       lines.add("  The report lists " + more + " more.");
     }
     if (!lines.isEmpty()) {
-      lines.addFirst(HEADING);
+      lines.addFirst("Also seen, and not judged:");
     }
     return lines;
   }

@@ -63,6 +63,22 @@ final class Notes {
       notes.add(
           "Flaky without any fault, so only lasting failures count: " + Words.some(flaky) + ".");
     }
+    notes.addAll(ofPoints(progress));
+    if (progress.runsTestsAlone()) {
+      notes.add(
+          "One cluster worked at a time, because two runs of the tests get in each other's way.");
+    }
+    if (progress.passesOnce() && progress.pace().isPresent()) {
+      notes.add(
+          "The tests pass only once on a cluster, so each trial got a new one, and ran them only"
+              + " after its outage.");
+    }
+
+    return notes;
+  }
+
+  private static List<String> ofPoints(Progress progress) {
+    List<String> notes = new ArrayList<>();
     if (!progress.spared().isEmpty()) {
       notes.add(
           "The file operations of dependencies (%s) are tried only to follow up a failure; --deep tries them all."
@@ -86,16 +102,6 @@ final class Notes {
       notes.add(
           "The trials at points needed " + String.join(", ", unasked) + ", which are not judged.");
     }
-    if (progress.runsTestsAlone()) {
-      notes.add(
-          "One cluster worked at a time, because two runs of the tests get in each other's way.");
-    }
-    if (progress.passesOnce() && progress.pace().isPresent()) {
-      notes.add(
-          "The tests pass only once on a cluster, so each trial got a new one, and ran them only"
-              + " after its outage.");
-    }
-
     return notes;
   }
 

@@ -4,7 +4,6 @@ import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.search.loop.Cell;
-import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Pace;
 import io.mq.ctl.search.model.Remark;
@@ -16,23 +15,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The table of a search, with a row for each outage and a column for each service. */
-public record OutageTable(List<Cell> cells, Optional<Pace> pace, Options options) {
-
-  private static String mark(Cell cell) {
-    if (cell.twin().isPresent() || cell.isAccepted()) {
-      return cell.isAccepted()
-          ? "(accepted): it has an entry, and does not fail the job"
-          : "as NAME: tried on that equal replica";
-    }
-    return switch (cell.outcome().kind()) {
-      case BACK -> "back in: from the end of the outage; (N): test runs or requests that failed";
-      case FAILED -> cell.isViolation() ? "CAPITALS: a violation" : "?: seen, but not confirmed";
-      case DOUBT ->
-          cell.isOdd() ? "?: seen, but not confirmed" : "unclear: the trial proved nothing";
-      case IDLE, BLOCKED -> OutcomeText.label(cell) + ": " + OutcomeText.reason(cell.outcome());
-      case UNTRIED -> OutcomeText.label(cell) + ": the same command continues";
-    };
-  }
+public record OutageTable(List<Cell> cells, Optional<Pace> pace) {
 
   /**
    * Returns the table, a wide one in parts. Only a verbose one has rows in which nothing was tried.
@@ -124,29 +107,21 @@ public record OutageTable(List<Cell> cells, Optional<Pace> pace, Options options
   }
 
   /**
-   * Returns short lines that explain the marks and the times; unless verbose, only the brackets.
+   * Returns what the brackets mean; if verbose, also why outages tested nothing, and their time.
    */
   List<String> legend(boolean isVerbose) {
-    if (!isVerbose) {
-      return cells.stream()
-          .filter(it -> it.is(Outcome.Kind.BACK) && it.outcome().failures() > 0)
-          .limit(1)
-          .map(_ -> "In brackets: the test runs or requests that failed meanwhile.")
-          .toList();
+    List<String> lines = new ArrayList<>();
+    if (cells.stream().anyMatch(it -> it.is(Outcome.Kind.BACK) && it.outcome().failures() > 0)) {
+      lines.add("In brackets: the test runs or requests that failed meanwhile.");
     }
-    List<String> lines = new ArrayList<>(cells.stream().map(OutageTable::mark).distinct().toList());
-    pace.ifPresent(
-        it ->
-            lines.add(
-                "Each fault lasted %s, a long one %s."
-                    .formatted(
-                        Durations.format(it.forMillis()), Durations.format(options.longMillis()))));
-    if (options.backWithinMillis() > 0) {
-      lines.add(
-          "The limit for coming back was %s, and %s where clients are slow to notice."
-              .formatted(
-                  Durations.format(options.backWithinMillis()),
-                  Durations.format(options.patientMillis())));
+    if (isVerbose) {
+      cells.stream()
+          .filter(it -> it.is(Outcome.Kind.IDLE))
+          .map(it -> OutcomeText.label(it) + ": " + OutcomeText.reason(it.outcome()))
+          .distinct()
+          .forEach(lines::add);
+      pace.ifPresent(
+          it -> lines.add("A usual outage lasted " + Durations.format(it.forMillis()) + "."));
     }
     return lines;
   }

@@ -51,7 +51,7 @@ public record SearchPage(Summary summary) {
         .forEach(line -> html.append(element("p", line)));
     html.append("</div><div>\n");
     summary.all().stream().skip(1).map(this::section).forEach(html::append);
-    html.append("</div></div>").append(alsoSeen());
+    html.append("</div></div>").append(element("pre", String.join("\n", summary.seen.lines(true))));
     LocalFiles.writeResult(
         file,
         PageFile.of("search.html", Map.of())
@@ -59,23 +59,6 @@ public record SearchPage(Summary summary) {
                 "{question}",
                 summary.storms.isEmpty() ? "Does it come back?" : "Do the replicas agree?")
             .replace("<table></table>", html));
-  }
-
-  private String alsoSeen() {
-    List<AlsoSeen.Item> seen = summary.seen.items(true);
-    StringBuilder html = new StringBuilder(seen.isEmpty() ? "" : element("h2", AlsoSeen.HEADING));
-    for (AlsoSeen.Item item : seen) {
-      html.append(
-          "\n<p>%s <a href=\"%s\">%s</a></p>"
-              .formatted(
-                  Escape.html(item.sentence()),
-                  Escape.url(item.path()),
-                  item.path().endsWith(".log") ? "log" : "trial"));
-      if (!item.quotes().isEmpty()) {
-        html.append(element("pre", String.join("\n", item.quotes())));
-      }
-    }
-    return html.toString();
   }
 
   private String section(Finding finding) {

@@ -96,8 +96,7 @@ final class Summary {
                             || it.outage().status().isEmpty()
                             || it.finding().isPresent())
                 .toList(),
-            pace,
-            options);
+            pace);
     untried = Untried.of(progress, coverage, stopped);
     failures = new FailureList(progress);
     otherFindings =

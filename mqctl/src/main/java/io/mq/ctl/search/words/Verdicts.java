@@ -32,9 +32,7 @@ record Verdicts(Summary summary, Progress progress, Options options) {
           Finding.of(
               "UNFINISHED",
               Status.UNDECIDED,
-              summary.ending
-                  + "."
-                  + (left.isEmpty() ? "" : " Left: " + Words.some(left) + ".")));
+              summary.ending + "." + (left.isEmpty() ? "" : " Left: " + Words.some(left) + ".")));
     }
     if (!progress.formerFailures().isEmpty()) {
       entries.add(

@@ -98,7 +98,9 @@ class SearchFolderTest {
     Source app = new Source("app.js", 10, 1);
     Source env = new Source(".env", 20, 1);
 
-    assertEquals("the variable url is new.", saidAbout("other", list("3", List.of("url"))));
+    assertEquals(
+        "the variable url is new or has another value.",
+        saidAbout("other", list("3", List.of("url"))));
     assertEquals("--confirm has changed.", saidAbout("other", list("5", List.of(), app, env)));
     assertEquals(
         ".env has changed.",
@@ -214,7 +216,7 @@ class SearchFolderTest {
     try (SearchFolder folder = open(model, options, with("canary-1", "other"))) {
       assertHasNoResults(folder.saved());
       assertTrue(
-          said.getLast().contains("one of the variables MODE, PIN has another value"),
+          said.getLast().contains("one of the variables MODE, PIN is new or has another value"),
           said.toString());
     }
     try (SearchFolder folder = open(model, options, with("canary-1", "canary-2"))) {
