@@ -298,12 +298,12 @@ class CrashRulesIT {
   void a_finding_about_a_full_disk_says_how_to_repeat_it() {
     assertSays(
         4,
-        "rename t to f +discards the old contents.*exited with 0.*space came back. A disk that"
+        "rename t to f +discards the old contents.*exits with 0.*space came back. A disk that"
             + " stays full",
         crash("echo one > t; echo two >> t && mv t f", "--only=full-disk"));
     assertSays(
         4,
-        "unlink f +discards.*exited with 3.*stayed full",
+        "unlink f +discards.*exits with 3.*stayed full",
         crash("echo new > t || { rm f; exit 3; }; mv t f", "--only=full-disk"));
   }
 

@@ -1,12 +1,11 @@
 package io.mq.ctl.crash.words;
 
 import io.mq.ctl.crash.judge.CrashResult;
-import io.mq.ctl.crash.judge.CrashResult.Found;
 import io.mq.ctl.crash.plan.CrashPlan;
-import io.mq.ctl.crash.plan.Event;
 import io.mq.ctl.support.Escape;
 import io.mq.ctl.support.LocalFiles;
 import io.mq.ctl.support.finding.Finding;
+import io.mq.ctl.support.finding.ResultText;
 import io.mq.ctl.support.finding.Status;
 import io.mq.shared.page.PageFile;
 import java.io.IOException;
@@ -27,10 +26,9 @@ public final class CrashPage {
   public static void write(CrashResult result, Path folder, String rebuild) throws IOException {
     CrashPage page = new CrashPage();
     page.addVerdict(result);
-    List<Found> findings = result.findings();
-    List<Finding> shown = CrashText.ofStates(result, rebuild);
+    List<Finding> findings = CrashText.ofStates(result, rebuild);
     for (int i = 0; i < Math.min(findings.size(), MAX_FINDINGS); i++) {
-      page.addFinding(shown.get(i), findings.get(i), i + 1);
+      page.addFinding(findings.get(i), i + 1);
     }
     if (findings.size() > MAX_FINDINGS) {
       page.add("p", "soft", "verdict.json has all " + findings.size() + " findings.");
@@ -44,7 +42,7 @@ public final class CrashPage {
   private void addVerdict(CrashResult result) {
     boolean isViolation = result.verdict() == Status.VIOLATION;
     add("h1", isViolation ? "bad" : "", result.verdict().name());
-    add("p", "named", sentence(CrashText.reason(result)));
+    add("p", "named", CrashText.reason(result));
     addCode(
         "Command", String.join(" ", result.plan().command().stream().map(Escape::shell).toList()));
     CrashPlan.Criterion criterion = result.plan().criterion();
@@ -52,13 +50,7 @@ public final class CrashPage {
       addCode(criterion.isCheck() ? "Check" : "Read", criterion.line());
     }
     if (!result.coverage().isEmpty()) {
-      html.append("<table class=\"events\">\n");
-      addRow(CrashText.HEADINGS, false);
-      for (Event event : Event.values()) {
-        boolean isChosen = result.plan().events().isChosen(event);
-        addRow(CrashText.row(result, event), isChosen && result.verdict(event) == Status.VIOLATION);
-      }
-      html.append("</table>\n");
+      add("pre", "", String.join("\n", ResultText.table(CrashText.table(result))));
     }
     CrashText.summary(result).forEach(sentence -> add("p", "soft", sentence));
     CrashText.furtherDoubts(result).forEach(sentence -> add("p", "", sentence));
@@ -74,29 +66,12 @@ public final class CrashPage {
     }
   }
 
-  private void addRow(List<String> cells, boolean isBad) {
-    html.append(isBad ? "<tr class=\"bad\">" : "<tr>");
-    cells.forEach(cell -> add("td", "", cell));
-    html.append("</tr>\n");
-  }
-
-  private void addFinding(Finding finding, Found found, int number) {
-    add(
-        "h2",
-        "",
-        number
-            + ". "
-            + (found.isViolation()
-                ? sentence(finding.reason())
-                : finding.label(Status.VIOLATION) + " " + finding.reason()));
+  private void addFinding(Finding finding, int number) {
+    add("h2", "", number + ". " + finding.label(Status.VIOLATION) + " " + finding.reason());
     add("pre", "", String.join("\n", finding.evidence().full()));
     if (!finding.evidence().command().isEmpty()) {
       addCode("Debug", finding.evidence().command());
     }
-  }
-
-  private static String sentence(String text) {
-    return text.isEmpty() ? text : Character.toUpperCase(text.charAt(0)) + text.substring(1);
   }
 
   private void addCode(String label, String code) {

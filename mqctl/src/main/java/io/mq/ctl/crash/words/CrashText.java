@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 /** A result in lines for people. Calls are numbered from 1. */
 public final class CrashText {
 
-  static final List<String> HEADINGS = List.of("EVENT", "VERDICT", "CHECKED", "KINDS", "FINDINGS");
+  private static final List<String> HEADINGS =
+      List.of("EVENT", "VERDICT", "CHECKED", "KINDS", "FINDINGS");
 
   private static final int MAX_COLUMN = 70;
   private static final int MAX_UNTESTED = 10;
@@ -187,8 +188,7 @@ public final class CrashText {
           found.needsSpaceBack()
               ? "The disk was full for that one call only, and then space came back. A disk that"
                   + " stays full may not show this."
-              : "The disk stayed full from %s call on: no space came back."
-                  .formatted(found.failedCalls() > 1 ? "the first failed" : "that"));
+              : "The disk stayed full: no space came back.");
     }
     found.otherReasons().stream()
         .limit(MAX_OTHER_FILES)
@@ -201,7 +201,7 @@ public final class CrashText {
     }
     for (Event event : Event.values()) {
       if (event.failsCalls() && event != found.event() && found.follows(event)) {
-        lines.add("The same happens after " + "a " + event.toString().replace('-', ' ') + ".");
+        lines.add("The same happens after a " + event.toString().replace('-', ' ') + ".");
       }
     }
     found.realKill().map(CrashText::sentence).ifPresent(lines::add);
@@ -227,7 +227,7 @@ public final class CrashText {
         .toList();
   }
 
-  static List<String> row(CrashResult result, Event event) {
+  private static List<String> row(CrashResult result, Event event) {
     Tally tally = result.coverage().of(event::includes);
     if (!result.plan().events().isChosen(event)) {
       return List.of(event.toString(), "skipped", "", "", "");
