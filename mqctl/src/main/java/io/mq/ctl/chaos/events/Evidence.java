@@ -1,9 +1,11 @@
 package io.mq.ctl.chaos.events;
 
 import io.mq.ctl.support.ClusterException;
+import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
 import java.lang.reflect.RecordComponent;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +38,14 @@ public final class Evidence {
   /** Returns the {@code type} that a kind of observation has in the file. */
   public static String typeOf(Class<?> kind) {
     return kind.getSimpleName().replaceAll("(?<=.)([A-Z])", "-$1").toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns the line that saves an event, without its end. */
+  public static String line(Record event) {
+    Map<String, Object> line = Json.object(TYPE, typeOf(event.getClass()));
+    line.putAll(Json.fields(event));
+    // Text from a node may have half of a surrogate pair, which a writer would refuse.
+    return new String(Json.write(line).getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
   }
 
   /**

@@ -188,10 +188,6 @@ public record LoggedError(long nanos, String node, List<String> lines) {
         1);
   }
 
-  private boolean isOfPython() {
-    return lines.stream().anyMatch(it -> it.endsWith(TRACEBACK));
-  }
-
   /** Returns the line that begins it, and the messages of its exception and its root cause. */
   public List<String> messages() {
     List<String> thrown =
@@ -203,8 +199,9 @@ public record LoggedError(long nanos, String node, List<String> lines) {
       return lines.subList(0, 1);
     }
     // Python prints the root cause first, and Java prints it last.
-    List<String> chain = isOfPython() ? thrown.reversed() : thrown;
-    String root = (isOfPython() && chain.size() > 1 ? CAUSE : "") + chain.getLast();
+    boolean isOfPython = lines.stream().anyMatch(it -> it.endsWith(TRACEBACK));
+    List<String> chain = isOfPython ? thrown.reversed() : thrown;
+    String root = (isOfPython && chain.size() > 1 ? CAUSE : "") + chain.getLast();
     return Stream.of(
             lines.getFirst(), chain.getFirst().startsWith(CAUSE) ? root : chain.getFirst(), root)
         .filter(it -> !it.equals(TRACEBACK))

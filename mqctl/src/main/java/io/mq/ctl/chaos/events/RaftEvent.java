@@ -1,9 +1,6 @@
 package io.mq.ctl.chaos.events;
 
 import io.mq.shared.check.raft.RaftState;
-import io.mq.shared.json.Json;
-import java.nio.charset.StandardCharsets;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -36,9 +33,6 @@ public sealed interface RaftEvent {
 
   /** Returns its line, without the end. */
   default String line() {
-    Map<String, Object> line = Json.object(Evidence.TYPE, Evidence.typeOf(getClass()));
-    line.putAll(Json.fields((Record) this));
-    // Text from a node may have half of a surrogate pair, which a writer would refuse.
-    return new String(Json.write(line).getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
+    return Evidence.line((Record) this);
   }
 }

@@ -95,22 +95,6 @@ final class MachineFaults {
         + (outage.has(Returns.AT_NEW_ADDRESS) ? "; change its address" : "");
   }
 
-  private static String detail(Outage outage, boolean moves) {
-    String state;
-    if (outage.status().isPresent()) {
-      state = "answering HTTP with " + outage.status().get();
-    } else if (outage.has(Returns.WITH_ONLY_VOLUMES)) {
-      state = "removed, to be created again";
-    } else if (outage.has(Open.CLOSED)) {
-      state =
-          (outage.has(Lasts.FROM_THE_START) ? "down" : "killed")
-              + (outage.has(Meets.SILENCE) ? " and silent" : "");
-    } else {
-      state = outage.has(Open.FROZEN) ? "frozen, to die without a word" : "vanished";
-    }
-    return state + (moves ? ", to return at a new address" : "");
-  }
-
   /** Returns true if a fault changes an address, although its kind does not always do so. */
   static boolean alsoMoves(PlannedFault fault) {
     return fault.kind().settings().contains(ADDRESS) && fault.settings().get(ADDRESS).equals("new");
@@ -123,7 +107,9 @@ final class MachineFaults {
   private static Injected begin(
       Outage outage, PlannedFault fault, List<NodeId> nodes, Target target) {
     boolean moves = outage.has(Returns.AT_NEW_ADDRESS) || alsoMoves(fault);
-    String detail = detail(outage, moves);
+    String detail =
+        outage.status().map(it -> "answering HTTP with " + it).orElse("away")
+            + (moves ? ", to return at a new address" : "");
     if (outage.status().isPresent()) {
       return standIn(detail, outage.status().get(), nodes, machines(target));
     }

@@ -148,17 +148,11 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
     if (nodes.isEmpty()) {
       missing().forEach(it -> nodes.add(it.node()));
     }
-    if (nodes.isEmpty()) {
+    if (nodes.isEmpty() && failedRecovery().isPresent()) {
       // If the system serves, only the node that its recovery waited for has failed.
-      failedRecovery()
-          .ifPresent(
-              it ->
-                  facts.timeline().nodes().stream()
-                      .filter(
-                          node ->
-                              !it.isServing()
-                                  || it.obstacle().orElseThrow().node().equals(Optional.of(node)))
-                      .forEach(nodes::add));
+      Recovery failed = failedRecovery().get();
+      Optional<String> awaited = failed.obstacle().orElseThrow().node();
+      nodes.addAll(failed.isServing() ? awaited.stream().toList() : facts.timeline().nodes());
     }
     return List.copyOf(nodes);
   }

@@ -30,10 +30,9 @@ final class RunRules {
         doubts.add(new Doubt.UnfaithfulClock(Optional.of(clock.node()), problem));
       }
     }
-    facts
-        .evidence()
-        .last(UnknownClocks.class)
-        .ifPresent(it -> doubts.add(new Doubt.UnfaithfulClock(Optional.empty(), it.problem())));
+    for (UnknownClocks it : facts.evidence().all(UnknownClocks.class)) {
+      doubts.add(new Doubt.UnfaithfulClock(Optional.empty(), it.problem()));
+    }
     return doubts.stream();
   }
 

@@ -91,11 +91,11 @@ public record Symptom(
     return switch (failure) {
       case Failure.WrongAnswer(Violation it, _) -> {
         String kind = facts.history().kindOf(it);
-        yield of(failure, kind, label(kind), Optional.empty());
+        yield of(failure, kind, kind.replace('_', ' '), Optional.empty());
       }
       case Failure.Breached _, Failure.BrokenRule _, Failure.Stalled _ -> {
         String kind = failure.listedAs().orElseThrow().name();
-        yield of(failure, kind, label(kind), Optional.empty());
+        yield of(failure, kind, kind.replace('_', ' '), Optional.empty());
       }
       case Failure.LoggedBug(BugLine it) ->
           of(failure, it.pattern(), "LOGS A BUG", Optional.of(it.node()));
@@ -129,10 +129,6 @@ public record Symptom(
     boolean isAtStart = failure instanceof Failure.Exited it && it.isAtStart();
     return new Symptom(
         failure.kind(), cause, label, "", node, failure.nanos() / 1_000_000, isAtStart);
-  }
-
-  private static String label(String violation) {
-    return violation.replace('_', ' ');
   }
 
   /** Returns the same symptom with the words that a search saves beside it. */

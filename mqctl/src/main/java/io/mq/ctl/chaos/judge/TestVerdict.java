@@ -49,7 +49,7 @@ public final class TestVerdict {
     }
     List<FaultSpan> faults = facts.spans();
     boolean hasMet =
-        facts.history().history().operations().stream()
+        facts.operations().stream()
             .filter(test -> Phase.DURING.has(test) && TestEnd.of(test) != TestEnd.IDLE)
             .anyMatch(
                 test ->
@@ -91,7 +91,7 @@ public final class TestVerdict {
   /** Returns what a control run adds to the evidence of another. */
   public static Course.Control asEvidence(RunVerdict control, String folder, Facts of) {
     List<TestEnd> ends =
-        control.history().history().operations().stream()
+        control.facts().operations().stream()
             .filter(test -> Phase.DURING.has(test) || Phase.AFTER.has(test))
             .map(TestEnd::of)
             .filter(end -> end != TestEnd.CANCELLED)

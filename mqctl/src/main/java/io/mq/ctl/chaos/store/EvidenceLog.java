@@ -1,7 +1,5 @@
 package io.mq.ctl.chaos.store;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.mq.ctl.chaos.events.Evidence;
 import io.mq.ctl.chaos.events.Observation;
 import io.mq.shared.json.Json;
@@ -10,7 +8,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
-import java.util.Map;
 
 /**
  * Appends to the evidence of a run. A failure to write is only reported by {@link #close}, so that
@@ -28,22 +25,19 @@ public final class EvidenceLog implements Closeable {
         Files.newBufferedWriter(
             folder.evidence(), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     if (isNew) {
-      write(Json.object(EvidenceFile.HEADER, EvidenceFile.VERSION));
+      write(Json.write(Json.object(EvidenceFile.HEADER, EvidenceFile.VERSION)));
     }
   }
 
   /** Saves an observation. */
   public void add(Observation observation) {
-    Map<String, Object> line = Json.object(Evidence.TYPE, Evidence.typeOf(observation.getClass()));
-    line.putAll(Json.fields((Record) observation));
-    write(line);
+    write(Evidence.line((Record) observation));
   }
 
-  private synchronized void write(Map<String, Object> line) {
+  private synchronized void write(String line) {
     try {
       if (failure == null) {
-        // Text from a node may have half of a surrogate pair, which the writer would refuse.
-        out.write(new String(Json.write(line).getBytes(UTF_8), UTF_8) + "\n");
+        out.write(line + "\n");
         out.flush();
       }
     } catch (IOException e) {

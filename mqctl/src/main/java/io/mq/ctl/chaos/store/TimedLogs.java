@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads the saved logs of a run, and gives each line the time at which mqctl saw it. */
@@ -32,13 +33,12 @@ public final class TimedLogs {
   public static Map<String, List<TimedLine>> read(RunFolder folder) throws IOException {
     Map<String, NavigableMap<Long, Long>> marks = new TreeMap<>();
     if (Files.exists(folder.logTimes())) {
-      MARK.matcher(Files.readString(folder.logTimes(), StandardCharsets.ISO_8859_1))
-          .results()
-          .forEach(
-              mark ->
-                  marks
-                      .computeIfAbsent(mark.group(1), _ -> new TreeMap<>())
-                      .put(Long.valueOf(mark.group(2)), Long.valueOf(mark.group(3))));
+      Matcher mark = MARK.matcher(Files.readString(folder.logTimes(), StandardCharsets.ISO_8859_1));
+      while (mark.find()) {
+        marks
+            .computeIfAbsent(mark.group(1), _ -> new TreeMap<>())
+            .put(Long.valueOf(mark.group(2)), Long.valueOf(mark.group(3)));
+      }
     }
     Map<String, List<TimedLine>> logs = new TreeMap<>();
     for (String node : marks.keySet()) {
@@ -61,11 +61,8 @@ public final class TimedLogs {
         offset++;
         if (next < 0 || next == '\n') {
           long nanos = nanosBySize.ceilingEntry(Math.min(offset, nanosBySize.lastKey())).getValue();
-          lines.add(
-              new TimedLine(
-                  nanos,
-                  node,
-                  LogLine.printable(new String(line, 0, length, StandardCharsets.UTF_8))));
+          String text = new String(line, 0, length, StandardCharsets.UTF_8);
+          lines.add(new TimedLine(nanos, node, LogLine.printable(text)));
           length = 0;
           if (lines.size() > MAX_LINES) {
             lines.removeFirst();

@@ -30,7 +30,9 @@ record DoubtText(Facts facts, Wording wording) {
       case Doubt.IncompleteLoss it ->
           about(it.node(), "not all unsynced data of %s could be dropped: ", it.problem());
       case Doubt.FailedRecovery it ->
-          "the cluster " + new FailureText(facts, wording).unrecovered(it.recovery());
+          "the cluster did not recover within %d ms after all faults were cleared: %s"
+              .formatted(
+                  it.recovery().millis(), new FailureText(facts, wording).obstacle(it.recovery()));
       case Doubt.FailedDrain it ->
           InvalidAnswers.describe(facts).map(text -> wording.of(text) + "; ").orElse("")
               + wording.recorded(it.event().problem());

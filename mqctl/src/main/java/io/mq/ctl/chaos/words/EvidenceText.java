@@ -38,7 +38,10 @@ public record EvidenceText(RunVerdict verdict, Optional<Story> story, Wording wo
     if (story.isEmpty()) {
       return verdict.status() == Status.OK
           ? List.of()
-          : Stream.of(testOutput(), hints(), new VerdictText(verdict, wording).exits())
+          : Stream.of(
+                  new HistoryText(verdict.history()).testOutput(),
+                  hints(),
+                  new VerdictText(verdict, wording).exits())
               .flatMap(List::stream)
               .toList();
     }
@@ -60,7 +63,7 @@ public record EvidenceText(RunVerdict verdict, Optional<Story> story, Wording wo
     if (story.isEmpty()) {
       return List.of();
     }
-    List<String> lines = new ArrayList<>(testOutput());
+    List<String> lines = new ArrayList<>(new HistoryText(verdict.history()).testOutput());
     if (verdict.failure().orElse(null) instanceof Failure.Exited(Exit exit, _)) {
       exit.lastLines().forEach(line -> lines.add(wording.name(exit.node()) + " | " + line));
     }
@@ -71,18 +74,13 @@ public record EvidenceText(RunVerdict verdict, Optional<Story> story, Wording wo
     return lines;
   }
 
-  private List<String> testOutput() {
-    return new HistoryText(verdict.history()).testOutput();
-  }
-
   /** Returns the field {@code story} of a verdict. The names are stable. */
   Map<String, Object> storyAsMap() {
     StoryText words = new StoryText(wording);
     List<Map<String, Object>> events = new ArrayList<>();
     for (Story.Event it : story.orElseThrow().events()) {
-      events.add(
-          Json.object(
-              "time", it.nanos(), "clock", wording.clock(it.nanos()), "lines", words.of(it)));
+      String clock = wording.clock(it.nanos());
+      events.add(Json.object("time", it.nanos(), "clock", clock, "lines", words.of(it)));
     }
     return Json.object("started", wording.clock(0), "events", events, "notes", notes());
   }

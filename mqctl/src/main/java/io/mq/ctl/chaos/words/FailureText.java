@@ -141,11 +141,6 @@ record FailureText(Facts facts, Wording wording) {
     return recovery.hasStalled() && facts.areAllUp() ? partialService().orElse(seen) : seen;
   }
 
-  String unrecovered(Recovery recovery) {
-    return "did not recover within %d ms after all faults were cleared: %s"
-        .formatted(recovery.millis(), obstacle(recovery));
-  }
-
   /** Returns what the first node logged that refuses to start, after a semicolon; or nothing. */
   String refusal() {
     return facts.disks().refusing().entrySet().stream()

@@ -6,7 +6,6 @@ import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.judge.Occasion;
 import io.mq.ctl.chaos.judge.Story;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -63,24 +62,19 @@ public record FaultText(Wording wording) {
     };
   }
 
-  /** Returns what happened when a fault ended; empty for one that is over at once. */
-  public Optional<String> end(FaultSpan fault) {
+  /** Returns what happened when a fault ended. */
+  public String end(FaultSpan fault) {
     String nodes = nodes(fault);
     String restarted = nodes + was(fault) + "started again";
-    String text =
-        switch (fault.catalogName()) {
-          case "pause" -> nodes + was(fault) + "resumed";
-          case "partition", "isolate", "one-way" -> "the cut of " + nodes + " was healed";
-          case "new-address", "reschedule", "failover" -> restarted + ", at a new address";
-          default ->
-              fault.has(Impact.RESTARTS)
-                  ? restarted
-                  : "the fault "
-                      + fault.kind()
-                      + (hasNodes(fault) ? " of " + nodes : "")
-                      + " ended";
-        };
-    return fault.isOverAtOnce() ? Optional.empty() : Optional.of(text);
+    return switch (fault.catalogName()) {
+      case "pause" -> nodes + was(fault) + "resumed";
+      case "partition", "isolate", "one-way" -> "the cut of " + nodes + " was healed";
+      case "new-address", "reschedule", "failover" -> restarted + ", at a new address";
+      default ->
+          fault.has(Impact.RESTARTS)
+              ? restarted
+              : "the fault " + fault.kind() + (hasNodes(fault) ? " of " + nodes : "") + " ended";
+    };
   }
 
   private String clause(FaultSpan fault) {

@@ -4,11 +4,9 @@ import io.mq.ctl.chaos.judge.HistoryVerdict;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.Workloads;
 import io.mq.shared.check.Accounting;
-import io.mq.shared.check.CheckReport;
 import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.check.Violation;
-import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;
@@ -26,27 +24,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The words for what the checker of a workload has found in a history. */
-public final class HistoryText {
-
-  private final HistoryVerdict checked;
-  private final History history;
-  private final CheckReport report;
-
-  public HistoryText(HistoryVerdict checked) {
-    this.checked = checked;
-    history = checked.history();
-    report = checked.report();
-  }
+public record HistoryText(HistoryVerdict checked) {
 
   /** Returns {@code FILE: OK ...}, {@code FILE: VIOLATION ...} or {@code FILE: UNDECIDED ...}. */
   public String line(Path file) {
-    Verdict verdict = checked.worst().<Verdict>map(Verdict.Violated::new).orElse(report.verdict());
+    Verdict verdict =
+        checked.worst().<Verdict>map(Verdict.Violated::new).orElse(checked.report().verdict());
     return file + ": " + verdict.line() + unknownOutcomes().map(it -> "; " + it).orElse("");
   }
 
   /** An OK proves less the more outcomes are unknown. For a test, that only means cancelled. */
   Optional<String> unknownOutcomes() {
-    boolean matters = report.verdict() instanceof Verdict.Ok && !TestsWorkload.wrote(history);
+    boolean matters =
+        checked.report().verdict() instanceof Verdict.Ok && !TestsWorkload.wrote(checked.history());
     long unknown = matters ? count(Outcome.UNKNOWN) : 0;
     return unknown == 0
         ? Optional.empty()
@@ -61,10 +51,10 @@ public final class HistoryText {
     Violation worst = checked.worst().get();
     List<Operation> shown = Violation.shown(worst.operations(), worst.subHistory());
     List<String> lines = new ArrayList<>();
-    shown.forEach(each -> lines.add(Workloads.describe(history, each)));
+    shown.forEach(each -> lines.add(Workloads.describe(checked.history(), each)));
     shown.stream()
         .filter(worst.operations()::contains)
-        .flatMap(operation -> history.faultsDuring(operation).stream())
+        .flatMap(operation -> checked.history().faultsDuring(operation).stream())
         .distinct()
         .limit(Violation.MAX_SHOWN)
         .forEach(fault -> lines.add(describe(fault)));
@@ -85,7 +75,7 @@ public final class HistoryText {
   /** Returns why the operations of a proof are a violation, and then the remarks on it. */
   List<Sentence> reasoning(Violation worst) {
     List<Sentence> lines = remarks(worst);
-    if (!TestsWorkload.wrote(history)) {
+    if (!TestsWorkload.wrote(checked.history())) {
       lines.addFirst(Sentence.of("%s: %s", checked.kindOf(worst), worst.sentence()));
     }
     return lines;
@@ -100,7 +90,7 @@ public final class HistoryText {
           Sentence.of("-o json lists all %d operations of the proof", worst.subHistory().size()));
     }
     Set<Violation.Kind> named = new HashSet<>(List.of(worst.kind()));
-    report.violations().stream()
+    checked.report().violations().stream()
         .filter(more -> named.add(more.kind()))
         .forEach(
             more -> lines.add(Sentence.of("also %s: %s", checked.kindOf(more), more.sentence())));
@@ -109,7 +99,7 @@ public final class HistoryText {
 
   /** Returns the output of the user's test that has decided the verdict, if one has. */
   List<String> testOutput() {
-    return report.details().get(TestsWorkload.OUTPUT) instanceof List<?> lines
+    return checked.report().details().get(TestsWorkload.OUTPUT) instanceof List<?> lines
         ? lines.stream().map(line -> "| " + line).toList()
         : List.of();
   }
@@ -120,7 +110,7 @@ public final class HistoryText {
    * only if neither is possible.
    */
   public String counts() {
-    if (report.details().get(TestsWorkload.COUNTS) instanceof Map<?, ?> tests) {
+    if (checked.report().details().get(TestsWorkload.COUNTS) instanceof Map<?, ?> tests) {
       return tests.entrySet().stream()
           .map(count -> count.getValue() + " " + count.getKey())
           .collect(Collectors.joining(", ", "tests: ", ""));
@@ -129,7 +119,7 @@ public final class HistoryText {
       return "operations done: %d, refused: %d, unknown outcomes: %d"
           .formatted(count(Outcome.OK), count(Outcome.FAIL), count(Outcome.UNKNOWN));
     }
-    Accounting counts = report.accounting();
+    Accounting counts = checked.report().accounting();
     return "puts acknowledged: %d, messages received: %d, empty gets: %d, unknown outcomes: %d; missing: %d (provably lost: %d), duplicated: %d, reordered: %d, never put to their topic: %d"
         .formatted(
             counts.acknowledgedPuts(),
@@ -144,17 +134,18 @@ public final class HistoryText {
   }
 
   private long count(Outcome outcome) {
-    return history.operations().stream().filter(o -> o.outcome() == outcome).count();
+    return checked.history().operations().stream().filter(o -> o.outcome() == outcome).count();
   }
 
   /** Returns everything for programs. The names are stable. */
   public Map<String, Object> asMap(Path file) {
     Map<String, Object> map = new LinkedHashMap<>();
     map.put("file", file.toString());
-    map.put("verdict", report.verdict().name());
+    map.put("verdict", checked.report().verdict().name());
     map.put(
-        "reason", report.verdict().reason() + unknownOutcomes().map(it -> "; " + it).orElse(""));
-    map.put("truncated", history.truncated());
+        "reason",
+        checked.report().verdict().reason() + unknownOutcomes().map(it -> "; " + it).orElse(""));
+    map.put("truncated", checked.history().truncated());
     map.putAll(findings());
     return map;
   }
@@ -162,12 +153,12 @@ public final class HistoryText {
   /** Returns the fields that the verdict on a run has too. */
   Map<String, Object> findings() {
     Map<String, Object> map = new LinkedHashMap<>();
-    List<Violation> violations = new ArrayList<>(report.violations());
+    List<Violation> violations = new ArrayList<>(checked.report().violations());
     checked.worst().ifPresent(worst -> Collections.swap(violations, 0, violations.indexOf(worst)));
     map.put("violations", violations.stream().map(it -> asMap(it)).toList());
-    map.putAll(report.details());
+    map.putAll(checked.report().details());
     if (checked.isOfQueue()) {
-      map.put("accounting", asMap(report.accounting()));
+      map.put("accounting", asMap(checked.report().accounting()));
     }
     return map;
   }
@@ -185,16 +176,9 @@ public final class HistoryText {
     return map;
   }
 
-  private static Map<String, Object> asMap(Violation.Edge edge) {
-    return Json.object(
-        "from",
-        edge.from(),
-        "to",
-        edge.to(),
-        "kind",
-        edge.kind(),
-        "sentence",
-        edge.sentence().toString());
+  private static Map<String, Object> asMap(Violation.Edge it) {
+    String sentence = it.sentence().toString();
+    return Json.object("from", it.from(), "to", it.to(), "kind", it.kind(), "sentence", sentence);
   }
 
   private static Map<String, Object> asMap(Accounting counts) {

@@ -20,23 +20,17 @@ public final class InvalidAnswers {
         facts.history().history().operations().stream()
             .filter(it -> it.error() != null && it.error().startsWith(ClientProgram.INVALID_ANSWER))
             .toList();
-    return all.stream()
-        .findFirst()
-        .map(
-            first ->
-                Sentence.of(
-                    "%s %s answered %s with %s",
-                    all.size() == 1
-                        ? "one answer broke the API:"
-                        : all.size() + " answers broke the API; for example,",
-                    first.status() == 0 ? "the client program" : Sentence.node(first.node()),
-                    switch (first.kind()) {
-                      case ENQUEUE -> "a put";
-                      case DEQUEUE -> "a get";
-                      case READ -> "a read";
-                      case WRITE -> "a write";
-                      case CREATE_TOPIC, CAS, OTHER -> "a request";
-                    },
-                    first.error().substring(ClientProgram.INVALID_ANSWER.length())));
+    if (all.isEmpty()) {
+      return Optional.empty();
+    }
+    Operation first = all.getFirst();
+    return Optional.of(
+        Sentence.of(
+            "%s %s answered with %s",
+            all.size() == 1
+                ? "one answer broke the API:"
+                : all.size() + " answers broke the API; for example,",
+            first.status() == 0 ? "the client program" : Sentence.node(first.node()),
+            first.error().substring(ClientProgram.INVALID_ANSWER.length())));
   }
 }

@@ -242,9 +242,6 @@ public final class RaftText {
   }
 
   private static List<String> missingFields(RaftCoverage of) {
-    if (!of.fields().contains(Field.TERM) && !of.checked().isEmpty()) {
-      return List.of("Send term to check most other rules.");
-    }
     Map<List<Field>, List<RaftRule>> byLack = new LinkedHashMap<>();
     for (RaftRule rule : RaftRule.values()) {
       if (!of.missing(rule).isEmpty()) {
@@ -253,12 +250,10 @@ public final class RaftText {
     }
     List<String> sentences = new ArrayList<>();
     byLack.forEach(
-        (lack, rules) ->
-            sentences.add(
-                "Send %s to check %s."
-                    .formatted(
-                        Excerpt.and(lack.stream().map(RaftText::path).toList()),
-                        Excerpt.and(names(rules)))));
+        (lack, rules) -> {
+          String fields = Excerpt.and(lack.stream().map(RaftText::path).toList());
+          sentences.add("Send " + fields + " to check " + Excerpt.and(names(rules)) + ".");
+        });
     if (of.checked().contains(RaftRule.LEADER_COMPLETENESS)
         && !of.fields().contains(Field.LAST_TERM)) {
       sentences.add("Send raft.last_term to find logs that are long enough, but too old.");

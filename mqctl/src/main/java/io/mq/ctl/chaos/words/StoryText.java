@@ -24,17 +24,18 @@ public record StoryText(Wording wording) {
     FaultText faults = new FaultText(wording);
     return switch (event) {
       case Story.FaultBegan it -> above(faults.begin(it.fault()), "  ", losses(it.losses()));
-      case Story.FaultEnded it -> faults.end(it.fault()).stream().toList();
+      case Story.FaultEnded it -> List.of(faults.end(it.fault()));
       case Story.Leads it ->
           List.of(
               wording.name(it.node())
                   + " reported that it leads"
                   + (it.term() > 0 ? " term " + it.term() : ""));
-      case Story.Answered it ->
+      // A proof depends on which operations overlap, so a line also says when its request was sent.
+      case Story.Answered(_, Operation it, boolean showsViolation) ->
           List.of(
-              operation(it.operation())
-                  + asked(it.operation())
-                  + (it.showsViolation() ? "  <- the violation" : ""));
+              operation(it)
+                  + " (sent by %s at %s)".formatted(it.process(), wording.clock(it.callNanos()))
+                  + (showsViolation ? "  <- the violation" : ""));
       case Story.TestEnded it ->
           above(operation(it.test()), "test | ", it.output().stream().map(Excerpt::of).toList());
       case Story.Exited it ->
@@ -82,11 +83,6 @@ public record StoryText(Wording wording) {
             + ": "
             + end
             + (operation.error() == null ? "" : " (" + Excerpt.of(operation.error()) + ")"));
-  }
-
-  /** A proof depends on which operations overlap, so a line also says when its request was sent. */
-  private String asked(Operation operation) {
-    return " (sent by " + operation.process() + " at " + wording.clock(operation.callNanos()) + ")";
   }
 
   /** Names the files that each node has lost data of. */

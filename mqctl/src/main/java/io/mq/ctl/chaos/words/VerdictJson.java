@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.words;
 
+import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.FaultOutcome;
 import io.mq.ctl.chaos.events.Recovery;
@@ -72,7 +73,9 @@ public final class VerdictJson {
     map.put("disk_losses", losses(facts.disks()));
     map.put(
         "exits", facts.evidence().all(Exit.class).stream().map(it -> exit(it, wording)).toList());
-    map.put("stretches_compared", (long) facts.comparisons());
+    map.put(
+        "stretches_compared",
+        (long) facts.evidence().last(Course.End.class).map(Course.End::comparisons).orElse(0));
     if (facts.recovery().isPresent()) {
       Recovery recovery = facts.recovery().get();
       map.put("recovered", recovery.succeeded());

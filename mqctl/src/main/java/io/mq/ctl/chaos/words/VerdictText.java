@@ -62,7 +62,8 @@ public record VerdictText(RunVerdict verdict, Wording wording) {
       remarks.add("the faults of the disks dropped " + PowerLoss.total(losses));
     }
     remarks.addAll(exits());
-    if (facts.hasClientsUnderFaults() && facts.history().history().doneDuringFaults() == 0) {
+    boolean hasClientsUnderFaults = !facts.plan().faults().isEmpty() && !facts.isOfTests();
+    if (hasClientsUnderFaults && facts.history().history().doneDuringFaults() == 0) {
       remarks.add("nothing was acknowledged while a fault was active");
     }
     facts.recoveryMillis().ifPresent(it -> remarks.add("recovered in " + it + " ms"));
@@ -74,10 +75,9 @@ public record VerdictText(RunVerdict verdict, Wording wording) {
 
   /** Returns a clause for each way in which a node has ended. */
   List<String> exits() {
-    List<Exit> lasting = verdict.facts().lastingExits();
     Map<String, Integer> counts = new LinkedHashMap<>();
     for (Exit exit : verdict.facts().evidence().all(Exit.class)) {
-      boolean wasRetried = !exit.isRestarted() && !lasting.contains(exit);
+      boolean wasRetried = !exit.isRestarted() && !verdict.facts().lastingExits().contains(exit);
       counts.merge(
           wording.exit(exit) + (wasRetried ? " until mqctl tried once more" : ""), 1, Integer::sum);
     }

@@ -16,8 +16,12 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/** How people refer to the nodes, the keys and the times of one run. */
-public final class Wording {
+/**
+ * How people refer to the nodes, the keys and the times of one run.
+ *
+ * @param start the time at which the run began
+ */
+public record Wording(History history, NodeNames nodeNames, Instant start) {
   private static final DateTimeFormatter CLOCK =
       DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT);
 
@@ -27,29 +31,14 @@ public final class Wording {
   /** A plain sentence rounds its times to this, and the clock shows the same moments. */
   private static final long STEP_NANOS = 10_000;
 
-  private final History history;
-  private final NodeNames names;
-  private final Instant start;
-
-  /** Takes the history of a run, the names of its nodes, and the time at which it began. */
-  public Wording(History history, NodeNames names, Instant start) {
-    this.history = history;
-    this.names = names;
-    this.start = start;
-  }
-
   /** Returns how people refer to the nodes, the keys and the times of a run. */
   public static Wording of(Facts facts) {
     return new Wording(
         facts.history().history(), facts.names(), SentMessages.started(facts.events()));
   }
 
-  public History history() {
-    return history;
-  }
-
   public String name(String node) {
-    return names.byNode().getOrDefault(node, node);
+    return nodeNames.byNode().getOrDefault(node, node);
   }
 
   /** Returns a text such as {@code db, api and worker}. */
@@ -88,7 +77,7 @@ public final class Wording {
 
   /** Returns the name of a point, which a supervisor has made from a node's request or file. */
   String point(String point) {
-    return shortKeys(names.in(point));
+    return shortKeys(nodeNames.in(point));
   }
 
   static String quoted(String line) {
@@ -104,7 +93,7 @@ public final class Wording {
    * Saved runs have such texts as plain strings.
    */
   public String recorded(String text) {
-    return names.in(text);
+    return nodeNames.in(text);
   }
 
   /** Returns a text such as {@code isolate of n1 at 13:29:04.926}. */

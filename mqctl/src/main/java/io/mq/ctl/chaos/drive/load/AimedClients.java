@@ -82,17 +82,14 @@ public final class AimedClients {
 
   /** Begins a write that soon gives up, and so frees its writer. Returns false if all are busy. */
   public boolean writeAndLeave(int node) {
-    return idle(node)
-        .map(
-            it ->
-                it.submit(
-                    client -> {
-                      int usual = client.timeoutMillis();
-                      client.setTimeoutMillis(HASTY_MILLIS);
-                      generator.write(client, random);
-                      client.setTimeoutMillis(usual);
-                    }))
-        .isPresent();
+    Consumer<RecordedClient> hasty =
+        client -> {
+          int usual = client.timeoutMillis();
+          client.setTimeoutMillis(HASTY_MILLIS);
+          generator.write(client, random);
+          client.setTimeoutMillis(usual);
+        };
+    return idle(node).map(it -> it.submit(hasty)).isPresent();
   }
 
   private Optional<Slot> idle(int node) {
@@ -134,12 +131,11 @@ public final class AimedClients {
    * began too early to miss a write of the next leader.
    */
   public void readLatest(int node) {
-    readers(node).stream()
-        .filter(it -> it.work.isDone())
-        .forEach(
-            it -> {
-              var _ = it.submit(client -> generator.readLatest(client, random));
-            });
+    for (Slot slot : readers(node)) {
+      if (slot.work.isDone()) {
+        var _ = slot.submit(client -> generator.readLatest(client, random));
+      }
+    }
   }
 
   /** Two readers take turns, so that the one that is not stuck has a connection already. */

@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The arguments that repeat a run, as {@code verdict.json} has them.
@@ -79,8 +78,7 @@ public record RunSpec(
     }
     StringBuilder command = new StringBuilder(demands()).append("mqctl chaos run");
     nodes.ifPresent(number -> command.append(" -n ").append(number));
-    file.ifPresent(
-        source -> source.words().forEach(word -> command.append(' ').append(Escape.shell(word))));
+    file.ifPresent(source -> command.append(words(source.words())));
     maelstrom.ifPresent(node -> command.append(" --maelstrom ").append(Escape.shell(node)));
     WorkloadPlan defaults = WorkloadPlan.DEFAULT;
     if (tests.isEmpty() && !workload.kind().equals(defaults.kind())) {
@@ -106,21 +104,19 @@ public record RunSpec(
     tests.ifPresent(
         plan -> {
           command.append(plan.template().map(dir -> " --tests " + Escape.shell(dir)).orElse(" --"));
-          plan.command().forEach(word -> command.append(' ').append(Escape.shell(word)));
+          command.append(words(plan.command()));
         });
     return command.toString();
   }
 
   /** Returns the command that starts the nodes on a copy of some data, if they come from a file. */
   public Optional<String> commandOn(Path data) {
-    return file.map(
-        source ->
-            Stream.of(
-                    Stream.of(demands() + "mqctl cluster up --name finding"),
-                    source.words().stream().map(Escape::shell),
-                    Stream.of("--from", Escape.shell(data.toString())))
-                .flatMap(words -> words)
-                .collect(Collectors.joining(" ")));
+    String up = demands() + "mqctl cluster up --name finding";
+    return file.map(it -> up + words(it.words()) + words(List.of("--from", data.toString())));
+  }
+
+  private static String words(List<String> words) {
+    return words.stream().map(it -> " " + Escape.shell(it)).collect(Collectors.joining());
   }
 
   /** Returns the fields for {@code verdict.json}. */

@@ -74,19 +74,10 @@ final class TestSights {
   static List<Failure> withoutCancelled(List<Failure> all) {
     List<Failure> kept = new ArrayList<>(all.stream().filter(it -> !it.wasCancelled()).toList());
     if (kept.stream().allMatch(it -> it.sign() == SeenFailure.Sign.TOLERATED)) {
-      all.stream()
-          .filter(Failure::wasCancelled)
-          .limit(1)
-          .map(
-              it ->
-                  new Failure(
-                      it.sign().isExcuse() ? "" : it.name(),
-                      it.quote(),
-                      it.sign(),
-                      it.absence(),
-                      it.mayBeEarly(),
-                      true))
-          .forEach(kept::add);
+      for (Failure it : all.stream().filter(Failure::wasCancelled).limit(1).toList()) {
+        String name = it.sign().isExcuse() ? "" : it.name();
+        kept.add(new Failure(name, it.quote(), it.sign(), it.absence(), it.mayBeEarly(), true));
+      }
     }
     return kept;
   }

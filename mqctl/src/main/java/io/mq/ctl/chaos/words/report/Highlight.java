@@ -7,7 +7,6 @@ import io.mq.shared.history.Operation;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -23,7 +22,6 @@ import java.util.stream.Stream;
  * @param topic empty if it concerns the nodes
  * @param atNanos when it was certain
  * @param operations the evidence; empty if it concerns the nodes
- * @param sentences for each of the operations, by its {@code op}
  * @param cycle the edges among the operations, as in the file; empty for other findings
  */
 record Highlight(
@@ -32,7 +30,6 @@ record Highlight(
     String explanation,
     long atNanos,
     List<Operation> operations,
-    Map<Long, String> sentences,
     List<Map<String, Object>> cycle) {
 
   /** Returns the first finding of each kind, the worst first. */
@@ -66,15 +63,12 @@ record Highlight(
       throws IOException {
     // Names such as G2-item stay as the literature spells them.
     String kind = name.matches("[A-Z_]+") ? name.toLowerCase(Locale.ROOT).replace('_', ' ') : name;
-    Map<Long, String> sentences = new HashMap<>();
-    evidence.forEach(each -> sentences.put(each.op(), ReportData.sentence(wording, each)));
     return new Highlight(
         kind,
         wording.shortKeys(json.text("topic", "")),
         wording.shortKeys(json.text("explanation", "")),
         nanos,
         evidence,
-        sentences,
         json.objects("cycle").stream().map(JsonObject::fields).toList());
   }
 

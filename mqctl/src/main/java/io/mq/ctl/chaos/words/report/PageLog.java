@@ -45,11 +45,9 @@ final class PageLog {
         for (String line = in.readLine(); line != null; line = in.readLine()) {
           Matcher clock = CLOCK.matcher(line);
           if (clock.lookingAt()) {
+            long sinceStart = Duration.between(start, LocalTime.parse(clock.group())).toMillis();
             // A run may go on past midnight.
-            long millis =
-                Math.floorMod(
-                    Duration.between(start, LocalTime.parse(clock.group())).toMillis(),
-                    TimeUnit.DAYS.toMillis(1));
+            long millis = Math.floorMod(sinceStart, TimeUnit.DAYS.toMillis(1));
             long distance = events.stream().mapToLong(it -> Math.abs(it - millis)).min().orElse(0);
             rows.add(new Row(count++, millis, distance, Excerpt.of(line, MAX_CHARACTERS)));
           }

@@ -38,12 +38,10 @@ public final class Report {
       rows.append("<tr>");
       grade.forEach(
           (name, value) -> {
-            String text = Escape.html(value.toString());
+            String text = value.toString();
+            String link = "<a href=\"" + Escape.url(text) + "\">report</a>";
             boolean isLink = name.equals("report") && !text.isEmpty();
-            rows.append("<td>")
-                .append(
-                    isLink ? "<a href=\"" + Escape.url(value.toString()) + "\">report</a>" : text)
-                .append("</td>");
+            rows.append("<td>").append(isLink ? link : Escape.html(text)).append("</td>");
           });
       rows.append("</tr>\n");
     }

@@ -79,7 +79,7 @@ record ReportData(String journal, String run) {
     run.put("errors", verdict.texts("service_errors"));
     run.put("faultTime", verdict.number("fault_time", 0) / 1e6);
     run.put("untested", verdict.texts(TestsWorkload.NOT_TESTED));
-    run.put("findings", findings.stream().map(ReportData::asMap).toList());
+    run.put("findings", findings.stream().map(it -> asMap(it, wording)).toList());
     run.put("messages", List.of(messages.sorted().size(), messages.total()));
     run.put(
         "syncs",
@@ -139,19 +139,24 @@ record ReportData(String journal, String run) {
     return moments;
   }
 
-  private static Map<String, Object> asMap(Highlight finding) {
-    Map<String, Object> map = new LinkedHashMap<>();
-    map.put("kind", finding.kind());
-    map.put("topic", finding.topic());
-    map.put("says", finding.explanation());
-    map.put("cycle", finding.cycle());
+  private static Map<String, Object> asMap(Highlight finding, Wording wording) {
     Map<String, String> members = new LinkedHashMap<>();
-    for (Operation each : finding.cycle().isEmpty() ? List.<Operation>of() : finding.operations()) {
-      members.put(Transactions.name(each), finding.sentences().get(each.op()));
+    if (!finding.cycle().isEmpty()) {
+      finding.operations().forEach(it -> members.put(Transactions.name(it), sentence(wording, it)));
     }
-    map.put("members", members);
-    map.put("operations", finding.operations().stream().map(Operation::op).toList());
-    return map;
+    return Json.object(
+        "kind",
+        finding.kind(),
+        "topic",
+        finding.topic(),
+        "says",
+        finding.explanation(),
+        "cycle",
+        finding.cycle(),
+        "members",
+        members,
+        "operations",
+        finding.operations().stream().map(Operation::op).toList());
   }
 
   private static Map<String, Object> counts(JsonObject verdict) throws IOException {

@@ -104,8 +104,7 @@ final class RunJournal {
     for (FaultSpan fault : faults) {
       long id = add(0, fault.fromNanos(), NOBODY, words.begin(fault) + ".", new Detail.Nothing());
       if (fault.toNanos() != Long.MAX_VALUE) {
-        String end = words.end(fault).orElse("the fault ended");
-        add(id, fault.toNanos(), NOBODY, end + ".", new Detail.Nothing());
+        add(id, fault.toNanos(), NOBODY, words.end(fault) + ".", new Detail.Nothing());
       }
     }
   }
@@ -193,18 +192,12 @@ final class RunJournal {
       long last = 0;
       for (Operation operation : finding.operations()) {
         if (known.add(operation.op())) {
-          last = addOperation(operation, finding.sentences().get(operation.op()));
+          last = addOperation(operation);
         }
       }
       Detail detail = new Detail.Violated(finding.kind(), finding.explanation());
       add(last, finding.atNanos(), NOBODY, finding.explanation(), detail);
     }
-  }
-
-  private static String kind(Operation operation) {
-    return operation.kind() == Kind.ENQUEUE
-        ? "put"
-        : operation.kind() == Kind.DEQUEUE ? "get" : "note";
   }
 
   private static String text(Operation operation) {
@@ -221,10 +214,12 @@ final class RunJournal {
     return isNamed ? Objects.toString(operation.value(), "") : operation.topic();
   }
 
-  private long addOperation(Operation operation, String says) {
+  private long addOperation(Operation operation) {
     String client = ReportData.client(operation);
-
-    Cell cell = new Cell(0, kind(operation), wording.shortKeys(text(operation)));
+    String says = ReportData.sentence(wording, operation);
+    String kind =
+        Map.of(Kind.ENQUEUE, "put", Kind.DEQUEUE, "get").getOrDefault(operation.kind(), "note");
+    Cell cell = new Cell(0, kind, wording.shortKeys(text(operation)));
     boolean isKnown = operation.returnNanos() != Operation.NEVER;
     long begin =
         add(

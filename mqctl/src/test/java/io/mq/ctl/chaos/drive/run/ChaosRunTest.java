@@ -242,7 +242,7 @@ class ChaosRunTest {
 
     String reason = run(system, schedule, SHORT_IDLE).reason();
 
-    assertTrue(reason.matches(".* broke the API.* n1 answered a get with null; .*"), reason);
+    assertTrue(reason.matches(".* broke the API.* n1 answered with null; .*"), reason);
   }
 
   @Test
@@ -252,7 +252,7 @@ class ChaosRunTest {
     String reason =
         run(new FakeSystem(true, Bug.ALWAYS_ANSWERS_NULL), schedule, SHORT_IDLE).reason();
 
-    assertTrue(reason.matches("No fault needed: .* stalled.* answered a get with null\\."), reason);
+    assertTrue(reason.matches("No fault needed: .* stalled.* answered with null\\."), reason);
   }
 
   @Test

@@ -52,7 +52,7 @@ final class MaelstromNetwork implements AutoCloseable {
 
   private final Receiver receiver;
   private final BiConsumer<NodeId, Role> onRole;
-  private final MessageRecorder recorder;
+  final MessageRecorder recorder;
   private final Map<String, Request> requests = new ConcurrentHashMap<>();
   private final MaelstromServices services;
   private final RaftRoles roles = new RaftRoles();
@@ -101,11 +101,6 @@ final class MaelstromNetwork implements AutoCloseable {
     var _ = answer.whenComplete((_, _) -> requests.remove(key));
     deliver(client, node, numbered, 0);
     return answer;
-  }
-
-  /** Records the name that a client has in the history. */
-  void nameClient(String id, String name) {
-    recorder.nameClient(id, name);
   }
 
   /** Completes the requests that a node will not answer any more. */
@@ -250,11 +245,6 @@ final class MaelstromNetwork implements AutoCloseable {
 
   void heal() {
     nodes.forEach(node -> faults.of(node).clearAll());
-  }
-
-  /** Copies the file of all messages. */
-  void copyRecord(Path target) throws IOException {
-    recorder.copyTo(target);
   }
 
   @Override

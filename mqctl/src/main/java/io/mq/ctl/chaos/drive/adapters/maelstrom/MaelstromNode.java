@@ -72,14 +72,9 @@ final class MaelstromNode {
         .orElse("");
   }
 
-  /** Starts a process, under a supervisor or not. */
-  interface Starter {
-    Process start(ProcessBuilder builder) throws IOException;
-  }
-
-  void start(Starter starter) throws IOException {
+  void start(MaelstromDisks disks) throws IOException {
     Process started =
-        starter.start(new ProcessBuilder(command).redirectError(Redirect.appendTo(log.toFile())));
+        disks.start(id, new ProcessBuilder(command).redirectError(Redirect.appendTo(log.toFile())));
     BlockingQueue<String> lines = new ArrayBlockingQueue<>(MAX_UNREAD);
     unread = lines;
     printed = new OutputLines();
@@ -89,21 +84,15 @@ final class MaelstromNode {
     Thread writer =
         Thread.ofPlatform().daemon().name(id + " input").start(() -> write(started, lines, spoke));
     Thread.ofPlatform().daemon().name(id + " output").start(() -> read(started, spoke));
-    var _ =
-        started
-            .onExit()
-            .thenRun(
-                () -> {
-                  writer.interrupt();
-                  if (started.equals(process)) {
-                    String last = lastOutput();
-                    crashed.accept(
-                        id
-                            + " ended with exit code "
-                            + started.exitValue()
-                            + (last.isEmpty() ? " and printed nothing" : "; it printed: " + last));
-                  }
-                });
+    var _ = started.onExit().thenRun(writer::interrupt).thenRun(() -> noteEnd(started));
+  }
+
+  private void noteEnd(Process ended) {
+    if (ended.equals(process)) {
+      String last = lastOutput();
+      String words = last.isEmpty() ? " and printed nothing" : "; it printed: " + last;
+      crashed.accept(id + " ended with exit code " + ended.exitValue() + words);
+    }
   }
 
   /**

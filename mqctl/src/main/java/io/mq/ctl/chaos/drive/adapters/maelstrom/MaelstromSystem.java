@@ -28,6 +28,7 @@ import io.mq.ctl.os.process.LocalProcess;
 import io.mq.ctl.os.process.Signal;
 import io.mq.ctl.os.process.TemporaryFolder;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Excerpt;
 import io.mq.shared.history.Operation.Outcome;
 import io.mq.shared.history.Values;
 import io.mq.shared.id.NodeId;
@@ -229,7 +230,7 @@ public final class MaelstromSystem implements SystemUnderTest {
   private void launch(List<NodeId> started) {
     for (NodeId id : started) {
       try {
-        nodes.get(id).start(builder -> disks.start(id, builder));
+        nodes.get(id).start(disks);
       } catch (IOException e) {
         throw ClusterException.failed("cannot start " + id + ": " + e.getMessage().strip() + ".");
       }
@@ -309,11 +310,11 @@ public final class MaelstromSystem implements SystemUnderTest {
     fail(
         node,
         "%s answered %s with %s, but %s"
-            .formatted(node, call.type(), shorten(Values.json(answer.fields())), problem));
-  }
-
-  private static String shorten(String text) {
-    return text.length() > MAX_QUOTED_CHARS ? text.substring(0, MAX_QUOTED_CHARS) + "..." : text;
+            .formatted(
+                node,
+                call.type(),
+                Excerpt.of(Values.json(answer.fields()), MAX_QUOTED_CHARS),
+                problem));
   }
 
   private static JsonObject await(CompletableFuture<JsonObject> answer, long timeoutMillis)
@@ -341,7 +342,10 @@ public final class MaelstromSystem implements SystemUnderTest {
       fail(
           from,
           "%s printed a line that is not a message: %s (%s)"
-              .formatted(from, line.isBlank() ? "an empty one" : shorten(line), problem));
+              .formatted(
+                  from,
+                  line.isBlank() ? "an empty one" : Excerpt.of(line, MAX_QUOTED_CHARS),
+                  problem));
     }
   }
 
@@ -385,7 +389,7 @@ public final class MaelstromSystem implements SystemUnderTest {
       return name;
     }
     String id = "c" + otherClients.incrementAndGet();
-    network.nameClient(id, name);
+    network.recorder.nameClient(id, name);
     return id;
   }
 
@@ -429,12 +433,12 @@ public final class MaelstromSystem implements SystemUnderTest {
 
   @Override
   public List<NodeId> pause(List<NodeId> paused) {
-    paused.forEach(
-        id ->
-            nodes
-                .get(id)
-                .process()
-                .ifPresent(process -> pauseGuard.watch(id, new LocalProcess(process.identity()))));
+    for (NodeId id : paused) {
+      nodes
+          .get(id)
+          .process()
+          .ifPresent(it -> pauseGuard.watch(id, new LocalProcess(it.identity())));
+    }
     List<NodeId> reached = paused.stream().filter(id -> nodes.get(id).signal(Signal.STOP)).toList();
     reached.forEach(id -> answersWhilePaused.putIfAbsent(id, new AtomicInteger()));
     return reached;
@@ -496,7 +500,7 @@ public final class MaelstromSystem implements SystemUnderTest {
   @Override
   public Map<NodeId, Long> keepLogs(Path target) throws IOException {
     Files.createDirectories(target);
-    network.copyRecord(target.resolve("messages.jsonl"));
+    network.recorder.copyTo(target.resolve("messages.jsonl"));
     Files.writeString(
         target.resolve("network.json"),
         Json.write(Map.of("server_messages", network.serverMessages())) + "\n");

@@ -86,7 +86,7 @@ class MaelstromNetworkTest {
     send(N0, "n1", "'type':'append_entries'");
 
     assertEquals(List.of("n1 request_vote", "n0 append_entries", "n1 append_entries"), delivered);
-    network.copyRecord(folder.resolve("copy.jsonl"));
+    network.recorder.copyTo(folder.resolve("copy.jsonl"));
     List<String> record = Files.readAllLines(folder.resolve("copy.jsonl"));
     assertEquals(1, record.stream().filter(line -> line.contains("\"lost\":true")).count());
   }
