@@ -1,5 +1,11 @@
 package io.mq.ctl.cluster.admin;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.util.HashMap;
+import java.util.function.Function;
+import io.mq.ctl.os.sidecar.ProgramStatus;
+import io.mq.ctl.os.sidecar.StatusFeed.Answer;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.RunState;
@@ -26,26 +32,50 @@ public record ClusterHealth(List<NodeHealth> nodes) {
 
   /** Asks all nodes in parallel. */
   public static ClusterHealth of(ClusterState cluster, AdminClient admin) {
-    Map<NodeId, RunState> states = Host.of(cluster).states(cluster.nodes());
+    return of(cluster, admin, _ -> Optional.empty());
+  }
+
+  /** Asks only the nodes whose answers are not known from the sidecar. */
+  public static ClusterHealth of(
+      ClusterState cluster, AdminClient admin, Function<NodeId, Optional<Answer>> known) {
+    Map<NodeId, Optional<ProgramStatus>> answers = new HashMap<>();
+    for (NodeRecord node : cluster.nodes()) {
+      known.apply(node.id()).ifPresent(it -> answers.put(node.id(), it.status()));
+    }
+    Function<NodeRecord, Optional<ProgramStatus>> said =
+        node -> answers.getOrDefault(node.id(), Optional.empty());
+    Map<NodeId, RunState> states =
+        Host.of(cluster)
+            .states(cluster.nodes().stream().filter(it -> said.apply(it).isEmpty()).toList());
     List<CompletableFuture<NodeHealth>> views = new ArrayList<>();
     try (ExecutorService threads = CallThreads.open()) {
       for (NodeRecord node : cluster.nodes()) {
-        views.add(
-            CompletableFuture.supplyAsync(
-                () -> ask(cluster, node, states.get(node.id()), admin), threads));
+        RunState state = states.get(node.id());
+        if (said.apply(node).isPresent()) {
+          views.add(
+              completedFuture(
+                  new NodeHealth(node, Condition.UP, Optional.empty(), said.apply(node), "")));
+        } else if (state == RunState.DOWN) {
+          views.add(withoutAnswer(node, Condition.DOWN, "not running"));
+        } else if (state == RunState.PAUSED) {
+          views.add(withoutAnswer(node, Condition.PAUSED, "paused"));
+        } else if (answers.containsKey(node.id())) {
+          views.add(withoutAnswer(node, Condition.SILENT, "does not answer"));
+        } else {
+          views.add(CompletableFuture.supplyAsync(() -> ask(cluster, node, state, admin), threads));
+        }
       }
     }
     return new ClusterHealth(views.stream().map(CompletableFuture::join).toList());
   }
 
+  private static CompletableFuture<NodeHealth> withoutAnswer(
+      NodeRecord node, Condition condition, String trouble) {
+    return completedFuture(new NodeHealth(node, condition, Optional.empty(), trouble));
+  }
+
   private static NodeHealth ask(
       ClusterState cluster, NodeRecord node, RunState state, AdminClient admin) {
-    if (state == RunState.DOWN) {
-      return new NodeHealth(node, Condition.DOWN, Optional.empty(), "not running");
-    }
-    if (state == RunState.PAUSED) {
-      return new NodeHealth(node, Condition.PAUSED, Optional.empty(), "paused");
-    }
     Condition without = state == RunState.UNKNOWN ? Condition.UNREACHABLE : Condition.SILENT;
     try {
       if (!node.servesAdminApi()) {

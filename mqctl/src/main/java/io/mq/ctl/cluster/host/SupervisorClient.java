@@ -171,21 +171,19 @@ public final class SupervisorClient {
   }
 
   /**
-   * Returns what nodes have reported about Raft, from the answer with the number {@code next} on.
-   * Empty if the sidecar has ended.
+   * Begins to follow what the nodes answer.
+   *
+   * @throws ClusterException if the sidecar does not tell that
    */
-  public static Optional<RaftAnswers.Batch> raftAnswers(
-      ClusterState state, long next, long sinceEpochNanos, boolean often) {
-    String body = Json.write(Json.object("next", next, "since", sinceEpochNanos, "often", often));
+  public static StatusFollower follow(ClusterState state) {
     try {
-      return Optional.of(
-          sendOften(
-                  state,
-                  state.nodeIds().getFirst(),
-                  HttpRequest.json("POST", "/admin/raft-answers", body))
-              .as(RaftAnswers.Batch.class));
+      long port = ask(state, state.nodeIds().getFirst(), "GET", "feed").number("port");
+      return new StatusFollower((int) port, state.adminToken());
     } catch (IOException e) {
-      return Optional.empty();
+      throw ClusterException.failed(
+          ("cannot follow the nodes: the sidecar %s. If an earlier release has started it, run"
+                  + " mqctl cluster down, then mqctl cluster up, which keeps the data.")
+              .formatted(e.getMessage()));
     }
   }
 

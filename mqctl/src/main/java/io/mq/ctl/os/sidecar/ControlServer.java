@@ -139,17 +139,10 @@ final class ControlServer implements AutoCloseable {
               actOnTests(
                   sidecar.contactsOf(action.equals("POST tests") ? node : NodeId.CLIENT),
                   Json.parse(body(exchange))));
-      case "POST raft-answers" -> respond(exchange, 200, raftAnswers(Json.parse(body(exchange))));
+      case "GET feed" -> respond(exchange, 200, Map.of("port", sidecar.feedPort()));
       case "POST points" -> respond(exchange, 200, points.answer(Json.parse(body(exchange))));
       default -> respond(exchange, 200, actOnMachine(exchange, node, action));
     }
-  }
-
-  private Map<String, Object> raftAnswers(JsonObject request) throws IOException {
-    return Json.fields(
-        sidecar
-            .raftAnswers()
-            .since(request.number("next"), request.number("since"), request.truth("often", false)));
   }
 
   private Map<String, Object> actOnTests(ContactLog log, JsonObject order)

@@ -40,12 +40,6 @@ public final class RaftAnswers {
   /** An unchanged state still shows that its process lives on, so it is repeated now and then. */
   private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
-  /** The nodes are asked often for so long after a run has last wished for that. */
-  private static final long WISH_NANOS = TimeUnit.SECONDS.toNanos(2);
-
-  /** A short-lived term seldom comes alone, so the nodes are not calm for so long after a turn. */
-  private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
-
   private final List<String> nodes;
   private final Deque<Answer> answers = new ArrayDeque<>();
   private final Map<String, RaftState> latest = new HashMap<>();
@@ -54,8 +48,6 @@ public final class RaftAnswers {
   private final Set<String> confirmed = new HashSet<>();
 
   private long next;
-  private volatile long calmFromNanos = System.nanoTime();
-  private volatile long oftenUntilNanos = System.nanoTime();
 
   RaftAnswers(List<String> nodes) {
     this.nodes = nodes;
@@ -82,16 +74,12 @@ public final class RaftAnswers {
         && Math.abs(state.nanos() - before.nanos()) < REPEAT_NANOS) {
       return false;
     }
-    boolean isTurn = before == null || isTurn(before, state);
-    if (isTurn || !state.isOfSameProcess(before)) {
-      calmFromNanos = System.nanoTime() + TURN_NANOS;
-    }
     latest.put(node, state);
     if (answers.size() == MAX_ANSWERS) {
       answers.removeFirst();
     }
     answers.addLast(new Answer(next++, state, fields.problems()));
-    return isTurn;
+    return before == null || isTurn(before, state);
   }
 
   private static boolean isTurn(RaftState before, RaftState now) {
@@ -100,15 +88,8 @@ public final class RaftAnswers {
         || !now.vote().equals(before.vote());
   }
 
-  /**
-   * Returns the answers from a number on that were asked for after some time.
-   *
-   * @param often whether the nodes should be asked often from now on
-   */
-  synchronized Batch since(long number, long epochNanos, boolean often) {
-    if (often) {
-      oftenUntilNanos = System.nanoTime() + WISH_NANOS;
-    }
+  /** Returns the answers from a number on that were asked for after some time. */
+  synchronized Batch since(long number, long epochNanos) {
     List<Answer> fresh =
         answers.reversed().stream()
             .takeWhile(it -> it.number() >= number)
@@ -120,12 +101,4 @@ public final class RaftAnswers {
     return new Batch(next, fresh.stream().map(Answer::state).toList(), problems);
   }
 
-  /** Returns true if no node has restarted, or changed its role or term, for a while. */
-  boolean isCalm() {
-    return System.nanoTime() - calmFromNanos > 0;
-  }
-
-  boolean areWantedOften() {
-    return oftenUntilNanos - System.nanoTime() > 0;
-  }
 }

@@ -1,5 +1,6 @@
 package io.mq.ctl.os.sidecar;
 
+import java.util.regex.Pattern;
 import io.mq.shared.check.raft.RaftState;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
@@ -24,6 +25,9 @@ final class RaftFields {
   /** A commit index may also tell how far a node has caught up, but no hash belongs to it. */
   private static final List<String> APPLIED = List.of("applied", "last_applied", "lastApplied");
 
+  private static final Pattern NOT_OF_ROLE = Pattern.compile("[^a-z0-9]+");
+  private static final Pattern WORD = Pattern.compile("[!-~]+");
+
   private final JsonObject status;
   private final Map<?, ?> raft;
   private final List<String> nodes;
@@ -45,7 +49,8 @@ final class RaftFields {
   }
 
   RaftState state(String node, String process, long askedNanos, long nanos) {
-    String role = status.text("role", "").toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
+    String role = status.text("role", "").toLowerCase(Locale.ROOT);
+    role = NOT_OF_ROLE.matcher(role).replaceAll("-");
     return new RaftState(
         node,
         process,
@@ -112,7 +117,7 @@ final class RaftFields {
 
   private static String hash(Object value) {
     String text = value instanceof String word ? word : Json.write(sorted(value));
-    return text.length() <= MAX_CHARS && text.matches("[!-~]+")
+    return text.length() <= MAX_CHARS && WORD.matcher(text).matches()
         ? text
         : UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString().replace("-", "");
   }

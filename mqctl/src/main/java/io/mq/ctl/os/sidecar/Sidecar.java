@@ -1,5 +1,6 @@
 package io.mq.ctl.os.sidecar;
 
+import java.util.HashMap;
 import io.mq.ctl.os.disk.Supervisor;
 import io.mq.ctl.os.disk.Supervisor.Job;
 import io.mq.ctl.os.point.Points;
@@ -28,7 +29,9 @@ public final class Sidecar implements AutoCloseable {
   private final SupervisedDisks disks;
   private final Hosts hosts;
   private final RaftAnswers raftAnswers;
+  private final Pace pace = new Pace();
   private Network network;
+  private StatusFeed feed;
   private ControlServer control;
 
   private Sidecar(SidecarConfig config, Hosts hosts, Consumer<String> log) {
@@ -54,6 +57,7 @@ public final class Sidecar implements AutoCloseable {
     try {
       sidecar.network = network.open(config, sidecar.faults);
       config.nodes().forEach(node -> sidecar.nodes.put(node.id(), sidecar.watch(config, node)));
+      sidecar.feed = new StatusFeed(config.token(), sidecar.pace, sidecar.raftAnswers, sidecar::answers);
       sidecar.control = new ControlServer(config, sidecar);
       return sidecar;
     } catch (IOException e) {
@@ -64,10 +68,10 @@ public final class Sidecar implements AutoCloseable {
 
   private WatchedNode watch(SidecarConfig config, SidecarConfig.Node node) {
     if (node.probes().isPresent()) {
-      return WatchedNode.of(node, node.probes().get(), hosts, raftAnswers);
+      return WatchedNode.of(node, node.probes().get(), hosts, raftAnswers, pace);
     }
     if (config.client().isEmpty()) {
-      return WatchedNode.ofRrmq(node, hosts, raftAnswers);
+      return WatchedNode.ofRrmq(node, hosts, raftAnswers, pace);
     }
     Consumer<String> errors =
         line -> log.accept("client for the status of " + node.id() + ": " + line);
@@ -75,7 +79,7 @@ public final class Sidecar implements AutoCloseable {
         node,
         ClientProgram.of("mqctl", config.client(), config.nodes(), errors)
             .onStart(hosts::noteProbe),
-        raftAnswers);
+        raftAnswers, pace);
   }
 
   Optional<WatchedNode> node(NodeId id) {
@@ -85,16 +89,30 @@ public final class Sidecar implements AutoCloseable {
   /** Asks a node for its status. */
   ProgramStatus status(NodeId node) throws Refusal {
     try {
-      WatchedNode.Status said = nodes.get(node).status();
-      return new ProgramStatus(
-          said.role(), said.term(), said.applied(), faults.of(node).list().size());
+      return told(node, nodes.get(node).status());
     } catch (IOException e) {
       throw new Refusal(503, e.getMessage());
     }
   }
 
-  RaftAnswers raftAnswers() {
-    return raftAnswers;
+  private ProgramStatus told(NodeId node, WatchedNode.Status said) {
+    return new ProgramStatus(said.role(), said.term(), said.applied(), faults.of(node).list().size());
+  }
+
+  private Map<String, StatusFeed.Answer> answers() {
+    Map<String, StatusFeed.Answer> answers = new HashMap<>();
+    nodes.forEach(
+        (id, node) -> {
+          WatchedNode.Latest latest = node.latest();
+          answers.put(
+              id.toString(),
+              new StatusFeed.Answer(latest.askedNanos(), latest.status().map(it -> told(id, it))));
+        });
+    return answers;
+  }
+
+  int feedPort() {
+    return feed.port();
   }
 
   boolean carriesPeers() {
@@ -171,6 +189,9 @@ public final class Sidecar implements AutoCloseable {
   public void close() throws IOException {
     if (control != null) {
       control.close();
+    }
+    if (feed != null) {
+      feed.close();
     }
     disks.close();
     hosts.close();

@@ -1,5 +1,6 @@
 package io.mq.ctl.os.sidecar;
 
+import java.util.regex.Pattern;
 import io.mq.shared.client.Credentials;
 import io.mq.shared.client.Dialer;
 import io.mq.shared.client.Http;
@@ -43,6 +44,7 @@ final class WatchedNode implements AutoCloseable {
   private static final long CLIENT_TIMEOUT_MILLIS = 3_000;
 
   private static final int MAX_EVENTS = 500;
+  private static final Pattern PID = Pattern.compile("[0-9]{1,18}");
 
   /** The names under which programs tell how far they have caught up; the first one counts. */
   private static final List<String> POSITIONS =
@@ -61,6 +63,14 @@ final class WatchedNode implements AutoCloseable {
   /** A status that a probe has found, and the node's process when that probe began. */
   private record Polled(Status status, Optional<ProcessHandle> process) {}
 
+  /**
+   * What the latest request has found, whoever has made it.
+   *
+   * @param askedNanos since the epoch
+   * @param status empty if it has failed
+   */
+  record Latest(long askedNanos, Optional<Status> status) {}
+
   /** Asks a node for its status. */
   private interface Probe {
     JsonObject ask() throws IOException;
@@ -70,10 +80,11 @@ final class WatchedNode implements AutoCloseable {
   private final Probe probe;
   private final Runnable onClose;
   private final RaftAnswers raftAnswers;
+  private final Pace pace;
   private final AtomicLong failures = new AtomicLong();
 
-  /** Has a permit if the poller should ask at once, to confirm what may be over in a moment. */
-  private final Semaphore urgent = new Semaphore(0);
+  /** Whether the poller should ask at once, to confirm what may be over in a moment. */
+  private volatile boolean isUrgent;
 
   private final Thread thread;
   private final Deque<NodeEvent> events = new ArrayDeque<>();
@@ -85,10 +96,14 @@ final class WatchedNode implements AutoCloseable {
   private volatile String problem = "not ready";
   private volatile boolean sendsRaft;
   private volatile boolean sendsTerms;
-  private volatile long askedNanos = System.nanoTime();
+  private volatile Latest latest = new Latest(0, Optional.empty());
+
+  /** The {@link #incarnation} after the latest answer; empty after a failure. */
+  private volatile Optional<String> lastProcess = Optional.empty();
 
   private WatchedNode(
-      SidecarConfig.Node node, Probe probe, Runnable onClose, RaftAnswers raftAnswers) {
+      SidecarConfig.Node node, Probe probe, Runnable onClose, RaftAnswers raftAnswers, Pace pace) {
+    this.pace = pace;
     this.raftAnswers = raftAnswers;
     this.node = node;
     this.probe = probe;
@@ -98,26 +113,26 @@ final class WatchedNode implements AutoCloseable {
   }
 
   /** Returns a node whose status a client program knows. */
-  static WatchedNode of(SidecarConfig.Node node, ClientProgram client, RaftAnswers answers) {
+  static WatchedNode of(SidecarConfig.Node node, ClientProgram client, RaftAnswers answers, Pace pace) {
     return new WatchedNode(
         node,
         () -> client.request(node.id().toString(), Map.of("type", "status"), CLIENT_TIMEOUT_MILLIS),
         client::close,
-        answers);
+        answers, pace);
   }
 
   /** Returns a node whose status the probes of its cluster file tell. */
   static WatchedNode of(
-      SidecarConfig.Node node, NodeProbes probes, Hosts hosts, RaftAnswers answers) {
+      SidecarConfig.Node node, NodeProbes probes, Hosts hosts, RaftAnswers answers, Pace pace) {
     Http http = http(node, hosts);
     return new WatchedNode(
-        node, () -> new JsonObject(Map.of("role", probes.role(http, hosts))), http::close, answers);
+        node, () -> new JsonObject(Map.of("role", probes.role(http, hosts))), http::close, answers, pace);
   }
 
   /** Returns a node that speaks the RRMQ API. */
-  static WatchedNode ofRrmq(SidecarConfig.Node node, Hosts hosts, RaftAnswers answers) {
+  static WatchedNode ofRrmq(SidecarConfig.Node node, Hosts hosts, RaftAnswers answers, Pace pace) {
     Http http = http(node, hosts);
-    return new WatchedNode(node, () -> ask(node, http), http::close, answers);
+    return new WatchedNode(node, () -> ask(node, http), http::close, answers, pace);
   }
 
   private static Http http(SidecarConfig.Node node, Hosts hosts) {
@@ -135,29 +150,47 @@ final class WatchedNode implements AutoCloseable {
   }
 
   private Status ask() throws IOException {
-    askedNanos = System.nanoTime();
     Instant asked = Instant.now();
-    Optional<String> before = sendsTerms ? incarnation() : Optional.empty();
+    Optional<String> before = sendsTerms ? lastProcess.or(this::incarnation) : Optional.empty();
     try {
       JsonObject answer = probe.ask();
       Status status = status(answer);
       sendsRaft |= answer.has(RaftFields.OBJECT);
       sendsTerms |= sendsRaft || status.term() > 0 || status.hasUnreadTerm();
+      boolean needsConfirmation = false;
       if (sendsTerms) {
+        Optional<String> after = incarnation();
+        lastProcess = after;
         // An answer that may be that of either of two processes is like no other.
         String process =
-            incarnation()
-                .filter(it -> before.equals(Optional.of(it)))
-                .orElse("?" + RaftAnswers.epochNanos(asked));
-        if (raftAnswers.add(node.id().toString(), process, asked, answer)) {
-          urgent.release();
-        }
+            after.isPresent() && after.equals(before)
+                ? after.get()
+                : "?" + RaftAnswers.epochNanos(asked);
+        needsConfirmation = raftAnswers.add(node.id().toString(), process, asked, answer);
       }
+      note(asked, Optional.of(status), needsConfirmation);
       return status;
     } catch (IOException e) {
       failures.incrementAndGet();
+      lastProcess = Optional.empty();
+      note(asked, Optional.empty(), false);
       throw e;
     }
+  }
+
+  private void note(Instant asked, Optional<Status> status, boolean needsConfirmation) {
+    Optional<String> role = latest.status().map(Status::role);
+    latest = new Latest(RaftAnswers.epochNanos(asked), status);
+    if (needsConfirmation) {
+      isUrgent = true;
+    }
+    if (needsConfirmation || !role.equals(status.map(Status::role))) {
+      pace.noteTurn();
+    }
+  }
+
+  Latest latest() {
+    return latest;
   }
 
   /**
@@ -186,6 +219,9 @@ final class WatchedNode implements AutoCloseable {
 
   /** Takes text, too, because that is how JSON often carries numbers of 64 bits. */
   static Optional<Long> wholeNumber(Object value) {
+    if (value instanceof Long number) {
+      return Optional.of(number);
+    }
     try {
       return Optional.ofNullable(value)
           .map(it -> new BigDecimal(it.toString().strip()).longValueExact());
@@ -236,7 +272,7 @@ final class WatchedNode implements AutoCloseable {
   private Optional<String> pid() {
     return Optional.ofNullable(node.folder())
         .flatMap(folder -> Sockets.startedPid(Path.of(folder)))
-        .filter(pid -> pid.matches("[0-9]{1,18}"));
+        .filter(pid -> PID.matcher(pid).matches());
   }
 
   private void poll() {
@@ -265,36 +301,27 @@ final class WatchedNode implements AutoCloseable {
           addEvent("role", term > 0 ? role + " in term " + term : role + remark, status);
         }
         last = status;
-        if (sendsRaft && raftAnswers.areWantedOften()) {
-          awaitQuickPoll(status.isPresent());
-        } else {
-          pause(status.isPresent() && !hasNews() ? STEADY_POLL_MILLIS : POLL_MILLIS);
-        }
+        boolean hasAnswered = status.isPresent();
+        pace.pause(() -> pauseMillis(hasAnswered));
+        isUrgent = false;
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** Returns true if the pause has ended early, because an answer needs to be confirmed. */
-  private boolean pause(long millis) throws InterruptedException {
-    boolean isUrgent = urgent.tryAcquire(millis, TimeUnit.MILLISECONDS);
-    urgent.drainPermits();
-    return isUrgent;
-  }
-
-  /** The requests of a storm take the place of quick polls, but only a poll records a new role. */
-  private void awaitQuickPoll(boolean hasAnswered) throws InterruptedException {
-    long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS);
-    long millis;
-    do {
-      if (pause(QUICK_POLL_MILLIS)) {
-        return;
-      }
+  private long pauseMillis(boolean hasAnswered) {
+    if (isUrgent) {
+      return 0;
+    }
+    if (pace.isAwaited() && !probesByCommand()) {
+      return QUICK_POLL_MILLIS;
+    }
+    if (sendsRaft && pace.isOften()) {
       // The first answer of a node that is back shows what it has remembered.
-      millis = hasAnswered && raftAnswers.isCalm() ? CALM_POLL_MILLIS : QUICK_POLL_MILLIS;
-    } while (System.nanoTime() - askedNanos < TimeUnit.MILLISECONDS.toNanos(millis)
-        && endNanos - System.nanoTime() > 0);
+      return hasAnswered && pace.isCalm() ? CALM_POLL_MILLIS : QUICK_POLL_MILLIS;
+    }
+    return hasAnswered && !hasNews() ? STEADY_POLL_MILLIS : POLL_MILLIS;
   }
 
   synchronized void addEvent(String type, String text, Optional<Status> status) {

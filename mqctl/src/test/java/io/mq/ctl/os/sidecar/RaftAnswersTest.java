@@ -30,7 +30,7 @@ class RaftAnswersTest {
         Instant.now(),
         Json.parse(("{'role':'Leader'," + fields + "}").replace('\'', '"')));
     batch =
-        Json.parse(Json.write(Json.fields(answers.since(batch.next(), 0, false))))
+        Json.parse(Json.write(Json.fields(answers.since(batch.next(), 0))))
             .as(RaftAnswers.Batch.class);
     assertEquals(1, batch.states().size());
     return batch.states().getFirst();
@@ -68,7 +68,7 @@ class RaftAnswersTest {
     assertTrue(answers.add("n1", "p", Instant.now(), leads));
     assertFalse(answers.add("n1", "p", Instant.now(), leads));
 
-    RaftAnswers.Batch both = answers.since(0, 0, false);
+    RaftAnswers.Batch both = answers.since(0, 0);
     assertEquals(2, both.states().size());
     assertEquals(Map.of(), both.problems());
   }
@@ -122,6 +122,6 @@ class RaftAnswersTest {
   void a_run_gets_no_answer_from_before_its_start() throws IOException {
     long asked = answer("'raft':{}").askedNanos();
 
-    assertEquals(List.of(), answers.since(0, asked + 1, false).states());
+    assertEquals(List.of(), answers.since(0, asked + 1).states());
   }
 }

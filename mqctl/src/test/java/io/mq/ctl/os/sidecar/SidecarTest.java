@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.cluster.host.StatusFollower;
+import io.mq.shared.check.raft.RaftState;
+import java.time.Instant;
+import java.util.Collections;
 import com.sun.net.httpserver.HttpServer;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.config.ClusterFile.NodeOverrides;
@@ -61,6 +65,7 @@ class SidecarTest {
 
   private final Duplicator network = new Duplicator();
   private final AdminClient admin = new AdminClient("token", Host.local());
+  private volatile String said = "{\"role\":\"Leader\",\"term\":3}";
   private HttpServer program;
   private Sidecar sidecar;
   private NodeRecord n1;
@@ -71,7 +76,7 @@ class SidecarTest {
     program.createContext(
         "/status",
         exchange -> {
-          byte[] body = "{\"role\":\"Leader\",\"term\":3}".getBytes(StandardCharsets.UTF_8);
+          byte[] body = said.getBytes(StandardCharsets.UTF_8);
           exchange.sendResponseHeaders(200, body.length);
           exchange.getResponseBody().write(body);
           exchange.close();
@@ -133,5 +138,61 @@ class SidecarTest {
     waitFor("the sidecar").until(() -> admin.answers(n1));
 
     assertEquals(expected, admin.programStatus(n1));
+  }
+
+  private StatusFollower follow(String token) throws IOException {
+    return new StatusFollower(sidecar.feedPort(), token);
+  }
+
+  private static Optional<String> recentRole(StatusFollower follower) {
+    return follower.recent(N1).flatMap(StatusFeed.Answer::status).map(ProgramStatus::role);
+  }
+
+  @Test
+  void a_follower_learns_of_a_new_role_and_of_a_node_that_stops_answering() throws IOException {
+    try (StatusFollower follower = follow("token")) {
+      waitFor("the leader").until(() -> recentRole(follower).equals(Optional.of("LEADER")));
+
+      said = "{\"role\":\"follower\",\"term\":4}";
+      waitFor("its new role").until(() -> recentRole(follower).equals(Optional.of("FOLLOWER")));
+
+      said = "no JSON";
+      waitFor("its silence")
+          .until(() -> follower.recent(N1).filter(it -> it.status().isEmpty()).isPresent());
+    }
+  }
+
+  @Test
+  void what_a_node_said_before_its_restart_is_not_recent() throws IOException {
+    try (StatusFollower follower = follow("token")) {
+      waitFor("an answer").until(() -> follower.recent(N1).isPresent());
+      long restartNanos = RaftAnswers.epochNanos(Instant.now());
+
+      follower.outdate(List.of(N1));
+
+      assertEquals(
+          Optional.empty(), follower.recent(N1).filter(it -> it.askedNanos() < restartNanos));
+    }
+  }
+
+  @Test
+  void a_follower_takes_each_state_once_and_none_is_still_on_its_way() throws Exception {
+    try (StatusFollower follower = follow("token")) {
+      said = "{\"role\":\"leader\",\"term\":5}";
+      waitFor("the new term").ignoreExceptions().until(() -> sidecar.status(N1).term() == 5);
+
+      List<RaftState> first = follower.takeStates(Instant.EPOCH, true).orElseThrow().states();
+      List<RaftState> second = follower.takeStates(Instant.EPOCH, true).orElseThrow().states();
+
+      assertTrue(first.stream().anyMatch(it -> it.node().equals("n1") && it.term() == 5));
+      assertTrue(Collections.disjoint(first, second));
+    }
+  }
+
+  @Test
+  void a_follower_with_a_wrong_token_gets_nothing() throws IOException {
+    try (StatusFollower follower = follow("wrong")) {
+      assertEquals(Optional.empty(), follower.takeStates(Instant.EPOCH, false));
+    }
   }
 }

@@ -214,7 +214,7 @@ final class StormSteps {
   }
 
   Stream<NodeStatus> status(List<NodeId> nodes) {
-    SystemStatus status = target.system().status();
+    SystemStatus status = target.system().recentStatus();
     replicas.see(status, clock.nanos());
     return status.nodes().stream().filter(it -> nodes.contains(it.id()));
   }
@@ -322,7 +322,7 @@ final class StormSteps {
         within(
             patience(),
             () -> {
-              boolean isBehind = replicas.behind(target.system().status()).isPresent();
+              boolean isBehind = replicas.behind(target.system().recentStatus()).isPresent();
               if (isBehind && clients.isIdle(index(leader))) {
                 var _ = clients.write(index(leader));
               }

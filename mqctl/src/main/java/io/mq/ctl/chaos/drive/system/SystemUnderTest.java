@@ -121,6 +121,11 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
   /** Asks all nodes for their condition, their role and their term. */
   SystemStatus status();
 
+  /** Does the same cheaply, but may take answers that are a moment old. No verdict may rest on it. */
+  default SystemStatus recentStatus() {
+    return status();
+  }
+
   /**
    * Returns the Raft states that members have reported since the last call, including their answers
    * to other callers. For one thread.

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.drive.adapters.base;
 
+import io.mq.ctl.cluster.host.StatusFollower;
 import io.mq.ctl.chaos.drive.system.Need;
 import io.mq.ctl.chaos.drive.system.NodeExit;
 import io.mq.ctl.chaos.drive.system.Offers;
@@ -84,11 +85,14 @@ public abstract class ClusterSystem implements SystemUnderTest {
   private final Map<NodeId, ProcessIdentity> processes = new HashMap<>();
   private final long sidecarLogSize;
   private final Optional<ProgramState> sidecar;
+  private final Optional<StatusFollower> follower;
   private final Optional<Machines> machines;
   private final Map<NodeId, Long> logSizes = new TreeMap<>();
 
   protected ClusterSystem(Cluster cluster, Traits traits) {
     OlderNodes.requireNone(cluster);
+    sidecar = cluster.state().program().filter(SidecarProcess::isRunning);
+    follower = sidecar.map(_ -> SupervisorClient.follow(cluster.state()));
     this.cluster = cluster;
     this.traits = traits;
     this.admin = new AdminClient(cluster.state());
@@ -100,7 +104,6 @@ public abstract class ClusterSystem implements SystemUnderTest {
         .nodes()
         .forEach(node -> node.process().ifPresent(it -> processes.put(node.id(), it)));
     sidecarLogSize = new NodeLog(cluster.folder().sidecarLogFile()).size();
-    sidecar = cluster.state().program().filter(SidecarProcess::isRunning);
     machines = Optional.of(cluster).filter(it -> it.state().isSandboxed()).map(Machines::new);
   }
 
@@ -176,7 +179,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
 
   @Override
   public final List<NodeId> nodes() {
-    return cluster.state().nodeIds();
+    return cluster.layout().nodeIds();
   }
 
   /** Returns those nodes that still exist and can be started. */
@@ -196,8 +199,19 @@ public abstract class ClusterSystem implements SystemUnderTest {
 
   @Override
   public final SystemStatus status() {
+    return ofMembers(health());
+  }
+
+  @Override
+  public final SystemStatus recentStatus() {
+    return follower
+        .map(it -> ofMembers(ClusterHealth.of(cluster.layout(), admin, it::recent)))
+        .orElseGet(this::status);
+  }
+
+  private SystemStatus ofMembers(ClusterHealth health) {
     return new SystemStatus(
-        SystemStatus.of(health()).nodes().stream()
+        SystemStatus.of(health).nodes().stream()
             .map(
                 node ->
                     isMember(node.id().toString())
@@ -218,7 +232,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
   public final Optional<RaftAnswers.Batch> takeRaftStates(Instant since, boolean often) {
     ClusterState layout = cluster.layout();
     return raftStates.take(
-        sidecar.map(_ -> layout),
+        follower,
         () ->
             layout.nodeIds().stream()
                 .map(NodeId::toString)
@@ -246,23 +260,29 @@ public abstract class ClusterSystem implements SystemUnderTest {
   public final void start(List<NodeId> nodes) {
     if (cluster.host().can(Ability.PROCESSES) && !nodes.isEmpty()) {
       cluster.launch(startable(nodes));
+      outdated(nodes);
     }
   }
 
   @Override
   public final List<NodeId> stop(List<NodeId> nodes, boolean gracefully) {
-    return gracefully ? cluster.stop(nodes, STOP_MILLIS, Progress.NONE) : cluster.kill(nodes);
+    return outdated(gracefully ? cluster.stop(nodes, STOP_MILLIS, Progress.NONE) : cluster.kill(nodes));
+  }
+
+  private List<NodeId> outdated(List<NodeId> nodes) {
+    follower.ifPresent(it -> it.outdate(nodes));
+    return nodes;
   }
 
   @Override
   public final List<NodeId> terminate(List<NodeId> nodes, Runnable afterSignal) {
-    return cluster.terminate(nodes, STOP_MILLIS, afterSignal);
+    return outdated(cluster.terminate(nodes, STOP_MILLIS, afterSignal));
   }
 
   @Override
   public final List<NodeId> pause(List<NodeId> nodes) {
     nodes.forEach(node -> pauseGuard.watch(cluster.state().node(node)));
-    return cluster.pause(nodes);
+    return outdated(cluster.pause(nodes));
   }
 
   @Override
@@ -356,7 +376,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
   public final void resume(List<NodeId> nodes) {
     if (cluster.host().can(Ability.PAUSE)) {
       List<NodeId> present = nodes();
-      cluster.resume(nodes.stream().filter(present::contains).toList());
+      outdated(cluster.resume(nodes.stream().filter(present::contains).toList()));
     }
   }
 
@@ -459,6 +479,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
 
   @Override
   public void close() {
+    follower.ifPresent(StatusFollower::close);
     pauseGuard.close();
     leasedFaults.close();
     faults.close();

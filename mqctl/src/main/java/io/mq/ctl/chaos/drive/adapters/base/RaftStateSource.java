@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.drive.adapters.base;
 
+import io.mq.ctl.cluster.host.StatusFollower;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.host.SupervisorClient;
@@ -30,7 +31,6 @@ final class RaftStateSource {
 
   private final Deque<RaftState> ofMqnode = new ArrayDeque<>();
   private Set<String> strangers = Set.of();
-  private long next;
 
   /** Takes the answers that have just come. Thread-safe. */
   void add(ClusterHealth health, Instant asked) {
@@ -76,18 +76,17 @@ final class RaftStateSource {
    * @param findStrangers returns the nodes that are no members now
    */
   Optional<RaftAnswers.Batch> take(
-      Optional<ClusterState> sidecar,
+      Optional<StatusFollower> sidecar,
       Supplier<Set<String>> findStrangers,
       Instant since,
       boolean often) {
     long sinceNanos = RaftAnswers.epochNanos(since);
     Optional<RaftAnswers.Batch> fetched =
-        sidecar.flatMap(it -> SupervisorClient.raftAnswers(it, next, sinceNanos, often));
+        sidecar.flatMap(it -> it.takeStates(since, often));
     if (sidecar.isPresent() && fetched.isEmpty()) {
       return Optional.empty();
     }
     RaftAnswers.Batch batch = fetched.orElse(RaftAnswers.Batch.EMPTY);
-    next = batch.next();
     List<RaftState> states = new ArrayList<>(batch.states());
     synchronized (ofMqnode) {
       ofMqnode.stream().filter(it -> it.askedNanos() >= sinceNanos).forEach(states::add);
@@ -98,6 +97,6 @@ final class RaftStateSource {
     strangers = findStrangers.get();
     outside.addAll(strangers);
     states.removeIf(it -> outside.contains(it.node()));
-    return Optional.of(new RaftAnswers.Batch(next, states, batch.problems()));
+    return Optional.of(new RaftAnswers.Batch(batch.next(), states, batch.problems()));
   }
 }

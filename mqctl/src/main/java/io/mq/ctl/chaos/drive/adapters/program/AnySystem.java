@@ -31,7 +31,7 @@ public final class AnySystem extends ClusterSystem {
 
   @Override
   public List<NodeId> targets() {
-    return Containers.targets(cluster().state());
+    return Containers.targets(cluster().layout());
   }
 
   @Override
