@@ -1,5 +1,6 @@
 package io.mq.shared.json;
 
+import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -18,6 +19,27 @@ import java.util.stream.Stream;
  * @param path of this object, followed by a dot; empty at the top
  */
 public record JsonObject(Map<String, Object> fields, String path) {
+
+  /** What {@link #as} must know of a record. Looking that up costs far more than using it. */
+  private record Shape(List<RecordComponent> components, Constructor<?> constructor) {
+
+    static final ClassValue<Shape> OF_RECORD =
+        new ClassValue<>() {
+          @Override
+          protected Shape computeValue(Class<?> type) {
+            RecordComponent[] components = type.getRecordComponents();
+            Class<?>[] types = new Class<?>[components.length];
+            for (int i = 0; i < components.length; i++) {
+              types[i] = components[i].getType();
+            }
+            try {
+              return new Shape(List.of(components), type.getConstructor(types));
+            } catch (NoSuchMethodException e) {
+              throw new IllegalArgumentException("cannot create " + type, e);
+            }
+          }
+        };
+  }
 
   /** An object at the top. */
   public JsonObject(Map<String, Object> fields) {
@@ -141,15 +163,14 @@ public record JsonObject(Map<String, Object> fields, String path) {
    * else null.
    */
   public <R extends Record> R as(Class<R> type) throws JsonException {
-    RecordComponent[] components = type.getRecordComponents();
-    Class<?>[] types = new Class<?>[components.length];
-    Object[] values = new Object[components.length];
-    for (int i = 0; i < components.length; i++) {
-      types[i] = components[i].getType();
-      values[i] = value(components[i].getName(), components[i].getGenericType());
+    Shape shape = Shape.OF_RECORD.get(type);
+    Object[] values = new Object[shape.components().size()];
+    for (int i = 0; i < values.length; i++) {
+      RecordComponent component = shape.components().get(i);
+      values[i] = value(component.getName(), component.getGenericType());
     }
     try {
-      return type.getConstructor(types).newInstance(values);
+      return type.cast(shape.constructor().newInstance(values));
     } catch (ReflectiveOperationException e) {
       throw new IllegalArgumentException("cannot create " + type, e);
     }
