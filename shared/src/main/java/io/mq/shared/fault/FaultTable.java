@@ -173,7 +173,13 @@ public final class FaultTable {
       return List.of();
     }
     long now = timers.nanoTime();
-    return current.stream().filter(fault -> !fault.isExpired(now)).filter(filter).toList();
+    List<ActiveFault> selected = new ArrayList<>(); // Each packet comes here, so it uses no stream.
+    for (ActiveFault fault : current) {
+      if (!fault.isExpired(now) && filter.test(fault)) {
+        selected.add(fault);
+      }
+    }
+    return selected;
   }
 
   private void clearExpired() {

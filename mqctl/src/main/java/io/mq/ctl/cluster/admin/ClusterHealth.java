@@ -2,15 +2,13 @@ package io.mq.ctl.cluster.admin;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import java.util.HashMap;
-import java.util.function.Function;
-import io.mq.ctl.os.sidecar.ProgramStatus;
-import io.mq.ctl.os.sidecar.StatusFeed.Answer;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.os.sidecar.ProgramStatus;
+import io.mq.ctl.os.sidecar.StatusFeed.Answer;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.CallThreads;
 import io.mq.shared.id.NodeId;
@@ -19,11 +17,13 @@ import io.mq.shared.wire.Formats;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 

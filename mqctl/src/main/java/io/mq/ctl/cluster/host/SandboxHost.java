@@ -77,11 +77,11 @@ final class SandboxHost extends LocalHost {
   /** The end of the first process of a namespace is complete only when all others have ended. */
   @Override
   public boolean signal(NodeRecord node, Signal signal) {
-    if (signal == Signal.TERM) {
+    if (signal == Signal.TERM && Containers.of(cluster, node.id()).isPresent()) {
       // As with docker stop, only the first process of a container gets its stop signal.
       List<ProcessHandle> scripts =
           node.process().map(LocalProcess::new).flatMap(LocalProcess::find).stream()
-              .flatMap(ProcessHandle::children)
+              .flatMap(LocalProcess::children)
               .flatMap(ProcessHandle::children)
               .filter(Containers::isScript)
               .toList();
@@ -93,7 +93,7 @@ final class SandboxHost extends LocalHost {
     List<LocalProcess> first =
         node.process().filter(_ -> signal == Signal.KILL).map(LocalProcess::new).stream()
             .flatMap(parent -> parent.find().stream())
-            .flatMap(ProcessHandle::children)
+            .flatMap(LocalProcess::children)
             .flatMap(child -> LocalProcess.of(child).stream())
             .toList();
     boolean ran = super.signal(node, signal);

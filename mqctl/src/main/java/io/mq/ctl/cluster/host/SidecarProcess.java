@@ -15,6 +15,7 @@ import io.mq.ctl.os.disk.Supervisor;
 import io.mq.ctl.os.process.FolderProcesses;
 import io.mq.ctl.os.process.Launcher;
 import io.mq.ctl.os.process.LocalProcess;
+import io.mq.ctl.os.process.ProcessIdentity;
 import io.mq.ctl.os.process.Signal;
 import io.mq.ctl.os.sidecar.NodeProbes;
 import io.mq.ctl.os.sidecar.SidecarConfig;
@@ -26,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Starts and stops the sidecar of nodes that run another program: {@code mqctl sidecar FILE}.
@@ -69,35 +71,52 @@ public final class SidecarProcess {
     ClusterFolder.writePrivately(folder.sidecarConfigFile(), config().write());
     NodeLog log = new NodeLog(folder.sidecarLogFile());
     long offset = log.size();
-    List<String> command =
-        List.of(Launcher.of("mqctl").toString(), "sidecar", folder.sidecarConfigFile().toString());
     if (state.isSandboxed()) {
       Needs.requireSandbox();
       Needs.requireIds(state.program().get().program());
       new SandboxFiles(folder, state).writeShared();
-      command = SandboxHost.userNamespace(state.program().get().program()).command(command);
     }
-    Map<String, String> variables = new HashMap<>(FolderProcesses.mark(folder.path()));
-    variables.put("MQ_JAVA_OPTS", JVM_FLAGS + heapMib() + "m");
-    LocalProcess process =
-        DetachedProcess.start(
-            "the sidecar", command, variables, folder.path(), folder.sidecarLogFile());
-    folder.save(state.withSidecar(Optional.of(process.identity())));
-    progress.note("Starting the sidecar, pid " + process.pid() + ".");
-    int port = state.program().get().controlPort();
-    var _ =
-        Threads.await(
-            POLL_MILLIS,
-            // A short start_timeout is meant for the user's program, not for ours.
-            Math.max(timeoutMillis, MIN_START_MILLIS),
-            () -> !process.isAlive() || FreePorts.isListening(ProgramState.CONTROL_IP, port));
-    if (!process.isAlive() || !FreePorts.isListening(ProgramState.CONTROL_IP, port)) {
-      throw ClusterException.failed(
-          "the sidecar %s. Its output:\n  %s"
-              .formatted(
-                  process.isAlive() ? "did not start in time" : "exited during startup",
-                  String.join("\n  ", log.tail(offset, LOG_LINES))));
+    Map<String, String> variables =
+        new HashMap<>(Map.of("MQ_JAVA_OPTS", JVM_FLAGS + heapMib() + "m"));
+    // A short start_timeout is meant for the user's program, not for ours.
+    long millis = Math.max(timeoutMillis, MIN_START_MILLIS);
+    Optional<KeptSidecar> kept =
+        state.isSandboxed() && folder.isTemporary() ? KeptSidecar.lent() : Optional.empty();
+    String problem = "did not start";
+    if (kept.isPresent()) {
+      ProcessIdentity process = kept.get().open(command(KeptSidecar.INPUT), variables, folder);
+      folder.save(state.withSidecar(Optional.of(process)));
+      if (kept.get().await(millis)) {
+        return;
+      }
+    } else {
+      variables.putAll(FolderProcesses.mark(folder.path()));
+      List<String> command = command(folder.sidecarConfigFile().toString());
+      LocalProcess process =
+          DetachedProcess.start(
+              "the sidecar", command, variables, folder.path(), folder.sidecarLogFile());
+      folder.save(state.withSidecar(Optional.of(process.identity())));
+      progress.note("Starting the sidecar, pid " + process.pid() + ".");
+      int port = state.program().get().controlPort();
+      BooleanSupplier listens = () -> FreePorts.isListening(ProgramState.CONTROL_IP, port);
+      var _ =
+          Threads.await(POLL_MILLIS, millis, () -> !process.isAlive() || listens.getAsBoolean());
+      if (process.isAlive() && listens.getAsBoolean()) {
+        return;
+      }
+      problem = process.isAlive() ? "did not start in time" : "exited during startup";
     }
+    throw ClusterException.failed(
+        "the sidecar %s. Its output:\n  %s"
+            .formatted(problem, String.join("\n  ", log.tail(offset, LOG_LINES))));
+  }
+
+  private List<String> command(String file) {
+    List<String> command =
+        List.of(Launcher.of("mqctl").toAbsolutePath().toString(), "sidecar", file);
+    return state.isSandboxed()
+        ? SandboxHost.userNamespace(state.program().get().program()).command(command)
+        : command;
   }
 
   private long heapMib() {
@@ -170,10 +189,13 @@ public final class SidecarProcess {
   void stop() {
     Optional<LocalProcess> process =
         state.program().flatMap(ProgramState::process).map(LocalProcess::new);
+    boolean isKept = KeptSidecar.release(folder);
     if (process.isEmpty()) {
       return;
     }
-    if (process.get().signal(Signal.TERM) && !process.get().awaitEnd(STOP_TIMEOUT_MILLIS)) {
+    if (!isKept
+        && process.get().signal(Signal.TERM)
+        && !process.get().awaitEnd(STOP_TIMEOUT_MILLIS)) {
       process.get().signal(Signal.KILL);
     }
     folder.save(state.withSidecar(Optional.empty()));

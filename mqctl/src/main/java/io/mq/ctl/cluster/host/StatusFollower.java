@@ -1,12 +1,10 @@
 package io.mq.ctl.cluster.host;
 
-import java.nio.ByteBuffer;
 import io.mq.ctl.os.sidecar.RaftAnswers;
 import io.mq.ctl.os.sidecar.StatusFeed;
 import io.mq.ctl.os.sidecar.StatusFeed.Answer;
 import io.mq.ctl.os.sidecar.StatusFeed.News;
 import io.mq.ctl.os.sidecar.StatusFeed.Wish;
-import io.mq.shared.check.raft.RaftState;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import java.io.BufferedReader;
@@ -16,20 +14,19 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.Deque;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** mqctl's end of a {@link StatusFeed}: it keeps what has come until that is wanted. Thread-safe. */
+/**
+ * mqctl's end of a {@link StatusFeed}: it keeps what has come until that is wanted. Thread-safe.
+ */
 public final class StatusFollower implements AutoCloseable {
 
   /** An older answer is no longer recent. */

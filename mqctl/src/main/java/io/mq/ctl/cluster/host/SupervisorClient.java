@@ -13,7 +13,6 @@ import io.mq.ctl.os.sidecar.ContactLog;
 import io.mq.ctl.os.sidecar.Conversation;
 import io.mq.ctl.os.sidecar.KeptRequests;
 import io.mq.ctl.os.sidecar.NodeStart;
-import io.mq.ctl.os.sidecar.RaftAnswers;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.Http;
 import io.mq.shared.client.HttpRequest;

@@ -70,6 +70,10 @@ public final class Linux {
               JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
           Linker.Option.captureCallState("errno"));
 
+  /** The switch makes two calls for each packet, which should not each need new memory. */
+  private static final ThreadLocal<MemorySegment> STATES =
+      ThreadLocal.withInitial(() -> Arena.ofAuto().allocate(STATE));
+
   private Linux() {}
 
   public static boolean has(String function) {
@@ -81,8 +85,8 @@ public final class Linux {
     MemorySegment address =
         FUNCTIONS.computeIfAbsent(function, name -> LINKER.defaultLookup().findOrThrow(name));
     long[] a = Arrays.copyOf(arguments, ARGUMENTS);
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = arena.allocate(STATE);
+    MemorySegment state = STATES.get();
+    try {
       int result = (int) CALL.invokeExact(address, state, a[0], a[1], a[2], a[3], a[4], a[5]);
       return result == -1 ? -state.get(JAVA_INT, ERRNO) : result;
     } catch (Throwable e) {

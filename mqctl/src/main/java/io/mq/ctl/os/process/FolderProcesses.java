@@ -1,5 +1,6 @@
 package io.mq.ctl.os.process;
 
+import io.mq.ctl.os.sidecar.Sockets;
 import io.mq.ctl.support.LocalFiles;
 import io.mq.ctl.support.Threads;
 import java.io.IOException;
@@ -34,6 +35,9 @@ public final class FolderProcesses {
 
   /** Kills them all, also those that they start meanwhile, and waits for their end. */
   public static void kill(Path folder) {
+    if (find(folder).isEmpty()) {
+      return;
+    }
     var _ = Threads.await(POLL_MILLIS, BUILD_MILLIS, () -> failBuilds(find(folder)));
     var _ =
         Threads.await(
@@ -66,8 +70,8 @@ public final class FolderProcesses {
   private static List<ProcessHandle> find(Path folder) {
     String variable = "\0" + MARK + "=" + mark(folder).get(MARK) + "\0";
     Path real = LocalFiles.realPath(folder);
-    return ProcessHandle.allProcesses()
-        .filter(
+    return LocalProcess.where(
+            Sockets.processes(),
             process ->
                 ("\0" + read(process, "environ")).contains(variable) || printsTo(process, real))
         .flatMap(process -> Stream.concat(Stream.of(process), process.descendants()))
@@ -76,23 +80,23 @@ public final class FolderProcesses {
         .toList();
   }
 
-  private static boolean printsTo(ProcessHandle process, Path folder) {
+  private static boolean printsTo(Path process, Path folder) {
     try {
-      return Files.readSymbolicLink(file(process, "fd/2")).startsWith(folder);
+      return Files.readSymbolicLink(process.resolve("fd/2")).startsWith(folder);
     } catch (IOException e) {
       return false;
     }
   }
 
   private static String read(ProcessHandle process, String name) {
+    return read(Path.of("/proc", Long.toString(process.pid())), name);
+  }
+
+  private static String read(Path process, String name) {
     try {
-      return new String(Files.readAllBytes(file(process, name)), StandardCharsets.UTF_8);
+      return new String(Files.readAllBytes(process.resolve(name)), StandardCharsets.UTF_8);
     } catch (IOException e) {
       return ""; // It has ended or belongs to another user, or this is not Linux.
     }
-  }
-
-  private static Path file(ProcessHandle process, String name) {
-    return Path.of("/proc", Long.toString(process.pid()), name);
   }
 }

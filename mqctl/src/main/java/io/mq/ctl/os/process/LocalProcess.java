@@ -5,7 +5,9 @@ import io.mq.ctl.os.sidecar.Sockets;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.ExternalCommand;
 import io.mq.ctl.support.Threads;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +28,7 @@ public record LocalProcess(ProcessIdentity identity) {
   private static final int THREADS_FIELD = 17;
 
   private static final int START_FIELD = 19;
+  private static final int MAX_FILE_BYTES = 1_024;
 
   private static final String BOOT_ID =
       read(PROC.resolve("sys/kernel/random/boot_id")).orElse("").strip();
@@ -129,8 +132,22 @@ public record LocalProcess(ProcessIdentity identity) {
   }
 
   /**
-   * Does the same without reading all processes of the machine. Linux's lists of children are exact
-   * only while nothing runs, and whatever runs need not be resumed.
+   * Returns the children of a process that has one thread and keeps its child, such as the parent
+   * of a node in a sandbox. {@link ProcessHandle#children} reads all processes of the machine.
+   */
+  public static Stream<ProcessHandle> children(ProcessHandle parent) {
+    List<ProcessHandle> listed =
+        read(PROC.resolve(parent.pid() + "/task/" + parent.pid() + "/children")).stream()
+            .flatMap(text -> Stream.of(text.split(" ")))
+            .filter(pid -> !pid.isBlank())
+            .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid.strip())).stream())
+            .toList();
+    return listed.isEmpty() ? parent.children() : listed.stream();
+  }
+
+  /**
+   * Does the same as {@link #tree} without reading all processes of the machine. Linux's lists of
+   * children are exact only while nothing runs, and whatever runs need not be resumed.
    */
   private List<ProcessHandle> pausedTree() {
     if (!isAlive() || !Files.exists(PROC.resolve(pid() + "/task/" + pid() + "/children"))) {
@@ -229,8 +246,9 @@ public record LocalProcess(ProcessIdentity identity) {
   }
 
   private static Optional<String> read(Path file) {
-    try {
-      return Optional.of(Files.readString(file, StandardCharsets.ISO_8859_1));
+    // Runs poll these small files, for which a channel would cost more than the reading.
+    try (InputStream in = new FileInputStream(file.toFile())) {
+      return Optional.of(new String(in.readNBytes(MAX_FILE_BYTES), StandardCharsets.ISO_8859_1));
     } catch (IOException e) {
       return Optional.empty();
     }

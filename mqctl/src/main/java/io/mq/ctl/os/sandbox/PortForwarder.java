@@ -7,6 +7,8 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.channels.SocketChannel;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -29,6 +31,9 @@ final class PortForwarder implements Closeable {
   private final Semaphore slots = new Semaphore(MAX_CONNECTIONS);
   private final InetSocketAddress target;
   private final Inside sandbox;
+
+  /** One that stayed open would keep the network of its machine in being. */
+  private final Set<Socket> open = ConcurrentHashMap.newKeySet();
 
   /** Listens with an unbound socket, which may belong to the network of another machine. */
   PortForwarder(ServerSocket server, int port, InetSocketAddress target, Inside sandbox)
@@ -65,15 +70,12 @@ final class PortForwarder implements Closeable {
   private void forward(Socket outside) {
     try (outside;
         Socket inside = sandbox.openSocket().socket()) {
-      // Until both directions have ended in order, closing resets the connection.
-      outside.setSoLinger(true, 0);
-      inside.connect(target, CONNECT_TIMEOUT_MILLIS);
-      inside.setSoLinger(true, 0);
-      Thread requests = Thread.ofVirtual().start(() -> copy(outside, inside));
-      copy(inside, outside);
-      requests.join();
-      outside.setSoLinger(false, 0);
-      inside.setSoLinger(false, 0);
+      open.add(inside);
+      try {
+        connect(outside, inside);
+      } finally {
+        open.remove(inside);
+      }
     } catch (IOException e) {
       // The node is down or cut off, or one side has reset the connection.
     } catch (InterruptedException e) {
@@ -81,6 +83,18 @@ final class PortForwarder implements Closeable {
     } finally {
       slots.release();
     }
+  }
+
+  private void connect(Socket outside, Socket inside) throws IOException, InterruptedException {
+    // Until both directions have ended in order, closing resets the connection.
+    outside.setSoLinger(true, 0);
+    inside.connect(target, CONNECT_TIMEOUT_MILLIS);
+    inside.setSoLinger(true, 0);
+    Thread requests = Thread.ofVirtual().start(() -> copy(outside, inside));
+    copy(inside, outside);
+    requests.join();
+    outside.setSoLinger(false, 0);
+    inside.setSoLinger(false, 0);
   }
 
   private static void copy(Socket from, Socket to) {
@@ -101,5 +115,8 @@ final class PortForwarder implements Closeable {
   @Override
   public void close() throws IOException {
     server.close();
+    for (Socket socket : open) {
+      socket.close();
+    }
   }
 }

@@ -195,6 +195,12 @@ public final class Sandbox implements Hosts {
     return machines.get(node).inNetwork(() -> network.resetDeadConnections(node));
   }
 
+  /** The process of a sidecar may have been started for an earlier cluster, and elsewhere. */
+  @Override
+  public void prepareProbe(ProcessBuilder command) {
+    command.directory(folder.toFile());
+  }
+
   @Override
   public void noteProbe(Process command) {
     probes.add(command);

@@ -47,7 +47,7 @@ public final class ClientProgram implements AutoCloseable {
   private final Map<String, Object> addresses;
   private final Consumer<String> errors;
   private final Map<String, String> variables = new LinkedHashMap<>();
-  private volatile Consumer<Process> onStart = _ -> {};
+  private volatile Hosts hosts = Hosts.THIS_MACHINE;
   private volatile Process process;
   private long lastId;
 
@@ -95,8 +95,9 @@ public final class ClientProgram implements AutoCloseable {
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().put(SidecarConfig.CLIENT_VARIABLE, name);
     builder.environment().putAll(variables);
+    hosts.prepareProbe(builder);
     Process started = builder.start();
-    onStart.accept(started);
+    hosts.noteProbe(started);
     process = started;
     read(started.getInputStream(), this::receive, () -> ended(started));
     read(started.getErrorStream(), errors.andThen(line -> lastError = line), () -> {});
@@ -217,9 +218,9 @@ public final class ClientProgram implements AutoCloseable {
     }
   }
 
-  /** Names what is told of each process that is started from now on. */
-  ClientProgram onStart(Consumer<Process> listener) {
-    onStart = listener;
+  /** Makes each process that is started from now on a probe of these hosts. */
+  ClientProgram probing(Hosts probed) {
+    hosts = probed;
     return this;
   }
 }

@@ -73,6 +73,9 @@ public interface Hosts extends Closeable {
     return 0;
   }
 
+  /** Prepares a command of mqctl's own. */
+  default void prepareProbe(ProcessBuilder command) {}
+
   /** Takes a command of mqctl's own, whose connections to the nodes are not those of a test. */
   default void noteProbe(Process command) {}
 

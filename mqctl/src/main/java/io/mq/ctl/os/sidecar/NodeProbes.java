@@ -106,6 +106,7 @@ public record NodeProbes(String host, List<String> ready, List<String> leader, i
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(Redirect.DISCARD);
     builder.environment().put(SidecarConfig.CLIENT_VARIABLE, "mqctl");
+    hosts.prepareProbe(builder);
     OptionalInt exitCode;
     try {
       exitCode =

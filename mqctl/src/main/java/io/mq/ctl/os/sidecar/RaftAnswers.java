@@ -100,5 +100,4 @@ public final class RaftAnswers {
     fresh.forEach(it -> it.problems().forEach(problems::putIfAbsent));
     return new Batch(next, fresh.stream().map(Answer::state).toList(), problems);
   }
-
 }

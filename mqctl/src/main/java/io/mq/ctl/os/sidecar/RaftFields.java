@@ -1,6 +1,5 @@
 package io.mq.ctl.os.sidecar;
 
-import java.util.regex.Pattern;
 import io.mq.shared.check.raft.RaftState;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.regex.Pattern;
 
 /**
  * Reads the object {@code raft} of one answer to {@code status}. It leaves out what it cannot use.
@@ -58,10 +58,7 @@ final class RaftFields {
         nanos,
         role.substring(0, Math.min(role.length(), MAX_CHARS)),
         index(status.fields().get("term")).orElse(RaftState.UNKNOWN),
-        APPLIED.stream()
-            .flatMap(it -> index(status.fields().get(it)).stream())
-            .findFirst()
-            .orElse(RaftState.UNKNOWN),
+        applied(),
         number("commit"),
         number("last_index"),
         number("last_term"),
@@ -73,6 +70,16 @@ final class RaftFields {
   /** Returns a sentence for each field that {@link #state} could not use, by the field's name. */
   Map<String, String> problems() {
     return problems;
+  }
+
+  private long applied() {
+    for (String name : APPLIED) {
+      Optional<Long> index = index(status.fields().get(name));
+      if (index.isPresent()) {
+        return index.get();
+      }
+    }
+    return RaftState.UNKNOWN;
   }
 
   private long number(String name) {

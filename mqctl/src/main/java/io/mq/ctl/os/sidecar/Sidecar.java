@@ -1,6 +1,5 @@
 package io.mq.ctl.os.sidecar;
 
-import java.util.HashMap;
 import io.mq.ctl.os.disk.Supervisor;
 import io.mq.ctl.os.disk.Supervisor.Job;
 import io.mq.ctl.os.point.Points;
@@ -10,6 +9,7 @@ import io.mq.shared.fault.FaultTable;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,7 +57,8 @@ public final class Sidecar implements AutoCloseable {
     try {
       sidecar.network = network.open(config, sidecar.faults);
       config.nodes().forEach(node -> sidecar.nodes.put(node.id(), sidecar.watch(config, node)));
-      sidecar.feed = new StatusFeed(config.token(), sidecar.pace, sidecar.raftAnswers, sidecar::answers);
+      sidecar.feed =
+          new StatusFeed(config.token(), sidecar.pace, sidecar.raftAnswers, sidecar::answers);
       sidecar.control = new ControlServer(config, sidecar);
       return sidecar;
     } catch (IOException e) {
@@ -77,9 +78,9 @@ public final class Sidecar implements AutoCloseable {
         line -> log.accept("client for the status of " + node.id() + ": " + line);
     return WatchedNode.of(
         node,
-        ClientProgram.of("mqctl", config.client(), config.nodes(), errors)
-            .onStart(hosts::noteProbe),
-        raftAnswers, pace);
+        ClientProgram.of("mqctl", config.client(), config.nodes(), errors).probing(hosts),
+        raftAnswers,
+        pace);
   }
 
   Optional<WatchedNode> node(NodeId id) {
@@ -96,7 +97,8 @@ public final class Sidecar implements AutoCloseable {
   }
 
   private ProgramStatus told(NodeId node, WatchedNode.Status said) {
-    return new ProgramStatus(said.role(), said.term(), said.applied(), faults.of(node).list().size());
+    return new ProgramStatus(
+        said.role(), said.term(), said.applied(), faults.of(node).list().size());
   }
 
   private Map<String, StatusFeed.Answer> answers() {

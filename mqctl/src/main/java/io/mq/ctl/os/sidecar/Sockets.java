@@ -1,7 +1,9 @@
 package io.mq.ctl.os.sidecar;
 
 import io.mq.ctl.support.ExternalCommand;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +24,7 @@ public final class Sockets {
 
   private static final Path PROC = Path.of("/proc");
   private static final Pattern SPACES = Pattern.compile(" +");
+  private static final int MAX_PID_BYTES = 18;
   private static final int LOCAL = 1;
   private static final int REMOTE = 2;
   private static final int STATE = 3;
@@ -232,9 +235,20 @@ public final class Sockets {
 
   /** Returns the pid of the process that was last started in a node's folder. */
   public static Optional<String> startedPid(Path folder) {
-    return lines(folder.resolve("pid")).stream()
-        .findFirst()
-        .map(line -> line.strip().split(" ", 2)[0]);
+    // Each answer of a node comes here, so it does without the buffers of a reader.
+    try (InputStream in = new FileInputStream(folder.resolve("pid").toFile())) {
+      byte[] text = new byte[MAX_PID_BYTES];
+      int length = Math.max(0, in.read(text));
+      int end = 0;
+      while (end < length && text[end] >= '0' && text[end] <= '9') {
+        end++;
+      }
+      return end == 0
+          ? Optional.empty()
+          : Optional.of(new String(text, 0, end, StandardCharsets.ISO_8859_1));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
   }
 
   /** Returns where a link of {@code /proc} points; empty if it cannot be read. */

@@ -1,11 +1,10 @@
 package io.mq.ctl.os.sidecar;
 
-import java.io.DataInputStream;
-import java.io.BufferedInputStream;
 import io.mq.shared.json.Json;
+import java.io.BufferedInputStream;
 import java.io.Closeable;
+import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,13 +15,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * Tells runs what the nodes answer, as lines of {@link News} on one connection. A storm looks at the
- * nodes a hundred times a second, and as many requests through HTTP would cost more than the nodes
- * do. A follower sends the admin token, and from then on its {@link Wish wishes}.
+ * Tells runs what the nodes answer, as lines of {@link News} on one connection. A storm looks at
+ * the nodes a hundred times a second, and as many requests through HTTP would cost more than the
+ * nodes do. A follower sends the admin token, and from then on its {@link Wish wishes}.
  */
 public final class StatusFeed implements Closeable {
 

@@ -1,6 +1,5 @@
 package io.mq.ctl.os.sidecar;
 
-import java.util.regex.Pattern;
 import io.mq.shared.client.Credentials;
 import io.mq.shared.client.Dialer;
 import io.mq.shared.client.Http;
@@ -19,7 +18,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -44,7 +42,6 @@ final class WatchedNode implements AutoCloseable {
   private static final long CLIENT_TIMEOUT_MILLIS = 3_000;
 
   private static final int MAX_EVENTS = 500;
-  private static final Pattern PID = Pattern.compile("[0-9]{1,18}");
 
   /** The names under which programs tell how far they have caught up; the first one counts. */
   private static final List<String> POSITIONS =
@@ -77,6 +74,8 @@ final class WatchedNode implements AutoCloseable {
   }
 
   private final SidecarConfig.Node node;
+  private final Optional<Path> folder;
+  private final boolean probesByCommand;
   private final Probe probe;
   private final Runnable onClose;
   private final RaftAnswers raftAnswers;
@@ -106,6 +105,8 @@ final class WatchedNode implements AutoCloseable {
     this.pace = pace;
     this.raftAnswers = raftAnswers;
     this.node = node;
+    this.folder = Optional.ofNullable(node.folder()).map(Path::of);
+    this.probesByCommand = node.probes().filter(NodeProbes::hasCommand).isPresent();
     this.probe = probe;
     this.onClose = onClose;
     // Probes open sockets; see Hosts.route.
@@ -113,12 +114,14 @@ final class WatchedNode implements AutoCloseable {
   }
 
   /** Returns a node whose status a client program knows. */
-  static WatchedNode of(SidecarConfig.Node node, ClientProgram client, RaftAnswers answers, Pace pace) {
+  static WatchedNode of(
+      SidecarConfig.Node node, ClientProgram client, RaftAnswers answers, Pace pace) {
     return new WatchedNode(
         node,
         () -> client.request(node.id().toString(), Map.of("type", "status"), CLIENT_TIMEOUT_MILLIS),
         client::close,
-        answers, pace);
+        answers,
+        pace);
   }
 
   /** Returns a node whose status the probes of its cluster file tell. */
@@ -126,7 +129,11 @@ final class WatchedNode implements AutoCloseable {
       SidecarConfig.Node node, NodeProbes probes, Hosts hosts, RaftAnswers answers, Pace pace) {
     Http http = http(node, hosts);
     return new WatchedNode(
-        node, () -> new JsonObject(Map.of("role", probes.role(http, hosts))), http::close, answers, pace);
+        node,
+        () -> new JsonObject(Map.of("role", probes.role(http, hosts))),
+        http::close,
+        answers,
+        pace);
   }
 
   /** Returns a node that speaks the RRMQ API. */
@@ -205,12 +212,12 @@ final class WatchedNode implements AutoCloseable {
     if (json.text("type", "").equals("error")) {
       throw new IOException(json.text("text", "the client program knows no status"));
     }
-    Optional<Long> applied =
-        POSITIONS.stream()
-            .map(json.fields()::get)
-            .filter(Long.class::isInstance)
-            .map(Long.class::cast)
-            .findFirst();
+    Optional<Long> applied = Optional.empty();
+    for (String name : POSITIONS) {
+      if (applied.isEmpty() && json.fields().get(name) instanceof Long number) {
+        applied = Optional.of(number);
+      }
+    }
     Object given = json.fields().get("term");
     Optional<Long> term = given == null || given.equals("") ? Optional.of(0L) : wholeNumber(given);
     return new Status(
@@ -240,7 +247,7 @@ final class WatchedNode implements AutoCloseable {
    * @throws IOException if the node does not answer
    */
   Status status() throws IOException {
-    if (!probesByCommand()) {
+    if (!probesByCommand) {
       return ask();
     }
     // A command may take longer than mqctl waits for a status, so only the poller runs it. A node
@@ -257,11 +264,7 @@ final class WatchedNode implements AutoCloseable {
    * Each costs the node a connection, and a server such as PostgreSQL a process.
    */
   private boolean hasNews() {
-    return probesByCommand() || node.probes().filter(it -> it.leader().isEmpty()).isEmpty();
-  }
-
-  private boolean probesByCommand() {
-    return node.probes().filter(NodeProbes::hasCommand).isPresent();
+    return probesByCommand || node.probes().filter(it -> it.leader().isEmpty()).isEmpty();
   }
 
   /** Returns the process that was started for the node; empty if that has ended. */
@@ -270,16 +273,14 @@ final class WatchedNode implements AutoCloseable {
   }
 
   private Optional<String> pid() {
-    return Optional.ofNullable(node.folder())
-        .flatMap(folder -> Sockets.startedPid(Path.of(folder)))
-        .filter(pid -> PID.matcher(pid).matches());
+    return folder.flatMap(Sockets::startedPid);
   }
 
   private void poll() {
     Optional<Status> last = Optional.empty();
     try {
       while (true) {
-        Optional<ProcessHandle> process = probesByCommand() ? process() : Optional.empty();
+        Optional<ProcessHandle> process = probesByCommand ? process() : Optional.empty();
         Optional<Status> status = Optional.empty();
         try {
           // Leaves out how far the node has caught up, or each write would be a change of status.
@@ -314,7 +315,7 @@ final class WatchedNode implements AutoCloseable {
     if (isUrgent) {
       return 0;
     }
-    if (pace.isAwaited() && !probesByCommand()) {
+    if (pace.isAwaited() && !probesByCommand) {
       return QUICK_POLL_MILLIS;
     }
     if (sendsRaft && pace.isOften()) {

@@ -1,6 +1,7 @@
 package io.mq.ctl.search.drive;
 
 import io.mq.ctl.chaos.drive.launch.Testbed;
+import io.mq.ctl.cluster.host.KeptSidecar;
 import io.mq.ctl.search.drive.Trials.Habits;
 import io.mq.ctl.search.model.Job;
 import io.mq.ctl.search.model.Result;
@@ -44,6 +45,7 @@ public final class Worker implements AutoCloseable {
   /** Used by the thread alone. */
   private Optional<Testbed> testbed = Optional.empty();
 
+  private final KeptSidecar sidecar = new KeptSidecar();
   private volatile boolean isStopping;
 
   /** The thread, while it may be interrupted. Guarded by this object. */
@@ -82,7 +84,7 @@ public final class Worker implements AutoCloseable {
         throw new InterruptedException();
       }
       if (job.isFresh()) {
-        testbed = Optional.of(trials.open(job.isSupervised()));
+        testbed = Optional.of(sidecar.lendTo(() -> trials.open(job.isSupervised())));
       }
       if (job.task().run().isEmpty()) {
         trials.warmUp(testbed.orElseThrow(), habits);
@@ -104,7 +106,7 @@ public final class Worker implements AutoCloseable {
     if (isStopping) {
       throw new InterruptedException();
     }
-    testbed = Optional.of(trials.open(false));
+    testbed = Optional.of(sidecar.lendTo(() -> trials.open(false)));
     return testbed.get();
   }
 
@@ -143,5 +145,6 @@ public final class Worker implements AutoCloseable {
   @Override
   public void close() {
     Threads.finish(thread::close);
+    sidecar.close();
   }
 }

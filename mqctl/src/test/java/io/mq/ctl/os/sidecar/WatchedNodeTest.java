@@ -46,7 +46,8 @@ class WatchedNodeTest {
                 new NodeId(1), "http://127.0.0.1:1", folder.toString(), Optional.of(probes)),
             probes,
             Hosts.THIS_MACHINE,
-            new RaftAnswers(List.of("n1")), new Pace());
+            new RaftAnswers(List.of("n1")),
+            new Pace());
     awaitReady(node);
     return node;
   }

@@ -121,7 +121,9 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
   /** Asks all nodes for their condition, their role and their term. */
   SystemStatus status();
 
-  /** Does the same cheaply, but may take answers that are a moment old. No verdict may rest on it. */
+  /**
+   * Does the same cheaply, but may take answers that are a moment old. No verdict may rest on it.
+   */
   default SystemStatus recentStatus() {
     return status();
   }

@@ -1,6 +1,5 @@
 package io.mq.ctl.chaos.drive.adapters.base;
 
-import io.mq.ctl.cluster.host.StatusFollower;
 import io.mq.ctl.chaos.drive.system.Need;
 import io.mq.ctl.chaos.drive.system.NodeExit;
 import io.mq.ctl.chaos.drive.system.Offers;
@@ -35,6 +34,7 @@ import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.host.PauseGuard;
 import io.mq.ctl.cluster.host.SidecarProcess;
+import io.mq.ctl.cluster.host.StatusFollower;
 import io.mq.ctl.cluster.host.SupervisorClient;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeKind;
@@ -96,7 +96,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
     this.cluster = cluster;
     this.traits = traits;
     this.admin = new AdminClient(cluster.state());
-    this.faults = new Faults(cluster::state);
+    this.faults = new Faults(follower.isPresent() ? cluster::layout : cluster::state);
     this.leasedFaults = new LeasedFaults(faults);
     nodes().forEach(node -> logSizes.put(node, cluster.log(node).size()));
     cluster
@@ -266,7 +266,8 @@ public abstract class ClusterSystem implements SystemUnderTest {
 
   @Override
   public final List<NodeId> stop(List<NodeId> nodes, boolean gracefully) {
-    return outdated(gracefully ? cluster.stop(nodes, STOP_MILLIS, Progress.NONE) : cluster.kill(nodes));
+    return outdated(
+        gracefully ? cluster.stop(nodes, STOP_MILLIS, Progress.NONE) : cluster.kill(nodes));
   }
 
   private List<NodeId> outdated(List<NodeId> nodes) {
@@ -287,7 +288,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
 
   @Override
   public final String nameOf(NodeId node) {
-    return Containers.nameOf(cluster.state(), node);
+    return Containers.nameOf(cluster.layout(), node);
   }
 
   @Override
@@ -387,7 +388,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
 
   @Override
   public final Optional<Disks> disks() {
-    return switch (cluster.state().kind()) {
+    return switch (cluster.layout().kind()) {
       case NodeKind.Mqnode _ -> Optional.empty();
       case NodeKind.Other _ -> Optional.of(new ProgramDisks(cluster));
     };
@@ -405,7 +406,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
 
   @Override
   public final Optional<ClockRecord> clock(NodeId node) {
-    ClusterState state = cluster.state();
+    ClusterState state = cluster.layout();
     return state.nodeIds().contains(node) ? SupervisorClient.clock(state, node) : Optional.empty();
   }
 
@@ -416,7 +417,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
 
   @Override
   public final Runnable follow(Consumer<NodeEvent> events, Consumer<Checkpoint> checkpoints) {
-    EventFeed feed = new EventFeed(cluster::state, checkpoints);
+    EventFeed feed = new EventFeed(cluster::layout, checkpoints);
     feed.follow(
         event -> {
           if (event.role() == null || isMember(event.node())) {

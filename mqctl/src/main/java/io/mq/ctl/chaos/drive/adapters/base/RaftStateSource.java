@@ -1,10 +1,8 @@
 package io.mq.ctl.chaos.drive.adapters.base;
 
-import io.mq.ctl.cluster.host.StatusFollower;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
-import io.mq.ctl.cluster.host.SupervisorClient;
-import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.host.StatusFollower;
 import io.mq.ctl.os.sidecar.RaftAnswers;
 import io.mq.shared.check.raft.RaftState;
 import io.mq.shared.wire.AdminState;
@@ -81,8 +79,7 @@ final class RaftStateSource {
       Instant since,
       boolean often) {
     long sinceNanos = RaftAnswers.epochNanos(since);
-    Optional<RaftAnswers.Batch> fetched =
-        sidecar.flatMap(it -> it.takeStates(since, often));
+    Optional<RaftAnswers.Batch> fetched = sidecar.flatMap(it -> it.takeStates(since, often));
     if (sidecar.isPresent() && fetched.isEmpty()) {
       return Optional.empty();
     }
