@@ -6,8 +6,6 @@ import io.mq.ctl.chaos.drive.run.RunResult;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.chaos.store.RunFolder;
-import io.mq.ctl.os.disk.DiskRecord;
-import io.mq.ctl.os.disk.PowerLoss;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryRecorder;
 import io.mq.shared.history.HistoryWriter;
@@ -88,10 +86,6 @@ class HeadlineTest {
   private static void fault(HistoryRecorder recorder, int second, String action, String nodes) {
     long op = recorder.beginFault(second * SECOND, action, "", nodes);
     recorder.endFault(second * SECOND + SECOND / 2, op, action, "ended", nodes);
-  }
-
-  private static DiskRecord record(List<DiskRecord.Syncs> syncs, PowerLoss... losses) {
-    return new DiskRecord(syncs, List.of(losses), List.of(), List.of(), List.of());
   }
 
   @Test

@@ -87,9 +87,13 @@ public record MaelstromFigures(long serverMessages, long operations, List<Long> 
   }
 
   List<String> lines() {
-    String text = "messages between servers: %d, per operation: %.2f";
     List<String> lines = new ArrayList<>();
-    lines.add(String.format(Locale.ROOT, text, serverMessages, perOperation()));
+    lines.add(
+        String.format(
+            Locale.ROOT,
+            "messages between servers: %d, per operation: %.2f",
+            serverMessages,
+            perOperation()));
     if (!stableMillis.isEmpty()) {
       lines.add(
           "stable latencies: median %d ms, 95%% %d ms, 99%% %d ms, maximum %d ms"
