@@ -12,6 +12,7 @@ import io.mq.ctl.chaos.events.SentMessage;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.support.NodeNames;
+import io.mq.shared.check.Violation;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.Operation;
 import io.mq.shared.json.JsonException;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -45,6 +47,9 @@ public record Facts(
     DiskFindings disks,
     RaftFindings raft,
     Optional<List<SentMessage>> messages) {
+
+  /** A node that was behind when others were stopped may be the reason for so long. */
+  private static final long AFTERMATH_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /** Puts the records of a run together. */
   public static Facts of(
@@ -212,12 +217,16 @@ public record Facts(
     };
   }
 
-  /** Returns the last fault before a failure that stopped some nodes while others were behind. */
-  public Optional<FaultOutcome> hastyFault(Failure failure) {
-    long nanos = provenNanos(failure);
-    return faults.reversed().stream()
+  /**
+   * Returns a fault that stopped some nodes shortly before a violation while others were behind.
+   */
+  public Optional<FaultOutcome> hastyFault(Violation violation) {
+    Scene scene = Scene.of(violation, history.history());
+    return faults.stream()
         // Stopping the node that is behind takes no further copy of the data away.
-        .filter(it -> it.hasActed() && it.time() <= nanos && !it.victims().containsAll(it.behind()))
+        .filter(it -> it.hasActed() && !it.victims().containsAll(it.behind()))
+        .filter(
+            it -> it.time() <= scene.toNanos() && it.time() >= scene.fromNanos() - AFTERMATH_NANOS)
         .findFirst();
   }
 

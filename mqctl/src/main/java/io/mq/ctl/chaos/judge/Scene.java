@@ -5,7 +5,6 @@ import io.mq.shared.history.History;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -29,11 +28,7 @@ record Scene(Operation first, Operation last, Operation lastSeen) {
   static Scene of(Violation violation, History history) {
     List<Operation> operations = violation.operations();
     Operation first = operations.getFirst();
-    Operation last =
-        Collections.max(
-            operations,
-            Comparator.comparingLong(
-                it -> it.returnNanos() == Operation.NEVER ? it.callIndex() : it.returnIndex()));
+    Operation last = operations.stream().max(Comparator.comparingLong(Scene::endIndex)).get();
     Scene whole = new Scene(first, last, first);
     return isLoss(violation) ? whole.narrowed(history) : whole;
   }
@@ -86,6 +81,16 @@ record Scene(Operation first, Operation last, Operation lastSeen) {
 
   private static boolean has(Operation read, Object element) {
     return ((List<?>) read.result()).contains(element);
+  }
+
+  private static long endIndex(Operation operation) {
+    return operation.returnNanos() == Operation.NEVER
+        ? operation.callIndex()
+        : operation.returnIndex();
+  }
+
+  long fromNanos() {
+    return first.callNanos();
   }
 
   long toNanos() {

@@ -9,6 +9,7 @@ import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.chaos.judge.Facts;
 import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.support.finding.Status;
+import io.mq.shared.check.Accounting;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -24,6 +25,13 @@ public record CountsText(RunVerdict verdict, Wording wording) {
   /** Returns the counts that still matter beside a violation. */
   public List<String> brief() {
     List<String> lines = new ArrayList<>(List.of(new HistoryText(verdict.history()).counts()));
+    Accounting messages = verdict.history().report().accounting();
+    if (messages.unaccounted() > messages.lost()
+        && verdict.history().isOfQueue()
+        && verdict.facts().drained().filter(it -> !it.problem().isEmpty()).isPresent()) {
+      lines.add(
+          "The topics were not emptied at the end, so missing messages may still be in them.");
+    }
     lines.addAll(testFailures());
     lines.add(faults());
     return lines;

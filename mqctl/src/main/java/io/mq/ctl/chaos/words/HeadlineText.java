@@ -57,7 +57,7 @@ record HeadlineText(RunVerdict verdict, Failure failure, Wording wording) {
       remarks.add("Before that, " + new FaultText(wording).sequence(faults) + ".");
     }
     if (failure instanceof Failure.WrongAnswer it) {
-      facts.hastyFault(it).map(this::tooFast).ifPresent(remarks::add);
+      facts.hastyFault(it.violation()).map(this::tooFast).ifPresent(remarks::add);
     }
     if (failure instanceof Failure.OfTest it) {
       facts.evidence().last(Course.Control.class).map(this::control).ifPresent(remarks::add);

@@ -28,9 +28,11 @@ final class OutputTail {
   }
 
   private synchronized void append(byte[] bytes, int count) {
-    for (int i = 0; i < count; i++) {
-      ring[(int) (total++ % MAX_BYTES)] = bytes[i];
-    }
+    int at = (int) (total % MAX_BYTES);
+    int untilEnd = Math.min(count, MAX_BYTES - at);
+    System.arraycopy(bytes, 0, ring, at, untilEnd);
+    System.arraycopy(bytes, untilEnd, ring, 0, count - untilEnd);
+    total += count;
   }
 
   /** Returns true if the beginning was dropped. */
