@@ -3,6 +3,8 @@ package io.mq.ctl.search;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.faults.OutagePart.Meets;
+import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Loop;
 import io.mq.ctl.search.loop.Observations;
@@ -43,6 +45,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Does for the loop what {@link Search} does, with the clusters of a model on two processors. */
 public final class SimulatedSearch {
@@ -64,7 +67,7 @@ public final class SimulatedSearch {
   private final Layout layout;
   private final Options options;
   private final Random random;
-  private Lanes.Capacity capacity = new Lanes.Capacity(8, false);
+  private Lanes.Capacity capacity = new Lanes.Capacity(12, false);
   private BiFunction<Task.Script, Result, Result> distortion = (_, result) -> result;
   private Optional<Narrator> narrator = Optional.empty();
   private Optional<Observations.FailedStart> failedStart = Optional.empty();
@@ -154,7 +157,8 @@ public final class SimulatedSearch {
     while (!isEnough.get()) {
       List<Job> next = loop.next(endMillis - now);
       int count = running.size() + next.size();
-      next.forEach(job -> running.add(begin(job, clusters, count)));
+      double load = load(Stream.concat(running.stream().map(Running::job), next.stream()));
+      next.forEach(job -> running.add(begin(job, clusters, count, load)));
       narrator.ifPresent(it -> next.forEach(job -> it.begins(job, progress())));
       mostAtOnce = Math.max(mostAtOnce, count);
       if (running.isEmpty()) {
@@ -170,10 +174,7 @@ public final class SimulatedSearch {
         now = lookMillis;
         lookMillis += LOOK_MILLIS;
         narrator.ifPresent(Narrator::waits);
-        hasRoom =
-            loop.sense(
-                new Lanes.Machine(
-                    isStarting ? 1 : Math.min(1, load(count)), load(count) > 3, true));
+        hasRoom = loop.sense(new Lanes.Machine(isStarting ? 1 : Math.min(1, load), load > 3, true));
       }
       if (!hasRoom) {
         now = first.endMillis();
@@ -194,11 +195,20 @@ public final class SimulatedSearch {
     }
   }
 
-  private double load(int clusters) {
+  private double load(Stream<Job> all) {
+    double clusters = all.mapToDouble(it -> keepsTestsWaiting(it) ? 0.25 : 1).sum();
     return (model.otherLoad + clusters * model.processors) / PROCESSORS;
   }
 
-  private Running begin(Job job, Map<Integer, SimulatedCluster> clusters, int count) {
+  /** Tests that get no answer for a minute need next to no processor time. */
+  private boolean keepsTestsWaiting(Job job) {
+    return layout.hasTests()
+        && Attempt.moves(job.task().attempts()).stream()
+            .filter(it -> it.forMillis() >= Outage.LONG_MILLIS)
+            .anyMatch(it -> it.outage().has(Meets.SILENCE) || it.outage().has(Open.FROZEN));
+  }
+
+  private Running begin(Job job, Map<Integer, SimulatedCluster> clusters, int count, double load) {
     if (job.isFresh()) {
       clusters.put(job.lane(), new SimulatedCluster(model, random));
     }
@@ -210,8 +220,7 @@ public final class SimulatedSearch {
         (job.isFresh() ? model.startMillis : 0)
             + result.map(Result::tookMillis).orElseGet(this::warmUpMillis);
     // Half of a run is waiting, which a busy machine does not make longer.
-    long slowed =
-        Math.round(millis * (1 + Math.max(1, load(count))) / 2 * random.nextDouble(0.9, 1.1));
+    long slowed = Math.round(millis * (1 + Math.max(1, load)) / 2 * random.nextDouble(0.9, 1.1));
     return new Running(
         job,
         result.map(it -> distortion.apply(job.task().run().orElseThrow(), it)),

@@ -143,16 +143,32 @@ class StormPlanTest {
   void storms_keep_most_of_the_time_until_each_has_had_its_second_round() {
     SimulatedSearch search = search(raft, "", "").withJobs(1).call(HOURS);
     List<SimulatedSearch.Running> storms =
-        search.jobs.stream()
-            .filter(
+        search.jobs.reversed().stream()
+            .dropWhile(
                 it ->
                     it.job().task().attempts().stream()
-                        .anyMatch(attempt -> attempt.share() == Attempt.Share.STORMS))
+                        .noneMatch(attempt -> attempt.share() == Attempt.Share.STORMS))
+            .filter(it -> it.job().task().attempts().stream().anyMatch(Attempt::isStorm))
             .toList();
 
     long stormMillis = storms.stream().mapToLong(SimulatedSearch.Running::millis).sum();
-    long percent = 100 * stormMillis / storms.getLast().endMillis();
+    long percent = 100 * stormMillis / storms.getFirst().endMillis();
     assertTrue(percent >= 75, percent + "%");
+  }
+
+  @Test
+  void storms_keep_most_of_the_first_five_minutes_when_many_clusters_work() {
+    raft.processors = 0.3;
+    long allMillis = 0;
+    long stormMillis = 0;
+
+    for (SimulatedSearch.Running it : search(raft, "", "").call(300_000).jobs) {
+      long millis = Math.min(it.endMillis(), 300_000) - it.startMillis();
+      allMillis += millis;
+      stormMillis += it.job().task().attempts().stream().anyMatch(Attempt::isStorm) ? millis : 0;
+    }
+
+    assertTrue(stormMillis >= 0.7 * allMillis, stormMillis + " of " + allMillis);
   }
 
   @Test

@@ -77,7 +77,7 @@ class TableTest {
             .distinct()
             .toList();
 
-    assertEquals(List.of("db:kill", "db:vanish", "db:restart"), cells.subList(0, 3));
+    assertEquals(List.of("db:kill", "db:restart", "db:pause"), cells.subList(0, 3));
     assertTrue(cells.contains("db:long-cut") && !cells.contains("web:long-cut"), cells.toString());
     assertEquals(
         List.of("web", "BACK"), column(search(soundShop(), "web:vanish", "").call(HOURS), 0));

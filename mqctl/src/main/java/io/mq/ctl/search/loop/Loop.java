@@ -46,7 +46,7 @@ public final class Loop {
   /** Begins or continues a search. */
   public Loop(Layout layout, Options options, Lanes.Capacity capacity, Saved saved) {
     known = new Knowledge(layout, options, saved);
-    plan = new Plan(known, saved.catalog(), saved.fruitful());
+    plan = new Plan(known, saved.catalog());
     judge = new Judge(known, plan);
     lanes = new Lanes(mustRunAlone() ? new Lanes.Capacity(1, true) : capacity);
     order = new Order(known, plan, lanes, saved.spentMillis());
@@ -57,7 +57,7 @@ public final class Loop {
   /** Says which failures the team has accepted. The caller does so before the first job. */
   public void accept(BiPredicate<Site, Outcome> test) {
     known.findings.accept(test);
-    replan();
+    plan.changed();
   }
 
   private boolean mustRunAlone() {
@@ -73,7 +73,6 @@ public final class Loop {
         known.trust.saved(),
         known.oddities.saved(),
         known.findings.all(),
-        plan.withNewPoints(),
         known.slowestMillis(),
         order.spentMillis(),
         Optional.of(known.outdated).filter(_ -> known.hasChanged),
@@ -154,7 +153,7 @@ public final class Loop {
     }
     if (job.isSupervised() && (isRetry || !hasSupervised)) {
       judge.supervisorsFailed(start.problem());
-      replan();
+      plan.changed();
       return job.task() instanceof Task.Baseline || job.task() instanceof Task.Try;
     }
     return job.task() instanceof Task.Start || !wasAlone;
@@ -180,21 +179,17 @@ public final class Loop {
         result.isWell()
             && !(job.task() instanceof Task.Watch)
             && known.mayReuseAfter(Attempt.moves(round.attempts())));
-    boolean hasPassed = result.outcome().kind() == Outcome.Kind.BACK;
-    if (job.task() instanceof Task.Baseline && hasPassed) {
+    if (job.task() instanceof Task.Baseline && result.outcome().kind() == Outcome.Kind.BACK) {
       plan.catalog.addBaseline(result, judge::forgetMisses);
       if (result.tests().shareReports() && !lanes.isFixed()) {
         judge.testsShareFiles();
       }
     }
-    boolean isRoutine =
-        job.task() instanceof Task.Try task
-            && !task.attempts().getFirst().isCell()
-            && !task.attempts().getFirst().isStorm()
-            && !plan.learn(round)
-            && hasPassed
-            && result.tests().failedCases().isEmpty()
-            && result.sights().ended().isEmpty();
+    if (job.task() instanceof Task.Try task
+        && !task.attempts().getFirst().isCell()
+        && !task.attempts().getFirst().isStorm()) {
+      plan.catalog.add(round);
+    }
     List<Integer> earlier = known.findings.all().stream().map(Suspicion::id).toList();
     judge.take(job, round, past, wasAlone);
     known.findings.open().stream()
@@ -203,9 +198,7 @@ public final class Loop {
     if (mustRunAlone() && lanes.most() > 1) {
       lanes.keepOne();
     }
-    if (!isRoutine) {
-      replan();
-    }
+    plan.changed();
     return round.attempts().subList(0, round.reached());
   }
 
@@ -230,10 +223,5 @@ public final class Loop {
     if (!result.faults().begun().isEmpty() || run.hasSeenSomething()) {
       observations = observations.plus(run);
     }
-  }
-
-  private void replan() {
-    plan.changed();
-    order.planChanged();
   }
 }

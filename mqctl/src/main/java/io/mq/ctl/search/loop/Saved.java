@@ -12,7 +12,6 @@ import io.mq.ctl.search.judge.ParallelSafety;
 import io.mq.ctl.search.judge.Site;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.judge.Trust;
-import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.KnownPoint;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Move;
@@ -33,7 +32,6 @@ import java.util.stream.Stream;
 /**
  * All that a later call needs to continue a search. The jobs that were running are simply open.
  *
- * @param fruitful the long outages that have brought new points. Saved searches have this name
  * @param slowestMillis the longest time that the system has needed to come back
  * @param spentMillis by the names of the shares
  * @param outdated absent unless the inputs of the search have changed
@@ -46,7 +44,6 @@ public record Saved(
     Trust.Saved trust,
     Oddities.Saved oddities,
     List<Suspicion> findings,
-    List<Attempt> fruitful,
     long slowestMillis,
     Map<String, Long> spentMillis,
     Optional<Outdated> outdated,
@@ -61,11 +58,10 @@ public record Saved(
     return new Saved(
         Baseline.Saved.of(Optional.empty(), 0, Optional.empty()),
         ParallelSafety.Answer.UNKNOWN,
-        new PointCatalog.Saved(points, List.of(), Map.of(), false),
+        new PointCatalog.Saved(points, Map.of(), false),
         List.of(),
         new Trust.Saved(Map.of(), List.of(), false),
         new Oddities.Saved(List.of(), Course.Asked.NONE),
-        List.of(),
         List.of(),
         0,
         Map.of(),

@@ -36,7 +36,7 @@ public record Attempt(
     EVERYDAY(48),
     TABLE(32, 8),
     /** The long outages of the table. They mostly wait, so they begin beside the others. */
-    LONG_CELLS(32),
+    LONG_CELLS(32, 4),
     /** Under a built-in workload, the cells that test how the nodes find each other again. */
     CELLS_OF_PEERS(2),
     /** The points that were near when a fault at no point made something fail. */

@@ -10,6 +10,8 @@ import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Recipe;
 import io.mq.ctl.search.model.Task;
+import io.mq.ctl.search.order.Lanes.Age;
+import io.mq.ctl.search.order.Lanes.Work;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +37,7 @@ record Confirmations(Knowledge known, Lanes lanes) {
    *
    * @param hasTime if not, a search that has a violation only finishes what has been repeated
    */
-  Optional<Shares.Offer> urgent(boolean hasTime) {
+  Optional<Work> urgent(boolean hasTime) {
     List<Integer> running = running();
     if (!running.stream()
         .flatMap(id -> known.findings.get(id).stream())
@@ -100,7 +102,7 @@ record Confirmations(Knowledge known, Lanes lanes) {
    *
    * @param areTrialsLeft whether something is still to be tried for the first time
    */
-  Optional<Shares.Offer> offer(boolean areTrialsLeft) {
+  Optional<Work> offer(boolean areTrialsLeft) {
     return free().stream()
         .filter(it -> !areTrialsLeft || !isDuplicate(it))
         .min(
@@ -164,7 +166,7 @@ record Confirmations(Knowledge known, Lanes lanes) {
     return lanes.tasks().flatMap(it -> it.findings().stream()).distinct().toList();
   }
 
-  private Shares.Offer offer(Suspicion finding) {
+  private Work offer(Suspicion finding) {
     Task task =
         switch (next(finding).orElseThrow()) {
           case Suspicion.Need.Run(Recipe recipe) ->
@@ -173,11 +175,14 @@ record Confirmations(Knowledge known, Lanes lanes) {
         };
     Recipe recipe = task instanceof Task.Repeat repeat ? repeat.recipe() : finding.recipe();
     // The cluster is equipped as the command that repeats the finding would equip it.
-    Lanes.Demand demand =
-        new Lanes.Demand(
-            task, Lanes.Age.NEW, Optional.of(recipe.needsDisk()), finding.needsQuiet());
-    return new Shares.Offer(
-        Share.FINDINGS, NEW_CLUSTER_MILLIS + task.run().orElseThrow().lingerMillis(), () -> demand);
+    long millis = NEW_CLUSTER_MILLIS + task.run().orElseThrow().lingerMillis();
+    return new Work(
+        task,
+        Share.FINDINGS,
+        millis,
+        Age.NEW,
+        Optional.of(recipe.needsDisk()),
+        finding.needsQuiet());
   }
 
   private Task.Script script(Suspicion finding, Recipe recipe) {

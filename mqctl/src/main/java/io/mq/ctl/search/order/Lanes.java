@@ -48,21 +48,26 @@ public final class Lanes {
   }
 
   /**
-   * A job before it has a lane.
+   * A job apart from its lane.
    *
+   * @param share pays for it
+   * @param millis how long it is likely to take
    * @param isSupervised empty if either kind of cluster will do
    * @param isAlone whether no other job may run meanwhile
    */
-  record Demand(Task task, Age age, Optional<Boolean> isSupervised, boolean isAlone) {}
-
-  /** A job that runs, the share that pays for it, and how long it is likely to take. */
-  record Work(Demand demand, Share share, long millis) {
+  record Work(
+      Task task,
+      Share share,
+      long millis,
+      Age age,
+      Optional<Boolean> isSupervised,
+      boolean isAlone) {
     /** Such a job takes memory, but must not keep a busy machine from all other trials. */
     boolean mostlyWaits() {
-      return demand.task() instanceof Task.Repeat repeat
+      return task instanceof Task.Repeat repeat
           ? repeat.script().moves().stream()
               .anyMatch(it -> it.isSlowToEnd() && it.storm().isEmpty())
-          : share == Share.LONG_CELLS || demand.task() instanceof Task.Watch;
+          : share == Share.LONG_CELLS || task instanceof Task.Watch;
     }
   }
 
@@ -71,8 +76,8 @@ public final class Lanes {
     boolean isSupervised;
     boolean wasAlone;
 
-    /** How often it was idle while the machine had room for only one trial. */
-    int idleLooks;
+    /** How often the machine was looked at since its last job ended. */
+    int looks;
 
     Optional<Work> work = Optional.empty();
     final List<Step> past = new ArrayList<>();
@@ -110,7 +115,7 @@ public final class Lanes {
   }
 
   Stream<Task> tasks() {
-    return running().map(it -> it.demand().task());
+    return running().map(Work::task);
   }
 
   int busy() {
@@ -136,6 +141,7 @@ public final class Lanes {
   /** Adds a cluster while the machine has room, and takes one away when it is full. */
   public void sense(Machine machine) {
     hasMemory = machine.hasMemory();
+    lanes.forEach(lane -> lane.looks++);
     int busy = working();
     if (isFixed || busy == 0 || most == 1) {
       return;
@@ -149,38 +155,30 @@ public final class Lanes {
       limit = Math.clamp(up(), 1, limit);
     }
     if (limit == 1 && tasks().anyMatch(Task.Try.class::isInstance)) {
-      dropIdle();
-    }
-  }
-
-  /**
-   * Gives up the clusters that have long been idle. They may be what fills the machine: a service
-   * can come back from a fault in a busy loop, and still pass the tests.
-   */
-  private void dropIdle() {
-    for (Lane lane : lanes) {
-      if (lane.work.isEmpty() && ++lane.idleLooks > MAX_IDLE_LOOKS) {
-        lane.isUp = false;
-      }
+      // Clusters that have long been idle may be what fills the machine: a service can come back
+      // from a fault in a busy loop, and still pass the tests.
+      dropIdle(MAX_IDLE_LOOKS);
     }
   }
 
   /** Gives up the idle clusters while only confirmations run, which never use an old cluster. */
   void dropIdleBesideConfirmations() {
     if (busy() > 0 && running().allMatch(it -> it.share() == Share.FINDINGS)) {
-      dropAllIdle();
+      dropIdle(0);
     }
   }
 
-  private void dropAllIdle() {
-    lanes.stream().filter(it -> it.work.isEmpty()).forEach(it -> it.isUp = false);
+  private void dropIdle(int looks) {
+    lanes.stream()
+        .filter(it -> it.work.isEmpty() && it.looks >= looks)
+        .forEach(it -> it.isUp = false);
   }
 
   /** From now on, there is one cluster at a time. Those that are up may have been spoilt. */
   public void keepOne() {
     most = 1;
     limit = 1;
-    dropAllIdle();
+    dropIdle(0);
   }
 
   /** From now on, each job gets a new cluster. */
@@ -202,29 +200,27 @@ public final class Lanes {
   }
 
   private boolean isQuietDemanded() {
-    return running().anyMatch(it -> it.demand().isAlone());
+    return running().anyMatch(Work::isAlone);
   }
 
   /** Gives a job the idle cluster that suits it, or else a new one. */
   Job begin(Work work, boolean prefersSupervisors) {
-    Demand demand = work.demand();
-    boolean adds = up() < limit || demand.task() instanceof Task.Start;
+    boolean adds = up() < limit || work.task() instanceof Task.Start;
     Lane lane =
-        idle(each -> suits(each, demand))
+        idle(each -> suits(each, work))
             .or(() -> idle(each -> each.isUp != adds))
             .or(() -> idle(_ -> true))
             .orElseThrow();
-    boolean isFresh = !suits(lane, demand);
+    boolean isFresh = !suits(lane, work);
     if (isFresh) {
-      lane.isSupervised = demand.isSupervised().orElse(prefersSupervisors);
+      lane.isSupervised = work.isSupervised().orElse(prefersSupervisors);
       lane.past.clear();
     }
     lanes.forEach(other -> other.wasAlone &= other.work.isEmpty());
     lane.wasAlone = busy() == 0;
-    lane.idleLooks = 0;
     lane.isUp = true;
     lane.work = Optional.of(work);
-    return new Job(lanes.indexOf(lane), isFresh, lane.isSupervised, demand.task());
+    return new Job(lanes.indexOf(lane), isFresh, lane.isSupervised, work.task());
   }
 
   /** Gives a job the cluster on which another has just ended, whatever state that is in. */
@@ -233,18 +229,18 @@ public final class Lanes {
     lane.isUp = true;
     lane.wasAlone = false;
     lane.work = Optional.of(work);
-    return new Job(ended.lane(), false, lane.isSupervised, work.demand().task());
+    return new Job(ended.lane(), false, lane.isSupervised, work.task());
   }
 
   private Optional<Lane> idle(Predicate<Lane> test) {
     return lanes.stream().filter(lane -> lane.work.isEmpty()).filter(test).findFirst();
   }
 
-  private boolean suits(Lane lane, Demand demand) {
+  private boolean suits(Lane lane, Work work) {
     return sharesClusters
         && lane.isUp
-        && demand.isSupervised().orElse(lane.isSupervised) == lane.isSupervised
-        && switch (demand.age()) {
+        && work.isSupervised().orElse(lane.isSupervised) == lane.isSupervised
+        && switch (work.age()) {
           case ANY -> true;
           case UNHARMED -> lane.past.isEmpty();
           case NEW -> false;
@@ -256,6 +252,7 @@ public final class Lanes {
     Lane lane = lanes.get(job.lane());
     Work work = lane.work.orElseThrow();
     lane.work = Optional.empty();
+    lane.looks = 0;
     lane.isUp = isKept && (most > 1 || up() == 1);
     begun.forEach(attempt -> lane.past.add(new Step(attempt, millis / begun.size())));
     if (begun.isEmpty() && !lane.past.isEmpty()) {

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Sorts the attempts of the plan. Within each share of the time, the likeliest come first. */
@@ -74,26 +75,22 @@ record Ranking(Knowledge known, Plan plan) {
         .forEach(
             it -> plan.catalog.get(it.point()).ifPresent(point -> slots.add(new Slot(it, point))));
     // Rare points and large syncs go first, because ordinary tests say the least about them.
+    Optional<KnownPoint> surest = plan.catalog.surestStake();
     slots.sort(
-        Comparator.comparingInt(Slot::riskedPages)
-            .reversed()
+        Comparator.comparing((Slot it) -> !surest.equals(Optional.of(it.point())))
+            .thenComparingInt(it -> -it.riskedPages())
             .thenComparingInt(it -> it.point().frequency()));
-    plan.catalog
-        .surestStake()
-        .ifPresent(surest -> slots.sort(Comparator.comparing(it -> !surest.equals(it.point()))));
     // The kinds of faults take turns at the points, so that all begin in the first minutes.
     Map<List<Object>, Integer> lengths = new HashMap<>();
     Map<String, Double> turns = new HashMap<>();
-    slots.forEach(
-        it ->
-            turns.put(
-                it.attempt().key(),
-                (lengths.merge(it.line(), 1, Integer::sum) - 0.5) / it.turns()));
-    slots.sort(Comparator.comparing(it -> turns.get(it.attempt().key())));
+    for (Slot it : slots) {
+      turns.put(it.attempt().key(), (lengths.merge(it.line(), 1, Integer::sum) - 0.5) / it.turns());
+    }
     // Of the leads, a reset is the quickest, and its failure is the easiest to judge.
-    slots.sort(
-        Comparator.comparing(
-            it -> it.attempt().share() != Share.LEADS || !it.attempt().outage().has(Open.RESET)));
-    return slots.stream().map(Slot::attempt);
+    Comparator<Attempt> byLead =
+        Comparator.comparing(it -> it.share() != Share.LEADS || !it.outage().has(Open.RESET));
+    return slots.stream()
+        .map(Slot::attempt)
+        .sorted(byLead.thenComparing(it -> turns.get(it.key())));
   }
 }

@@ -8,15 +8,16 @@ import io.mq.ctl.search.model.Attempt.Share;
 import io.mq.ctl.search.model.KnownPoint;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Task;
+import io.mq.ctl.search.order.Lanes.Work;
 import io.mq.ctl.search.plan.Plan;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -34,86 +35,73 @@ final class Rounds {
   private static final int SECOND_ROUND = 4;
 
   private static final long RESTART_MILLIS = 1_000;
-  private static final long QUICK_ANSWER_MILLIS = 60_000;
+
+  /** While an attempt of one of these kinds is ready, none of a later kind begins. */
+  private enum Urgency {
+    /** It may settle a failure that is still in doubt. */
+    FOLLOW_UP,
+    /** The everyday outages, and the first pass of the storms. */
+    FIRST_ANSWER,
+    /**
+     * With a slow suite, there is time for only a few dozen trials. Most reported bugs need no more
+     * than an outage of a service on which others depend.
+     */
+    DEPENDENCY,
+    NONE
+  }
 
   private final Knowledge known;
   private final Lanes lanes;
   private final Plan plan;
   private final Ranking ranking;
-  private List<Attempt> ranked;
-  private long everydayMillis;
 
   Rounds(Knowledge known, Plan plan, Lanes lanes) {
     this.known = known;
     this.plan = plan;
     this.lanes = lanes;
     ranking = new Ranking(known, plan);
-    rank();
-  }
-
-  void rank() {
-    ranked = ranking.attempts();
-    everydayMillis =
-        ranked.stream()
-            .filter(it -> it.share() == Share.EVERYDAY)
-            .mapToLong(it -> millis(it.moves()))
-            .sum();
   }
 
   /** Returns the next run of each share that has one. */
-  List<Shares.Offer> offers(long leftMillis) {
-    Set<String> running =
+  List<Work> offers(long leftMillis) {
+    List<Attempt> running =
         lanes
             .tasks()
             .filter(Task.Try.class::isInstance)
             .flatMap(it -> it.attempts().stream())
-            .map(Attempt::key)
-            .collect(Collectors.toSet());
+            .toList();
+    Set<String> keys = running.stream().map(Attempt::key).collect(Collectors.toSet());
     Predicate<Attempt> isFree =
-        it -> !running.contains(it.key()) && !known.findings.suspects(it.key());
+        it -> !keys.contains(it.key()) && !known.findings.suspects(it.key());
     Set<String> struck = known.ledger.struckPoints();
     Set<String> awaited =
-        lanes
-            .tasks()
-            .flatMap(it -> it.attempts().stream())
+        running.stream()
             .map(Attempt::point)
             .filter(point -> known.layout.hasTests() && !point.isEmpty() && !struck.contains(point))
             .collect(Collectors.toSet());
-    Map<Share, List<Attempt>> ready = new EnumMap<>(Share.class);
-    for (Attempt attempt : ranked) {
-      // One trial is enough to learn that a point does not come again.
-      if (known.isOpen(attempt)
-          && known.isDue(attempt)
-          && isFree.test(attempt)
-          && !awaited.contains(attempt.point())) {
-        ready.computeIfAbsent(attempt.share(), _ -> new ArrayList<>()).add(attempt);
-      }
-    }
-    long due =
-        ready.values().stream()
-            .flatMap(List::stream)
-            .mapToLong(known.outdated::rank)
-            .min()
-            .orElse(0);
-    ready.values().forEach(attempts -> attempts.removeIf(it -> known.outdated.rank(it) > due));
-    for (Predicate<Attempt> first :
-        List.<Predicate<Attempt>>of(this::followsUp, this::holdsUpOthers, this::goesFirst)) {
-      if (ready.values().stream().flatMap(List::stream).anyMatch(first)) {
-        ready.values().forEach(attempts -> attempts.removeIf(first.negate()));
-        break;
-      }
-    }
-    List<Shares.Offer> offers = new ArrayList<>();
-    ready.forEach(
-        (share, attempts) -> {
-          // What has missed its point once is likely to miss it again.
-          attempts.sort(Comparator.comparing(it -> known.ledger.is(it.key(), State.MISSED)));
-          attempts.stream()
-              .map(it -> orWhatItNeeds(it, isFree))
-              .flatMap(Optional::stream)
-              .findFirst()
-              .ifPresent(first -> offers.add(offer(share, first, attempts, leftMillis)));
-        });
+    List<Attempt> ready =
+        ranking.attempts().stream()
+            .filter(it -> known.isOpen(it) && known.isDue(it) && isFree.test(it))
+            // One trial is enough to learn that a point does not come again.
+            .filter(it -> !awaited.contains(it.point()))
+            // What has missed its point once is likely to miss it again.
+            .sorted(Comparator.comparing(it -> known.ledger.is(it.key(), State.MISSED)))
+            .toList();
+    Comparator<Attempt> byUrgency =
+        Comparator.comparingLong(known.outdated::rank).thenComparing(this::urgency);
+    Optional<Attempt> top = ready.stream().min(byUrgency);
+    Map<Share, List<Attempt>> shares =
+        ready.stream()
+            .filter(it -> byUrgency.compare(it, top.orElseThrow()) == 0)
+            .collect(Collectors.groupingBy(Attempt::share, TreeMap::new, Collectors.toList()));
+    List<Work> offers = new ArrayList<>();
+    shares.forEach(
+        (share, attempts) ->
+            attempts.stream()
+                .flatMap(it -> orWhatItNeeds(it, isFree).stream())
+                .findFirst()
+                .map(it -> mayChain(it) ? chain(it, attempts) : pack(it, attempts, leftMillis))
+                .ifPresent(round -> offers.add(work(share, round))));
     return offers;
   }
 
@@ -130,38 +118,25 @@ final class Rounds {
 
   /** Returns true while some trials have the machine to themselves. */
   boolean hasUrgentTrials() {
-    return ranked.stream().anyMatch(it -> (holdsUpOthers(it) || followsUp(it)) && known.isOpen(it));
+    return plan.attempts()
+        .anyMatch(it -> urgency(it).compareTo(Urgency.DEPENDENCY) < 0 && known.isOpen(it));
   }
 
-  /** Returns true for a trial that may settle a failure which is still in doubt. */
-  private boolean followsUp(Attempt attempt) {
-    return (attempt.share() == Share.LEADS && known.layout.hasTests())
-        || known.ledger.tally(attempt.key()).filter(Tally::isDoubt).isPresent();
-  }
-
-  /** The everyday answer for a small system comes soon enough beside other trials. */
-  private boolean holdsUpOthers(Attempt attempt) {
-    return (attempt.share() == Share.EVERYDAY && everydayMillis > QUICK_ANSWER_MILLIS)
-        || (attempt.isStorm() && attempt.follows().isEmpty());
-  }
-
-  /**
-   * With a slow suite, there is time for only a few dozen trials. Most reported bugs need no more
-   * than an outage of a service on which others depend.
-   */
-  private boolean goesFirst(Attempt attempt) {
-    return ranking.hitsDependency(attempt) && attempt.isPlain() && known.pace().isSlowSuite();
-  }
-
-  private Shares.Offer offer(Share share, Attempt first, List<Attempt> ready, long leftMillis) {
-    return new Shares.Offer(
-        first.leavesNodeBehind() ? Share.LEARNING : share,
-        millis(first.moves()) + 2 * known.pace().usualMillis(),
-        () -> demand(mayChain(first) ? chain(first, ready) : pack(first, ready, leftMillis)));
+  private Urgency urgency(Attempt attempt) {
+    if ((attempt.share() == Share.LEADS && known.layout.hasTests())
+        || known.ledger.tally(attempt.key()).filter(Tally::isDoubt).isPresent()) {
+      return Urgency.FOLLOW_UP;
+    }
+    if (attempt.share() == Share.EVERYDAY || (attempt.isStorm() && attempt.follows().isEmpty())) {
+      return Urgency.FIRST_ANSWER;
+    }
+    return ranking.hitsDependency(attempt) && attempt.isPlain() && known.pace().isSlowSuite()
+        ? Urgency.DEPENDENCY
+        : Urgency.NONE;
   }
 
   /** A wait for a point allows for twice its usual distance, and begins halfway on average. */
-  long millis(List<Move> moves) {
+  private long millis(List<Move> moves) {
     long millis = 0;
     for (Move move : moves) {
       // The time of an error that runs on allows twice for its step to come again.
@@ -179,10 +154,8 @@ final class Rounds {
   }
 
   private boolean needsNewCluster(Attempt attempt) {
-    return plan.catalog
-        .get(attempt.point())
-        .filter(it -> it.origin() == KnownPoint.Origin.NEW_CLUSTER)
-        .isPresent();
+    Optional<KnownPoint> point = plan.catalog.get(attempt.point());
+    return point.isPresent() && point.get().origin() == KnownPoint.Origin.NEW_CLUSTER;
   }
 
   /** Returns how many attempts may share a run with one. */
@@ -211,15 +184,24 @@ final class Rounds {
       }
     }
     Attempt last = round.removeLast();
-    boolean isShared = !round.isEmpty() && !unchecked(last).equals(last);
-    round.replaceAll(it -> isShared && it.nodes().equals(last.nodes()) ? unchecked(it) : it);
-    List<Move> moves = new ArrayList<>(last.moves());
-    if (isShared) {
-      // The shared check must not depend on whether the last point has come.
-      moves.add(moves.removeLast().on(known.selectors(last.nodes())));
+    if (!round.isEmpty() && !unchecked(last).equals(last)) {
+      List<String> nodes = last.nodes();
+      round.replaceAll(it -> it.nodes().equals(nodes) ? unchecked(it) : it);
+      last = checking(last, nodes);
     }
-    round.add(last.with(List.copyOf(moves)));
+    round.add(last);
     return round;
+  }
+
+  /** Aims a shared check at some nodes, since it must not depend on whether the last point came. */
+  private Attempt checking(Attempt last, List<String> nodes) {
+    List<Move> moves = new ArrayList<>(last.moves());
+    if (last.aimed() < moves.size() - 1) {
+      Move check = moves.removeLast();
+      List<String> usable = nodes.stream().filter(it -> plan.mayUse(it, check.outage())).toList();
+      moves.add(check.on(known.selectors(usable)));
+    }
+    return last.with(List.copyOf(moves));
   }
 
   /**
@@ -227,13 +209,10 @@ final class Rounds {
    * its round. They must hit one node. The second pass checks each fault by itself.
    */
   private Attempt unchecked(Attempt attempt) {
-    boolean mayShare =
-        attempt.follows().isEmpty()
-            && attempt.nodes().size() == 1
-            && attempt.aimed() >= 0
-            && attempt.aimed() == attempt.moves().size() - 2;
-    return mayShare
-        ? attempt.with(List.copyOf(attempt.moves().subList(0, attempt.aimed() + 1)))
+    int check = attempt.moves().size() - 1;
+    boolean hasCheck = check > 0 && attempt.aimed() == check - 1;
+    return hasCheck && attempt.follows().isEmpty() && attempt.nodes().size() == 1
+        ? attempt.with(List.copyOf(attempt.moves().subList(0, check)))
         : attempt;
   }
 
@@ -265,24 +244,11 @@ final class Rounds {
             .toList();
     List<Attempt> chain = new ArrayList<>();
     for (Attempt link : links) {
-      List<Move> moves =
-          new ArrayList<>(
-              link.moves().subList(chain.isEmpty() ? 0 : link.aimed(), link.aimed() + 1));
-      if (chain.size() == links.size() - 1) {
-        // The check must come even if the chain has ended early, and then has no node of its own.
-        link.moves().stream()
-            .skip(link.aimed() + 1L)
-            .forEach(
-                check ->
-                    moves.add(
-                        check.on(
-                            known.selectors(
-                                known.targets().stream()
-                                    .filter(node -> plan.mayUse(node, check.outage()))
-                                    .toList()))));
-      }
-      chain.add(link.with(List.copyOf(moves)));
+      int end = chain.size() == links.size() - 1 ? link.moves().size() : link.aimed() + 1;
+      chain.add(
+          link.with(List.copyOf(link.moves().subList(chain.isEmpty() ? 0 : way.size(), end))));
     }
+    chain.add(checking(chain.removeLast(), known.targets()));
     return chain;
   }
 
@@ -292,7 +258,7 @@ final class Rounds {
         : attempt;
   }
 
-  private Lanes.Demand demand(List<Attempt> round) {
+  private Work work(Share share, List<Attempt> round) {
     Attempt first = round.getFirst();
     List<Move> moves = Attempt.moves(round);
     boolean needsDisk = moves.stream().anyMatch(Move::needsDisk);
@@ -314,8 +280,10 @@ final class Rounds {
                 : 0,
             known.baseline.seeksPoints() && !first.isStorm(),
             false);
-    return new Lanes.Demand(
+    return new Work(
         new Task.Try(round, script),
+        first.leavesNodeBehind() ? Share.LEARNING : share,
+        millis(moves) + 2 * known.pace().usualMillis(),
         // On an older cluster, a node would fetch more than it does in the trials that follow.
         needsNewCluster(first) || (isForRounds(first) && first.leavesNodeBehind())
             ? Lanes.Age.NEW

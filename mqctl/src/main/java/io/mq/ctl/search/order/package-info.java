@@ -1,6 +1,6 @@
 /**
  * Job: says what runs next, and on which cluster. {@code Ranking} sorts the attempts, {@code
- * Rounds} packs them into runs, {@code Shares} divides the time, and {@code Lanes} says how many
+ * Rounds} packs them into runs, {@code Order} divides the time, and {@code Lanes} says how many
  * clusters work at once.
  *
  * <p>With the user's tests, the everyday outages (kill, restart, pause and cut-off) come first, so

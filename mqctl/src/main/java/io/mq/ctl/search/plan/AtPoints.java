@@ -77,7 +77,8 @@ record AtPoints(Knowledge known, Plan plan) {
         boolean isWanted =
             isLead || plan.samples().wants(point, outage) || wantsManyResets(point, outage);
         if (!victims.isEmpty() && isWanted) {
-          FaultVariant.of(outage)
+          plan.samples()
+              .variants(point, outage)
               .forEach(variant -> slots.add(new Slot(point, outage, variant, victims, isLead)));
         }
       }

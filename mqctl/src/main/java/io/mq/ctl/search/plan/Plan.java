@@ -24,13 +24,8 @@ import java.util.stream.Stream;
 
 /** What must be tried before a search can say OK. */
 public final class Plan implements Judge.Intent {
-  private static final int MAX_EXTENDED = 200;
-
   public final PointCatalog catalog;
   private final Knowledge known;
-
-  /** The long outages that have brought new points. */
-  private final Map<String, Attempt> withNewPoints = new LinkedHashMap<>();
 
   /** These follow from what is known, and are computed again after {@link #changed}. */
   private final Map<String, Attempt> attempts = new LinkedHashMap<>();
@@ -39,10 +34,9 @@ public final class Plan implements Judge.Intent {
   private final Map<String, Boolean> usable = new HashMap<>();
   private Samples samples;
 
-  public Plan(Knowledge known, PointCatalog.Saved points, List<Attempt> withNewPoints) {
+  public Plan(Knowledge known, PointCatalog.Saved points) {
     this.known = known;
     catalog = new PointCatalog(points, known.layout, maySkipFiles());
-    withNewPoints.forEach(it -> this.withNewPoints.put(it.key(), it));
     changed();
   }
 
@@ -51,7 +45,7 @@ public final class Plan implements Judge.Intent {
     attempts.clear();
     cells.clear();
     usable.clear();
-    samples = new Samples(known, catalog.all());
+    samples = new Samples(known, catalog);
     if (known.baseline.pace().isPresent()) {
       Stream.of(
               new Storms(known).attempts(),
@@ -74,21 +68,6 @@ public final class Plan implements Judge.Intent {
   @Override
   public Optional<Attempt> attempt(String key) {
     return Optional.ofNullable(attempts.get(key));
-  }
-
-  /** Takes the points of a run, and returns true if there is anything new to try. */
-  public boolean learn(Round round) {
-    return catalog.add(
-        round,
-        each -> {
-          if (each.point().isEmpty() && each.isLong() && withNewPoints.size() < MAX_EXTENDED) {
-            withNewPoints.putIfAbsent(each.key(), each);
-          }
-        });
-  }
-
-  public List<Attempt> withNewPoints() {
-    return List.copyOf(withNewPoints.values());
   }
 
   /** Returns true unless the user has asked for all files, or for particular ones. */

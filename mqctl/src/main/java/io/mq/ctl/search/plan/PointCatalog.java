@@ -23,7 +23,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,11 +57,7 @@ public final class PointCatalog {
    *
    * @param folded the keys of the calls of loops, each with that of the point that stands for them
    */
-  public record Saved(
-      List<KnownPoint> points,
-      List<String> logLines,
-      Map<String, String> folded,
-      boolean isCutOff) {}
+  public record Saved(List<KnownPoint> points, Map<String, String> folded, boolean isCutOff) {}
 
   private final Layout layout;
 
@@ -71,27 +66,21 @@ public final class PointCatalog {
 
   private final Map<String, KnownPoint> points = new LinkedHashMap<>();
 
-  /** Lines of logs are not tried, but a new kind shows that a run has reached new code. */
-  private final Set<String> logLines;
-
   private final Map<String, String> folded;
   private boolean isCutOff;
-  private boolean isChanged;
 
   PointCatalog(Saved saved, Layout layout, boolean samplesFiles) {
     this.layout = layout;
     this.samplesFiles = samplesFiles;
 
     saved.points().forEach(point -> points.put(point.key(), point));
-    logLines = new LinkedHashSet<>(saved.logLines());
     folded = new HashMap<>(saved.folded());
     // An earlier call may have dropped files that this one wants to try.
     isCutOff = saved.isCutOff() || (!samplesFiles && points.size() >= Points.MAX_OF_KIND);
   }
 
   public Saved saved() {
-    return new Saved(
-        List.copyOf(points.values()), List.copyOf(logLines), new TreeMap<>(folded), isCutOff);
+    return new Saved(List.copyOf(points.values()), new TreeMap<>(folded), isCutOff);
   }
 
   public Optional<KnownPoint> get(String key) {
@@ -127,13 +116,13 @@ public final class PointCatalog {
       KnownPoint old = points.get(point.key());
       if (each.lastTime()
           <= run.sights().readyNanos() + (layout.hasTests() ? 0 : Pace.SETTLE_MILLIS * 1_000_000)) {
-        var _ = add(point.from(Origin.FIRST_USE));
+        add(point.from(Origin.FIRST_USE));
         continue;
       }
       if (!layout.hasTests()
           && isOneBurst(each)
           && each.lastTime() <= run.sights().readyNanos() + YOUNG_NANOS) {
-        var _ = add(point.from(Origin.NEW_CLUSTER));
+        add(point.from(Origin.NEW_CLUSTER));
         continue;
       }
       recurring.add(point.key());
@@ -143,7 +132,7 @@ public final class PointCatalog {
         points.put(point.key(), point.plus(old.origin() == Origin.WORK ? old.waiting(0) : old));
         misjudged.accept(point.key());
       } else {
-        var _ = add(point);
+        add(point);
       }
     }
     // Trials of tests share their clusters, so a point that came only on a new one is out of reach.
@@ -186,13 +175,8 @@ public final class PointCatalog {
 
   /**
    * Takes a run of attempts. Each new point gets the moves of its attempt that had begun by then.
-   *
-   * @param withNewPoints receives the attempt that has brought a new point, or a new kind of log
-   *     line
-   * @return true if there is anything new to try
    */
-  boolean add(Round round, Consumer<Attempt> withNewPoints) {
-    isChanged = false;
+  public void add(Round round) {
     List<FaultBegun> begun = round.result().faults().begun();
     record Cause(FaultBegun fault, String node) {}
     Map<Cause, List<KnownPoint>> byCause = new LinkedHashMap<>();
@@ -203,25 +187,17 @@ public final class PointCatalog {
           || isOfShutdown(each, cause.get(), round)
           || owner(cause.get(), round).isChained()) {
         KnownPoint seen = atWork(each, 0).waiting(0);
-        if (points.containsKey(seen.key())) {
-          merge(seen.key(), seen);
-        }
+        points.computeIfPresent(seen.key(), (_, old) -> old.plus(seen));
       } else {
         byCause
             .computeIfAbsent(new Cause(cause.get(), each.node()), _ -> new ArrayList<>())
             .add(after(cause.get(), each, round));
       }
     }
-    byCause.forEach(
-        (cause, seen) -> {
-          foldLoops(seen);
-          for (KnownPoint point : seen) {
-            if (!folded.containsKey(point.key()) && add(point)) {
-              withNewPoints.accept(owner(cause.fault(), round));
-            }
-          }
-        });
-    return isChanged;
+    for (List<KnownPoint> seen : byCause.values()) {
+      foldLoops(seen);
+      seen.stream().filter(it -> !folded.containsKey(it.key())).forEach(this::add);
+    }
   }
 
   private static Attempt owner(FaultBegun fault, Round round) {
@@ -297,8 +273,13 @@ public final class PointCatalog {
   /** Before its first answer, a node also does its usual work for the first request. */
   private boolean isOfStart(PointReached reached, Result run) {
     return run.sights().starts().stream().anyMatch(it -> it.includes(reached))
-        || (reached.isStarting()
-            && get(atWork(reached, 0).key()).filter(it -> it.origin() == Origin.WORK).isEmpty());
+        || (reached.isStarting() && !comesAtWork(atWork(reached, 0)));
+  }
+
+  /** Returns true if ordinary work makes the same call as a point. */
+  boolean comesAtWork(KnownPoint point) {
+    String key = point.service() + ":" + point.point().name();
+    return get(key).filter(it -> it.origin() == Origin.WORK).isPresent();
   }
 
   private static long lastsAtLeast(Move move) {
@@ -335,49 +316,38 @@ public final class PointCatalog {
         .toList();
   }
 
-  /** Returns true if the point is new. */
-  private boolean add(KnownPoint point) {
+  private void add(KnownPoint point) {
     if (point.point().kind() == Point.Kind.LOG) {
-      boolean isNew = logLines.size() < Points.MAX_OF_KIND && logLines.add(point.point().name());
-      isChanged |= isNew;
-      return isNew;
+      return; // No fault is tried at a line of a log.
     }
     String key = point.key();
     KnownPoint old = points.get(key);
-    if (old != null && isBetterWay(point, old)) {
-      points.put(key, point.plus(old));
-      isChanged = true;
-      return false;
-    }
     if (old != null) {
-      merge(key, point);
-      return false;
+      points.put(key, isBetterWay(point, old) ? point.plus(old) : old.plus(point));
+      return;
     }
     boolean isShortOfRoom = samplesFiles && points.size() >= Points.MAX_OF_KIND;
     if (isShortOfRoom && point.isOfFile() && Samples.isCrowded(point, points.values())) {
-      return false; // It would add no trial, and the rest of the room is for those that do.
+      return; // It would add no trial, and the rest of the room is for those that do.
     }
     if (points.size() >= (samplesFiles ? 2 : 1) * Points.MAX_OF_KIND) {
       isCutOff = true;
-      return false;
+      return;
     }
     points.put(key, point);
-    isChanged = true;
-    return true;
   }
 
-  /** What a start does needs no more than a restart, however it was first seen. */
+  /** What a start does needs no more than its shortest way, however it was first seen. */
   private static boolean isBetterWay(KnownPoint point, KnownPoint old) {
+    boolean isOfStart = point.occasion().isOfStart();
+    if (point.origin() == Origin.FAULT_AT_POINT) {
+      return isOfStart
+          && Sequences.hasLongOutage(old.prefix())
+          && !Sequences.hasLongOutage(point.prefix());
+    }
     return point.origin() == Origin.RECOVERY
         && old.origin().compareTo(Origin.RECOVERY) > 0
-        && (!old.hasWay() || point.occasion().isOfStart());
-  }
-
-  private void merge(String key, KnownPoint seen) {
-    KnownPoint old = points.get(key);
-    KnownPoint both = old.plus(seen);
-    points.put(key, both);
-    isChanged |= !both.nodes().equals(old.nodes()) || !both.point().equals(old.point());
+        && (!old.hasWay() || isOfStart);
   }
 
   /**

@@ -2,7 +2,9 @@ package io.mq.ctl.search.plan;
 
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Open;
+import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.search.judge.Knowledge;
+import io.mq.ctl.search.model.FaultVariant;
 import io.mq.ctl.search.model.KnownPoint;
 import io.mq.ctl.search.model.KnownPoint.Origin;
 import java.util.Collection;
@@ -23,6 +25,9 @@ import java.util.stream.Stream;
  * fills a tree of folders, or speaks a rich protocol, has many points of one kind, and for most
  * faults one of those stands for them all. With {@code --deep}, and for a point that the user
  * names, each stands for itself.
+ *
+ * <p>For any system, it also leaves out the forms of a fault that take long and repeat another
+ * trial.
  */
 final class Samples {
 
@@ -39,6 +44,7 @@ final class Samples {
   private static final Pattern TEMPORARY = Pattern.compile("(?i)[ /.]te?mp[^ ]*/");
 
   private final Knowledge known;
+  private final PointCatalog catalog;
   private final boolean isCostly;
 
   /** By the key of each point of a crowded kind, all points of that kind, the best first. */
@@ -50,11 +56,12 @@ final class Samples {
   /** The point that was chosen for a group and an outage. It stays once it has had a trial. */
   private final Map<List<Object>, String> choices = new HashMap<>();
 
-  Samples(Knowledge known, Collection<KnownPoint> points) {
+  Samples(Knowledge known, PointCatalog catalog) {
     this.known = known;
+    this.catalog = catalog;
     isCostly = known.baseline.pace().filter(it -> it.usualMillis() >= COSTLY_MILLIS).isPresent();
     List<KnownPoint> all =
-        points.stream()
+        catalog.all().stream()
             .filter(it -> known.isOfApplication() && it.hasWay())
             .filter(it -> !known.options.selection().names(it.point()))
             .sorted(order())
@@ -139,9 +146,39 @@ final class Samples {
             .equals(Optional.of(point));
   }
 
+  /**
+   * Returns true for a call of ordinary work that comes again after a long outage. Its node is in
+   * another state there, so each fault is tried again. But the forms of a fault differ in how the
+   * call fails, which ordinary work shows without a long outage for each.
+   */
+  private boolean repeatsRoutine(KnownPoint point) {
+    return Sequences.hasLongOutage(point.prefix())
+        && catalog.comesAtWork(point)
+        && !wantsAll(point);
+  }
+
+  private boolean wantsAll(KnownPoint point) {
+    return known.options.isDeep() || known.options.selection().names(point.point());
+  }
+
+  /** Returns the forms of an outage in the first pass. */
+  List<FaultVariant> variants(KnownPoint point, Outage outage) {
+    List<FaultVariant> all = FaultVariant.of(outage);
+    return repeatsRoutine(point) ? all.subList(0, 1) : all;
+  }
+
   boolean wantsSecondPass(KnownPoint point, Outage outage) {
-    if (!known.isOfApplication() || known.options.selection().names(point.point())) {
+    if (wantsAll(point)) {
       return true;
+    }
+    if (repeatsRoutine(point)) {
+      // Ordinary work never has so much to lose as a node that catches up without syncs.
+      return point.stakeBytes() > 0 && outage.has(Returns.WITH_ONLY_SYNCED);
+    }
+    if (!known.isOfApplication()) {
+      // A pause loses no file, so a later call is no harder than the first. Leases are a matter of
+      // messages, and those get the longer pause too.
+      return !(known.baseline.hasRoles() && point.isOfFile() && outage.has(Open.FROZEN));
     }
     if (!point.isOfFile() && point.waitMillis() > RARE_MILLIS) {
       return false; // Its second occurrence would keep the tests running for minutes.

@@ -22,15 +22,14 @@ import java.util.stream.Stream;
 
 /**
  * Plans the plain outages that lead to more code: restarts show the points of a recovery, and long
- * outages those of catching up. A long one that has brought new points is extended by another.
+ * outages those of catching up. Their number depends only on the number of services.
  */
 record Sequences(Knowledge known, Plan plan) {
 
   private static final long LONG_MILLIS = 12_000;
   private static final long MAX_AWAY_MILLIS = 24_000;
   private static final long RESTART_MILLIS = 4_000;
-  private static final int MAX_MOVES = 3;
-  private static final int MAX_SEQUENCES = 200;
+  private static final int IN_A_ROW = 3;
 
   private static final Outage CRASH = Outage.plainest(Open.CLOSED);
   private static final Outage STOP = Outage.plainest(Open.DRAINED);
@@ -47,18 +46,15 @@ record Sequences(Knowledge known, Plan plan) {
     Selection selection = known.options.selection();
     if ((selection.isOfAllPoints() || (selection.isOfWholeServices() && known.baseline.hasRoles()))
         && (!known.layout.hasTests() || known.options.isDeep() || !replicas.isEmpty())) {
-      List<Move> next = longOutages(replicas);
-      Stream.concat(Stream.of(List.<Move>of()), plan.withNewPoints().stream().map(Attempt::moves))
-          .filter(start -> start.size() < MAX_MOVES)
-          .flatMap(
-              start ->
-                  next.stream()
-                      .filter(move -> !start.isEmpty() || !move.nodes().equals(Move.SAME))
-                      .map(move -> Stream.concat(start.stream(), Stream.of(move)).toList()))
-          .limit(MAX_SEQUENCES)
+      sequences(longOutages(replicas))
           .forEach(moves -> attempts.add(attempt(Share.SEQUENCES, moves, known.targets())));
     }
     return attempts;
+  }
+
+  /** Returns true if some moves take long, because they keep a node away. */
+  static boolean hasLongOutage(List<Move> moves) {
+    return moves.stream().anyMatch(it -> it.aim().isEmpty() && it.forMillis() >= LONG_MILLIS);
   }
 
   /** A node without files recovers in one way, and one replica stands for all. */
@@ -102,6 +98,24 @@ record Sequences(Knowledge known, Plan plan) {
       moves.add(Move.during(awayMillis - RESTART_MILLIS, STOP, Move.OTHERS, 0));
     }
     return Optional.of(attempt(Share.LONG_OUTAGES, moves, replicas));
+  }
+
+  /**
+   * Returns each outage alone, and then followed by the next two. So each meets a new cluster, and
+   * also one that has been through other outages. The single ones come first, because a point keeps
+   * the way on which it was first seen.
+   */
+  private static List<List<Move>> sequences(List<Move> outages) {
+    List<Move> twice = Stream.concat(outages.stream(), outages.stream()).toList();
+    List<List<Move>> all = new ArrayList<>();
+    for (int length : List.of(1, IN_A_ROW)) {
+      for (int first = 0; first < outages.size(); first++) {
+        if (!outages.get(first).nodes().equals(Move.SAME)) {
+          all.add(twice.stream().skip(first).limit(length).toList());
+        }
+      }
+    }
+    return all;
   }
 
   /** Returns the moves of which sequences consist. */

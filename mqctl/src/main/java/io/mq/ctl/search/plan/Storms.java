@@ -63,10 +63,8 @@ record Storms(Knowledge known) {
   }
 
   private Attempt scripted(Situation situation, int pass) {
-    return attempt(
-        new Move.Storm(situation, pass + 1L, Optional.empty()),
-        pass,
-        Math.max(PASS_MILLIS.get(pass), situation.isRace() ? RACE_MILLIS : 0));
+    long millis = Math.max(PASS_MILLIS.get(pass), situation.isRace() ? RACE_MILLIS : 0);
+    return attempt(new Move.Storm(situation, pass + 1L, Optional.empty()), pass, millis);
   }
 
   private Attempt random(int pass, int variant) {

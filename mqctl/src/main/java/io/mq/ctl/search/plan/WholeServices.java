@@ -65,14 +65,14 @@ record WholeServices(Knowledge known, Plan plan) {
       Move longer = Move.after(move.delayMillis(), outage, move.nodes(), longMillis);
       return Optional.of(second(first, Share.LONG_CELLS, longer.in(Move.Form.LONG)));
     }
+    boolean isWorker =
+        topology.background().contains(service.node())
+            && !topology.isCalled(service.node())
+            && !topology.unreached().contains(service.node());
     Move again = Move.after(known.pace().usualMillis() / 2, outage, move.nodes(), 0);
-    return Optional.of(second(first, Share.TABLE, again.in(Move.Form.WHOLE).times(DEPLOYMENTS)))
-        .filter(_ -> outage == Outage.plainest(Open.DRAINED) && known.layout.keepsData())
-        .filter(
-            _ ->
-                topology.background().contains(service.node())
-                    && !topology.isCalled(service.node()))
-        .filter(_ -> !topology.unreached().contains(service.node()));
+    return isWorker && outage == Outage.plainest(Open.DRAINED) && known.layout.keepsData()
+        ? Optional.of(second(first, Share.TABLE, again.in(Move.Form.WHOLE).times(DEPLOYMENTS)))
+        : Optional.empty();
   }
 
   private static Attempt second(Attempt first, Share share, Move move) {
@@ -93,7 +93,16 @@ record WholeServices(Knowledge known, Plan plan) {
       // Each outage takes another replica, in case they differ after all.
       return List.of(own(twins.get(Outage.ofTable().indexOf(outage) % twins.size()), outage));
     }
+    // A leader that is away is replaced within seconds, and spends the rest of a long outage like a
+    // follower. Its return is tried by the short outages and the sequences. The follower's outage
+    // is
+    // the harder one, since no election gives its peers a new start.
+    boolean sparesLeader =
+        outage.has(Lasts.OVER_A_MINUTE)
+            && !known.options.isDeep()
+            && known.ledger.tally("leader:" + outage.word()).isEmpty();
     return Stream.of("leader", "follower")
+        .skip(sparesLeader ? 1 : 0)
         .map(role -> attempt(role + ":" + outage.word(), outage, role, twins))
         .toList();
   }
@@ -125,7 +134,7 @@ record WholeServices(Knowledge known, Plan plan) {
     // that would hold up the search for the application's own bugs.
     boolean mayWaitLong = outage.leavesDeadConnections() && outage.has(Returns.AT_NEW_ADDRESS);
     Share share = isLong || mayWaitLong ? Share.LONG_CELLS : Share.TABLE;
-    if (!known.layout.hasTests() && outage.needsCallers()) {
+    if (!known.layout.hasTests() && outage.needsCallers() && !isLong) {
       share = Share.CELLS_OF_PEERS;
     } else if (known.layout.hasTests() && outage.isEveryday()) {
       share = Share.EVERYDAY;

@@ -95,16 +95,11 @@ final class FirstFormat {
     return new Saved(
         baseline(rest),
         ParallelSafety.Answer.UNKNOWN,
-        new PointCatalog.Saved(
-            known,
-            rest.object("catalog").texts("logLines"),
-            Map.of(),
-            rest.object("catalog").truth("isCutOff", false)),
+        new PointCatalog.Saved(known, Map.of(), rest.object("catalog").truth("isCutOff", false)),
         tallies,
         new Trust.Saved(trust, List.of(), rest.truth("toleratesDiskErrors", false)),
         Saved.START.oddities(),
         findings,
-        List.of(),
         slowestMillis,
         Map.of(),
         Optional.empty(),

@@ -15,8 +15,8 @@ class LanesTest {
   private final Lanes lanes = new Lanes(new Lanes.Capacity(4, false));
 
   private Job begin(Task task) {
-    Lanes.Demand demand = new Lanes.Demand(task, Lanes.Age.ANY, Optional.empty(), false);
-    return lanes.begin(new Lanes.Work(demand, Share.WORK, 0), false);
+    return lanes.begin(
+        new Lanes.Work(task, Share.WORK, 0, Lanes.Age.ANY, Optional.empty(), false), false);
   }
 
   private Job beginTrial() {
@@ -56,8 +56,10 @@ class LanesTest {
     Job first = beginTrial();
     Job second = beginTrial();
     Task control = new Task.Control(List.of(1), Task.Script.withoutFaults(0, 0, false));
-    Lanes.Demand demand = new Lanes.Demand(control, Lanes.Age.NEW, Optional.empty(), false);
-    var _ = lanes.begin(new Lanes.Work(demand, Share.FINDINGS, 0), false);
+    var _ =
+        lanes.begin(
+            new Lanes.Work(control, Share.FINDINGS, 0, Lanes.Age.NEW, Optional.empty(), false),
+            false);
 
     lanes.end(first, List.of(), 0, true);
     lanes.dropIdleBesideConfirmations();
