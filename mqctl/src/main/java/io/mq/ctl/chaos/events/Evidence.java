@@ -12,12 +12,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** The saved observations of a run, in the order in which they were added. */
 public final class Evidence {
 
   /** The field of a line that says which kind of observation it is. */
   public static final String TYPE = "type";
+
+  private static final Pattern INNER_CAPITAL = Pattern.compile("(?<=.)([A-Z])");
 
   /** The evidence of a run that has saved none. */
   public static final Evidence NONE = new Evidence("");
@@ -37,7 +40,7 @@ public final class Evidence {
 
   /** Returns the {@code type} that a kind of observation has in the file. */
   public static String typeOf(Class<?> kind) {
-    return kind.getSimpleName().replaceAll("(?<=.)([A-Z])", "-$1").toLowerCase(Locale.ROOT);
+    return INNER_CAPITAL.matcher(kind.getSimpleName()).replaceAll("-$1").toLowerCase(Locale.ROOT);
   }
 
   /** Returns the line that saves an event, without its end. */

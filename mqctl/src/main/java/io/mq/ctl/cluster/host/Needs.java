@@ -31,6 +31,9 @@ public final class Needs {
       "install uidmap and util-linux 2.38 or later, and run sudo usermod --add-subuids"
           + " 100000-165535 --add-subgids 100000-165535 $USER";
 
+  /** The check builds a small sandbox, which a search need not repeat for each cluster. */
+  private static volatile boolean allowsSandbox;
+
   private Needs() {}
 
   /** Rejects a program that lacks a program or file. Quick enough for each start of a node. */
@@ -107,10 +110,11 @@ public final class Needs {
    * @throws ClusterException naming the cause and the remedy
    */
   public static void requireSandbox() {
-    Optional<Obstacle> obstacle = Obstacle.find();
+    Optional<Obstacle> obstacle = allowsSandbox ? Optional.empty() : Obstacle.find();
     if (obstacle.isPresent()) {
       throw ClusterException.failed(obstacle.get().cause() + "; " + obstacle.get().remedy() + ".");
     }
+    allowsSandbox = true;
   }
 
   /**

@@ -110,7 +110,8 @@ final class WatchedNode implements AutoCloseable {
     this.probe = probe;
     this.onClose = onClose;
     // Probes open sockets; see Hosts.route.
-    this.thread = Thread.ofPlatform().daemon().name("poll " + node.id()).start(this::poll);
+    this.thread =
+        Thread.ofPlatform().daemon().name("poll " + node.id()).start(this::pollRepeatedly);
   }
 
   /** Returns a node whose status a client program knows. */
@@ -276,39 +277,40 @@ final class WatchedNode implements AutoCloseable {
     return folder.flatMap(Sockets::startedPid);
   }
 
-  private void poll() {
-    Optional<Status> last = Optional.empty();
+  private void pollRepeatedly() {
     try {
+      Optional<Status> last = Optional.empty();
       while (true) {
-        Optional<ProcessHandle> process = probesByCommand ? process() : Optional.empty();
-        Optional<Status> status = Optional.empty();
-        try {
-          // Leaves out how far the node has caught up, or each write would be a change of status.
-          status =
-              Optional.of(ask())
-                  .map(
-                      now ->
-                          new Status(
-                              now.role(), now.term(), now.hasUnreadTerm(), Optional.empty()));
-        } catch (IOException e) {
-          problem = e.getMessage(); // It is down, paused or starting.
-        }
-        polled = status.map(found -> new Polled(found, process));
-        if (status.isPresent() && !status.equals(last)) {
-          String role = status.get().role().toLowerCase(Locale.ROOT);
-          long term = status.get().term();
-          String remark =
-              status.get().hasUnreadTerm() ? ", with a term that is no whole number" : "";
-          addEvent("role", term > 0 ? role + " in term " + term : role + remark, status);
-        }
-        last = status;
-        boolean hasAnswered = status.isPresent();
+        last = poll(last);
+        boolean hasAnswered = last.isPresent();
         pace.pause(() -> pauseMillis(hasAnswered));
         isUrgent = false;
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** Asks the node, and records an event if its status differs from the last one. */
+  private Optional<Status> poll(Optional<Status> last) {
+    Optional<ProcessHandle> process = probesByCommand ? process() : Optional.empty();
+    Optional<Status> status = Optional.empty();
+    try {
+      Status now = ask();
+      // Leaves out how far the node has caught up, or each write would be a change of status.
+      status =
+          Optional.of(new Status(now.role(), now.term(), now.hasUnreadTerm(), Optional.empty()));
+    } catch (IOException e) {
+      problem = e.getMessage(); // It is down, paused or starting.
+    }
+    polled = status.map(found -> new Polled(found, process));
+    if (status.isPresent() && !status.equals(last)) {
+      String role = status.get().role().toLowerCase(Locale.ROOT);
+      long term = status.get().term();
+      String remark = status.get().hasUnreadTerm() ? ", with a term that is no whole number" : "";
+      addEvent("role", term > 0 ? role + " in term " + term : role + remark, status);
+    }
+    return status;
   }
 
   private long pauseMillis(boolean hasAnswered) {

@@ -3,6 +3,8 @@ package io.mq.ctl.chaos.drive.load;
 import io.mq.ctl.checker.workload.Reply;
 import io.mq.ctl.checker.workload.Request;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 
 /** Connects clients to a system under test. Thread-safe. */
 public interface Connector {
@@ -22,6 +24,11 @@ public interface Connector {
   /** Returns true if the cluster file says that followers refuse requests. */
   default boolean isLeaderOnly() {
     return false;
+  }
+
+  /** Returns what runs the clients. An interrupt must end their waits, also those for a socket. */
+  default ExecutorService clientThreads() {
+    return Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("client-", 1).factory());
   }
 
   /** Connects a client whose dequeues take nothing: they find a topic empty, or fail. */

@@ -17,7 +17,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -57,8 +56,7 @@ public final class Load implements AutoCloseable {
   private final HistoryRecorder recorder;
   private final Counts counts;
   private final Collection<Integer> timeoutLimits = new ConcurrentLinkedQueue<>();
-  private final ExecutorService threads =
-      Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("client-", 1).factory());
+  private final ExecutorService threads;
   private final Deque<Worker> idleWorkers = new ArrayDeque<>();
   private final List<Client> clients = new ArrayList<>();
   private final List<RecordedClient> pausable = new ArrayList<>();
@@ -84,6 +82,7 @@ public final class Load implements AutoCloseable {
       HistoryRecorder recorder) {
     this.plan = plan;
     this.system = system;
+    this.threads = system.clientThreads();
     this.generator = generator;
     this.seed = seed;
     this.clock = clock;

@@ -210,32 +210,35 @@ public final class PacketSwitch implements Network {
       MemorySegment buffer = arena.allocate(Cable.MTU, Integer.BYTES);
       while (!isClosed) {
         int length = cable.receive(buffer);
-        if (length < Packet.MIN_BYTES || buffer.get(JAVA_BYTE, Packet.PROTOCOL_AT) == IGMP) {
-          continue;
-        }
-        MemorySegment bytes = buffer.asSlice(0, length);
-        if (Packet.acceptsConnection(bytes)) {
-          messages.accepted(sender.id(), headers(bytes));
-        }
-        int destination = bytes.get(ADDRESS, Packet.DESTINATION_AT);
-        if (sender.forwarding().hasMoved() && destination == Addresses.bits(NodeId.CLIENT)) {
-          bytes.copyFrom(changed(bytes, sender.forwarding()::outward));
-        }
-        List<Host> receivers = receivers(sender, destination);
-        if (receivers.isEmpty() && vacated.contains(destination)) {
-          dead.note(sender.id(), headers(bytes));
-          deliver(sender.id(), headers(bytes).hostUnreachable());
-        }
-        for (Host receiver : receivers) {
-          if (!Addresses.isForAll(destination) && !note(sender, receiver, bytes)) {
-            deliver(sender.id(), headers(bytes).resetForSender());
-          } else if (arePluggedIn(sender, receiver, bytes)) {
-            carry(sender, receiver, bytes, fragments);
-          }
+        if (length >= Packet.MIN_BYTES && buffer.get(JAVA_BYTE, Packet.PROTOCOL_AT) != IGMP) {
+          route(sender, buffer.asSlice(0, length), fragments);
         }
       }
     } catch (IOException e) {
       throw new UncheckedIOException("the switch has lost the cable of " + sender.id(), e);
+    }
+  }
+
+  /** Apart from the loop that calls it, which the JVM interprets for many thousands of rounds. */
+  private void route(Host sender, MemorySegment bytes, Fragments fragments) {
+    if (Packet.acceptsConnection(bytes)) {
+      messages.accepted(sender.id(), headers(bytes));
+    }
+    int destination = bytes.get(ADDRESS, Packet.DESTINATION_AT);
+    if (sender.forwarding().hasMoved() && destination == Addresses.bits(NodeId.CLIENT)) {
+      bytes.copyFrom(changed(bytes, sender.forwarding()::outward));
+    }
+    List<Host> receivers = receivers(sender, destination);
+    if (receivers.isEmpty() && vacated.contains(destination)) {
+      dead.note(sender.id(), headers(bytes));
+      deliver(sender.id(), headers(bytes).hostUnreachable());
+    }
+    for (Host receiver : receivers) {
+      if (!Addresses.isForAll(destination) && !note(sender, receiver, bytes)) {
+        deliver(sender.id(), headers(bytes).resetForSender());
+      } else if (arePluggedIn(sender, receiver, bytes)) {
+        carry(sender, receiver, bytes, fragments);
+      }
     }
   }
 

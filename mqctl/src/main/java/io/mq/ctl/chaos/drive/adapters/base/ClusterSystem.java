@@ -12,6 +12,7 @@ import io.mq.ctl.cluster.OlderNodes;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeStatus;
+import io.mq.ctl.cluster.admin.RaftStateSource;
 import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.cluster.config.Container;
 import io.mq.ctl.cluster.config.Fields;

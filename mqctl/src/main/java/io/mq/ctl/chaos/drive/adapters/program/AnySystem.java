@@ -16,22 +16,26 @@ import io.mq.ctl.os.sidecar.SidecarConfig;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 
 /** A cluster of any system, used through the client program that its cluster file names. */
 public final class AnySystem extends ClusterSystem {
 
   private final OtherSystem system;
+  private final List<NodeId> targets;
   private final Optional<ProgramMembers> members;
 
   public AnySystem(Cluster cluster, OtherSystem system, Traits traits) {
     super(cluster, traits);
     this.system = system;
+    this.targets = Containers.targets(cluster.layout());
     this.members = ProgramMembership.of(cluster).map(found -> new ProgramMembers(cluster, found));
   }
 
   @Override
   public List<NodeId> targets() {
-    return Containers.targets(cluster().layout());
+    return targets;
   }
 
   @Override
@@ -57,6 +61,12 @@ public final class AnySystem extends ClusterSystem {
             () -> status().leader().map(leader -> leader.id().toString()),
             program::close)
         : client(program, node);
+  }
+
+  /** Each client is a process anyway, and the waits of a virtual thread wake more threads. */
+  @Override
+  public ExecutorService clientThreads() {
+    return Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("client-", 1).factory());
   }
 
   @Override

@@ -1,7 +1,5 @@
-package io.mq.ctl.chaos.drive.adapters.base;
+package io.mq.ctl.cluster.admin;
 
-import io.mq.ctl.cluster.admin.ClusterHealth;
-import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.host.StatusFollower;
 import io.mq.ctl.os.sidecar.RaftAnswers;
 import io.mq.shared.check.raft.RaftState;
@@ -22,7 +20,7 @@ import java.util.function.Supplier;
  * Collects the states of Raft that the nodes of a cluster report. mqnode reports them through its
  * admin API, and the sidecar keeps those of other programs.
  */
-final class RaftStateSource {
+public final class RaftStateSource {
 
   /** The oldest states are dropped beyond this, as when no run takes them. */
   private static final int MAX_WAITING = 4_096;
@@ -31,7 +29,7 @@ final class RaftStateSource {
   private Set<String> strangers = Set.of();
 
   /** Takes the answers that have just come. Thread-safe. */
-  void add(ClusterHealth health, Instant asked) {
+  public void add(ClusterHealth health, Instant asked) {
     long answered = RaftAnswers.epochNanos(Instant.now());
     synchronized (ofMqnode) {
       for (NodeHealth node : health.nodes()) {
@@ -68,12 +66,12 @@ final class RaftStateSource {
   }
 
   /**
-   * Does {@link SystemUnderTest#takeRaftStates}.
+   * Returns the states that members have reported since the last call. For one thread.
    *
    * @param sidecar empty if the cluster has none
    * @param findStrangers returns the nodes that are no members now
    */
-  Optional<RaftAnswers.Batch> take(
+  public Optional<RaftAnswers.Batch> take(
       Optional<StatusFollower> sidecar,
       Supplier<Set<String>> findStrangers,
       Instant since,
