@@ -32,7 +32,7 @@ public final class Machine implements AutoCloseable {
 
   /** Trials wait more than they compute, so there may be more of them than processors. */
   public static int mostClusters() {
-    return Math.min(MAX_LANES, 6 * Runtime.getRuntime().availableProcessors());
+    return Math.min(MAX_LANES, 4 * Runtime.getRuntime().availableProcessors());
   }
 
   public long millisSinceLook() {
