@@ -4,6 +4,7 @@ import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.config.Fields;
+import io.mq.ctl.cluster.events.Actions;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Host.Scaling;
@@ -119,6 +120,11 @@ public final class Cluster {
     return NodeProgram.find(environment, state().program().map(ProgramState::program));
   }
 
+  /** Returns the record of what mqctl does to this cluster. */
+  public Actions actions() {
+    return new Actions(folder);
+  }
+
   /** Returns the output of a node. */
   public NodeLog log(NodeId node) {
     return host().log(folder, state().node(node).id());
@@ -194,6 +200,7 @@ public final class Cluster {
     if (target.equals(Optional.of(before.id()))) {
       return before;
     }
+    actions().record("transfer-leader" + target.map(node -> " " + node).orElse(""));
     NodeId next;
     try {
       next = admin(state).transfer(before.node(), target);
@@ -353,6 +360,7 @@ public final class Cluster {
   public Map<NodeId, String> startElections(Collection<NodeId> nodes) {
     ClusterState state = state();
     Map<NodeId, String> failures = new TreeMap<>();
+    actions().record("elect", nodes);
     long begin = System.nanoTime();
     for (NodeId id : nodes) {
       long elapsed = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
@@ -416,6 +424,7 @@ public final class Cluster {
 
   /** Deletes the data of stopped nodes. Callers hold the cluster's lock. */
   public void deleteData(Collection<NodeId> nodes, Progress progress) {
+    actions().record("wipe", nodes);
     host().runner().deleteData(folder, state(), nodes, progress);
   }
 

@@ -6,6 +6,7 @@ import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.config.Fields;
+import io.mq.ctl.cluster.events.Actions;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.ExitFile;
 import io.mq.ctl.cluster.host.Host;
@@ -54,6 +55,7 @@ public final class NodeProcesses {
   private final Cluster cluster;
   private final Host host;
   private final Progress progress;
+  private final Actions actions;
 
   /** Where the output of each node that this object has started begins. */
   private final Map<NodeId, Long> logOffsets = new TreeMap<>();
@@ -64,6 +66,7 @@ public final class NodeProcesses {
     this.cluster = cluster;
     this.host = cluster.host();
     this.progress = progress;
+    this.actions = new Actions(cluster.folder());
   }
 
   /**
@@ -178,6 +181,7 @@ public final class NodeProcesses {
         continue;
       }
       logOffsets.put(node.id(), cluster.log(node.id()).size());
+      actions.starts(state, node.id());
       NodeRecord started =
           host.runner()
               .start(cluster.folder(), state, state.node(node.id()), cluster.environment());
@@ -343,6 +347,7 @@ public final class NodeProcesses {
 
   private List<NodeRecord> askToStop(Collection<NodeId> nodes) {
     List<NodeRecord> running = doomed(nodes);
+    actions.record("stop", ids(running));
     for (NodeRecord node : running) {
       host.runner().signal(node, Signal.TERM);
       if (host.state(node) == RunState.PAUSED) {
@@ -365,6 +370,7 @@ public final class NodeProcesses {
       if (host.runner().awaitEnd(node, TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime()))) {
         progress.node(node.id(), "stopped");
       } else {
+        actions.record("kill", List.of(node.id()));
         host.runner().signal(node, Signal.KILL);
         awaitKilled(node);
         progress.note(node.id() + " did not stop in time and was killed.");
@@ -379,14 +385,21 @@ public final class NodeProcesses {
   }
 
   /**
-   * Sends a signal to nodes.
+   * Sends SIGKILL or SIGCONT to nodes.
    *
    * @return the nodes that ran
    */
   List<NodeId> signal(Collection<NodeId> nodes, Signal signal) {
+    List<NodeRecord> running = signal == Signal.KILL ? doomed(nodes) : running(nodes);
+    if (signal == Signal.KILL) {
+      actions.record("kill", ids(running));
+    } else {
+      actions.record(
+          "resume",
+          ids(running.stream().filter(it -> host.state(it) != RunState.RUNNING).toList()));
+    }
     List<NodeRecord> reached =
-        (signal == Signal.KILL || signal == Signal.TERM ? doomed(nodes) : running(nodes))
-            .stream().filter(node -> host.runner().signal(node, signal)).toList();
+        running.stream().filter(node -> host.runner().signal(node, signal)).toList();
     if (signal == Signal.KILL) {
       reached.forEach(this::awaitKilled);
     }
@@ -399,7 +412,9 @@ public final class NodeProcesses {
    * @return the nodes that ran
    */
   List<NodeId> pause(Collection<NodeId> nodes, AdminClient admin) {
-    return ids(running(nodes).stream().filter(node -> pause(node, admin)).toList());
+    List<NodeRecord> running = running(nodes);
+    actions.record("pause", ids(running));
+    return ids(running.stream().filter(node -> pause(node, admin)).toList());
   }
 
   /**
@@ -440,6 +455,7 @@ public final class NodeProcesses {
   /** Has nodes lose their power, and returns those that ran. */
   List<NodeId> losePower(Collection<NodeId> nodes, AdminClient admin) {
     List<NodeRecord> running = doomed(nodes);
+    actions.record("power-loss", ids(running));
     boolean seesProcesses = host.can(Ability.PROCESSES);
     for (NodeRecord node : running) {
       try {
@@ -448,6 +464,7 @@ public final class NodeProcesses {
         }
         admin.losePower(node);
       } catch (IOException e) {
+        actions.failed(node.id(), "did not lose its power");
         throw ClusterException.failed(
             "cannot simulate a power loss of " + node.id() + ": it " + e.getMessage() + ".");
       }

@@ -3,6 +3,6 @@
  * stops clusters and their nodes. All changes are made under the cluster's lock.
  *
  * <p>Import rule: the JDK, {@code shared}, {@code cluster.state}, {@code cluster.host}, {@code
- * cluster.admin} and what they use; no command line or terminal.
+ * cluster.admin}, {@code cluster.events} and what they use; no command line or terminal.
  */
 package io.mq.ctl.cluster;

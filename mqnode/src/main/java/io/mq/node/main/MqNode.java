@@ -13,6 +13,7 @@ import io.mq.shared.config.NodeAddress;
 import io.mq.shared.config.NodeConfig;
 import io.mq.shared.config.NodeConfigReader;
 import io.mq.shared.config.OpenAccess;
+import io.mq.shared.events.EventFile;
 import io.mq.shared.wire.Formats;
 import java.io.IOException;
 import java.net.ProxySelector;
@@ -237,6 +238,7 @@ public final class MqNode implements Callable<Integer> {
       restore(options, backup, log);
     }
     Node node = Node.start(options, log, parts, mark);
+    NodeSecrets.value(environment, EventFile.VARIABLE).map(Path::of).ifPresent(node::keepEventsIn);
     String serves = "serves " + address.clientUrl() + ", peers at " + address.peerUrl();
     log.accept(tls.isPresent() ? serves.replace("http:", "https:") : serves);
     return node;

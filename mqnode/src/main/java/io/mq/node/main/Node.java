@@ -13,6 +13,7 @@ import io.mq.node.replica.link.AddressBook;
 import io.mq.node.replica.link.MemberAddress;
 import io.mq.node.server.admin.AdminApi;
 import io.mq.node.server.admin.EventLog;
+import io.mq.node.server.admin.EventWriter;
 import io.mq.node.server.api.ClientApi;
 import io.mq.node.server.auth.NodeSecrets;
 import io.mq.node.server.auth.UserDirectory;
@@ -33,6 +34,7 @@ import io.mq.node.storage.LogSettings;
 import io.mq.shared.config.NodeAddress;
 import io.mq.shared.config.NodeConfig;
 import io.mq.shared.config.NodeSnapshots;
+import io.mq.shared.events.EventFile;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
@@ -108,6 +110,7 @@ final class Node {
   private final Consumer<String> log;
   private final CompletableFuture<String> failure = new CompletableFuture<>();
   private final EventLog events;
+  private volatile Optional<EventWriter> eventWriter = Optional.empty();
   private final NodeFaults faults;
   private final LockedDirectory directory;
   private final Introductions introductions;
@@ -394,6 +397,11 @@ final class Node {
     return joins ? Configuration.joining(members) : Configuration.of(members);
   }
 
+  /** Appends the events of this node to a file, from its start until its end. */
+  void keepEventsIn(Path file) {
+    eventWriter = Optional.of(new EventWriter(events, new EventFile(file)));
+  }
+
   /** Returns the table of routes of the client port. */
   List<Route> clientRoutes() {
     return clientApi.routes();
@@ -448,6 +456,7 @@ final class Node {
     peerServer.close();
     monitor.close();
     directory.close();
+    eventWriter.ifPresent(EventWriter::close);
     log.accept("stopped");
   }
 

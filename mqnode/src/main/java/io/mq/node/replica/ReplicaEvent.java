@@ -52,6 +52,16 @@ public sealed interface ReplicaEvent {
     }
   }
 
+  /** This node has dropped the end of its log, because the leader's log differs from it. */
+  record EntriesDropped(LogIndex first, LogIndex last) implements ReplicaEvent {
+    @Override
+    public String describe() {
+      return first.equals(last)
+          ? "drops its uncommitted entry " + first.value()
+          : "drops its uncommitted entries " + first.value() + " to " + last.value();
+    }
+  }
+
   /** A leader has restored the data that this node had lost. The node can vote again. */
   record Repaired(Term term, LogIndex index) implements ReplicaEvent {
     @Override

@@ -17,7 +17,7 @@ abstract class ClearingCommand extends BaseCommand {
     Cluster cluster = cluster();
     List<NodeId> selected = select(cluster, nodes);
     Faults.Outcome result;
-    try (Faults faults = new Faults(cluster.state())) {
+    try (Faults faults = new Faults(cluster)) {
       result = faults.heal(selected);
     }
     List<NodeId> paused = inState(cluster, selected, RunState.PAUSED);

@@ -48,7 +48,7 @@ final class FaultClearCommand extends ClearingCommand {
   private ExitCode clearById(List<String> selectors) {
     Cluster cluster = cluster();
     List<NodeId> selected = select(cluster, selectors);
-    try (Faults faults = new Faults(cluster.state())) {
+    try (Faults faults = new Faults(cluster)) {
       Faults.Outcome listed = faults.list(selected);
       Map<NodeId, List<FaultView>> chosen = new TreeMap<>(listed.succeeded());
       chosen.replaceAll((_, all) -> all.stream().filter(it -> ids.contains(it.id())).toList());

@@ -21,7 +21,7 @@ abstract class InjectingCommand extends BaseCommand {
 
   final ExitCode inject(Cluster cluster, FaultPlan plan, String done) {
     confirmFaults(cluster);
-    try (Faults faults = new Faults(cluster.state())) {
+    try (Faults faults = new Faults(cluster)) {
       Faults.Outcome result = faults.apply(plan);
       List<NodeId> missing = plan.missing(result.failed().keySet());
       missing.forEach(

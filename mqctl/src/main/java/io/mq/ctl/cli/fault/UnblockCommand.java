@@ -32,7 +32,7 @@ public final class UnblockCommand extends BaseCommand {
     Cluster cluster = cluster();
     SortedSet<Link> links = ends.links(selectors(cluster));
     Faults.Outcome result;
-    try (Faults faults = new Faults(cluster.state())) {
+    try (Faults faults = new Faults(cluster)) {
       result = faults.unblock(links);
     }
     List<NodeId> failed = new ArrayList<>(result.failed().keySet());

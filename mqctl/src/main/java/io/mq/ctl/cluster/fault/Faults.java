@@ -1,6 +1,10 @@
 package io.mq.ctl.cluster.fault;
 
+import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.AdminClient;
+import io.mq.ctl.cluster.config.Durations;
+import io.mq.ctl.cluster.events.Actions;
+import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.shared.client.CallThreads;
@@ -14,19 +18,23 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Injects, lists and clears the faults of a cluster. */
 public final class Faults implements AutoCloseable {
 
   private final Supplier<ClusterState> cluster;
   private final AdminClient admin;
+  private final Optional<Actions> actions;
 
   /** Uses a cluster whose nodes do not change. */
   public Faults(ClusterState cluster) {
@@ -35,7 +43,17 @@ public final class Faults implements AutoCloseable {
 
   /** Uses a cluster whose nodes may change between calls. */
   public Faults(Supplier<ClusterState> cluster) {
+    this(cluster, Optional.empty());
+  }
+
+  /** Also records each change of the faults in the cluster's timeline. */
+  public Faults(Cluster cluster) {
+    this(cluster::state, Optional.of(cluster.actions()));
+  }
+
+  private Faults(Supplier<ClusterState> cluster, Optional<Actions> actions) {
     this.cluster = cluster;
+    this.actions = actions;
     this.admin = new AdminClient(cluster.get());
   }
 
@@ -57,31 +75,74 @@ public final class Faults implements AutoCloseable {
 
   /** Injects faults into all nodes at the same time. */
   public Outcome apply(FaultPlan plan) {
-    return onAll(
-        nodes(plan.specs().keySet()), node -> admin.addFaults(node, plan.specs().get(node.id())));
+    actions.ifPresent(log -> describe(plan).forEach(log::record));
+    return noting(
+        "did not inject the fault",
+        onAll(
+            nodes(plan.specs().keySet()),
+            node -> admin.addFaults(node, plan.specs().get(node.id()))));
+  }
+
+  private List<String> describe(FaultPlan plan) {
+    Map<NodeId, List<FaultView>> planned = new TreeMap<>();
+    plan.specs()
+        .forEach(
+            (node, specs) ->
+                planned.put(
+                    node,
+                    specs.stream().map(it -> new FaultView("", it, it.leaseMillis())).toList()));
+    return FaultSummary.of(planned, cluster.get().nodeIds()).stream()
+        .map(fault -> fault.text() + " for " + Durations.exact(fault.remainingMillis()))
+        .toList();
+  }
+
+  private void record(String action) {
+    actions.ifPresent(log -> log.record(action));
+  }
+
+  /** Records the nodes that have failed, except for those that are down and so have no faults. */
+  private Outcome noting(String failure, Outcome outcome) {
+    if (actions.isPresent() && !outcome.failed().isEmpty()) {
+      Host.of(cluster.get())
+          .alive(nodes(outcome.failed().keySet()))
+          .forEach(node -> actions.get().failed(node.id(), failure));
+    }
+    return outcome;
+  }
+
+  private static String words(Collection<NodeId> nodes) {
+    return nodes.stream().map(NodeId::toString).collect(Collectors.joining(" "));
   }
 
   /** Clears all faults of some nodes. */
   public Outcome heal(Collection<NodeId> nodes) {
-    return onAll(nodes(nodes), admin::clearFaults);
+    record(nodes.containsAll(cluster.get().nodeIds()) ? "heal" : "heal " + words(nodes));
+    return noting("did not clear its faults", onAll(nodes(nodes), admin::clearFaults));
   }
 
   /** Clears some faults. Nodes that cannot be reached clear them when the lease expires. */
   public Outcome clear(Map<NodeId, List<FaultView>> faults) {
-    return onAll(
-        nodes(faults.keySet()),
-        node -> {
-          List<FaultView> cleared = new ArrayList<>();
-          for (FaultView fault : faults.get(node.id())) {
-            cleared.addAll(admin.clearFault(node, fault.id()));
-          }
-          return cleared;
-        });
+    if (actions.isPresent()) {
+      FaultSummary.of(faults, cluster.get().nodeIds()).forEach(it -> record("clear " + it.text()));
+    }
+    return noting(
+        "did not clear the fault",
+        onAll(
+            nodes(faults.keySet()),
+            node -> {
+              List<FaultView> cleared = new ArrayList<>();
+              for (FaultView fault : faults.get(node.id())) {
+                cleared.addAll(admin.clearFault(node, fault.id()));
+              }
+              return cleared;
+            }));
   }
 
   /** Ends the blocks of some links, which come in both directions, and returns those blocks. */
   public Outcome unblock(Set<Link> links) {
-    return onAll(nodes(links.stream().map(Link::from).toList()), node -> unblock(node, links));
+    List<NodeRecord> ends = nodes(links.stream().map(Link::from).toList());
+    record("unblock " + words(ends.stream().map(NodeRecord::id).toList()));
+    return noting("did not clear its block", onAll(ends, node -> unblock(node, links)));
   }
 
   /** A block of several peers is replaced by one of the others, before it is cleared. */
@@ -123,7 +184,7 @@ public final class Faults implements AutoCloseable {
 
   /** Clears all faults of all nodes. */
   public Outcome heal() {
-    return onAll(cluster.get().nodes(), admin::clearFaults);
+    return heal(cluster.get().nodeIds());
   }
 
   /** Lists the active faults of all nodes. */

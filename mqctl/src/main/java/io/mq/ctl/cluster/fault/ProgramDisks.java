@@ -57,6 +57,7 @@ public final class ProgramDisks extends Disks {
     }
     if (cluster.host().isAlive(cluster.state().node(node))) {
       new ExitFile(cluster.folder(), node).delete();
+      cluster.actions().record("power-loss", List.of(node));
     }
     return SupervisorClient.losePower(state, node, seed, tells.hosts(state));
   }
@@ -136,6 +137,7 @@ public final class ProgramDisks extends Disks {
             random);
     if (what.isPresent()) {
       ClusterFolder.writePrivately(mark(node), what.get() + "\n");
+      cluster.actions().record("fault add " + damage, List.of(node));
     }
     return what;
   }

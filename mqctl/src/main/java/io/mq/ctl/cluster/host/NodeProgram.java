@@ -18,6 +18,7 @@ import io.mq.ctl.os.sidecar.SidecarConfig;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.LocalFiles;
 import io.mq.shared.config.OpenAccess;
+import io.mq.shared.events.EventFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,6 +67,7 @@ public interface NodeProgram {
     variables.putAll(FolderProcesses.mark(folder.path()));
     if (node.servesAdminApi()) {
       variables.put("MQ_DATA_MARK", folder.nodeFolder(node.id()).resolve("has-data").toString());
+      variables.put(EventFile.VARIABLE, folder.events(node.id()).path().toString());
     } else {
       variables.put(DetachedServer.MARK, DetachedServer.mark(folder, node));
       OtherProgram program = state.program().orElseThrow().program();

@@ -5,6 +5,7 @@ import io.mq.ctl.os.process.TemporaryFolder;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.LocalFiles;
 import io.mq.ctl.support.Progress;
+import io.mq.shared.events.EventFile;
 import io.mq.shared.files.AtomicFile;
 import io.mq.shared.id.NodeId;
 import java.io.Closeable;
@@ -27,6 +28,7 @@ import java.util.Optional;
  * config.json      addresses of all mqnodes, in the format of the RRMQ course
  * users.yaml       the users, with secrets, if the cluster has some and names no other file
  * lock             held while the state changes
+ * events.jsonl     what mqctl has done to the cluster
  * backup           restored by the nodes of a new cluster, then deleted
  * proxies.json     configuration of the sidecar of another program
  * proxies.log      its output
@@ -44,6 +46,7 @@ import java.util.Optional;
  * n1/data-before   the files that a shared target held
  * n1/replaced-n1/  its data directory, after node rejoin has replaced it
  * n1/log           its output, of all starts
+ * n1/events.jsonl  its events, if it is an mqnode
  * n1/pid           its pid, written by the shell that starts it
  * n1/machine.json  what its machine in a sandbox sees
  * n1/overlays.json the folders of this machine whose changes go to n1/root
@@ -180,6 +183,11 @@ public final class ClusterFolder {
   /** Returns the data directory of a node. */
   public Path dataFolder(NodeId node) {
     return nodeFolder(node).resolve("data");
+  }
+
+  /** Returns the events that an mqnode has recorded, in all its starts. */
+  public EventFile events(NodeId node) {
+    return new EventFile(nodeFolder(node).resolve("events.jsonl"));
   }
 
   /** Returns the file with the output of a node. */

@@ -28,6 +28,7 @@ public final class EventLog {
   private final ArrayDeque<Checkpoint> checkpoints = new ArrayDeque<>();
   private long lastId;
   private long checkpointCount;
+  private boolean closed;
 
   /** An empty log. */
   public EventLog(NodeId node, Clock clock) {
@@ -122,6 +123,16 @@ public final class EventLog {
     return new NodeEvent(0, now(), node.toString(), "commit", text, null, null, null, commitIndex);
   }
 
+  /** Ends all waits for events, at the very end of the node. */
+  synchronized void close() {
+    closed = true;
+    notifyAll();
+  }
+
+  synchronized boolean isClosed() {
+    return closed;
+  }
+
   /** Returns the id of the latest event. */
   synchronized long lastId() {
     return lastId;
@@ -133,7 +144,7 @@ public final class EventLog {
    */
   synchronized List<NodeEvent> after(long id, long timeoutMillis) throws InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-    while (lastId <= id) {
+    while (lastId <= id && !closed) {
       long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
       if (left <= 0) {
         return List.of();

@@ -94,6 +94,10 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
   private volatile Links links = (to, message) -> {};
   private volatile SnapshotLinks snapshotLinks = SnapshotLinks.over(links);
   private LongSupplier clock;
+
+  /** The end of the log on disk. A write that begins at or before it replaces entries. */
+  private LogIndex lastWritten = LogIndex.ZERO;
+
   private long nextTick;
   private long reported;
   private int lingeringBatches;
@@ -140,6 +144,7 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
             random,
             new Environment(),
             rules);
+    this.lastWritten = replica.core().lastIndex();
     SnapshotLinks currentLinks =
         new SnapshotLinks(
             (to, piece) -> snapshotLinks.pieces().send(to, piece),
@@ -509,6 +514,13 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
     @Override
     public void submit(LogTask task) {
       writer.submit(task);
+      if (task instanceof LogTask.Append append && !append.write().entries().isEmpty()) {
+        LogIndex first = append.write().entries().getFirst().index();
+        if (!first.isAfter(lastWritten)) {
+          observer.accept(new ReplicaEvent.EntriesDropped(first, lastWritten));
+        }
+        lastWritten = append.write().entries().getLast().index();
+      }
     }
 
     @Override
