@@ -166,7 +166,12 @@ class LauncherTest {
   @Test
   void only_short_commands_do_without_the_second_compiler() throws Exception {
     for (String line :
-        List.of("status", "-o json put t bench", "--cluster run cluster up -n 5", "sidecar f")) {
+        List.of(
+            "status",
+            "-o json put t bench",
+            "--cluster run cluster up -n 5",
+            "sidecar f",
+            "chaos crash -- true")) {
       assertTrue(launch("mqctl", Map.of(), line.split(" ")).contains(FIRST_COMPILER_ONLY), line);
     }
     for (String line :

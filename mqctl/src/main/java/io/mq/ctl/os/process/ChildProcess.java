@@ -1,6 +1,5 @@
 package io.mq.ctl.os.process;
 
-import io.mq.ctl.os.sidecar.Sockets;
 import io.mq.ctl.support.ExternalCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * A process that mqctl has started and that ends with it, such as a node that speaks through pipes.
@@ -76,18 +74,21 @@ public final class ChildProcess {
    * @param forksBefore the {@link Newcomers#forks} before its start
    */
   public static void killWithOffspring(Process process, String variable, long forksBefore) {
-    kill(process, () -> Newcomers.since(process.pid(), forksBefore), other -> has(other, variable));
+    killWithOffspring(process, variable, forksBefore, _ -> false);
   }
 
-  /** Does the same, and also kills the processes whose folders in {@code /proc} pass a test. */
-  public static void killWithOffspring(Process process, String variable, Predicate<Path> isOwn) {
-    kill(process, Sockets::processes, other -> has(other, variable) || isOwn.test(other));
-  }
-
-  private static void kill(Process process, Supplier<List<Path>> among, Predicate<Path> isOwn) {
+  /**
+   * Does the same, and also kills the younger processes whose folders in {@code /proc} pass a test.
+   */
+  public static void killWithOffspring(
+      Process process, String variable, long forksBefore, Predicate<Path> isOwn) {
     ExternalCommand.killTree(process);
     for (int round = 0; round < MAX_KILL_ROUNDS; round++) {
-      List<ProcessHandle> left = LocalProcess.where(among.get(), isOwn).toList();
+      List<ProcessHandle> left =
+          LocalProcess.where(
+                  Newcomers.since(process.pid(), forksBefore),
+                  other -> has(other, variable) || isOwn.test(other))
+              .toList();
       if (left.isEmpty()) {
         return;
       }

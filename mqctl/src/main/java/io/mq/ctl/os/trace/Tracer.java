@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -85,6 +86,7 @@ public final class Tracer {
   private final Optional<ClockTracing> clock;
   private final Doorbell doorbell = new Doorbell();
   private final CompletableFuture<Process> started = new CompletableFuture<>();
+  private final CountDownLatch ended = new CountDownLatch(1);
   private final Set<Integer> threads = ConcurrentHashMap.newKeySet();
   private final Set<Integer> awaitingResult = new HashSet<>();
   private final Map<Integer, Supplier<Answer>> held = new LinkedHashMap<>();
@@ -129,6 +131,7 @@ public final class Tracer {
         process.ended(128 + Linux.SIGKILL, () -> {});
       }
       isOver = true;
+      ended.countDown();
       doorbell.close();
       started.completeExceptionally(new IOException("the supervisor has failed"));
     }
@@ -356,6 +359,11 @@ public final class Tracer {
   /** Returns true if no process is left. */
   public boolean isOver() {
     return isOver;
+  }
+
+  /** Waits until no process is left, but no longer than some time. */
+  public void awaitEnd(long millis) throws InterruptedException {
+    var _ = ended.await(millis, TimeUnit.MILLISECONDS);
   }
 
   /** Returns the ids of all processes. */

@@ -46,7 +46,7 @@ final class ClusterTests implements TestHost, AutoCloseable {
 
   @Override
   public List<String> commandLine(List<String> command) {
-    ClusterState state = cluster.state();
+    ClusterState state = cluster.layout();
     return Inside.onNode(
         cluster.folder(), state, Containers.ofTests(state).orElse(NodeId.CLIENT), command);
   }

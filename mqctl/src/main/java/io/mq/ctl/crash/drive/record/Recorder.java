@@ -94,9 +94,7 @@ public final class Recorder implements Tracer.Handler {
     } finally {
       tracer.kill();
     }
-    while (!tracer.isOver()) {
-      Thread.sleep(1);
-    }
+    tracer.awaitEnd(Long.MAX_VALUE);
     return finish(end, process.waitFor());
   }
 
@@ -115,7 +113,7 @@ public final class Recorder implements Tracer.Handler {
       } else if (now - deadline > 0) {
         return End.TIMED_OUT;
       }
-      Thread.sleep(POLL_MILLIS);
+      tracer.awaitEnd(POLL_MILLIS);
     }
     return End.EXITED;
   }
@@ -203,6 +201,6 @@ public final class Recorder implements Tracer.Handler {
 
   @Override
   public void ended(Tracer tracer) {
-    // The thread that records polls for that.
+    // The thread that records waits for the tracer itself.
   }
 }

@@ -2,6 +2,7 @@ package io.mq.ctl.crash.drive.worker;
 
 import io.mq.ctl.os.linux.Linux;
 import io.mq.ctl.os.process.ChildProcess;
+import io.mq.ctl.os.process.Newcomers;
 import io.mq.ctl.support.ErrorCause;
 import java.io.File;
 import java.io.FileOutputStream;
@@ -38,6 +39,7 @@ public final class Job implements AutoCloseable {
   }
 
   private final String id = UUID.randomUUID().toString();
+  private final long forksBefore = Newcomers.forks();
   private final Process process;
   private final Predicate<Path> isOwn;
   private final List<Thread> copiers = new ArrayList<>();
@@ -138,7 +140,7 @@ public final class Job implements AutoCloseable {
     }
     isClosed = true;
     Linux.call("kill", -process.pid(), Linux.SIGKILL);
-    ChildProcess.killWithOffspring(process, MARK + "=" + id, isOwn);
+    ChildProcess.killWithOffspring(process, MARK + "=" + id, forksBefore, isOwn);
     process.onExit().join();
   }
 }
