@@ -3,6 +3,7 @@ package io.mq.ctl.os.sandbox.sql;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Reads the protocol of MySQL and MariaDB. There the server gives a prepared statement its number,
@@ -15,7 +16,9 @@ final class MysqlSession implements SqlSession {
 
   private static final int COUNTER_AT = 3;
   private static final int BODY_AT = HEADER_BYTES + 1;
-  private static final char PROTOCOL_VERSION = 10;
+
+  /** After its length: the counter, version 10 of the protocol, and the version of the server. */
+  private static final Pattern GREETING = Pattern.compile("(?s)...\\x00\\x0a[0-9]+[.][0-9]");
 
   /** The capabilities with which a client turns to zlib, TLS or zstd. */
   private static final long UNREADABLE = 1 << 5 | 1 << 11 | 1 << 26;
@@ -56,10 +59,7 @@ final class MysqlSession implements SqlSession {
   }
 
   static boolean isGreeting(String data) {
-    return data.length() > BODY_AT
-        && length(data) == data.length()
-        && data.charAt(COUNTER_AT) == 0
-        && data.charAt(HEADER_BYTES) == PROTOCOL_VERSION;
+    return GREETING.matcher(data).lookingAt() && length(data) == data.length();
   }
 
   private static long length(String header) {
