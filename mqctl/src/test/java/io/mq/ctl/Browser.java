@@ -30,6 +30,21 @@ import okhttp3.WebSocketListener;
 /** Chromium without a window, with real mouse and keyboard events. Speaks the DevTools protocol. */
 public final class Browser implements AutoCloseable {
 
+  /** The sizes of window in which the pages must work. */
+  public enum Window {
+    DESKTOP(1440, 900),
+    PHONE(360, 560),
+    PHONE_SIDEWAYS(844, 390);
+
+    private final int width;
+    private final int height;
+
+    Window(int width, int height) {
+      this.width = width;
+      this.height = height;
+    }
+  }
+
   private static final long TIMEOUT_SECONDS = 90;
   private static final String ADDRESS = "DevTools listening on ";
 
@@ -47,6 +62,11 @@ public final class Browser implements AutoCloseable {
     Browser browser = new Browser(width, height);
     browser.go(url);
     return browser;
+  }
+
+  /** Opens a page in such a window. */
+  public static Browser open(String url, Window window) throws Exception {
+    return open(url, window.width, window.height);
   }
 
   private Browser(int width, int height) throws Exception {
@@ -89,6 +109,15 @@ public final class Browser implements AutoCloseable {
         call("Target.attachToTarget", Map.of("targetId", page, "flatten", true)).text("sessionId");
     call("Runtime.enable", Map.of());
     call("Page.enable", Map.of());
+    resize(width, height);
+  }
+
+  /** Changes the size of the window. */
+  public void resize(Window window) throws Exception {
+    resize(window.width, window.height);
+  }
+
+  private void resize(int width, int height) throws Exception {
     call(
         "Emulation.setDeviceMetricsOverride",
         Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
@@ -142,6 +171,16 @@ public final class Browser implements AutoCloseable {
     awaitTrue("location.href !== 'about:blank' && document.readyState === 'complete'");
   }
 
+  /** Enters an address in the open tab. If only its fragment is new, the page stays loaded. */
+  public void paste(String url) throws Exception {
+    call("Page.navigate", Map.of("url", url));
+  }
+
+  /** Loads the page again from its present address. */
+  public void reload() throws Exception {
+    go(evaluate("location.href").toString());
+  }
+
   /** Returns the value of an expression, of a promise once it is kept. */
   public Object evaluate(String expression) throws Exception {
     JsonObject answer =
@@ -178,8 +217,49 @@ public final class Browser implements AutoCloseable {
     mouse("mouseReleased", x, y);
   }
 
+  /**
+   * Returns whether the first element that a selector finds can be seen and clicked. Scrolls to it
+   * if it is out of view.
+   */
+  public boolean reach(String selector) throws Exception {
+    return (Boolean)
+        evaluate(
+            """
+            (element => {
+              const isOnTop = () => {
+                const box = element.getBoundingClientRect();
+                return element.contains(document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2));
+              };
+              if (!isOnTop()) element.scrollIntoView({block: 'center'});
+              return isOnTop();
+            })(document.querySelector(%s))\
+            """
+                .formatted(Json.write(selector)));
+  }
+
+  /** Returns the nodes of the ring that cover a part of another node, or leave the stage. */
+  public List<?> crowdedNodes() throws Exception {
+    return (List<?>)
+        evaluate(
+            """
+            document.fonts.ready.then(() => {
+              const stage = document.getElementById('stage').getBoundingClientRect();
+              const nodes = [...document.querySelectorAll('.node')];
+              const parts = (node) =>
+                  [...node.querySelectorAll('.look :is(circle, rect, path, text)')].map((part) => part.getBoundingClientRect());
+              const meet = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+              const leaves = (a) => a.left < stage.left || a.right > stage.right || a.top < stage.top || a.bottom > stage.bottom;
+              return nodes.filter((node) => {
+                const others = nodes.filter((other) => other !== node).flatMap(parts);
+                return parts(node).some((a) => leaves(a) || others.some((b) => meet(a, b)));
+              }).map((node) => node.dataset.node);
+            })\
+            """);
+  }
+
   /** Clicks the middle of the first element that a selector finds. */
   public void click(String selector) throws Exception {
+    reach(selector);
     String box = "document.querySelector(" + Json.write(selector) + ").getBoundingClientRect()";
     List<?> middle =
         (List<?>) evaluate("(b => [b.x + b.width / 2, b.y + b.height / 2])(" + box + ")");
@@ -235,6 +315,13 @@ public final class Browser implements AutoCloseable {
     call(
         "Input.dispatchKeyEvent",
         Map.of("type", "keyUp", "key", key, "windowsVirtualKeyCode", code));
+  }
+
+  /** Presses keys one after the other. */
+  public void keys(String... keys) throws Exception {
+    for (String key : keys) {
+      key(key);
+    }
   }
 
   /** Returns what the window shows once all fonts are there. */

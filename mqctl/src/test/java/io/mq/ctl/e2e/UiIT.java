@@ -180,6 +180,29 @@ class UiIT {
   }
 
   @Test
+  void on_a_phone_a_person_splits_the_cluster_by_keyboard_and_looks_back() throws Exception {
+    try (Browser page = Browser.open(link.toString(), Browser.Window.PHONE)) {
+      page.awaitTrue(LEADS);
+      assertEquals(List.of(), page.crowdedNodes());
+
+      page.keys("1", "Enter", "s", "2", "s");
+      page.awaitTrue("/^Cut /.test(%s) && /6 links are cut/.test(%s)".formatted(TOLD, TO_MEND));
+      assertTrue(page.reach("#mend button"));
+      assertTrue(page.reach("#causes button"));
+
+      // An event of the last seconds counts as the present, so the click needs an older one.
+      String oldest = "document.querySelector('#causes li:last-child button')";
+      page.awaitTrue("live.end - %s.dataset.t > 3000 && !%1$s.click()".formatted(oldest));
+      assertTrue(page.reach("#present"));
+      page.click("#present");
+      page.awaitTrue("document.getElementById('present').hidden");
+      assertEquals(Optional.empty(), page.error());
+    } finally {
+      mqctl.run("heal").done();
+    }
+  }
+
+  @Test
   void when_the_text_beside_a_button_changes_then_the_button_keeps_the_focus() throws Exception {
     try (Browser page = Browser.open(link.toString(), 1440, 900)) {
       mqctl.run("fault add block --from n1 --to n2").done();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.Browser;
+import io.mq.ctl.Browser.Window;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The playground as its readers use it: opened from disk, with mouse and keyboard. */
@@ -33,6 +36,10 @@ class PlaygroundIT {
 
   private static final String PICTURE = "document.getElementById('stage').innerHTML";
   private static final String SAYS = "document.getElementById('says').textContent";
+  private static final String WHEN = "document.getElementById('when').textContent";
+  private static final String IS_MENU_OPEN = "!document.getElementById('menu').hidden";
+  private static final String N5_IS_KILLED =
+      "document.querySelector('[data-node=n5][aria-label*=killed]')";
 
   private static Browser browser;
 
@@ -41,10 +48,15 @@ class PlaygroundIT {
     if (!Files.exists(PAGE)) {
       Assumptions.abort("no playground");
     }
-    browser = Browser.open(PAGE.toUri() + "#seed=7&ticks=100", 1440, 900);
+    browser = Browser.open(PAGE.toUri() + "#seed=7&ticks=100", Window.DESKTOP);
   }
 
   private static void open(String run) throws Exception {
+    open(run, Window.DESKTOP);
+  }
+
+  private static void open(String run, Window window) throws Exception {
+    browser.resize(window);
     browser.go(PAGE.toUri() + "#" + run);
     browser.awaitTrue(IS_READY);
   }
@@ -201,12 +213,137 @@ class PlaygroundIT {
   void the_keyboard_reaches_the_links_through_their_nodes() throws Exception {
     open("seed=7&ticks=100&at=0.7");
 
-    for (String key : List.of("5", "Enter", "l", "2", "c")) {
-      browser.key(key);
-    }
+    browser.keys("5", "Enter", "l", "2", "c");
 
     browser.awaitTrue("playground.command.includes('cut n5>n2')");
     browser.awaitTrue("playground.player.state.cut.includes('n2>n5')");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DESKTOP", "PHONE"})
+  void the_keyboard_splits_the_cluster_and_keeps_its_place(Window window) throws Exception {
+    open("seed=7&ticks=100&at=0.7", window);
+
+    browser.keys("5", "Enter", "s", "1", "2", "1", "s");
+
+    browser.awaitTrue("playground.command.includes('partition n2 n5 | n1 n3 n4')");
+    browser.awaitTrue("playground.player.state.cut.includes('n2>n1')");
+    assertEquals("n5", browser.evaluate("document.activeElement.dataset.node"));
+  }
+
+  @Test
+  void a_menu_closes_when_the_reader_turns_to_something_else() throws Exception {
+    open("seed=7&ticks=100&at=0.7");
+
+    browser.click("#share");
+    browser.key("Tab");
+    assertEquals(true, browser.evaluate(IS_MENU_OPEN), "the menu has a second item");
+    browser.key("Tab");
+    assertEquals(false, browser.evaluate(IS_MENU_OPEN));
+    assertEquals("theme", browser.evaluate("document.activeElement.id"));
+
+    browser.click("#share");
+    browser.click("#says");
+    assertEquals(false, browser.evaluate(IS_MENU_OPEN));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"PHONE, 3", "PHONE, 5", "PHONE, 7", "PHONE_SIDEWAYS, 5", "DESKTOP, 7"})
+  void no_node_covers_another(Window window, int nodes) throws Exception {
+    open("seed=7&ticks=100&at=0.9&nodes=" + nodes, window);
+
+    assertEquals(List.of(), browser.crowdedNodes());
+    assertEquals(true, browser.evaluate("document.documentElement.scrollWidth <= innerWidth"));
+    assertTrue(browser.reach("#play"));
+  }
+
+  @Test
+  void a_phone_shows_the_causes_of_an_event_and_what_the_reader_did() throws Exception {
+    open("seed=7&ticks=200&with=1s kill n5&at=1.01", Window.PHONE);
+
+    browser.click("#causes button");
+    assertEquals("Why?", browser.evaluate(WHEN));
+
+    browser.click("#done [data-undo]");
+    browser.awaitTrue("!playground.command.includes('kill')");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DESKTOP", "PHONE"})
+  void the_caption_of_a_story_follows_the_time_in_both_directions(Window window) throws Exception {
+    open("story=election", window);
+    browser.evaluate("playground.player.pace = 64");
+    browser.awaitTrue("!playground.player.playing");
+
+    browser.click("#play");
+    browser.awaitTrue(WHEN + " === 'An election, 13 of 13'");
+    browser.evaluate("playground.player.play(false); playground.player.seek(999)");
+    assertEquals("Now the cluster works.", browser.evaluate(SAYS));
+
+    browser.click("#next");
+    assertEquals("The leader dies.", browser.evaluate(SAYS));
+    assertTrue(browser.reach("#steps [aria-current]"));
+  }
+
+  @Test
+  void a_link_that_is_pasted_into_the_open_page_is_shown_or_refused() throws Exception {
+    open("story=partition");
+
+    browser.paste(PAGE.toUri() + "#seed=7&ticks=200&with=1s+kill+n5&at=1.1");
+    browser.awaitTrue(N5_IS_KILLED + " && " + IS_READY);
+    assertEquals("", browser.evaluate(WHEN));
+
+    browser.paste(PAGE.toUri() + "#nodes=99");
+    browser.awaitTrue("/nodes must be 3 to 7/.test(document.getElementById('why').textContent)");
+
+    browser.paste(PAGE.toUri() + "#story=repair&step=2");
+    browser.awaitTrue(WHEN + " === 'Logs that disagree, 2 of 11'");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DESKTOP", "PHONE"})
+  void a_reload_keeps_what_the_reader_did(Window window) throws Exception {
+    open("seed=7&ticks=200&at=1.2", window);
+    browser.click("[data-node=n5] .hit");
+    browser.key("k");
+
+    browser.reload();
+
+    browser.awaitTrue(IS_READY);
+    assertEquals(true, browser.evaluate("!!" + N5_IS_KILLED));
+  }
+
+  @Test
+  void a_reload_keeps_the_story_and_its_step() throws Exception {
+    open("seed=7&ticks=100");
+    browser.click("#stories");
+    browser.key("Enter");
+    browser.awaitTrue("playground.moments");
+    browser.click("#steps [data-step=\"6\"]");
+
+    browser.reload();
+
+    browser.awaitTrue(IS_READY);
+    assertEquals("An election, 7 of 13", browser.evaluate(WHEN));
+  }
+
+  @Test
+  void a_story_that_is_chosen_during_a_search_stays() throws Exception {
+    open("seed=7&ticks=100");
+    browser.click("#break");
+    browser.awaitTrue(IS_MENU_OPEN);
+
+    // In one script, so that the search cannot end before the story is chosen.
+    browser.evaluate(
+        """
+        for (const selector of ['[data-item="3"]', '#stories', '[data-item="0"]']) {
+          document.querySelector(selector).click();
+        }\
+        """);
+    browser.awaitTrue("!playground.seeker.waiting.length && " + IS_READY);
+
+    assertEquals("An election, 1 of 13", browser.evaluate(WHEN));
+    assertEquals(false, browser.evaluate("playground.command.includes('--break')"));
   }
 
   @Test

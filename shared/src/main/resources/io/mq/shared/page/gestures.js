@@ -1,6 +1,6 @@
 // What the reader does to the ring: click things, or draw a line through it.
 
-import {closeMenu, isMenuOpen, openMenu} from './menu.js';
+import {isMenuOpen, openMenu} from './menu.js';
 
 /** Shorter lines are slips of the hand. */
 const SHORTEST_LINE = 60;
@@ -36,7 +36,6 @@ export function listenToRing(ring, on) {
     return true;
   };
   stage.addEventListener('pointerdown', (event) => {
-    closeMenu();
     if (!event.target.closest(THINGS)) line = {from: point(event), to: null};
   });
   stage.addEventListener('pointermove', (event) => {
@@ -51,7 +50,12 @@ export function listenToRing(ring, on) {
     ring.drawLine(from, null);
     if (!to || Math.hypot(to.x - from.x, to.y - from.y) < SHORTEST_LINE) return;
     const [one, other] = ring.sides(from, to);
-    if (one.length && other.length) offerSplit(one, other, event.clientX, event.clientY, on.split);
+    if (one.length && other.length) offerSplit(ring, one, other, event.clientX, event.clientY, on.split);
+  });
+  // The browser cancels a touch that scrolls the page.
+  stage.addEventListener('pointercancel', () => {
+    line = null;
+    ring.drawLine(null, null);
   });
   stage.addEventListener('click', (event) => choose(event.target, event.clientX + 16, event.clientY));
   stage.addEventListener('keydown', (event) => {
@@ -75,9 +79,37 @@ export const linkItem = (ring, name, x, y, choose) => ({
   }),
 });
 
-function offerSplit(one, other, x, y, split) {
+/** Returns the menu item that splits the cluster without drawing a line: the reader picks the nodes on one side. */
+export function splitItem(ring, name, x, y, split) {
+  const others = ring.nodes.filter((node) => node !== name);
+  const pick = (one, focus) => {
+    const other = ring.nodes.filter((node) => !one.includes(node));
+    const toggled = (node) => ring.nodes.filter((each) => one.includes(each) !== (each === node));
+    openMenu({
+      x, y, focus, title: 'Split the cluster',
+      text: other.length ? describeSides(ring, one, other) : 'Leave at least one node on the other side.',
+      items: [
+        ...others.map((node, i) => ({
+          label: `${nameOf(ring, node)} stays with ${nameOf(ring, name)}`, key: node.slice(1), checked: one.includes(node),
+          run: () => pick(toggled(node), i),
+        })),
+        ...(other.length ? [{label: 'Split it', key: 'S', run: () => split(one, other)}] : []),
+      ],
+    });
+  };
+  return {label: 'Split the cluster', key: 'S', run: () => pick([name], 0)};
+}
+
+const nameOf = (ring, node) => ring.names[node] || node;
+
+function describeSides(ring, one, other) {
+  const list = (side) => side.map((node) => nameOf(ring, node)).join(', ');
+  return `${list(one)} on one side, ${list(other)} on the other.`;
+}
+
+function offerSplit(ring, one, other, x, y, split) {
   openMenu({
-    x, y, title: 'Split the cluster', text: `${one.join(', ')} on one side, ${other.join(', ')} on the other.`,
+    x, y, title: 'Split the cluster', text: describeSides(ring, one, other),
     items: [{label: 'Split it', key: 'S', run: () => split(one, other)}, {label: 'Leave it', key: 'Esc', run: () => {}}],
   });
 }

@@ -3,10 +3,10 @@
 import {Band} from './band.js';
 import {Recording, isDown} from './recording.js';
 import {Ring} from './ring.js';
-import {closeMenu, isMenuOpen, openMenu} from './menu.js';
+import {isMenuOpen, openMenu} from './menu.js';
 import {byId, listenToTheme, showMoment, under} from './controls.js';
 import {contentKey, escape, logKey} from './shapes.js';
-import {linkItem, listenToRing} from './gestures.js';
+import {linkItem, listenToRing, splitItem} from './gestures.js';
 
 /** So many events and reasons stand beside the ring. */
 const MOST_EVENTS = 8;
@@ -216,6 +216,10 @@ class Live {
     byId('told').textContent = words[0] === 'get' && out ? `Got “${out.replace(/\n$/, '')}”.` : plain(err + out);
   }
 
+  split(one, other) {
+    this.act('partition', `${one.join(' ')} | ${other.join(' ')}`);
+  }
+
   nodeMenu(name, x, y) {
     const node = this.state.nodes[name];
     const paused = (this.state.impaired[name] || {}).how === 'paused';
@@ -226,6 +230,7 @@ class Live {
       item('Kill it', 'K', 'kill', name),
       ...(own && !paused ? [item('Cut its power', 'O', 'power-loss', name)] : []),
       item('Isolate it from the others', 'C', 'isolate', name),
+      splitItem(this.ring, name, x, y, (...sides) => this.split(...sides)),
       ...(own && !paused ? [
         item('Make its disk slow', 'D', 'fault', 'add', 'disk-slow', name, '--delay', '200ms'),
         node.role === 'leader' ? item('Hand over its leadership', 'H', 'transfer-leader') : item('Make it stand for election', 'E', 'elect', name),
@@ -283,7 +288,7 @@ class Live {
       node: (...all) => this.nodeMenu(...all),
       link: (...all) => this.linkMenu(...all),
       client: (...all) => this.clientMenu(...all),
-      split: (one, other) => this.act('partition', `${one.join(' ')} | ${other.join(' ')}`),
+      split: (...sides) => this.split(...sides),
     });
     byId('client').onclick = () => this.clientMenu(...under('client'));
     byId('runs').onclick = () => this.runMenu(...under('runs'));
@@ -309,7 +314,12 @@ class Live {
     const time = byId('time');
     const look = (event) => this.seek(this.band.moment(event.clientX - time.getBoundingClientRect().x));
     time.onpointerdown = (event) => {
-      closeMenu();
+      // The browser cancels a touch that scrolls the page.
+      const {past} = this;
+      time.onpointercancel = () => {
+        time.onpointermove = null;
+        this.seek(past);
+      };
       time.setPointerCapture(event.pointerId);
       time.onpointermove = look;
       look(event);

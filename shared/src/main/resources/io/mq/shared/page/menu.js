@@ -3,7 +3,7 @@
 import {byId} from './controls.js';
 import {escape} from './shapes.js';
 
-/** @typedef {{label: string, key?: string, run: (input?: string) => void}} Item */
+/** @typedef {{label: string, key?: string, checked?: boolean, run: (input?: string) => void}} Item */
 
 /** What had the focus before the menu. */
 let before = null;
@@ -11,22 +11,37 @@ let before = null;
 export function closeMenu() {
   if (!isMenuOpen()) return;
   byId('menu').hidden = true;
-  if (before && before.isConnected) before.focus();
+  if (before && before.isConnected) before.focus({preventScroll: true});
 }
 
 export const isMenuOpen = () => !byId('menu').hidden;
 
+// An open menu takes the keys and stops the playground's time, so it closes as soon as the reader turns to something else.
+addEventListener('pointerdown', (event) => {
+  if (!byId('menu').contains(event.target)) closeMenu();
+}, true);
+addEventListener('focusin', (event) => {
+  if (!byId('menu').contains(event.target)) byId('menu').hidden = true;
+});
+
+const itemButton = ({label, key, checked}, i) => `<button ${
+  checked === undefined ? 'role="menuitem"' : `role="menuitemcheckbox" aria-checked="${checked}"`} data-item="${i}">${
+  escape(label)}<kbd>${key || ''}</kbd></button>`;
+
 /**
- * Opens a menu at a point of the window.
- * @param {{x: number, y: number, title: string, text?: string, code?: string, input?: string, items: Item[]}} menu
+ * Opens a menu at a point of the window. The control with the index `focus` gets the focus.
+ * @param {{x: number, y: number, title: string, text?: string, code?: string, input?: string, items: Item[], focus?: number}} menu
  */
-export function openMenu({x, y, title, text, code, input, items}) {
+export function openMenu({x, y, title, text, code, input, items, focus = 0}) {
   const menu = byId('menu');
+  closeMenu();
   before = document.activeElement;
   menu.innerHTML = `<h2>${escape(title)}</h2>${text ? `<p>${escape(text)}</p>` : ''}${code ? `<code>${escape(code)}</code>` : ''}${
     input === undefined ? '' : `<input aria-label="${escape(title)}" value="${escape(input)}" maxlength="20">`}${
-    items.map((item, i) => `<button role="menuitem" data-item="${i}">${escape(item.label)}<kbd>${item.key || ''}</kbd></button>`).join('')}`;
+    items.map(itemButton).join('')}`;
   menu.hidden = false;
+  menu.style.left = '0'; // The width depends on the room to the right.
+  const controls = [...menu.querySelectorAll('input,button')];
   const width = menu.offsetWidth;
   const fits = x + width < innerWidth - 8;
   menu.style.left = `${Math.max(8, fits ? x : innerWidth - width - 8)}px`;
@@ -41,21 +56,23 @@ export function openMenu({x, y, title, text, code, input, items}) {
     if (button) choose(items[button.dataset.item]);
   };
   menu.onkeydown = (event) => {
-    const typing = event.target.tagName === 'INPUT';
-    const buttons = [...menu.querySelectorAll('button')];
-    const at = buttons.indexOf(document.activeElement);
-    const item = !typing && items.find(({key}) => key && key.toLowerCase() === event.key.toLowerCase());
-    if (event.key === 'Escape') closeMenu();
-    else if (event.key === 'ArrowDown') buttons[(at + 1) % buttons.length].focus();
-    else if (event.key === 'ArrowUp') buttons[(at + buttons.length - 1) % buttons.length].focus();
-    else if (typing && event.key === 'Enter') choose(items[0]);
-    else if (item) choose(item);
-    else if (event.key !== 'Tab') {
-      event.stopPropagation();
+    event.stopPropagation();
+    if (event.ctrlKey || event.metaKey || event.altKey) return;
+    const at = controls.indexOf(event.target);
+    if (event.key === 'Tab') {
+      // The browser then moves on from what opened the menu.
+      if (!controls[at + (event.shiftKey ? -1 : 1)]) closeMenu();
       return;
     }
-    if (event.key !== 'Tab') event.preventDefault();
-    event.stopPropagation();
+    const typing = event.target.tagName === 'INPUT';
+    const item = !typing && items.find(({key}) => key && key.toLowerCase() === event.key.toLowerCase());
+    if (event.key === 'Escape') closeMenu();
+    else if (event.key === 'ArrowDown') (controls[at + 1] || controls[0])?.focus();
+    else if (event.key === 'ArrowUp') (controls[at - 1] || controls.at(-1))?.focus();
+    else if (typing && event.key === 'Enter') choose(items[0]);
+    else if (item) choose(item);
+    else return;
+    event.preventDefault();
   };
-  (menu.querySelector('input,button') || menu).focus();
+  (controls[focus] || menu).focus();
 }

@@ -10,8 +10,15 @@ import {isMenuOpen} from './menu.js';
 /** Time slows down while the pointer is on a message. */
 const HOVER_PACE = 0.12;
 
+/** @typedef {{when: string, says: string, why: string}} Caption */
+
+/** What is said before the first event. */
+const START = {when: '', says: 'The nodes start.', why: ''};
+
 export class Player {
-  constructor() {
+  /** @param {() => void} onRest called when time has stopped or jumped */
+  constructor(onRest) {
+    this.onRest = onRest;
     this.still = matchMedia('(prefers-reduced-motion:reduce)').matches;
     this.ring = new Ring(byId('stage'), this.still);
     this.timeline = new Timeline(byId('lanes'), byId('whole'));
@@ -24,10 +31,10 @@ export class Player {
     this.selected = null;
     this.shown = -1;
     this.stop = Infinity;
-    /** True if a story supplies the captions. */
-    this.quiet = false;
+    /** @type {() => ?Caption} Supplies words for the present, to be shown instead of those of the last event. */
+    this.narrator = () => null;
     this.listen();
-    this.play(false);
+    showPlaying(false);
     let last = 0;
     const frame = (now) => {
       const passed = Math.min(0.05, (now - last) / 1000);
@@ -59,12 +66,10 @@ export class Player {
     if (this.playing && !isMenuOpen()) {
       this.p += seconds * this.pace * (this.hovering ? HOVER_PACE : 1);
       const stop = Math.min(this.stop, this.clock.end);
-      if (this.p >= stop) {
-        this.p = stop;
-        this.play(false);
-      }
+      this.p = Math.min(this.p, stop);
       this.t = this.clock.run(this.p);
       this.draw(false);
+      if (this.p === stop) this.play(false);
     } else if (this.flowing) {
       this.draw(false);
     }
@@ -95,17 +100,30 @@ export class Player {
 
   /** Says what happens now, or explains what was selected. */
   tell() {
-    const event = this.selected || this.recording.headline(this.shown);
-    if (!event || event === this.told || (this.quiet && !this.selected)) return;
+    const caption = this.selected ? null : this.narrator();
+    const event = caption ? null : this.selected || this.recording.headline(this.shown);
+    if (!event) {
+      this.say(caption || START);
+    } else if (event !== this.told) {
+      this.say({when: this.selected ? 'Why?' : '', says: event.says, why: event.why}, event);
+    }
+  }
+
+  /**
+   * Shows words, and the causes of the event that they describe, if any.
+   * @param {Caption} caption
+   */
+  say({when, says, why}, event = null) {
     this.told = event;
-    byId('when').textContent = this.selected ? 'Why?' : '';
-    byId('says').textContent = event.says;
-    byId('why').textContent = event.why;
-    const causes = this.recording.causes(event, 4);
+    for (const [id, text] of Object.entries({when, says, why})) {
+      // A screen reader would repeat a text that is set again.
+      if (byId(id).textContent !== text) byId(id).textContent = text;
+    }
+    const causes = event ? this.recording.causes(event, 4) : [];
     byId('causes').innerHTML = causes.length
         ? `<li><small>because</small></li>${causes.map((cause) => `<li><button data-event="${cause.id}">${escape(cause.says)}</button></li>`).join('')}` : '';
     this.mark();
-    document.body.classList.toggle('broken', event.kind === 'violated');
+    document.body.classList.toggle('broken', event?.kind === 'violated');
   }
 
   /** Marks the messages that led to the selected event. */
@@ -149,6 +167,7 @@ export class Player {
     this.shown = -1;
     this.told = null;
     this.draw(true);
+    this.onRest();
   }
 
   play(on) {
@@ -156,6 +175,7 @@ export class Player {
     if (on && this.selected) this.deselect();
     showPlaying(on);
     byId('says').setAttribute('aria-live', on ? 'off' : 'polite');
+    if (!on) this.onRest();
   }
 
   toggle() {
@@ -230,6 +250,8 @@ function drag(element, move, tap, player) {
       const distance = next.clientX - event.clientX;
       if (moved || Math.abs(distance) > 4) move(next.clientX - box.x, moved = distance || 0.01);
     };
+    // The browser cancels a touch that scrolls the page.
+    element.onpointercancel = () => element.onpointermove = element.onpointerup = null;
     element.onpointerup = () => {
       element.onpointermove = element.onpointerup = null;
       if (!moved) tap(event.clientX - box.x, event.clientY - box.y);

@@ -20,6 +20,9 @@ const SVG = 'http://www.w3.org/2000/svg';
 /** Longer names get smaller letters, so that they fit into the disc of a node. */
 const DISC_LETTERS = 3.6;
 
+/** The radius of a node on a small stage. Nodes do not shrink with the stage below that, or their logs could not be read. */
+const SMALL_RADIUS = 23;
+
 /** What a node is doing, in two or three words. */
 export function label(node, impaired, t) {
   if (node.role === 'down') return 'killed';
@@ -68,22 +71,45 @@ export class Ring {
     return this.hasLogs ? 0.85 : 0.35;
   }
 
-  /** Places nodes and clients for the size of the stage. */
+  /** Sets the sizes of nodes, log entries and text. Returns the room that a node needs above and below its middle. */
+  scale(wide, r) {
+    this.wide = wide;
+    this.r = r;
+    this.cell = r * 0.61;
+    this.text = wide ? Math.max(15, r * 0.43) : 13;
+    const shore = r * 2.05 + (wide ? 31 : 16) / 2 + 3;
+    return {above: Math.max(r * 1.25 + (wide ? 24 : 14), shore - r * this.sink), below: Math.max(this.depth, shore + r * this.sink)};
+  }
+
+  /** How far the words and the log of a node reach below the middle of its disc. */
+  get depth() {
+    return this.r * 1.2 + this.text + 8 + (this.hasLogs ? this.cell + this.text : 0);
+  }
+
+  /** Returns the height at which small nodes, one above the other at the side of the ring, just keep clear of each other. */
+  leastHeight(small, lowest) {
+    const {above, below} = this.scale(false, small);
+    const node = small * 1.25 + this.depth + 8;
+    // Fewer nodes need as much as five, because the clients stand between them.
+    const ry = node / (2 * Math.sin(Math.PI / Math.max(5, this.nodes.length)));
+    return Math.ceil(above + below + ry * (1 + lowest));
+  }
+
+  /** Places nodes and clients for the size of the stage. Tells the style sheet in `--ring` how high the stage must be. */
   layout(nodes, clients) {
-    const width = this.stage.clientWidth;
-    const height = this.stage.clientHeight;
     this.nodes = nodes;
     this.clients = clients.filter((name) => !/^(end|idle|lend)/.test(name));
-    this.wide = width > 480;
     const crowd = Math.min(1, 5 / Math.max(1, nodes.length));
-    const r = this.r = this.wide ? Math.min(56, height / (this.hasLogs ? 17 : 13), width / 18) * Math.max(0.72, crowd) : 23 * Math.max(0.8, crowd);
-    this.cell = this.wide ? r * 0.61 : 14;
-    this.text = this.wide ? Math.max(15, r * 0.43) : 13;
-    const shore = r * 2.05 + (this.wide ? 31 : 16) / 2 + 3;
-    const above = Math.max(r * 1.25 + (this.wide ? 24 : 14), shore - r * this.sink);
-    const below = shore + r * this.sink;
-    const rx0 = (width / 2 - Math.max(r * 2, this.cell * 3.4) - (this.wide ? 22 : 9)) / 0.951;
+    const small = SMALL_RADIUS * Math.max(0.8, crowd);
     const lowest = nodes.length % 2 ? Math.cos(Math.PI / nodes.length) : 1;
+    this.stage.style.setProperty('--ring', `${this.leastHeight(small, lowest)}px`);
+    const width = this.stage.clientWidth;
+    const height = this.stage.clientHeight;
+    const fitting = Math.min(56, height / (this.hasLogs ? 17 : 13), width / 18);
+    const wide = width > 480 && fitting >= SMALL_RADIUS;
+    const r = wide ? fitting * Math.max(0.72, crowd) : small;
+    const {above, below} = this.scale(wide, r);
+    const rx0 = (width / 2 - Math.max(r * 2, this.cell * 3.4) - (this.wide ? 22 : 9)) / 0.951;
     const ry = Math.min((height - above - below) / (1 + lowest), rx0 * 1.25);
     const rx = Math.min(rx0, ry * 1.5);
     const x = width / 2;
@@ -94,6 +120,7 @@ export class Ring {
       this.places[node] = {x: x + rx * Math.cos(angle), y: y + ry * Math.sin(angle)};
     });
     this.clients.forEach((client) => this.places[client] = this.middle);
+    const focused = Object.keys(this.frames).find((node) => this.frames[node] === document.activeElement);
     this.stage.innerHTML = `<svg role="group" aria-label="The cluster"><g class="water"></g><g>${
       this.pairs().map(([a, b]) => this.linkShape(a, b)).join('')}</g><g class="line"></g>${
       nodes.map((node) => this.nodeFrame(node)).join('')}<g class="clients" tabindex="0" role="button" aria-haspopup="menu" aria-label="Be a client"></g><g class="messages"></g></svg>`;
@@ -104,6 +131,7 @@ export class Ring {
     this.line = find('.line');
     this.frames = Object.fromEntries(nodes.map((node) => [node, find(`[data-node="${node}"]`)]));
     this.links = Object.fromEntries(this.pairs().map(([a, b]) => [`${a} ${b}`, find(`[data-link="${a} ${b}"]`)]));
+    this.frames[focused]?.focus({preventScroll: true});
     this.flying.clear();
     this.waterDrawn = '';
     this.clientsDrawn = '';
