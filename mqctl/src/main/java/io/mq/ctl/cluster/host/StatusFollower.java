@@ -102,7 +102,7 @@ public final class StatusFollower implements AutoCloseable {
     states = Optional.empty();
     send(
         ByteBuffer.allocate(1 + Long.BYTES)
-            .put((byte) Wish.STATES.ordinal())
+            .put(Wish.STATES.code)
             .putLong(RaftAnswers.epochNanos(since))
             .array());
     long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
@@ -148,7 +148,7 @@ public final class StatusFollower implements AutoCloseable {
     long now = System.nanoTime();
     if (now - wishedNanos.getOrDefault(wish, now - againNanos) >= againNanos) {
       wishedNanos.put(wish, now);
-      send(new byte[] {(byte) wish.ordinal()});
+      send(new byte[] {wish.code});
     }
   }
 

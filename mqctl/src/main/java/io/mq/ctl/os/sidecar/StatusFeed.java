@@ -24,14 +24,29 @@ import java.util.function.Supplier;
  */
 public final class StatusFeed implements Closeable {
 
-  /** What a follower may send, as its ordinal. */
+  /** What a follower may send, as its {@link #code}. */
   public enum Wish {
     /** One line with the states of Raft that it lacks, from the time in the next 8 bytes on. */
-    STATES,
+    STATES('s'),
     /** That the nodes are asked often for a while. */
-    OFTEN,
+    OFTEN('o'),
     /** Lines with the latest answers for a while, because it waits for what the nodes say next. */
-    ANSWERS
+    ANSWERS('a');
+
+    public final byte code;
+
+    Wish(char code) {
+      this.code = (byte) code;
+    }
+
+    private static Wish of(byte code) throws IOException {
+      for (Wish wish : values()) {
+        if (wish.code == code) {
+          return wish;
+        }
+      }
+      throw new IOException("no wish has the code " + code);
+    }
   }
 
   /**
@@ -114,8 +129,8 @@ public final class StatusFeed implements Closeable {
       follower.setSoTimeout(0);
       start(() -> tellAnswers(follower));
       long next = 0;
-      for (int wish = in.read(); wish >= 0 && wish < Wish.values().length; wish = in.read()) {
-        switch (Wish.values()[wish]) {
+      while (true) {
+        switch (Wish.of(in.readByte())) {
           case STATES -> {
             RaftAnswers.Batch batch = raft.since(next, in.readLong());
             next = batch.next();

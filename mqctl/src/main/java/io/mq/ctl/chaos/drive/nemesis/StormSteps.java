@@ -214,7 +214,10 @@ final class StormSteps {
   }
 
   Stream<NodeStatus> status(List<NodeId> nodes) {
-    SystemStatus status = target.system().recentStatus();
+    return status(target.system().recentStatus(), nodes);
+  }
+
+  private Stream<NodeStatus> status(SystemStatus status, List<NodeId> nodes) {
     replicas.see(status, clock.nanos());
     return status.nodes().stream().filter(it -> nodes.contains(it.id()));
   }
@@ -377,9 +380,12 @@ final class StormSteps {
             () -> clients.writeAndLeave(index(node)) && sent.incrementAndGet() == PILE));
   }
 
-  /** Returns how much a node has applied; negative if it does not tell. */
+  /** Asks how much a node has applied, as a storm may aim at one entry; negative if unknown. */
   long applied(NodeId node) {
-    return status(List.of(node)).mapToLong(NodeStatus::applied).max().orElse(-1);
+    return status(target.system().status(), List.of(node))
+        .mapToLong(NodeStatus::applied)
+        .max()
+        .orElse(-1);
   }
 
   /** Stops the usual load for the rest of the try, and gets the writers of the leader ready. */
