@@ -28,7 +28,7 @@ paths:
         default: {$ref: "#/components/responses/Error"}
     post:
       operationId: renewFaults
-      summary: Renew the leases of faults
+      summary: Keep faults from expiring
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/Renewal"}}}

@@ -180,6 +180,7 @@ public final class NodeProcesses {
         }
         continue;
       }
+      OutageTimer.cancel(cluster.folder(), node.id());
       logOffsets.put(node.id(), cluster.log(node.id()).size());
       actions.starts(state, node.id());
       NodeRecord started =
@@ -403,6 +404,7 @@ public final class NodeProcesses {
     if (signal == Signal.KILL) {
       reached.forEach(this::awaitKilled);
     }
+    reached.forEach(node -> OutageTimer.cancel(cluster.folder(), node.id()));
     return ids(reached);
   }
 
@@ -422,6 +424,7 @@ public final class NodeProcesses {
    * signal beyond that, the node may be listening again, so it is resumed and asked once more.
    */
   private boolean pause(NodeRecord node, AdminClient admin) {
+    OutageTimer.cancel(cluster.folder(), node.id());
     boolean mayShare = cluster.state().sharedPort() != 0 && host.state(node) != RunState.PAUSED;
     for (int attempt = 1; ; attempt++) {
       long askedNanos = System.nanoTime();
@@ -480,6 +483,8 @@ public final class NodeProcesses {
 
   /** Returns the nodes that run, whose next end is then no longer their own. */
   private List<NodeRecord> doomed(Collection<NodeId> nodes) {
+    // Also of those that are down: nothing may come back after cluster down or a wipe.
+    nodes.forEach(node -> OutageTimer.cancel(cluster.folder(), node));
     List<NodeRecord> running = running(nodes);
     running.forEach(node -> new ExitFile(cluster.folder(), node.id()).delete());
     running.forEach(node -> new KillMark(cluster.folder(), node).set());

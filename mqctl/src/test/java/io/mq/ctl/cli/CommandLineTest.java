@@ -239,8 +239,8 @@ class CommandLineTest extends CommandLineFixture {
 
   @Test
   void an_election_timeout_is_refused_only_for_its_own_faults() {
-    assertEquals(2, mqctl("cluster", "up", "--election-timeout", "2m"));
-    assertEquals("mqctl: --election-timeout must be 150ms to 1m; got 2m.\n", err.toString());
+    assertEquals(2, mqctl("cluster", "up", "--election-timeout", "11m"));
+    assertEquals("mqctl: --election-timeout must be 110ms to 10m; got 11m.\n", err.toString());
     assertEquals(2, mqctl("cluster", "up", "--election-timeout", "1m", "-f", "five.yaml"));
     assertTrue(err.toString().contains("set timing in the file"), err.toString());
   }

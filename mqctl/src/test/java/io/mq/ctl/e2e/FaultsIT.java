@@ -122,7 +122,7 @@ class FaultsIT {
     try (Tool mqctl = new Tool()) {
       mqctl.run("cluster up -n 3").done();
       Path script = mqctl.state().resolve("break.mq");
-      Files.writeString(script, "fault add drop --rate 1% --lease 6s\nsleep 10m\n");
+      Files.writeString(script, "fault add drop --rate 1% --for 6s\nsleep 10m\n");
       Process run = mqctl.begin("run " + script);
       try {
         waitFor("the fault is listed").until(() -> faults(mqctl).contains("drop 1%"));

@@ -54,7 +54,7 @@ class MessagesIT {
         0,
         """
         Found no fault to clear.
-        mqctl: n2 is still paused; run mqctl resume n2, then mqctl heal again.\
+        mqctl: n2 is still paused; run mqctl heal --all.\
         """);
     assertSays("kill n3", 0, "Killed n3.");
     assertSays("resume all", 0, "Resumed n2.");

@@ -172,7 +172,7 @@ class ProgramsIT {
     mqctl.run("start all").done();
     awaitRole("n2", "follower");
 
-    mqctl.run("", "partition", "n1 | n2 n3", "--lease", "3s").done();
+    mqctl.run("", "partition", "n1 | n2 n3", "--for", "3s").done();
     awaitRole("n2", "leader");
     awaitRole("n2", "follower");
 

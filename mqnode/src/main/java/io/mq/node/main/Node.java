@@ -102,6 +102,9 @@ final class Node {
   /** Time limit for requests in flight when the node stops. */
   static final long DRAIN_MILLIS = 5_000;
 
+  /** An election timeout may be minutes long, while whoever stops a node kills it after seconds. */
+  private static final long MAX_HAND_OVER_MILLIS = 3_000;
+
   private static final long LAST_REQUESTS_MILLIS = 500;
   private static final long LAST_RESPONSES_MILLIS = 2_000;
   private static final long STOP_CHECK_MILLIS = 2_000;
@@ -425,7 +428,7 @@ final class Node {
    * closes everything.
    */
   void stop() throws IOException, InterruptedException {
-    stop(config.timing().electionMaxMillis());
+    stop(Math.min(config.timing().electionMaxMillis(), MAX_HAND_OVER_MILLIS));
   }
 
   /** Stops, with another time limit for the transfer of leadership. */
@@ -433,7 +436,7 @@ final class Node {
     log.accept("stopping");
     monitor.stopping();
     // First, so that there is a new leader before this node rejects requests (Raft thesis §3.10).
-    if (!loop.handOver(handOverMillis)) {
+    if (!loop.handOver(handOverMillis, connections::outgoing)) {
       log.accept("stops as the leader, because no other node has taken over");
     }
     if (!clientApi.drain(DRAIN_MILLIS)) {

@@ -453,13 +453,14 @@ public abstract class BaseCommand implements Callable<Integer> {
   }
 
   protected NodeSelector selectors(Cluster cluster) {
-    return new NodeSelector(
-            cluster.currentState().nodeIds(),
-            () -> SystemStatus.of(cluster.health()),
-            () -> cluster.leader().id(),
-            RandomGenerator.getDefault())
-        .withLiveFollower(this instanceof ActsOn command && !command.actsOn(RunState.DOWN))
-        .withNames(name -> nodesNamed(cluster.state(), name));
+    NodeSelector selector =
+        new NodeSelector(
+                cluster.currentState().nodeIds(),
+                () -> SystemStatus.of(cluster.health()),
+                () -> cluster.leader().id(),
+                RandomGenerator.getDefault())
+            .withNames(name -> nodesNamed(cluster.state(), name));
+    return this instanceof ActsOn command ? selector.forCommand(command) : selector;
   }
 
   private static String nodesNamed(ClusterState state, String word) {

@@ -138,7 +138,7 @@ final class FaultCommands {
     List<String> example =
         List.of(String.join(" ", command.usageMessage().footer()).split(" ", -1));
     List<String> values = bareValues();
-    // What the fault needs gets the first value, and its lease the next.
+    // What the fault needs gets the first value, and its duration the next.
     for (OptionSpec option :
         command.options().stream()
             .sorted(
@@ -147,7 +147,7 @@ final class FaultCommands {
             .toList()) {
       if (!option.inherited() && !words.contains(option.longestName())) {
         List<String> typed = use(option, arguments);
-        if (typed.isEmpty()) {
+        if (typed.isEmpty() && !option.hidden()) {
           typed = takeValue(option, values);
         }
         words.addAll(typed.isEmpty() && option.required() ? use(option, example) : typed);
@@ -161,7 +161,7 @@ final class FaultCommands {
     List<String> values = new ArrayList<>();
     for (int i = 0; i < arguments.size(); i++) {
       if (arguments.get(i).matches(NUMBER)
-          && (i == 0 || !arguments.get(i - 1).matches("(?!--for$)--?[a-z-]+"))) {
+          && (i == 0 || !arguments.get(i - 1).matches("--?[a-z-]+"))) {
         values.add(arguments.get(i));
       }
     }

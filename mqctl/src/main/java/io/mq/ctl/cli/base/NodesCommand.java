@@ -9,7 +9,8 @@ import picocli.CommandLine.Parameters;
 public abstract class NodesCommand extends BaseCommand {
 
   public static final String SELECTORS =
-      "n1, n2, ..., leader, follower, followers, all, random, minority or majority";
+      "n1, n2, ..., leader, follower, followers, all, random, minority (which includes the leader)"
+          + " or majority";
 
   @Parameters(arity = "1..*", paramLabel = "NODE", description = SELECTORS)
   List<String> nodes;
@@ -34,9 +35,15 @@ public abstract class NodesCommand extends BaseCommand {
 
   /** Prints which nodes were affected. Fails if there are none. */
   protected ExitCode report(String done, List<NodeId> selected, List<NodeId> affected) {
+    return report(done, selected, affected, "");
+  }
+
+  /** Does the same for a fault with a duration, such as {@code " for 5s"}. */
+  protected ExitCode report(
+      String done, List<NodeId> selected, List<NodeId> affected, String duration) {
     List<NodeId> missed = without(selected, affected);
     if (!affected.isEmpty()) {
-      note(done + " " + names(affected) + ".");
+      note(done + " " + names(affected) + duration + ".");
     }
     if (!missed.isEmpty()) {
       warn(names(missed) + (missed.size() == 1 ? " was" : " were") + " not running.");

@@ -31,7 +31,7 @@ public final class ShutdownGuard implements AutoCloseable {
     try {
       if (!closed.await(CLEANUP_SECONDS, TimeUnit.SECONDS)) {
         System.err.println(
-            "mqctl: cleanup took too long; what is left ends when its lease expires.");
+            "mqctl: cleanup took too long; the remaining faults expire by themselves.");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

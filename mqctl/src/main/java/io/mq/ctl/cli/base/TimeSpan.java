@@ -1,7 +1,9 @@
 package io.mq.ctl.cli.base;
 
 import io.mq.ctl.cluster.config.Durations;
+import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;
+import io.mq.shared.fault.FaultSpec;
 import picocli.CommandLine.TypeConversionException;
 
 /**
@@ -17,6 +19,14 @@ public record TimeSpan(String text, long millis) {
     } catch (ConfigException e) {
       throw new TypeConversionException(e.getMessage());
     }
+  }
+
+  /** Returns this time, or rejects it if no fault can last so long. */
+  public TimeSpan ofFault() {
+    if (millis < 1 || millis > FaultSpec.MAX_LEASE_MILLIS) {
+      throw ClusterException.usage("--for must be 1ms to 60m; got " + text + ".");
+    }
+    return this;
   }
 
   @Override

@@ -96,7 +96,7 @@ final class ClusterAttachCommand extends BaseCommand {
         new ClusterAccess(usesTls ? Tls.REQUIRED : Tls.OFF, credentials(usesTls)).with(attachment);
     ClusterHealth health =
         new Attacher(context().clusters(), name, access, token(), this::warn).attach(urls);
-    printer().rows(StatusCommand.table(health));
+    printer().rows(StatusCommand.table(health, isTable()));
     FoundingFindings.of(health).forEach(this::note);
     health.nodes().stream()
         .flatMap(node -> node.state().stream())

@@ -33,7 +33,7 @@ final class ClusterInitCommand extends BaseCommand {
   @Override
   protected ExitCode run() {
     ServerFolder servers = ServerFolder.read(folder);
-    printer().rows(StatusCommand.table(new ServerInit(servers).run(timeout.millis())));
+    printer().rows(StatusCommand.table(new ServerInit(servers).run(timeout.millis()), isTable()));
     note("Founded cluster " + servers.cluster().clusterId() + ".");
     return ExitCode.OK;
   }

@@ -35,8 +35,8 @@ final class ClusterRestartCommand extends BaseCommand {
       note("Restarted " + names(restarted) + ", one at a time.");
     } else {
       List<NodeId> all = cluster.state().nodeIds();
-      cluster.stop(all, STOP_MILLIS, progress());
-      cluster.startAll(timeout.millis(), progress());
+      cluster.stop(all, STOP_MILLIS, briefProgress());
+      cluster.startAll(timeout.millis(), briefProgress());
       note("Restarted " + names(all) + ".");
     }
     return ExitCode.OK;

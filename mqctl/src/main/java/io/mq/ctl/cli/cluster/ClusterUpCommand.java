@@ -304,7 +304,13 @@ final class ClusterUpCommand extends BaseCommand {
         () ->
             context()
                 .clusters()
-                .up(cluster, settings, Optional.ofNullable(backup), !noWait, millis, progress());
+                .up(
+                    cluster,
+                    settings,
+                    Optional.ofNullable(backup),
+                    !noWait,
+                    millis,
+                    briefProgress());
     // The script removes a temporary cluster.
     return temporary ? up.get() : tellingInterrupt(up, () -> leftRunning(cluster));
   }
@@ -370,7 +376,7 @@ final class ClusterUpCommand extends BaseCommand {
         tellingInterrupt(
             () -> HelmInstall.up(context().clusters(), release, settings, from, millis, progress()),
             () -> leftInstalled(release));
-    printer().rows(StatusCommand.table(started.health()));
+    printer().rows(StatusCommand.table(started.health(), isTable()));
     note(
         "Clients in Kubernetes reach it at https://%s.%s.svc:%d."
             .formatted(release.objectName(), release.namespace(), Pods.CLIENT_PORT));
@@ -412,10 +418,6 @@ final class ClusterUpCommand extends BaseCommand {
         throw ClusterException.usage(
             "--election-timeout and -f exclude each other; set timing in the file.");
       }
-      if (electionTimeout.millis() < 150 || electionTimeout.millis() > 60_000) {
-        throw ClusterException.usage(
-            "--election-timeout must be 150ms to 1m; got " + electionTimeout + ".");
-      }
     }
     return files.source().isPresent()
         ? Optional.of(readCluster(files.source().orElseThrow()))
@@ -423,9 +425,11 @@ final class ClusterUpCommand extends BaseCommand {
   }
 
   private NodeTiming timing() {
-    int millis = (int) electionTimeout.millis();
-    NodeTiming usual = NodeTiming.DEFAULT;
-    return new NodeTiming(usual.tickMillis(), usual.heartbeatMillis(), millis, 2 * millis);
+    return NodeTiming.withElectionTimeout(electionTimeout.millis())
+        .orElseThrow(
+            () ->
+                ClusterException.usage(
+                    "--election-timeout must be 110ms to 10m; got " + electionTimeout + "."));
   }
 
   private int size(String cluster) {

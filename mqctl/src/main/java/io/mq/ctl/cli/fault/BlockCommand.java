@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
       "Uses the admin endpoint of both nodes, PUT /admin/faults. Their other peers and",
       "the clients still reach them. For one direction, see mqctl help fault add block."
     },
-    footer = {"  mqctl block n1 n2", "  mqctl block leader follower --lease 30s"})
+    footer = {"  mqctl block n1 n2", "  mqctl block leader follower --for 30s"})
 public final class BlockCommand extends InjectingCommand {
 
   @Mixin LinkEnds ends;
@@ -26,8 +26,9 @@ public final class BlockCommand extends InjectingCommand {
   @Override
   protected ExitCode run() {
     Cluster cluster = cluster();
-    SortedSet<Link> links = ends.links(selectors(cluster));
-    FaultPlan plan = FaultPlan.ofLinks(new Block(), links, FaultPlan.Options.lease(lease.millis()));
+    SortedSet<Link> links = ends.links(cluster, injectors(cluster), false);
+    FaultPlan plan =
+        FaultPlan.ofLinks(new Block(), links, FaultPlan.Options.lease(duration().millis()));
     return inject(cluster, plan, "Blocked " + LinkEnds.describe(links));
   }
 }

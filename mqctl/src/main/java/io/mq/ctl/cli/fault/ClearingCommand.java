@@ -13,9 +13,8 @@ import java.util.List;
 /** Base class of commands that clear faults. */
 abstract class ClearingCommand extends BaseCommand {
 
-  final ExitCode clear(List<String> nodes) {
-    Cluster cluster = cluster();
-    List<NodeId> selected = select(cluster, nodes);
+  /** Clears the faults of nodes, and if wanted says how to bring back those that are stopped. */
+  final ExitCode clear(Cluster cluster, List<NodeId> selected, boolean reminds) {
     Faults.Outcome result;
     try (Faults faults = new Faults(cluster)) {
       result = faults.heal(selected);
@@ -33,17 +32,9 @@ abstract class ClearingCommand extends BaseCommand {
     if (!result.succeeded().isEmpty()) {
       noteCleared(cluster, result);
     }
-    if (!down.isEmpty()) {
-      remind(are(down, "still down; run mqctl start " + arguments(down) + "."), down, result);
-    }
-    if (!paused.isEmpty()) {
-      // A paused node could not be asked, so it may have faults left.
-      boolean wasMissed = paused.stream().anyMatch(result.failed()::containsKey);
-      String again = wasMissed ? ", then mqctl heal again." : ".";
-      remind(
-          are(paused, "still paused; run mqctl resume " + arguments(paused) + again),
-          paused,
-          result);
+    if (reminds) {
+      remind(down, "still down; run mqctl heal --all.", result);
+      remind(paused, "still paused; run mqctl heal --all.", result);
     }
     return result.succeeded().isEmpty() ? ExitCode.UNREACHABLE : ExitCode.OK;
   }
@@ -73,11 +64,11 @@ abstract class ClearingCommand extends BaseCommand {
   }
 
   /** Says it even with {@code --quiet} if one of the nodes was not reached. */
-  private void remind(String sentence, List<NodeId> nodes, Faults.Outcome result) {
+  private void remind(List<NodeId> nodes, String what, Faults.Outcome result) {
     if (nodes.stream().anyMatch(result.failed()::containsKey)) {
-      warn(sentence);
-    } else {
-      note(sentence);
+      warn(are(nodes, what));
+    } else if (!nodes.isEmpty()) {
+      note(are(nodes, what));
     }
   }
 }

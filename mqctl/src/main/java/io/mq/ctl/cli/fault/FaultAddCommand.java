@@ -16,6 +16,7 @@ import io.mq.ctl.cluster.admin.NodeSelector;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.cluster.fault.FaultSummary;
+import io.mq.ctl.cluster.fault.Faults;
 import io.mq.ctl.cluster.fault.Link;
 import io.mq.ctl.cluster.fault.ProgramDisks;
 import io.mq.ctl.cluster.fault.Shape;
@@ -38,6 +39,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -52,7 +54,7 @@ import picocli.CommandLine.Parameters;
     description = "Inject a fault into nodes or links",
     synopsisSubcommandLabel = "KIND",
     footer = {
-      "  mqctl fault add delay --delay 200ms --from leader --types append --lease 30s",
+      "  mqctl fault add delay --delay 200ms --from leader --types append --for 30s",
       "  mqctl fault add block --from n1 --to n2,n3",
       "  mqctl fault add drop --rate 20%% --shape bridge",
       "  mqctl fault add disk-slow leader --delay 500ms"
@@ -163,9 +165,14 @@ final class FaultAddCommand extends CommandGroup {
       }
     }
 
+    /** Returns a selector that picks no node that has such a fault already. */
+    final NodeSelector lacking(Cluster cluster, Predicate<FaultSpec> fault) {
+      return injectors(cluster).only(node -> !Faults.has(cluster, node, fault));
+    }
+
     final FaultPlan.Options options(Set<MessageType> messages) {
       OptionalLong seeds = seed == null ? OptionalLong.empty() : OptionalLong.of(seed);
-      return new FaultPlan.Options(messages, seeds, lease.millis());
+      return new FaultPlan.Options(messages, seeds, duration().millis());
     }
   }
 
@@ -189,7 +196,10 @@ final class FaultAddCommand extends CommandGroup {
     protected ExitCode run() throws ConfigException {
       Effect effect = effect();
       Cluster cluster = cluster();
-      List<NodeId> selected = select(cluster, nodes);
+      List<NodeId> selected =
+          kind.damage().isPresent() && !cluster.state().runsMqnode()
+              ? stopped(cluster)
+              : lacking(cluster, fault -> fault.effect().equals(effect)).resolve(nodes);
       return switch (cluster.state().kind()) {
         case NodeKind.Other _ when kind.damage().isPresent() ->
             damage(this, cluster, selected, kind.damage().get(), seed);
@@ -199,6 +209,14 @@ final class FaultAddCommand extends CommandGroup {
                 FaultPlan.ofNodes(effect, selected, options(Set.of())),
                 "Injected " + FaultSummary.withUnits(effect.describe()) + " on " + names(selected));
       };
+    }
+
+    /** Selects the nodes whose files are to be damaged, which are not expected to run. */
+    private List<NodeId> stopped(Cluster cluster) {
+      if (time != null) {
+        throw ClusterException.usage("damage to files does not end by itself; leave out --for.");
+      }
+      return select(cluster, nodes);
     }
   }
 
@@ -297,9 +315,11 @@ final class FaultAddCommand extends CommandGroup {
       FaultSpec narrowed =
           kind.links().apply(FaultSpec.network(effect, FaultSpec.DEFAULT_LEASE_MILLIS));
       Cluster cluster = cluster();
+      NodeSelector selectors =
+          lacking(cluster, it -> it.effect().equals(effect) && it.peers().contains(NodeId.CLIENT));
       SortedSet<Link> links =
           Link.between(
-              select(cluster, nodes), narrowed.peers(), narrowed.direction() == Direction.BOTH);
+              selectors.resolve(nodes), narrowed.peers(), narrowed.direction() == Direction.BOTH);
       return injectOn(cluster, links, effect, options(Set.of()));
     }
   }
@@ -351,17 +371,20 @@ final class FaultAddCommand extends CommandGroup {
       NetworkEffect effect = (NetworkEffect) effect();
       FaultPlan.Options options = options(messageTypes());
       Cluster cluster = cluster();
-      return injectOn(cluster, links(cluster), effect, options);
+      return injectOn(cluster, links(cluster, effect), effect, options);
     }
 
-    private SortedSet<Link> links(Cluster cluster) {
+    private SortedSet<Link> links(Cluster cluster, Effect effect) {
       if (shape != null) {
         List<NodeId> all = cluster.currentState().nodeIds();
         RandomGenerator random =
             seed == null ? RandomGenerator.getDefault() : new SplittableRandom(seed);
         return shape.links(List.of(), all, random);
       }
-      NodeSelector selectors = selectors(cluster);
+      // Other faults add up, so they change any node.
+      NodeSelector selectors =
+          effect instanceof Effect.Block ? connected(cluster) : injectors(cluster);
+      var _ = selectors.reserve(to.stream().filter(it -> !it.matches("all|client")).toList());
       return Link.between(hosts(selectors, from), hosts(selectors, to), both);
     }
 

@@ -41,13 +41,15 @@ final class FaultClearCommand extends ClearingCommand {
 
   @Override
   protected ExitCode run() {
-    List<String> selectors = nodes.isEmpty() ? List.of("all") : nodes;
-    return ids == null ? clear(selectors) : clearById(selectors);
+    Cluster cluster = cluster();
+    List<NodeId> selected =
+        selectors(cluster)
+            .only(node -> Faults.has(cluster, node, _ -> true))
+            .resolve(nodes.isEmpty() ? List.of("all") : nodes);
+    return ids == null ? clear(cluster, selected, true) : clearById(cluster, selected);
   }
 
-  private ExitCode clearById(List<String> selectors) {
-    Cluster cluster = cluster();
-    List<NodeId> selected = select(cluster, selectors);
+  private ExitCode clearById(Cluster cluster, List<NodeId> selected) {
     try (Faults faults = new Faults(cluster)) {
       Faults.Outcome listed = faults.list(selected);
       Map<NodeId, List<FaultView>> chosen = new TreeMap<>(listed.succeeded());

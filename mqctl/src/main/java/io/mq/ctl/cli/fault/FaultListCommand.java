@@ -33,11 +33,12 @@ final class FaultListCommand extends BaseCommand {
 
   @Override
   protected ExitCode run() {
+    String duration = isTable() ? "for_ms" : "lease_ms";
     Table table =
         byLink
             ? new Table(
                 "node", "id", "effect", "from", "to", "seen", "affected", "overflowed", "missed")
-            : new Table("node", "id", "effect", "fault", "lease_ms", "remaining_ms", "evidence");
+            : new Table("node", "id", "effect", "fault", duration, "remaining_ms", "evidence");
     BiConsumer<NodeId, FaultView> add =
         byLink
             ? (node, view) -> addLinks(table, node, view)
@@ -49,7 +50,7 @@ final class FaultListCommand extends BaseCommand {
       if (isTable() && !byLink && !isVerbose()) {
         printer().rows(summary(result, state));
       } else {
-        printer().rows(byLink ? table : table.optional("lease_ms", "effect"));
+        printer().rows(byLink ? table : table.optional(duration, "effect"));
       }
       result.failed().forEach((node, why) -> warn("cannot reach " + node + ": " + why + "."));
       return result.succeeded().isEmpty() ? ExitCode.UNREACHABLE : ExitCode.OK;

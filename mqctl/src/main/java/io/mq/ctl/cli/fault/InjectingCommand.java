@@ -4,8 +4,10 @@ import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.admin.NodeSelector;
 import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.cluster.fault.Faults;
+import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import picocli.CommandLine.Option;
@@ -14,10 +16,29 @@ import picocli.CommandLine.Option;
 abstract class InjectingCommand extends BaseCommand {
 
   @Option(
-      names = "--lease",
+      names = "--for",
       paramLabel = "TIME",
-      description = "Time after which the nodes clear the fault (default: 10m, maximum: 60m)")
+      description = "End the fault after this time (default: 10m, maximum: 60m)")
+  TimeSpan time;
+
+  /** The other name of {@code --for}. The help leaves it out, because a lease is of a message. */
+  @Option(names = "--lease", hidden = true, paramLabel = "TIME", description = "The same as --for")
   TimeSpan lease = TimeSpan.parse("10m");
+
+  final TimeSpan duration() {
+    return (time == null ? lease : time).ofFault();
+  }
+
+  /** A node injects its faults itself, so it must run. */
+  final NodeSelector injectors(Cluster cluster) {
+    return selectors(cluster).forCommand(state -> state == RunState.RUNNING);
+  }
+
+  /** Returns a selector that picks no node that is isolated already. */
+  final NodeSelector connected(Cluster cluster) {
+    List<NodeId> all = cluster.currentState().nodeIds();
+    return injectors(cluster).only(node -> Faults.reachesAny(cluster, node, all));
+  }
 
   final ExitCode inject(Cluster cluster, FaultPlan plan, String done) {
     confirmFaults(cluster);
@@ -33,11 +54,11 @@ abstract class InjectingCommand extends BaseCommand {
         warn(
             names(List.copyOf(result.succeeded().keySet()))
                 + " did, for "
-                + lease
+                + duration()
                 + ", or until mqctl heal.");
         return ExitCode.FAILED;
       }
-      note(done + " for " + lease + ", or until mqctl heal.");
+      note(done + " for " + duration() + ", or until mqctl heal.");
       return ExitCode.OK;
     }
   }

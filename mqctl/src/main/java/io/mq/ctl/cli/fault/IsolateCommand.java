@@ -26,12 +26,13 @@ public final class IsolateCommand extends InjectingCommand {
   @Override
   protected ExitCode run() {
     Cluster cluster = cluster();
-    List<NodeId> selected = select(cluster, nodes);
+    List<NodeId> selected = connected(cluster).resolve(nodes);
     SortedSet<Link> links = Link.between(selected, cluster.state().nodeIds(), true);
     if (links.isEmpty()) {
       throw ClusterException.usage("a cluster of one node has no links to cut.");
     }
-    FaultPlan plan = FaultPlan.ofLinks(new Block(), links, FaultPlan.Options.lease(lease.millis()));
+    FaultPlan plan =
+        FaultPlan.ofLinks(new Block(), links, FaultPlan.Options.lease(duration().millis()));
     return inject(cluster, plan, "Isolated " + names(selected));
   }
 }

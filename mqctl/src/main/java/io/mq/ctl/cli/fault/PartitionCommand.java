@@ -2,6 +2,7 @@ package io.mq.ctl.cli.fault;
 
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.admin.NodeSelector;
 import io.mq.ctl.cluster.fault.Partition;
 import io.mq.shared.id.NodeId;
 import java.util.List;
@@ -14,13 +15,13 @@ import picocli.CommandLine.Parameters;
     description = {
       "Split the cluster into groups that cannot communicate",
       "",
-      "A single group is cut off from the rest."
+      "A single group is cut off from the rest. The minority includes the leader."
     },
     footer = {
       "  mqctl partition leader",
       "  mqctl partition \"n1 n2 | n3 n4 n5\"",
       "  mqctl partition \"minority | majority\"",
-      "  mqctl partition \"leader | rest\" --lease 30s"
+      "  mqctl partition \"leader | rest\" --for 30s"
     })
 public final class PartitionCommand extends InjectingCommand {
 
@@ -35,11 +36,11 @@ public final class PartitionCommand extends InjectingCommand {
     Cluster cluster = cluster();
     List<NodeId> all = cluster.currentState().nodeIds();
     String text = String.join(" ", groups);
+    NodeSelector selectors = connected(cluster);
+    var _ = selectors.reserve(Partition.selectors(text));
     Partition partition =
         Partition.parse(
-            text.contains("|") ? text : text + " | " + Partition.REST,
-            all,
-            selectors(cluster)::resolve);
-    return inject(cluster, partition.plan(lease.millis()), "Cut " + partition.describe());
+            text.contains("|") ? text : text + " | " + Partition.REST, all, selectors::resolve);
+    return inject(cluster, partition.plan(duration().millis()), "Cut " + partition.describe());
   }
 }

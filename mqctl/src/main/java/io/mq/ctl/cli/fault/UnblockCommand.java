@@ -30,7 +30,7 @@ public final class UnblockCommand extends BaseCommand {
   @Override
   protected ExitCode run() {
     Cluster cluster = cluster();
-    SortedSet<Link> links = ends.links(selectors(cluster));
+    SortedSet<Link> links = ends.links(cluster, selectors(cluster), true);
     Faults.Outcome result;
     try (Faults faults = new Faults(cluster)) {
       result = faults.unblock(links);

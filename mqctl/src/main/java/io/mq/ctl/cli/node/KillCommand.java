@@ -8,16 +8,21 @@ import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** {@code mqctl kill}. */
 @Command(
     name = "kill",
     description = "Kill nodes (SIGKILL), like a crash",
-    footer = {"  mqctl kill n2", "  mqctl kill leader n3"})
+    footer = {"  mqctl kill n2", "  mqctl kill leader n3 --for 10s"})
 public final class KillCommand extends NodesCommand implements ActsOn {
+
+  @Mixin OutageTime outage;
+
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
-    return report("Killed", selected, cluster.kill(selected));
+    return report(
+        "Killed", selected, outage.limit(cluster, () -> cluster.kill(selected)), outage.words());
   }
 
   @Override

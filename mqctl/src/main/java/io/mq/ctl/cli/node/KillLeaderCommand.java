@@ -6,6 +6,7 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** {@code mqctl kill-leader}. */
 @Command(
@@ -13,12 +14,16 @@ import picocli.CommandLine.Command;
     description = "Kill the leader (SIGKILL)",
     footer = "  mqctl kill-leader")
 public final class KillLeaderCommand extends BaseCommand {
+
+  @Mixin OutageTime outage;
+
   @Override
   protected ExitCode run() {
     Cluster cluster = cluster();
     NodeHealth leader = cluster.leader();
-    cluster.kill(List.of(leader.id()));
-    note("Killed " + leader.id() + ", leader of term " + leader.term() + ".");
+    var _ = outage.limit(cluster, () -> cluster.kill(List.of(leader.id())));
+    String duration = outage.time == null ? "" : "," + outage.words();
+    note("Killed " + leader.id() + ", leader of term " + leader.term() + duration + ".");
     return ExitCode.OK;
   }
 }

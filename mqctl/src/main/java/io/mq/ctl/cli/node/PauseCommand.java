@@ -8,19 +8,23 @@ import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** {@code mqctl pause}. */
 @Command(
     name = "pause",
     description = "Suspend nodes (SIGSTOP), as if they hung",
-    footer = {"  mqctl pause n2", "  mqctl pause followers"})
+    footer = {"  mqctl pause n2", "  mqctl pause followers --for 5s"})
 public final class PauseCommand extends NodesCommand implements ActsOn {
+
+  @Mixin OutageTime outage;
+
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
     List<NodeId> before = inState(cluster, selected, RunState.PAUSED);
-    List<NodeId> paused = cluster.pause(selected);
-    if (before.isEmpty()) {
-      return report("Paused", selected, paused);
+    List<NodeId> paused = outage.limit(cluster, () -> cluster.pause(selected));
+    if (before.isEmpty() || outage.time != null) {
+      return report("Paused", selected, paused, outage.words());
     }
     if (before.size() < selected.size()) {
       var _ = report("Paused", without(selected, before), without(paused, before));

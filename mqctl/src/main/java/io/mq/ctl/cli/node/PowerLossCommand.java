@@ -9,11 +9,15 @@ import io.mq.ctl.cluster.fault.ProgramDisks;
 import io.mq.ctl.cluster.fault.Tells;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.state.NodeKind;
+import io.mq.ctl.os.disk.PowerLoss;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code mqctl power-loss}. */
@@ -26,6 +30,8 @@ import picocli.CommandLine.Option;
     },
     footer = {"  mqctl power-loss n2", "  mqctl power-loss all"})
 public final class PowerLossCommand extends NodesCommand implements ActsOn, Destructive {
+
+  @Mixin OutageTime outage;
 
   @Option(
       names = "--seed",
@@ -52,13 +58,21 @@ public final class PowerLossCommand extends NodesCommand implements ActsOn, Dest
       throw ClusterException.usage("mqnode always discards all unsynced data; omit --seed.");
     }
     confirmFaults(cluster);
-    return report("Cut the power of", selected, cluster.losePower(selected));
+    List<NodeId> hit = outage.limit(cluster, () -> cluster.losePower(selected));
+    return report("Cut the power of", selected, hit, outage.words());
   }
 
   private ExitCode ofOtherProgram(Cluster cluster, List<NodeId> selected) {
     OptionalLong part = seed == null ? OptionalLong.empty() : OptionalLong.of(seed);
-    var losses = new ProgramDisks(cluster).losePower(selected, part, Tells.CLIENTS);
-    ExitCode result = report("Cut the power of", selected, List.copyOf(losses.keySet()));
+    Map<NodeId, PowerLoss> losses = new TreeMap<>();
+    List<NodeId> hit =
+        outage.limit(
+            cluster,
+            () -> {
+              losses.putAll(new ProgramDisks(cluster).losePower(selected, part, Tells.CLIENTS));
+              return List.copyOf(losses.keySet());
+            });
+    ExitCode result = report("Cut the power of", selected, hit, outage.words());
     losses.forEach((node, loss) -> note(loss.describe(node.toString())));
     return result;
   }

@@ -8,6 +8,7 @@ import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** {@code mqctl stop}. */
 @Command(
@@ -15,9 +16,14 @@ import picocli.CommandLine.Command;
     description = "Stop nodes gracefully (SIGTERM)",
     footer = {"  mqctl stop n2", "  mqctl stop leader"})
 public final class StopCommand extends NodesCommand implements ActsOn {
+
+  @Mixin OutageTime outage;
+
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
-    return report("Stopped", selected, cluster.stop(selected, STOP_MILLIS, briefProgress()));
+    List<NodeId> stopped =
+        outage.limit(cluster, () -> cluster.stop(selected, STOP_MILLIS, briefProgress()));
+    return report("Stopped", selected, stopped, outage.words());
   }
 
   @Override

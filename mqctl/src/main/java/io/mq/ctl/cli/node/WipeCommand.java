@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
       "Kill nodes and delete their data, like a dead disk",
       "",
       "Wiped nodes refuse to start because they no longer know their votes. Replace",
-      "them with mqctl node rejoin."
+      "them with mqctl node rejoin. A wipe does not end by itself, so it has no --for."
     },
     footer = "  mqctl wipe n3")
 public final class WipeCommand extends NodesCommand implements Destructive {

@@ -37,6 +37,7 @@ import picocli.CommandLine.Command;
       "",
       "A terminal also shows the cluster's name, and the address that reaches any",
       "running node; in JSON and YAML, they are the fields cluster and shared_url.",
+      "A deposed node takes itself for the leader, although another leads a later term.",
       "Exit code 3 if there is no leader that serves."
     },
     footer = {"  mqctl status", "  mqctl status -o json"})
@@ -86,7 +87,7 @@ public final class StatusCommand extends BaseCommand {
   public static Table table(Cluster cluster, ClusterHealth health, boolean isForPeople) {
     ClusterState state = cluster.state();
     List<NodeId> ids = health.nodes().stream().map(NodeHealth::id).toList();
-    Table table = table(health);
+    Table table = table(health, isForPeople);
     if (!state.description().get(Fields.PER_NODE).isEmpty()) {
       OtherProgram program = state.program().orElseThrow().program();
       table = table.with("name", ids.stream().map(id -> program.names(id).getFirst()).toList());
@@ -96,7 +97,8 @@ public final class StatusCommand extends BaseCommand {
           table.with("published", ids.stream().map(id -> published(cluster, state, id)).toList());
     }
     if (isForPeople && !state.runsMqnode()) {
-      return forPeople(table, state, ids);
+      // Other programs have no shared address, and few of them report their last index.
+      return forPeople(table.optional("last", "applied", "pid", "url"), state, ids);
     }
     return table
         .withField("cluster", Collections.nCopies(ids.size(), cluster.folder().name()))
@@ -138,7 +140,7 @@ public final class StatusCommand extends BaseCommand {
         .collect(Collectors.joining(","));
   }
 
-  public static Table table(ClusterHealth health) {
+  public static Table table(ClusterHealth health, boolean isForPeople) {
     Table table =
         new Table(
             "node", "state", "role", "term", "commit", "applied", "last", "faults", "pid", "url");
@@ -147,7 +149,7 @@ public final class StatusCommand extends BaseCommand {
       table.add(
           node.id().toString(),
           node.condition().word(),
-          role(node, health),
+          isForPeople && isDeposed(node, health) ? "deposed" : role(node, health),
           node.answers() ? node.term() : null,
           state.map(AdminState::commitIndex).orElse(null),
           node.appliedIndex().orElse(null),
@@ -158,7 +160,12 @@ public final class StatusCommand extends BaseCommand {
               : node.node().process().map(ProcessIdentity::pid).orElse(null),
           node.node().clientUrl());
     }
-    return table.optional("last", "applied", "pid", "url");
+    return table.optional("url", "pid", "applied", "last");
+  }
+
+  /** Returns true if a node takes itself for the leader, although another leads a later term. */
+  private static boolean isDeposed(NodeHealth node, ClusterHealth health) {
+    return node.role().equals("leader") && health.requireLeader().term() > node.term();
   }
 
   /** Distinguishes followers with and without a vote, as the leader sees them if there is one. */

@@ -172,6 +172,10 @@ public abstract class Printer {
       return Style.inOneLine(cell(value));
     }
 
+    private static String element(Object value) {
+      return value instanceof Map<?, ?> ? Json.write(value) : String.valueOf(value);
+    }
+
     private static String cell(Object value) {
       // Not a switch over types, because its bootstrap would slow down quick commands.
       if (value == null) {
@@ -184,7 +188,10 @@ public abstract class Printer {
         return String.format(Locale.ROOT, "%.3f", number);
       }
       if (value instanceof List<?> list) {
-        return String.join(" ", list.stream().map(String::valueOf).toList());
+        return String.join(" ", list.stream().map(TablePrinter::element).toList());
+      }
+      if (value instanceof Map<?, ?> map) {
+        return cell(map.keySet().stream().map(key -> key + "=" + element(map.get(key))).toList());
       }
       return value.toString();
     }

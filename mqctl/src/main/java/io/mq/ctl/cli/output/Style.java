@@ -123,7 +123,7 @@ public record Style(boolean colored, boolean terminal, IntSupplier columns) {
     return switch (word) {
       case "leader", "ok", "passed" -> color("[32m", word);
       case "down", "silent", "unreachable", "problem", "failed" -> color("[31m", word);
-      case "paused", "candidate", "pre-candidate", "warning" -> color("[33m", word);
+      case "paused", "deposed", "candidate", "pre-candidate", "warning" -> color("[33m", word);
       default -> word.startsWith("*") ? color("[33m", word) : word;
     };
   }

@@ -8,6 +8,7 @@ import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.shared.client.CallThreads;
+import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.FaultJson.Renewal;
 import io.mq.shared.fault.FaultSpec;
@@ -26,6 +27,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -120,7 +122,7 @@ public final class Faults implements AutoCloseable {
     return noting("did not clear its faults", onAll(nodes(nodes), admin::clearFaults));
   }
 
-  /** Clears some faults. Nodes that cannot be reached clear them when the lease expires. */
+  /** Clears some faults. Nodes that cannot be reached clear them when they expire. */
   public Outcome clear(Map<NodeId, List<FaultView>> faults) {
     if (actions.isPresent()) {
       FaultSummary.of(faults, cluster.get().nodeIds()).forEach(it -> record("clear " + it.text()));
@@ -195,6 +197,25 @@ public final class Faults implements AutoCloseable {
   /** Lists the active faults of some nodes. */
   public Outcome list(Collection<NodeId> nodes) {
     return onAll(nodes(nodes), admin::faults);
+  }
+
+  /** Returns true if a node says that it has such a fault. */
+  public static boolean has(Cluster cluster, NodeId node, Predicate<FaultSpec> test) {
+    try {
+      return specs(cluster.admin().faults(cluster.state().node(node))).stream().anyMatch(test);
+    } catch (IOException e) {
+      return false; // The command that asks will meet the same error, and report it.
+    }
+  }
+
+  /** Returns true if a node still sends to one of these others. */
+  public static boolean reachesAny(Cluster cluster, NodeId node, List<NodeId> others) {
+    return others.stream().anyMatch(peer -> !peer.equals(node) && !blocks(cluster, node, peer));
+  }
+
+  /** Returns true if a node sends nothing to a peer. */
+  public static boolean blocks(Cluster cluster, NodeId node, NodeId peer) {
+    return has(cluster, node, it -> it.cutsAllTraffic() && it.touches(Direction.OUT, peer));
   }
 
   /** Returns what active faults do. */

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** A partition of the network into groups of nodes. */
 public record Partition(List<List<NodeId>> groups) {
@@ -57,6 +58,13 @@ public record Partition(List<List<NodeId>> groups) {
       throw invalid("these nodes are in no group: " + free, text);
     }
     return new Partition(List.copyOf(groups));
+  }
+
+  /** Returns the ids and selectors in all groups of a partition. */
+  public static List<String> selectors(String text) {
+    return Stream.of(text.split("[\\s,|]+"))
+        .filter(it -> !it.isEmpty() && !it.equals(REST))
+        .toList();
   }
 
   /** Returns the faults that block all links between the groups. */

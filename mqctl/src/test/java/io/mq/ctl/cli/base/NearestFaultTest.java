@@ -161,10 +161,11 @@ class NearestFaultTest {
   void common_words_get_whole_lines() {
     assertSuggests("block n1 n2", "cut n1 n2");
     assertSuggests("fault add delay --from n2 --both --delay 500ms", "slow n2 500ms");
-    assertSuggests("fault add delay --from n2 --both --delay 1s --lease 30s", "lag 1s n2 30s");
+    assertSuggests("fault add delay --from n2 --both --delay 1s --for 30s", "lag 1s n2 30s");
     assertSuggests("fault add drop --from n2 --both --rate 35%", "loss n2 35%");
     assertSuggests("fault add block --from n1 --to n2", "cut --from n1 --to n2");
     assertSuggests("isolate n1 --lease 5s", "disconnect n1 --lease 5s");
+    assertSuggests("pause n1 --for 5s", "freeze n1 5s");
     assertSuggests("heal", "uncut n1 n2");
     assertSuggests("kill n1 or chaos crash", "crash n1");
     assertSuggests("pause n1", "client-cut n1");

@@ -51,6 +51,15 @@ class PrintersTest {
   }
 
   @Test
+  void a_map_is_not_printed_as_java_prints_it() {
+    Map<String, Object> plan = thing("n1", thing("tick", 2));
+    plan.put("log", List.of(1, thing("put", 2)));
+    assertEquals(
+        "NAME  n1\nSIZE  name=tick size=2\nLOG   1 {\"name\":\"put\",\"size\":2}\n",
+        printed(Printer.Format.TABLE, printer -> printer.record(plan)));
+  }
+
+  @Test
   void prints_rows() {
     Consumer<Printer> rows =
         printer -> printer.rows(new Table("name", "size").add("a\tb", 10L).add("yes", null));

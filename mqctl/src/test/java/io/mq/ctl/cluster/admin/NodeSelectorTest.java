@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
+import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
@@ -146,17 +147,38 @@ class NodeSelectorTest {
     assertEquals(ClusterException.Kind.UNREACHABLE, none.kind());
   }
 
-  @Test
-  void a_command_that_needs_a_process_does_not_take_a_killed_leader_for_the_follower() {
+  /** Returns a selector of three nodes, of which n3 does not run and n1 may lead. */
+  private static NodeSelector withLastNode(Condition condition, int... leaders) {
     ClusterState cluster = cluster(3);
-    List<NodeHealth> nodes = new ArrayList<>(health(cluster, 1).nodes());
-    nodes.set(2, new NodeHealth(cluster.nodes().getLast(), Condition.DOWN, Optional.empty(), ""));
-    NodeSelector selector =
-        new NodeSelector(
-            cluster.nodeIds(), () -> SystemStatus.of(new ClusterHealth(nodes)), null, RANDOM);
+    List<NodeHealth> nodes = new ArrayList<>(health(cluster, leaders).nodes());
+    nodes.set(2, new NodeHealth(cluster.nodes().getLast(), condition, Optional.empty(), ""));
+    return new NodeSelector(
+        cluster.nodeIds(), () -> SystemStatus.of(new ClusterHealth(nodes)), null, RANDOM);
+  }
 
-    assertEquals(List.of(new NodeId(3)), selector.resolve(List.of("follower")));
-    assertEquals(
-        List.of(new NodeId(2)), selector.withLiveFollower(true).resolve(List.of("follower")));
+  @Test
+  void a_word_picks_a_node_that_the_command_would_change_or_fails() {
+    NodeSelector pause =
+        withLastNode(Condition.PAUSED, 1).forCommand(state -> state == RunState.RUNNING);
+
+    assertEquals(List.of(new NodeId(2)), pause.resolve(List.of("follower")));
+    ClusterException none =
+        assertThrows(ClusterException.class, () -> pause.resolve(List.of("follower")));
+    assertTrue(none.getMessage().startsWith("\"follower\" matches no further node"));
+  }
+
+  @Test
+  void a_node_is_brought_back_without_a_leader() {
+    for (String word : List.of("follower", "random")) {
+      NodeSelector start = withLastNode(Condition.DOWN).forCommand(state -> state == RunState.DOWN);
+      assertEquals(List.of(new NodeId(3)), start.resolve(List.of(word)));
+    }
+  }
+
+  @Test
+  void picks_differ_from_each_other_and_from_the_nodes_that_are_named() {
+    assertEquals("n4 n5", select(5, 1, "follower", "follower"));
+    assertEquals("n4 n5", select(5, 1, "follower", "n5"));
+    assertEquals("n1 n2 n3", select(3, 1, "random", "random", "leader"));
   }
 }

@@ -303,9 +303,11 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
    * If this node is the leader, transfers leadership and waits until the new leader is known, so
    * that clients can be redirected.
    *
+   * @param isConnected tells whether a peer is connected; without any, nobody can take over
    * @return false if no other node took over in time
    */
-  public boolean handOver(long maxWaitMillis) throws InterruptedException {
+  public boolean handOver(long maxWaitMillis, Predicate<NodeId> isConnected)
+      throws InterruptedException {
     if (status.raft().role() != RoleName.LEADER) {
       return true;
     }
@@ -320,6 +322,9 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
           && failed.code() != ErrorCode.NOT_LEADER
           && failed.code() != ErrorCode.NO_LEADER) {
         return false; // No other node can take over.
+      }
+      if (now.configuration().voters().stream().noneMatch(isConnected)) {
+        return false; // They have stopped, too, which Raft notices only after an election timeout.
       }
       TimeUnit.MILLISECONDS.sleep(1);
     }

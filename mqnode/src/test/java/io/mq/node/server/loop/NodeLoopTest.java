@@ -268,10 +268,10 @@ class NodeLoopTest {
   void given_a_leader_that_hands_over_then_it_follows_another_in_time() throws Exception {
     NodeLoop leader = cluster.awaitLeader();
 
-    assertTrue(leader.handOver(120_000));
+    assertTrue(leader.handOver(120_000, _ -> true));
 
     assertTrue(cluster.awaitLeader() != leader);
-    assertTrue(cluster.anyFollower().handOver(0), "a follower has nothing to hand over");
+    assertTrue(cluster.anyFollower().handOver(0, _ -> true), "a follower has nothing to hand over");
   }
 
   private static List<CompletableFuture<Answer>> putAll(NodeLoop node, int count) {

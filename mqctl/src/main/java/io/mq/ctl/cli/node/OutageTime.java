@@ -1,0 +1,43 @@
+package io.mq.ctl.cli.node;
+
+import io.mq.ctl.cli.base.TimeSpan;
+import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.OutageTimer;
+import io.mq.ctl.cluster.host.Host.Ability;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.id.NodeId;
+import java.util.List;
+import java.util.function.Supplier;
+import picocli.CommandLine.Option;
+
+/** The option {@code --for} of the commands that stop or pause nodes. */
+final class OutageTime {
+
+  @Option(
+      names = "--for",
+      paramLabel = "TIME",
+      description = "Bring the nodes back after this time (default: never, maximum: 60m)")
+  TimeSpan time;
+
+  /** Runs a fault that returns the nodes that it has hit, and sets their timer. */
+  List<NodeId> limit(Cluster cluster, Supplier<List<NodeId>> fault) {
+    if (time == null) {
+      return fault.get();
+    }
+    long millis = time.ofFault().millis();
+    if (!cluster.host().can(Ability.LOCAL_FILES)) {
+      throw ClusterException.usage(
+          "only nodes on this machine come back by themselves; leave out --for.");
+    }
+    List<NodeId> hit = fault.get();
+    if (!hit.isEmpty()) {
+      new OutageTimer(cluster, System.currentTimeMillis() + millis).set(hit);
+    }
+    return hit;
+  }
+
+  /** Returns the end of a sentence about the fault. */
+  String words() {
+    return time == null ? "" : " for " + time;
+  }
+}
