@@ -300,6 +300,18 @@ class PlaygroundIT {
     browser.awaitTrue(WHEN + " === 'Logs that disagree, 2 of 11'");
   }
 
+  @Test
+  void the_same_link_leads_back_to_its_moment_while_the_run_plays() throws Exception {
+    open("seed=7&ticks=600&at=0.7000");
+    browser.evaluate("playground.player.pace = 0.125");
+    browser.click("#play");
+    browser.awaitTrue("playground.player.t > 700");
+
+    browser.paste(PAGE.toUri() + "#seed=7&ticks=600&at=0.7000");
+
+    browser.awaitTrue(IS_READY + " && playground.player.t === 700");
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"DESKTOP", "PHONE"})
   void a_reload_keeps_what_the_reader_did(Window window) throws Exception {
