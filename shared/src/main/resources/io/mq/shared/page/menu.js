@@ -24,6 +24,7 @@ addEventListener('focusin', (event) => {
   if (!byId('menu').contains(event.target)) byId('menu').hidden = true;
 });
 
+/** @param {Item} item */
 const itemButton = ({label, key, checked}, i) => `<button ${
   checked === undefined ? 'role="menuitem"' : `role="menuitemcheckbox" aria-checked="${checked}"`} data-item="${i}">${
   escape(label)}<kbd>${key || ''}</kbd></button>`;
