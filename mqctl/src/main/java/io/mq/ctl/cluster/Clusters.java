@@ -21,6 +21,7 @@ import io.mq.ctl.os.process.ProcessIdentity;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.NodeNames;
 import io.mq.ctl.support.Progress;
+import io.mq.shared.id.NodeId;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -169,6 +170,16 @@ public final class Clusters {
           @Override
           public void note(String what) {
             progress.note(names.inMessage(what));
+          }
+
+          /** Services start slowly and one by one, so their steps count as notes. */
+          @Override
+          public void node(NodeId node, String what) {
+            if (names.inMessage(node + " " + what).startsWith(node + " ")) {
+              progress.node(node, what);
+            } else {
+              note(node + " " + what);
+            }
           }
 
           @Override

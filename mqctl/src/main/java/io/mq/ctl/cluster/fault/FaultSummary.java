@@ -93,7 +93,7 @@ public record FaultSummary(
                 } else {
                   others.add(
                       new FaultSummary(
-                          node + ": " + withUnits(fault.spec().describe()),
+                          node + ": " + describe(fault.spec(), all.size()),
                           false,
                           fault.remainingMillis(),
                           fault.evidence(),
@@ -119,6 +119,13 @@ public record FaultSummary(
     }
     summaries.addAll(others);
     return summaries;
+  }
+
+  /** Says "all" for a long list of all peers, which would not fit on a line. */
+  private static String describe(FaultSpec spec, int nodes) {
+    String text = withUnits(spec.describe());
+    boolean isAll = spec.peers().size() == nodes - 1 && !spec.peers().contains(NodeId.CLIENT);
+    return isAll ? text.replaceFirst("( n\\d+){3,}", " all") : text;
   }
 
   /** Sums up the cuts that block nothing but these links, and removes them from their list. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.shared.fault.Effect;
+import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
@@ -50,6 +51,17 @@ class FaultSummaryTest {
     assertEquals(
         List.of(
             "partition n1 n2 | n3 n4 n5, 9m57s", "n3 <-> n4 blocked, 1m", "n2 -> n1 blocked, 1s"),
+        summaries());
+  }
+
+  @Test
+  void a_fault_of_all_peers_does_not_list_them() {
+    FaultSpec web = FaultSpec.network(new Effect.Block(), 1_000).onPort(80);
+    faults.put(ALL.get(0), List.of(new FaultView("f", web.between(nodes(2, 3, 4, 5)), 1_000)));
+    faults.put(ALL.get(1), List.of(new FaultView("f", web.between(nodes(3, 4, 5)), 1_000)));
+
+    assertEquals(
+        List.of("n1: block both all port 80, 1s", "n2: block both n3 n4 n5 port 80, 1s"),
         summaries());
   }
 
