@@ -187,7 +187,7 @@ class AtPointsTest {
             search.progress());
 
     assertEquals(
-        List.of("2 trials: BACK, but a fault did not strike"),
+        List.of("2 trials: back, but a fault did not strike"),
         lines.stream().map(line -> line.replaceFirst(" \\[.*", "")).toList());
   }
 

@@ -106,7 +106,8 @@ record Sequences(Knowledge known, Plan plan) {
    * the way on which it was first seen.
    */
   private static List<List<Move>> sequences(List<Move> outages) {
-    List<Move> twice = Stream.concat(outages.stream(), outages.stream()).toList();
+    List<Move> twice = new ArrayList<>(outages);
+    twice.addAll(outages);
     List<List<Move>> all = new ArrayList<>();
     for (int length : List.of(1, IN_A_ROW)) {
       for (int first = 0; first < outages.size(); first++) {

@@ -154,23 +154,36 @@ public final class Narrator {
     }
   }
 
-  /** Returns the label of a run, unless that would hide that it has waited in vain. */
+  /** Returns the label of a run, unless that would claim more than the run has shown. */
   private static String trial(List<Attempt> tried, Outcome outcome, Progress progress) {
     String label = OutcomeText.label(outcome);
+    if (progress.allFindings().stream()
+        .anyMatch(it -> progress.isAccepted(it) && it.outcome().equals(outcome))) {
+      return label + " (accepted)";
+    }
     if (outcome.symptom().isPresent()) {
       // A failure has a question mark until it repeats, but one wrong answer is proof.
       return label + (outcome.shows(Symptom.Kind.WRONG_RESULT::equals) ? "" : "?");
     }
-    List<Cued.Stormed> storms = outcome.notes().storms();
-    if (!storms.isEmpty() && storms.stream().allMatch(it -> it.reached() == 0)) {
-      return "no try reached its situation";
+    if (outcome.kind() != Outcome.Kind.BACK) {
+      return label;
     }
-    boolean haveStruck =
-        tried.stream()
-            .allMatch(
-                it -> progress.tally(it.key()).filter(run -> run.state().hasStruck()).isPresent());
-    return label
-        + (haveStruck || outcome.kind() != Outcome.Kind.BACK ? "" : ", but a fault did not strike");
+    if (!outcome.notes().storms().isEmpty()) {
+      Cued.Stormed storm = outcome.notes().storms().getFirst();
+      return storm.reached() == 0
+          ? "no try reached its situation"
+          : "ok after " + Words.count(storm.elections(), "election");
+    }
+    if (tried.stream()
+        .anyMatch(
+            it -> progress.tally(it.key()).filter(run -> run.state().hasStruck()).isEmpty())) {
+      return "back, but a fault did not strike";
+    }
+    if (tried.size() > 1 || !tried.getFirst().isCell() || !progress.layout().hasTests()) {
+      return "back";
+    }
+    boolean isUnseen = tried.getFirst().nodes().stream().allMatch(progress.topology()::isUnseen);
+    return isUnseen ? "no test" : label;
   }
 
   private static String left(Progress progress) {
