@@ -5,6 +5,7 @@ import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.events.Actions;
+import io.mq.ctl.cluster.events.Timeline;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Host.Scaling;
@@ -123,6 +124,11 @@ public final class Cluster {
   /** Returns the record of what mqctl does to this cluster. */
   public Actions actions() {
     return new Actions(folder);
+  }
+
+  /** Opens the history of this cluster, which the caller closes. */
+  public Timeline timeline() {
+    return new Timeline(folder, this::state);
   }
 
   /** Returns the output of a node. */
@@ -393,6 +399,11 @@ public final class Cluster {
                   || (folder.isTemporary() && state().isSandboxed()));
       List<NodeId> stopped =
           new NodeProcesses(this, progress).stop(all, isHurried ? 0 : graceMillis);
+      if (!purge && !stopped.isEmpty() && !state().kind().isMqnode()) {
+        try (Timeline timeline = timeline()) {
+          timeline.save();
+        }
+      }
       host().runner().shutDown(folder, state(), graceMillis, progress);
       if (purge) {
         if (folder.isTemporary()) {

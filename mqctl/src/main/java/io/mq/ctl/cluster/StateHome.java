@@ -59,6 +59,11 @@ public final class StateHome {
     return clusters.resolveSibling("history");
   }
 
+  /** Returns the folder that keeps what is left of the clusters of failed scripts. */
+  public Path failedScripts() {
+    return clusters.resolveSibling("failed");
+  }
+
   private Path selectionFile() {
     return clusters.resolveSibling("use.json");
   }

@@ -40,8 +40,9 @@ class InsightIT {
     assertEquals("[]", mqctl.run("fault list -o json").done());
 
     String events = mqctl.run("events").done();
-    assertTrue(events.contains("fault f1 on: block"), events);
-    assertTrue(events.contains("fault f1 off: cleared"), events);
+    assertTrue(
+        events.matches("(?s).*action +partition .*is elected leader.*action +heal.*"), events);
+    assertTrue(mqctl.run("events --type fault").done().contains(" off: cleared"));
     String elected = mqctl.run("events --type role -o json -n 1000").done();
     assertTrue(elected.contains("\"role\":\"LEADER\""), elected);
 

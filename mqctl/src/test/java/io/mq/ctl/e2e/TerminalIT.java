@@ -195,7 +195,7 @@ class TerminalIT {
       screen.await(next + " leads term");
       // The events of an election with several rounds fill a small window.
       screen.resize(80, 60);
-      screen.await("no longer answers");
+      screen.await("action   kill " + old);
       assertFalse(mqctl.run("doctor").out().contains("was not stopped"));
       screen.type("r");
       screen.await("Restarted " + old + ".");

@@ -10,6 +10,7 @@ import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +65,11 @@ class UiIT {
 
   @BeforeEach
   void open_the_live_view() throws Exception {
-    ui = mqctl.begin("ui --no-open");
+    open("ui --no-open");
+  }
+
+  private void open(String command) throws Exception {
+    ui = mqctl.begin(command);
     link = waitFor("the link").until(this::printedLink, Optional::isPresent).orElseThrow();
   }
 
@@ -105,6 +110,27 @@ class UiIT {
             command("kill", "n1").header("Cookie", cookie).header("Origin", "http://evil.example")),
         "another site's page gave a command");
     assertEquals(400, status(command("wipe", "n1").header("Cookie", cookie)));
+  }
+
+  @Test
+  void a_report_can_open_its_log_but_no_other_file() throws Exception {
+    end_it();
+    Path run = Files.createDirectories(mqctl.state().resolve("runs/one"));
+    for (String file : List.of("report.html", "finding.log", "verdict.json")) {
+      Files.writeString(run.resolve(file), "{}");
+    }
+    open("ui --no-open --runs " + run.getParent());
+    Request opening = request("/runs/one").header("Cookie", cookie()).build();
+    try (Response response = http.newCall(opening).execute()) {
+      String folder = response.header("Location", "").replace("report.html", "");
+
+      assertEquals(200, status(request(folder + "report.html")));
+      // This is how a browser follows a link out of a sandbox: without the cookie.
+      assertEquals(
+          200, status(request(folder + "finding.log").header("Sec-Fetch-Site", "cross-site")));
+      assertEquals(404, status(request(folder + "verdict.json")));
+      assertEquals(401, status(request("/reports/wrong/one/finding.log")));
+    }
   }
 
   @Test
@@ -171,7 +197,7 @@ class UiIT {
       page.awaitTrue(
           """
           [...document.querySelectorAll('#causes button')].some((event) =>
-              /No message passes/.test(event.innerText) && event.scrollWidth <= event.clientWidth)\
+              /n1 -> n2 blocked/.test(event.innerText) && event.scrollWidth <= event.clientWidth)\
           """);
     } finally {
       mqctl.run("resume all").done();
@@ -227,22 +253,20 @@ class UiIT {
       mqctl.run("kill n5").done();
       mqctl.run("pause n1").done();
       mqctl.run("wait leader 2m").done();
-      assertTrue(mqctl.run("events").err().contains("n1, n5 are not answering"));
       open_the_live_view();
       try (Browser page = Browser.open(link.toString(), 1440, 900)) {
         page.awaitTrue("/Resume/.test(%s)".formatted(TO_MEND));
-        assertEquals("n5, down, queue unknown", page.evaluate(LABEL.formatted("n5")));
-        page.awaitTrue(
-            SAID.formatted("/^No message passes from n2 to n3/", "t < live.now.openedAt"));
-        page.awaitTrue(SAID.formatted("/^n1 hangs .start time unknown/", "true"));
+        page.awaitTrue("/^n5, down, .*queue unknown$/.test(%s)".formatted(LABEL.formatted("n5")));
+        page.awaitTrue(SAID.formatted("/^n2 -> n3 blocked/", "t < live.now.openedAt"));
+        page.awaitTrue(SAID.formatted("/^pause n1/", "t < live.now.openedAt"));
 
         long term = ((Number) page.evaluate("live.state.nodes.n2.term")).longValue();
         mqctl.run("resume n1").done();
         page.awaitTrue("/follows/.test(%s)".formatted(LABEL.formatted("n1")));
 
         // On a busy machine, n1 may win a later term.
-        String leadsOldTerm = "parseInt(says.split(' ')[3]) < " + term;
-        assertEquals(false, page.evaluate(SAID.formatted("/^n1 leads term/", leadsOldTerm)));
+        String leadsOldTerm = "t > live.now.openedAt && parseInt(says.split(' ').pop()) < " + term;
+        assertEquals(false, page.evaluate(SAID.formatted("/^n1 is elected/", leadsOldTerm)));
         assertEquals(Optional.empty(), page.error());
       }
     } finally {

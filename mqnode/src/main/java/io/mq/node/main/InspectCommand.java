@@ -1,12 +1,19 @@
 package io.mq.node.main;
 
+import io.mq.node.raft.Entry;
+import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.replica.snapshot.LogExcerpt;
+import io.mq.node.storage.LogContents;
+import io.mq.node.storage.LogReader;
 import io.mq.node.storage.disk.FileDisk;
 import io.mq.node.storage.inspect.LogInspector;
+import io.mq.shared.id.LogIndex;
 import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -33,6 +40,8 @@ import picocli.CommandLine.TypeConversionException;
 final class InspectCommand implements Callable<Integer> {
 
   private static final int DAMAGED = 4;
+
+  private static final int TAIL = 100;
 
   private enum Format {
     TABLE,
@@ -67,6 +76,9 @@ final class InspectCommand implements Callable<Integer> {
   @Option(names = "--records", description = "Also print every record of the log (table only).")
   private boolean records;
 
+  @Option(names = "--tail", description = "Print only the last 100 entries of the log, as JSON.")
+  private boolean tail;
+
   static CommandLine commandLine() {
     return new CommandLine(new InspectCommand())
         .setExecutionExceptionHandler(
@@ -84,6 +96,9 @@ final class InspectCommand implements Callable<Integer> {
     }
     PrintWriter out = spec.commandLine().getOut();
     try (FileDisk disk = FileDisk.openReadOnly(directory)) {
+      if (tail) {
+        return printTail(LogReader.inspect(disk, LogReader.NO_LISTENER).contents(), out);
+      }
       boolean intact =
           switch (format) {
             case TABLE -> LogInspector.inspect(disk, records, out);
@@ -91,6 +106,22 @@ final class InspectCommand implements Callable<Integer> {
           };
       return intact ? ExitCode.OK : DAMAGED;
     }
+  }
+
+  /** Prints entries as {@code GET /admin/log} does. It reads no snapshot, which may be large. */
+  private static int printTail(LogContents log, PrintWriter out) {
+    List<Entry> all = log.entries();
+    int skipped = Math.max(0, all.size() - TAIL);
+    LogIndex after = log.markIfAny().map(SnapshotPoint::index).orElse(LogIndex.ZERO).plus(skipped);
+    LogExcerpt excerpt = new LogExcerpt(after, all.subList(skipped, all.size()));
+    out.println(
+        Json.write(
+            Json.object(
+                "term", log.hardState.term().value(),
+                "after", after.value(),
+                "entries", excerpt.summaries().stream().map(Json::fields).toList())));
+    out.flush();
+    return log.damages.isEmpty() ? ExitCode.OK : DAMAGED;
   }
 
   private static boolean printJson(LogInspector.Report report, PrintWriter out) {

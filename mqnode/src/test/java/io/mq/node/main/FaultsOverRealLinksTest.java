@@ -98,8 +98,7 @@ final class FaultsOverRealLinksTest {
           .until(
               () -> cluster.state(leader).links(),
               links -> links.stream().filter(it -> it.outgoing() && it.incoming()).count() == 2);
-      assertTrue(
-          cluster.log.stream().anyMatch(line -> line.endsWith("fault f1 off: lease expired")));
+      assertTrue(cluster.log.stream().anyMatch(line -> line.contains("fault f1 has expired: ")));
       cluster.awaitLeader();
     }
   }

@@ -11,6 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -135,12 +136,12 @@ public final class FaultTable {
 
   /** Clears one fault and returns it, or an empty list if it was not active. */
   public List<FaultView> clear(String id) {
-    return clear(fault -> fault.id().equals(id), "cleared");
+    return clear(fault -> fault.id().equals(id), _ -> "off: cleared");
   }
 
   /** Clears all faults and returns them. */
   public List<FaultView> clearAll() {
-    return clear(fault -> true, "cleared");
+    return clear(fault -> true, _ -> "off: cleared");
   }
 
   /** Returns true if there is no active fault. */
@@ -185,18 +186,18 @@ public final class FaultTable {
   private void clearExpired() {
     if (!active.isEmpty()) {
       long now = timers.nanoTime();
-      clear(fault -> fault.isExpired(now), "lease expired");
+      clear(fault -> fault.isExpired(now), spec -> "has expired: " + spec.describe());
     }
   }
 
-  private List<FaultView> clear(Predicate<ActiveFault> filter, String reason) {
+  private List<FaultView> clear(Predicate<ActiveFault> filter, Function<FaultSpec, String> how) {
     List<ActiveFault> cleared = new ArrayList<>();
     synchronized (this) {
       List<ActiveFault> kept = new ArrayList<>();
       for (ActiveFault fault : active) {
         if (filter.test(fault)) {
           cleared.add(fault);
-          log.accept("fault " + fault.id() + " off: " + reason);
+          log.accept("fault " + fault.id() + " " + how.apply(fault.spec()));
         } else {
           kept.add(fault);
         }

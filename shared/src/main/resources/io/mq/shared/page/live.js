@@ -125,16 +125,13 @@ class Live {
 
   tellPresent() {
     const {verdict, reasons} = this.now;
-    let [says, why] = split(verdict);
-    // A new leader is known before all nodes were asked about it.
-    const latest = this.recording.notable.filter(({says: words}) => / leads (term|no more)/.test(words)).pop();
-    if (latest && latest.t > this.now.at && latest.detail.role === 'leader') [says, why] = [latest.says, latest.why];
+    const [says, why] = split(verdict);
     fill('when', '');
     fill('says', escape(says));
     // Reasons that name a command are among the repairs.
     const shown = reasons.filter((reason) => !reason.includes('; mqctl ')).slice(0, MOST_REASONS);
     fill('why', escape([why, ...shown].filter(Boolean).join(' ')));
-    const matters = ({detail, says}) => !/candidate/.test(detail.role) || / is back/.test(says);
+    const matters = ({says: words}) => !/ asks for (pre-)?votes/.test(words);
     fill('causes', this.recording.notable.filter(matters).slice(-MOST_EVENTS).reverse().map((event) =>
       `<li><button data-t="${event.t}"${event.who === 'you' ? ' class="you"' : ''}><time>${this.time(event.t)}</time>${escape(event.says)}</button></li>`).join(''));
     // In a low window, only the older events are cut off.
@@ -147,7 +144,7 @@ class Live {
     const event = this.recording.headline(this.count);
     fill('when', `${this.time(t)}, ${Math.round((this.end - t) / 1000)} s ago`);
     fill('says', event ? escape(event.says) : 'Nothing is known of that time.');
-    const gaps = t < this.now.openedAt ? 'This was before mqctl ui started, so kills, pauses and healed faults are not shown.' : '';
+    const gaps = t < this.now.openedAt ? 'This was before mqctl ui started, so the picture shows only roles, and no faults.' : '';
     fill('why', escape([event && event.why, gaps].filter(Boolean).join(' ')));
     const causes = event ? this.recording.causes(event, MOST_EVENTS / 2) : [];
     fill('causes', causes.map((cause) => `<li><button data-t="${cause.t}">${escape(cause.says)}</button></li>`).join(''));

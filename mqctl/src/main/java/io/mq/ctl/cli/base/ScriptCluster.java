@@ -1,7 +1,11 @@
 package io.mq.ctl.cli.base;
 
+import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Optional;
 
 /**
@@ -43,6 +47,25 @@ public final class ScriptCluster implements AutoCloseable {
     }
   }
 
+  /**
+   * Keeps the timeline and the logs of the cluster, because its script has failed.
+   *
+   * @return a sentence that says where; empty if there is no cluster
+   */
+  public Optional<String> keepHistory() {
+    try {
+      Optional<Cluster> cluster = existing();
+      if (cluster.isEmpty()) {
+        return Optional.empty();
+      }
+      Path kept = new FailedScripts(context.clusters().home().failedScripts()).keep(cluster.get());
+      return Optional.of("The events and logs of the temporary cluster are kept in\n  " + kept);
+    } catch (IOException | ClusterException e) {
+      // The failure of the script matters more.
+      return Optional.of("Cannot keep the logs of the temporary cluster: " + e.getMessage());
+    }
+  }
+
   /** Does not wait for the script, which may be blocked reading a key. */
   private void interruptAndRemove() {
     script.interrupt();
@@ -50,10 +73,13 @@ public final class ScriptCluster implements AutoCloseable {
   }
 
   private void remove() {
-    name.map(cluster -> context.clusters().home().folder(cluster))
+    existing().ifPresent(cluster -> cluster.down(true, STOP_MILLIS, Progress.NONE));
+  }
+
+  private Optional<Cluster> existing() {
+    return name.map(cluster -> context.clusters().home().folder(cluster))
         .filter(folder -> folder.read().isPresent())
-        .map(context.clusters()::open)
-        .ifPresent(cluster -> cluster.down(true, STOP_MILLIS, Progress.NONE));
+        .map(context.clusters()::open);
   }
 
   @Override

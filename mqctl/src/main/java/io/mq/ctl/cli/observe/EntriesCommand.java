@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -29,10 +30,10 @@ import picocli.CommandLine.Parameters;
       "Show the last Raft entries of all nodes side by side",
       "",
       "\"t2 put apples\" is a put of term 2, with its first message. A new leader begins",
-      "with a no-op, and a client with the opening of its session. Parentheses mean",
-      "that the node has not committed the entry, and * that the nodes have different",
-      "entries at this index. A missing entry is shown as -, and one of a node that",
-      "does not answer as ?. Nodes that agree share a column if room is short."
+      "with a no-op. Parentheses mean that the node has not committed the entry, and *",
+      "that the nodes have different entries at this index. A missing entry is shown",
+      "as -, and an unknown one as ?. The log of a node that is down or paused is read",
+      "from its disk, and shown in brackets. Nodes that agree may share a column."
     },
     footer = {"  mqctl entries", "  mqctl entries -n 30 leader n2"})
 public final class EntriesCommand extends BaseCommand {
@@ -55,6 +56,9 @@ public final class EntriesCommand extends BaseCommand {
       description = "Number of entries (default: 10, maximum: 100)")
   int count = 10;
 
+  @Option(names = "--sessions", description = "Also show where clients open and close sessions")
+  boolean sessions;
+
   @Override
   protected ExitCode run() {
     requireRange("-n", count, 1, MAX_ENTRIES);
@@ -64,26 +68,36 @@ public final class EntriesCommand extends BaseCommand {
           "the nodes of this cluster do not report their Raft entries; try mqctl logs all.");
     }
     List<NodeId> selected = select(cluster, nodes);
-    List<NodeHealth> asked =
-        cluster.health().nodes().stream().filter(node -> selected.contains(node.id())).toList();
+    List<NodeHealth> all = cluster.health().nodes();
+    List<NodeHealth> asked = all.stream().filter(node -> selected.contains(node.id())).toList();
+    Map<NodeId, EntryTable.Part> disks = DiskLogs.read(cluster, asked, this::warn);
     long last =
-        asked.stream()
-            .flatMap(node -> node.state().stream())
-            .mapToLong(AdminState::lastIndex)
+        LongStream.concat(
+                asked.stream()
+                    .flatMap(node -> node.state().stream())
+                    .mapToLong(AdminState::lastIndex),
+                disks.values().stream()
+                    .mapToLong(log -> log.excerpt().after() + log.excerpt().entries().size()))
             .max()
             .orElse(0);
-    long after = Math.max(0, last - count);
+    long after = Math.max(0, last - MAX_ENTRIES);
     try (AdminClient admin = new AdminClient(cluster.state())) {
       List<EntryTable.Column> columns =
-          asked.stream().map(node -> read(admin, node, after)).toList();
+          asked.stream().map(node -> read(admin, node, after, disks)).toList();
       if (columns.stream().allMatch(column -> column.log().isEmpty())) {
         throw ClusterException.unreachable(
             "no entries could be read from "
                 + String.join(", ", nodes).replace("all", "any node")
                 + ".");
       }
-      EntryTable table = new EntryTable(columns, after + 1, last, rights(admin, asked));
+      List<Long> indexes = LongStream.rangeClosed(after + 1, last).boxed().toList();
+      EntryTable whole = new EntryTable(columns, indexes, rights(cluster, admin, all));
+      EntryTable table = (sessions || !isTable() ? whole : whole.withoutSessions()).last(count);
       print(table);
+      List<Long> shown = table.shown();
+      if (!shown.isEmpty() && last - shown.getFirst() >= shown.size()) {
+        note("The indexes that are left out hold sessions; --sessions shows them.");
+      }
       if (!table.puts().allMatch(table.isReadable())) {
         note("Some messages are hidden: MQ_TOKEN needs the right consume on their topics.");
       }
@@ -110,11 +124,13 @@ public final class EntriesCommand extends BaseCommand {
    * The admin token may read all messages. With {@code MQ_TOKEN}, mqctl reads as that user, as in
    * {@code peek}.
    */
-  private Predicate<LogEntry> rights(AdminClient admin, List<NodeHealth> asked) {
+  private Predicate<LogEntry> rights(Cluster cluster, AdminClient admin, List<NodeHealth> all) {
     String token = context().environment().getOrDefault("MQ_TOKEN", "").strip();
-    List<NodeHealth> answering = asked.stream().filter(node -> node.state().isPresent()).toList();
-    if (token.isEmpty()
-        || answering.stream().allMatch(node -> node.state().get().users().isEmpty())) {
+    List<NodeHealth> answering = all.stream().filter(node -> node.state().isPresent()).toList();
+    boolean hasUsers =
+        cluster.state().setup().users().isPresent()
+            || answering.stream().anyMatch(node -> node.state().get().users().isPresent());
+    if (token.isEmpty() || !hasUsers) {
       return _ -> true;
     }
     var _ = context().withToken(ClientSettings.DEFAULT); // Rejects a malformed token.
@@ -139,10 +155,12 @@ public final class EntriesCommand extends BaseCommand {
   }
 
   /** The commit index was read first, so an entry that is shown as committed really is. */
-  private EntryTable.Column read(AdminClient admin, NodeHealth node, long after) {
+  private EntryTable.Column read(
+      AdminClient admin, NodeHealth node, long after, Map<NodeId, EntryTable.Part> disks) {
     String name = node.id().toString();
     if (node.state().isEmpty()) {
-      return new EntryTable.Column(name, node.condition().word(), Optional.empty());
+      return new EntryTable.Column(
+          name, node.condition().word(), Optional.ofNullable(disks.get(node.id())));
     }
     AdminState state = node.state().get();
     try {
@@ -152,9 +170,9 @@ public final class EntriesCommand extends BaseCommand {
           Optional.of(
               new EntryTable.Part(
                   state.term(),
-                  state.commitIndex(),
-                  state.lastIndex(),
-                  admin.log(node.node(), after, count))));
+                  Optional.of(state.commitIndex()),
+                  Optional.of(state.lastIndex()),
+                  admin.log(node.node(), after, MAX_ENTRIES))));
     } catch (IOException e) {
       warn("cannot read the entries of " + name + ": " + e.getMessage() + ".");
       return new EntryTable.Column(name, node.role(), Optional.empty());

@@ -12,10 +12,10 @@ import java.util.stream.Stream;
 /**
  * The same part of the Raft logs of several nodes.
  *
- * @param first the index of the first entry shown
+ * @param shown the indexes of the entries, ascending
  * @param isReadable whether the user may read the message of a put
  */
-record EntryTable(List<Column> columns, long first, long last, Predicate<LogEntry> isReadable) {
+record EntryTable(List<Column> columns, List<Long> shown, Predicate<LogEntry> isReadable) {
 
   /**
    * One node.
@@ -24,8 +24,17 @@ record EntryTable(List<Column> columns, long first, long last, Predicate<LogEntr
    */
   record Column(String node, String role, Optional<Part> log) {}
 
-  /** What a node has said about its log. */
-  record Part(long term, long commit, long last, LogExcerpt excerpt) {
+  /**
+   * What a node has said about its log, or what its disk holds.
+   *
+   * @param commit empty for a disk, which does not store it
+   * @param last empty if damage hides the end of the log
+   */
+  record Part(long term, Optional<Long> commit, Optional<Long> last, LogExcerpt excerpt) {
+    boolean isFromDisk() {
+      return commit.isEmpty();
+    }
+
     Optional<LogEntry> at(long index) {
       long offset = index - excerpt.after() - 1;
       return offset >= 0 && offset < excerpt.entries().size()
@@ -51,10 +60,13 @@ record EntryTable(List<Column> columns, long first, long last, Predicate<LogEntr
                 "unanswered")
             .fieldsFrom("topic");
     List<String> unanswered =
-        columns.stream().filter(column -> column.log.isEmpty()).map(Column::node).toList();
+        columns.stream()
+            .filter(column -> column.log.map(Part::isFromDisk).orElse(true))
+            .map(Column::node)
+            .toList();
     for (Column column : columns) {
-      for (long index = first; index <= last && column.log.isPresent(); index++) {
-        Optional<LogEntry> found = column.log.get().at(index);
+      for (long index : shown) {
+        Optional<LogEntry> found = column.log.flatMap(log -> log.at(index));
         if (found.isPresent()) {
           LogEntry entry = found.get();
           Optional<LogEntry> readable = found.filter(isReadable);
@@ -65,7 +77,7 @@ record EntryTable(List<Column> columns, long first, long last, Predicate<LogEntr
               index,
               entry.term(),
               entry.command(),
-              index <= column.log.get().commit,
+              column.log.get().commit.map(commit -> index <= commit).orElse(null),
               differs(index),
               readable.flatMap(LogEntry::topic).orElse(null),
               text.map(LogEntry.Message::text).orElse(null),
@@ -79,7 +91,26 @@ record EntryTable(List<Column> columns, long first, long last, Predicate<LogEntr
   }
 
   LongStream indexes() {
-    return LongStream.rangeClosed(first, last);
+    return shown.stream().mapToLong(Long::longValue);
+  }
+
+  /** Leaves out the indexes at which all nodes agree that a session opens or closes. */
+  EntryTable withoutSessions() {
+    List<Long> rest = shown.stream().filter(index -> !isOfSession(index)).toList();
+    return new EntryTable(columns, rest, isReadable);
+  }
+
+  private boolean isOfSession(long index) {
+    return !differs(index)
+        && logs()
+            .flatMap(log -> log.at(index).stream())
+            .anyMatch(entry -> List.of("open", "close").contains(entry.command()));
+  }
+
+  /** Keeps only the last indexes. */
+  EntryTable last(int count) {
+    List<Long> rest = shown.subList(Math.max(0, shown.size() - count), shown.size());
+    return new EntryTable(columns, rest, isReadable);
   }
 
   Stream<Part> logs() {

@@ -3,18 +3,16 @@ package io.mq.ctl.cli.observe;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
-import io.mq.ctl.cluster.events.EventFeed;
+import io.mq.ctl.cluster.events.Timeline;
+import io.mq.ctl.cluster.explain.Digest;
 import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.json.Json;
 import io.mq.shared.wire.NodeEvent;
-import java.time.Instant;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -22,19 +20,20 @@ import picocli.CommandLine.Option;
 @Command(
     name = "events",
     description = {
-      "Show recent elections, faults and disk errors",
+      "Show what has happened to the cluster, in order",
+      "",
+      "Shows your kills, pauses, partitions and repairs, and what the nodes did then,",
+      "also those that are down. The table leaves out events that repeat another one,",
+      "unless --type asks for them.",
       "",
       "With -o json, prints one object per line: at, node, type, text, role, term,",
       "leader, commit."
     },
-    footer = {"  mqctl events -n 20", "  mqctl events -f --type role,fault"})
+    footer = {"  mqctl events -n 20", "  mqctl events -f --type action,role"})
 public final class EventsCommand extends BaseCommand {
 
   private static final List<String> TYPES =
-      List.of("role", "members", "fault", "peer", "storage", "process", "commit");
-
-  private static final DateTimeFormatter TIME =
-      DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT).withZone(ZoneId.systemDefault());
+      List.of("action", "role", "members", "fault", "peer", "storage", "process", "commit");
 
   @Option(
       names = {"-f", "--follow"},
@@ -52,7 +51,7 @@ public final class EventsCommand extends BaseCommand {
       paramLabel = "TYPE",
       split = ",",
       description =
-          "role, members, fault, peer, storage, process, commit (default: all but commit)")
+          "action, role, members, fault, peer, storage, process, commit (default: all but commit)")
   List<String> types;
 
   @Override
@@ -68,25 +67,27 @@ public final class EventsCommand extends BaseCommand {
     }
     Cluster cluster = cluster();
     Vocabulary words = Vocabulary.of(cluster.currentState());
-    try (EventFeed feed = new EventFeed(cluster::state)) {
+    Predicate<NodeEvent> isShown =
+        isTable() && types == null ? new Digest(words)::shows : this::matches;
+    try (Timeline timeline = cluster.timeline()) {
       if (!follow) {
-        EventFeed.Past past = feed.recall();
-        List<NodeEvent> events = past.events().stream().filter(this::matches).toList();
+        Timeline.Past past = timeline.read();
+        List<NodeEvent> events = past.events().stream().filter(isShown).toList();
         events
             .subList(Math.max(0, events.size() - lines), events.size())
             .forEach(event -> print(event, words));
-        if (!past.missing().isEmpty()) {
-          note(are(past.missing(), "not answering, so some events are missing."));
-        }
+        past.gaps().stream().flatMap(String::lines).forEach(this::note);
         return ExitCode.OK;
       }
-      feed.follow(
-          event -> {
-            if (matches(event)) {
-              print(event, words);
-              out().flush();
-            }
-          });
+      Timeline.Past past =
+          timeline.follow(
+              event -> {
+                if (isShown.test(event)) {
+                  print(event, words);
+                  out().flush();
+                }
+              });
+      past.gaps().stream().flatMap(String::lines).forEach(this::note);
       // Wait for Ctrl-C, which ends the process or, in a shell, interrupts this thread.
       var _ = whileRead(new CountDownLatch(1)::await);
       return ExitCode.OK;
@@ -99,10 +100,7 @@ public final class EventsCommand extends BaseCommand {
 
   private void print(NodeEvent event, Vocabulary words) {
     if (isTable()) {
-      String time = TIME.format(Instant.parse(event.at()));
-      String name = words.name(event.node());
-      String padded = name + " ".repeat(Math.max(0, words.nameWidth() - name.length()));
-      String start = String.format(Locale.ROOT, "%s  %s  %-7s  ", time, padded, event.type());
+      String start = words.margin(event);
       out().println(start + style().wrapped(style().text(words.text(event)), start.length()));
       return;
     }

@@ -49,7 +49,8 @@ final class SideBySide {
                 .distinct()
                 .count()
             > 1;
-    this.showsLast = logs.logs().anyMatch(log -> log.last() < logs.first());
+    long first = logs.indexes().min().orElse(0);
+    this.showsLast = logs.logs().flatMap(log -> log.last().stream()).anyMatch(last -> last < first);
     logs.indexes().forEach(labels::add);
     labels.addAll(showsLast ? List.of("commit", "last") : List.of("commit"));
     labels.addAll(List.of("term", "role"));
@@ -154,9 +155,9 @@ final class SideBySide {
     Optional<Part> log = column.log();
     List<Optional<?>> cells = new ArrayList<>();
     logs.indexes().forEach(index -> cells.add(log.map(part -> cell(part, index, room))));
-    cells.add(log.map(Part::commit));
+    cells.add(log.flatMap(Part::commit));
     if (showsLast) {
-      cells.add(log.map(Part::last));
+      cells.add(log.flatMap(Part::last));
     }
     cells.add(log.map(Part::term));
     cells.add(Optional.of(column.role()));
@@ -166,9 +167,13 @@ final class SideBySide {
   private String cell(Part log, long index, int room) {
     return log.at(index)
         .map(entry -> "t" + entry.term() + " " + entry.command() + content(entry, room))
-        .map(text -> index <= log.commit() ? text : "(" + text + ")")
+        .map(
+            text ->
+                log.commit()
+                    .map(commit -> index <= commit ? text : "(" + text + ")")
+                    .orElse("[" + text + "]"))
         .map(text -> logs.differs(index) ? "*" + text : text)
-        .orElse(index <= log.excerpt().after() ? "snapshot" : "-");
+        .orElse(index <= log.excerpt().after() ? "snapshot" : log.last().isPresent() ? "-" : "?");
   }
 
   private String content(LogEntry entry, int room) {
@@ -191,8 +196,14 @@ final class SideBySide {
   List<String> legend() {
     List<String> parts = new ArrayList<>();
     if (logs.logs()
-        .anyMatch(log -> logs.indexes().anyMatch(i -> i > log.commit() && log.at(i).isPresent()))) {
+        .anyMatch(
+            log ->
+                logs.indexes()
+                    .anyMatch(i -> i > log.commit().orElse(i) && log.at(i).isPresent()))) {
       parts.add("( ) not committed on this node");
+    }
+    if (logs.logs().anyMatch(Part::isFromDisk)) {
+      parts.add("[ ] read from the disk, which does not say what is committed");
     }
     if (logs.indexes().anyMatch(logs::differs)) {
       parts.add("* the nodes differ at this index");

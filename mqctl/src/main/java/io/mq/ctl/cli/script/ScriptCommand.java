@@ -7,6 +7,7 @@ import io.mq.ctl.cluster.script.CommandRunner;
 import io.mq.ctl.cluster.script.Interpreter;
 import io.mq.ctl.cluster.script.LineReader;
 import io.mq.ctl.cluster.script.Script;
+import io.mq.ctl.cluster.script.ScriptException;
 import io.mq.ctl.cluster.script.TextLines;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -55,7 +56,14 @@ abstract class ScriptCommand extends BaseCommand {
           whole.check(ahead);
         }
       }
-      return whole.run(lines);
+      try {
+        return whole.run(lines);
+      } catch (ScriptException e) {
+        if (!Thread.currentThread().isInterrupted()) {
+          cluster.keepHistory().stream().flatMap(String::lines).forEach(this::note);
+        }
+        throw e;
+      }
     } finally {
       context().setScriptCluster(outerCluster);
       context().setPrompt(outerPrompt);

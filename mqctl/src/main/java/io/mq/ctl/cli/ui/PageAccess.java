@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Rejects every request without the cookie that the one-time link sets, and all requests of other
- * sites' web pages.
+ * sites' web pages. Only reports need no cookie.
  */
 final class PageAccess implements Handler {
 
@@ -22,6 +22,15 @@ final class PageAccess implements Handler {
 
   private final AtomicReference<String> token = new AtomicReference<>(secret());
   private final String session = secret();
+  private final String reports = "/reports/" + secret() + "/";
+
+  /**
+   * Returns the path below which reports are served. A report runs in a sandbox, whose links are
+   * cross-site and carry no cookie, so a secret in this path admits them instead.
+   */
+  String reports() {
+    return reports;
+  }
 
   /** Returns the path and query of the link, which works once. */
   String link() {
@@ -36,6 +45,11 @@ final class PageAccess implements Handler {
 
   @Override
   public void handle(Context ctx) {
+    if (ctx.path().length() > reports.length()
+        && equal(reports, ctx.path().substring(0, reports.length()))
+        && ctx.path().substring(reports.length()).matches("[\\w-][\\w.-]*/\\w+\\.\\w+")) {
+      return;
+    }
     Optional<String> objection = CrossSite.objection(ctx::header, Set.of());
     if (objection.isPresent()) {
       refuse(ctx, HttpStatus.FORBIDDEN, objection.get() + ".");

@@ -71,6 +71,7 @@ public final class UiServer implements AutoCloseable {
           "heal",
           "fault");
 
+  private static final String RUN_NAME = "[\\w-][\\w.-]*";
   private static final Pattern PAGE_FILE =
       Pattern.compile("[a-z]+\\.(?<type>js|css)|fonts/[a-z0-9-]+\\.(?<font>woff2)");
   private static final Map<String, String> TYPES =
@@ -141,7 +142,8 @@ public final class UiServer implements AutoCloseable {
     config.routes.get("/journal", this::follow);
     config.routes.post("/command", this::run);
     config.routes.get("/runs", ctx -> respond(ctx, Json.object("runs", runs())));
-    config.routes.get("/runs/{name}", this::report);
+    config.routes.get("/runs/{name}", this::openReport);
+    config.routes.get(access.reports() + "{name}/{file}", this::report);
     config.routes.get("/<file>", UiServer::pageFile);
   }
 
@@ -207,7 +209,6 @@ public final class UiServer implements AutoCloseable {
     StringWriter err = new StringWriter();
     int status;
     if (CLUSTER_COMMANDS.contains(name)) {
-      observer.began(words, Optional.empty());
       status = operator.run(words, new PrintWriter(out), new PrintWriter(err));
     } else if (CLIENT_COMMANDS.contains(name)) {
       synchronized (client) {
@@ -227,7 +228,7 @@ public final class UiServer implements AutoCloseable {
       return client.run(words, new PrintWriter(out), new PrintWriter(err));
     }
     Cell cell = new Cell(0, name, puts ? words.getLast() : "");
-    long number = observer.began(words, Optional.of(cell));
+    long number = observer.began(words, cell);
     int status = client.run(words, new PrintWriter(out), new PrintWriter(err));
     String outcome =
         switch (status) {
@@ -268,17 +269,33 @@ public final class UiServer implements AutoCloseable {
     return list;
   }
 
-  /** Sends a report. It contains messages of clients, so it may not act in the page's name. */
+  private void openReport(Context ctx) {
+    String name = ctx.pathParam("name");
+    if (name.matches(RUN_NAME)) {
+      ctx.redirect(access.reports() + name + "/report.html", HttpStatus.SEE_OTHER);
+    } else {
+      ctx.status(HttpStatus.NOT_FOUND).result("There is no such run.");
+    }
+  }
+
+  /**
+   * Sends a report, or the log that it links to. Both contain messages of clients, so they may not
+   * act in the page's name.
+   */
   private void report(Context ctx) throws IOException {
     String name = ctx.pathParam("name");
-    Path report = new RunFolder(runs.resolve(name)).report();
-    if (!name.matches("[\\w-][\\w.-]*") || !Files.exists(report)) {
-      ctx.status(HttpStatus.NOT_FOUND).result("There is no such run.");
-      return;
+    if (name.matches(RUN_NAME)) {
+      RunFolder run = new RunFolder(runs.resolve(name));
+      for (Path file : List.of(run.report(), run.findingLog())) {
+        if (file.getFileName().toString().equals(ctx.pathParam("file")) && Files.exists(file)) {
+          ctx.header("Content-Security-Policy", "sandbox allow-scripts")
+              .contentType(file.equals(run.report()) ? "text/html" : "text/plain; charset=utf-8")
+              .result(Files.newInputStream(file));
+          return;
+        }
+      }
     }
-    ctx.header("Content-Security-Policy", "sandbox allow-scripts")
-        .contentType("text/html")
-        .result(Files.readAllBytes(report));
+    ctx.status(HttpStatus.NOT_FOUND).result("There is no such run or file.");
   }
 
   private static void respond(Context ctx, Map<String, Object> json) {

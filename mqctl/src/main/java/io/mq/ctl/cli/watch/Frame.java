@@ -3,14 +3,12 @@ package io.mq.ctl.cli.watch;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.admin.NodeStatus;
+import io.mq.ctl.cluster.events.Actions;
 import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.os.process.ProcessIdentity;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
 import io.mq.shared.wire.NodeEvent;
-import java.time.Instant;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -73,8 +71,6 @@ final class Frame {
   private static final AttributedStyle RED = PLAIN.foreground(AttributedStyle.RED);
   private static final AttributedStyle DIM = PLAIN.faint();
 
-  private static final DateTimeFormatter TIME =
-      DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT).withZone(ZoneId.systemDefault());
   private static final String UNKNOWN = "-";
   private static final int SPARKS = 30;
 
@@ -349,15 +345,12 @@ final class Frame {
   private AttributedString event(NodeEvent event) {
     AttributedStyle style =
         switch (event.type()) {
+          case Actions.TYPE -> BOLD;
           case "fault", "process", "storage" -> YELLOW;
-          default -> PLAIN;
+          default -> DIM;
         };
     return new AttributedStringBuilder()
-        .append(TIME.format(Instant.parse(event.at())) + "  ", DIM)
-        .append(
-            String.format(Locale.ROOT, "%-" + words.nameWidth() + "s  ", words.name(event.node())),
-            BOLD)
-        .append(String.format(Locale.ROOT, "%-10s  ", event.type()), style)
+        .append(words.margin(event), style)
         .append(printable(words.text(event)))
         .toAttributedString();
   }

@@ -4,21 +4,20 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
-import io.mq.ctl.cluster.events.EventFeed;
+import io.mq.ctl.cluster.events.Timeline;
 import io.mq.ctl.cluster.explain.Connections;
+import io.mq.ctl.cluster.explain.Digest;
 import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cluster.fault.Faults;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.NodeEvent;
-import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,13 +41,8 @@ public final class Probe implements AutoCloseable {
 
   private static final int PLAIN_WIDTH = 500;
 
-  /**
-   * What the nodes have answered.
-   *
-   * @param asked when the probe asked them
-   */
+  /** What the nodes have answered. */
   public record Observation(
-      Instant asked,
       Vocabulary words,
       ClusterHealth health,
       Map<NodeId, List<FaultView>> faults,
@@ -56,8 +50,8 @@ public final class Probe implements AutoCloseable {
 
   private final String name;
   private final Cluster cluster;
-  private final RecentEvents events = new RecentEvents();
-  private final EventFeed feed;
+  private final ArrayDeque<NodeEvent> events = new ArrayDeque<>();
+  private final Timeline timeline;
   private final Traffic.Meter meter = new Traffic.Meter();
 
   /** Has permits if something has changed since the last poll. */
@@ -80,23 +74,35 @@ public final class Probe implements AutoCloseable {
    * Starts to poll, and passes on all that it finds.
    *
    * @param observer called by one thread at a time
-   * @param listener gets recent and new events; called by one thread at a time
+   * @param listener gets the events of the timeline, the past ones before the first observation
    */
   public Probe(Cluster cluster, Consumer<Observation> observer, Consumer<NodeEvent> listener) {
     this.cluster = cluster;
     this.observer = observer;
     this.name = cluster.folder().name();
-    this.feed = new EventFeed(cluster::state);
-    feed.follow(
+    this.timeline = cluster.timeline();
+    Digest digest = new Digest(Vocabulary.of(cluster.state()));
+    timeline.follow(
         event -> {
-          events.add(event);
-          listener.accept(event);
-          if (!event.type().equals("commit")) {
+          if (digest.shows(event)) {
+            remember(event);
+            listener.accept(event);
             news.release();
           }
         });
     poll();
     this.thread = Thread.ofPlatform().daemon().name("watch-probe").start(this::run);
+  }
+
+  private synchronized void remember(NodeEvent event) {
+    events.add(event);
+    if (events.size() > MAX_EVENTS) {
+      events.remove();
+    }
+  }
+
+  private synchronized List<NodeEvent> events() {
+    return List.copyOf(events);
   }
 
   private void run() {
@@ -118,7 +124,6 @@ public final class Probe implements AutoCloseable {
   }
 
   private void poll() {
-    Instant now = Instant.now();
     ClusterHealth health = cluster.health();
     Map<NodeId, List<FaultView>> faults;
     try (Faults known = new Faults(cluster.state())) {
@@ -126,7 +131,7 @@ public final class Probe implements AutoCloseable {
     }
     meter.measure(health, System.nanoTime());
     Observation latest =
-        new Observation(now, Vocabulary.of(cluster.state()), health, faults, meter.traffic());
+        new Observation(Vocabulary.of(cluster.state()), health, faults, meter.traffic());
     found = Optional.of(latest);
     observer.accept(latest);
   }
@@ -145,7 +150,7 @@ public final class Probe implements AutoCloseable {
                 last.health(),
                 new Connections(last.health().nodes(), last.faults()),
                 last.traffic(),
-                events.list(),
+                events(),
                 scrolledBack,
                 selected,
                 message));
@@ -190,31 +195,9 @@ public final class Probe implements AutoCloseable {
         });
   }
 
-  /** The last events of all nodes, without changes of the commit index. Thread-safe. */
-  static final class RecentEvents {
-
-    private final ArrayDeque<NodeEvent> events = new ArrayDeque<>();
-
-    synchronized void add(NodeEvent event) {
-      if (!event.type().equals("commit")) {
-        events.add(event);
-        if (events.size() > MAX_EVENTS) {
-          events.remove();
-        }
-      }
-    }
-
-    /** Returns the events, sorted by time. */
-    synchronized List<NodeEvent> list() {
-      return events.stream()
-          .sorted(Comparator.comparing(event -> Instant.parse(event.at())))
-          .toList();
-    }
-  }
-
   @Override
   public void close() {
     thread.interrupt();
-    feed.close();
+    timeline.close();
   }
 }

@@ -151,17 +151,22 @@ public final class AdminClient implements AutoCloseable {
    *
    * @param after the index before the first of them
    */
-  public record LogExcerpt(long after, List<LogEntry> entries) {}
+  public record LogExcerpt(long after, List<LogEntry> entries) {
+
+    /** Reads entries as mqnode describes them. */
+    public static LogExcerpt read(JsonObject json) throws IOException {
+      List<LogEntry> entries = new ArrayList<>();
+      for (JsonObject entry : json.objects("entries")) {
+        entries.add(LogEntry.read(entry));
+      }
+      return new LogExcerpt(json.number("after"), entries);
+    }
+  }
 
   /** Returns up to {@code max} log entries after an index, except for compacted ones. */
   public LogExcerpt log(NodeRecord node, long after, int max) throws IOException {
     String path = "/admin/log?after=" + after + "&max=" + max;
-    JsonObject json = send(node, HttpRequest.of("GET", path));
-    List<LogEntry> entries = new ArrayList<>();
-    for (JsonObject entry : json.objects("entries")) {
-      entries.add(LogEntry.read(entry));
-    }
-    return new LogExcerpt(json.number("after"), entries);
+    return LogExcerpt.read(send(node, HttpRequest.of("GET", path)));
   }
 
   /**

@@ -17,7 +17,6 @@ import io.mq.shared.wire.NodeEvent;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,7 +43,14 @@ public final class EventFeed implements AutoCloseable {
   /** The type of the events that this class creates itself. */
   public static final String PROCESS = "process";
 
+  /** The texts of those events. */
+  public static final String GONE = "no longer answers";
+
+  public static final String ABSENT = "does not answer";
+  public static final String BACK = "answers again";
+
   private static final long CONNECT_MILLIS = 300;
+  private static final long RECALL_MILLIS = 5_000;
 
   /** Longer than the interval of the nodes' keep-alives. */
   private static final long SILENCE_MILLIS = 12_000;
@@ -91,19 +97,20 @@ public final class EventFeed implements AutoCloseable {
   /**
    * The recent events of a cluster.
    *
-   * @param events oldest first
    * @param missing the nodes that could not be asked for theirs
    */
-  public record Past(List<NodeEvent> events, List<NodeId> missing) {}
+  record Past(List<NodeEvent> events, List<NodeId> missing) {}
 
   /** Returns the recent events of all nodes that answer. */
-  public Past recall() {
+  Past recall() {
     ClusterState state = cluster.get();
     Map<NodeId, RunState> states = Host.of(state).states(state.nodes());
     Map<NodeId, CompletableFuture<Optional<List<NodeEvent>>>> answers = new TreeMap<>();
     for (NodeRecord node : state.nodes()) {
-      // A paused node would accept the connection, and let the request time out.
-      boolean isSilent = node.servesAdminApi() && states.get(node.id()) == RunState.PAUSED;
+      // A paused node would accept the connection, and let the request time out. The port of a
+      // stopped one may belong to another cluster by now.
+      RunState run = states.get(node.id());
+      boolean isSilent = node.servesAdminApi() && (run == RunState.PAUSED || run == RunState.DOWN);
       answers.put(
           node.id(),
           CompletableFuture.supplyAsync(
@@ -112,14 +119,17 @@ public final class EventFeed implements AutoCloseable {
     return new Past(
         answers.values().stream()
             .flatMap(answer -> answer.join().orElse(List.of()).stream())
-            .sorted(Comparator.comparing(event -> Instant.parse(event.at())))
             .toList(),
         answers.keySet().stream().filter(node -> answers.get(node).join().isEmpty()).toList());
   }
 
   private Optional<List<NodeEvent>> recall(ClusterState state, NodeRecord node) {
     Request request = request(state, node, "").build();
-    try (Response response = new HttpCalls(http, state.credentials()).newCall(request).execute()) {
+    OkHttpClient brief =
+        http.newBuilder()
+            .callTimeout(RECALL_MILLIS + http.connectTimeoutMillis(), TimeUnit.MILLISECONDS)
+            .build();
+    try (Response response = new HttpCalls(brief, state.credentials()).newCall(request).execute()) {
       if (!response.isSuccessful()) {
         return Optional.empty();
       }
@@ -261,7 +271,7 @@ public final class EventFeed implements AutoCloseable {
           throw new IOException("answered " + response.code());
         }
         if (reportedDown) {
-          report("answers again");
+          report(BACK);
         }
         wasConnected = true;
         reportedDown = false;
@@ -294,7 +304,7 @@ public final class EventFeed implements AutoCloseable {
     private void reportDown() {
       if (!closed && !stopped && !reportedDown) {
         reportedDown = true;
-        report(wasConnected ? "no longer answers" : "does not answer");
+        report(wasConnected ? GONE : ABSENT);
       }
     }
 

@@ -94,7 +94,12 @@ public final class Faults implements AutoCloseable {
                     node,
                     specs.stream().map(it -> new FaultView("", it, it.leaseMillis())).toList()));
     return FaultSummary.of(planned, cluster.get().nodeIds()).stream()
-        .map(fault -> fault.text() + " for " + Durations.exact(fault.remainingMillis()))
+        .map(
+            fault ->
+                (fault.id().isPresent() ? "inject " : "")
+                    + fault.text()
+                    + " for "
+                    + Durations.exact(fault.remainingMillis()))
         .toList();
   }
 

@@ -16,6 +16,7 @@ import java.io.StringWriter;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class EntryTableTest {
@@ -36,11 +37,16 @@ class EntryTableTest {
     return new Column(
         "n" + number,
         "follower",
-        Optional.of(new EntryTable.Part(3, commit, after + entries.length, excerpt)));
+        Optional.of(
+            new EntryTable.Part(
+                3, Optional.of(commit), Optional.of(after + entries.length), excerpt)));
   }
 
   private static EntryTable table(long last, List<Column> nodes) {
-    return new EntryTable(nodes, 1, last, entry -> !entry.topic().equals(Optional.of("secret")));
+    return new EntryTable(
+        nodes,
+        LongStream.rangeClosed(1, last).boxed().toList(),
+        entry -> !entry.topic().equals(Optional.of("secret")));
   }
 
   private static String shown(int width, EntryTable table) {
@@ -60,6 +66,38 @@ class EntryTableTest {
         .limit(entries.length)
         .map(line -> line.substring("commit  ".length()))
         .toList();
+  }
+
+  @Test
+  void entries_from_a_disk_are_not_called_committed_and_damage_hides_the_end_of_the_log() {
+    LogExcerpt excerpt = new LogExcerpt(0, List.of(put(1, "a")));
+    EntryTable.Part damaged = new EntryTable.Part(1, Optional.empty(), Optional.empty(), excerpt);
+    Column dead = new Column("n1", "down", Optional.of(damaged));
+
+    assertEquals(
+        """
+        INDEX   n1          n2
+             1  [t1 put a]  t1 put a
+             2  ?           t1 put b
+        commit  ?           2
+        term    1           3
+        role    down        follower
+        [ ] read from the disk, which does not say what is committed
+        """,
+        shown(80, table(2, List.of(dead, node(2, 0, 2, put(1, "a"), put(1, "b"))))));
+  }
+
+  @Test
+  void sessions_are_hidden_unless_the_nodes_differ_there() {
+    LogEntry open = new LogEntry(new Cell(1, "note", "open"), Optional.empty(), Optional.empty());
+    EntryTable table =
+        table(
+            3,
+            List.of(
+                node(1, 0, 2, open, put(1, "a"), open),
+                node(2, 0, 3, open, put(1, "a"), put(2, "b"))));
+
+    assertEquals(List.of(2L, 3L), table.withoutSessions().shown());
   }
 
   @Test

@@ -160,7 +160,7 @@ class FrameTest {
         redis      .
 
         EVENTS
-        TIME  web    role        ready\
+        TIME  web    role     ready\
         """,
         text(snapshot, 80, 24).replaceAll("[0-9:]{8}\\.000", "TIME"));
     Diagnosis explained = Diagnosis.of(health, Map.of(), words);
@@ -250,15 +250,6 @@ class FrameTest {
     assertEquals("▅█", Traffic.sparkline(List.of(100.0, 5.0, 10.0), 2));
     assertEquals("▁▁", Traffic.sparkline(List.of(0.0, 0.0), 10));
     assertEquals("", Traffic.sparkline(List.of(), 10));
-  }
-
-  @Test
-  void sorts_recent_events_by_time() {
-    Probe.RecentEvents window = new Probe.RecentEvents();
-    window.add(new NodeEvent(2, "2026-01-01T00:00:02Z", "n1", "role", "b", null, null, null, null));
-    window.add(new NodeEvent(3, "2026-01-01T00:00:03Z", "n1", "commit", "-", null, null, null, 1L));
-    window.add(new NodeEvent(1, "2026-01-01T00:00:01Z", "n2", "role", "a", null, null, null, null));
-    assertEquals(List.of("a", "b"), window.list().stream().map(NodeEvent::text).toList());
   }
 
   @Test

@@ -93,7 +93,7 @@ class LinkFaultsTest {
 
     assertTrue(System.nanoTime() - start >= TimeUnit.MILLISECONDS.toNanos(60));
     assertEquals(List.of(), faults.of(N1).list());
-    assertEquals("n1 fault f1 off: lease expired", log.getLast());
+    assertTrue(log.getLast().startsWith("n1 fault f1 has expired: "), log.getLast());
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.mq.node.server.fault;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.shared.fault.ActiveFault;
 import io.mq.shared.fault.Direction;
@@ -38,7 +39,9 @@ final class FaultTableTest {
     timers.passMillis(1);
 
     assertEquals(
-        List.of("fault f1 on: block both n2 n3, for 10 ms", "fault f1 off: lease expired"), log);
+        List.of(
+            "fault f1 on: block both n2 n3, for 10 ms", "fault f1 has expired: block both n2 n3"),
+        log);
     assertEquals(List.of("1 active", "0 active"), changes);
     assertEquals(List.of(), table.list());
   }
@@ -57,7 +60,7 @@ final class FaultTableTest {
 
     timers.passMillis(10);
 
-    assertEquals("fault f1 off: lease expired", log.getLast());
+    assertTrue(log.getLast().startsWith("fault f1 has expired: drop 50%"), log.getLast());
     assertEquals(List.of(), table.renew(List.of("f1", "f2"), 10));
     assertEquals(List.of(), table.list());
   }

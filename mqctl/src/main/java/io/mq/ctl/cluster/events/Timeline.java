@@ -1,0 +1,217 @@
+package io.mq.ctl.cluster.events;
+
+import io.mq.ctl.cluster.host.ExitFile;
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.events.EventFile;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.NodeEvent;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** The actions of mqctl and the events of all nodes, in the order of their times. */
+public final class Timeline implements AutoCloseable {
+
+  /** New events wait so long for earlier ones that are still on their way from other nodes. */
+  private static final long HOLD_MILLIS = 100;
+
+  private static final int MAX_WAITING = 16_384;
+
+  /**
+   * What has happened so far.
+   *
+   * @param events oldest first
+   * @param gaps what may be missing, one sentence each
+   */
+  public record Past(List<NodeEvent> events, List<String> gaps) {}
+
+  private final ClusterFolder folder;
+  private final Supplier<ClusterState> cluster;
+  private final EventFile actions;
+  private final EventFeed feed;
+  private Optional<Thread> follower = Optional.empty();
+
+  /**
+   * Opens a timeline.
+   *
+   * @param cluster returns the cluster as it is now; called by several threads
+   */
+  public Timeline(ClusterFolder folder, Supplier<ClusterState> cluster) {
+    this.folder = folder;
+    this.cluster = cluster;
+    this.actions = new Actions(folder).file();
+    this.feed = new EventFeed(cluster);
+  }
+
+  /** Returns what the nodes remember, and what the cluster's folder holds. */
+  public Past read() {
+    ClusterState state = cluster.get();
+    EventFeed.Past answered = feed.recall();
+    Set<NodeEvent> events = new LinkedHashSet<>(answered.events());
+    state.nodeIds().forEach(node -> events.addAll(read(folder.events(node))));
+    // These come last, so that they include the cause of every event above.
+    events.addAll(exits(state));
+    events.addAll(read(actions));
+    return new Past(inOrder(events), gaps(state, answered.missing()));
+  }
+
+  /** Saves the events that only the sidecar of another program has, before it is stopped. */
+  public void save() {
+    List<NodeEvent> events = feed.recall().events();
+    for (NodeId node : cluster.get().nodeIds()) {
+      folder
+          .events(node)
+          .append(events.stream().filter(event -> node.toString().equals(event.node())).toList());
+    }
+  }
+
+  private static List<NodeEvent> read(EventFile file) {
+    try {
+      return file.read();
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot read " + file.path() + ": " + e.getMessage() + ".");
+    }
+  }
+
+  private List<NodeEvent> exits(ClusterState state) {
+    return state.nodeIds().stream()
+        .flatMap(node -> Actions.exits(node, new ExitFile(folder, node).read(state)).stream())
+        .toList();
+  }
+
+  private static List<NodeEvent> inOrder(Collection<NodeEvent> events) {
+    record Timed(Instant at, NodeEvent event) {}
+    return events.stream()
+        .map(event -> new Timed(Instant.parse(event.at()), event))
+        .sorted(Comparator.comparing(Timed::at))
+        .map(Timed::event)
+        .toList();
+  }
+
+  private List<String> gaps(ClusterState state, List<NodeId> silent) {
+    List<String> gaps = new ArrayList<>();
+    if (state.attachment().isPresent()) {
+      gaps.add(
+          "An attached node remembers only the events since its start, by its own clock.\n"
+              + "Actions are shown only if they were taken from here.");
+    } else if (!state.kind().isMqnode()) {
+      gaps.add("mqctl polls these nodes, so it may see a change late, or miss a brief one.");
+    }
+    List<NodeId> missing = silent.stream().filter(id -> !isSaved(state, state.node(id))).toList();
+    if (!missing.isEmpty()) {
+      gaps.add(
+          missing.stream().map(NodeId::toString).collect(Collectors.joining(", "))
+              + (missing.size() == 1 ? " is" : " are")
+              + " not answering, so some events are missing.");
+    }
+    for (NodeId node : state.nodeIds()) {
+      if (new ExitFile(folder, node).read(state).stream().anyMatch(end -> end.code().isEmpty())) {
+        gaps.add(node + " has died at an unknown time; mqctl has not stopped it.");
+      }
+    }
+    return gaps;
+  }
+
+  /** mqnode writes its events at once, but those of a sidecar are saved only when it stops. */
+  private boolean isSaved(ClusterState state, NodeRecord node) {
+    return folder.events(node.id()).size() > 0 && (node.servesAdminApi() || !Host.isRunning(state));
+  }
+
+  /**
+   * Passes all past events to a listener before it returns, and new ones until this is closed, one
+   * at a time. An action always comes before its effects. The events of a node that could not be
+   * reached may come late.
+   */
+  public Past follow(Consumer<NodeEvent> listener) {
+    Past past = read();
+    past.events().forEach(listener);
+    Follower news = new Follower(new HashSet<>(past.events()), listener);
+    feed.follow(news::arrived);
+    follower = Optional.of(Thread.ofPlatform().daemon().name("timeline").start(news::run));
+    return past;
+  }
+
+  @Override
+  public void close() {
+    follower.ifPresent(Thread::interrupt);
+    feed.close();
+  }
+
+  /** Merges the streams of the nodes with what is appended to the cluster's folder. */
+  private final class Follower {
+
+    private final BlockingQueue<NodeEvent> arrivals = new LinkedBlockingQueue<>(MAX_WAITING);
+    private final Set<NodeEvent> past;
+    private final Consumer<NodeEvent> listener;
+    private List<NodeEvent> held = List.of();
+    private List<NodeEvent> recorded = List.of();
+    private long recordedSize = -1;
+    private Set<NodeEvent> local = Set.of();
+
+    Follower(Set<NodeEvent> past, Consumer<NodeEvent> listener) {
+      this.past = past;
+      this.listener = listener;
+    }
+
+    void arrived(NodeEvent event) {
+      try {
+        arrivals.put(event);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+
+    void run() {
+      try {
+        while (true) {
+          Thread.sleep(HOLD_MILLIS);
+          pass();
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      } catch (ClusterException e) {
+        // The cluster has been removed.
+      }
+    }
+
+    /** Passes on the events that were held back the last time, and all that are older. */
+    private void pass() {
+      List<NodeEvent> waiting = new ArrayList<>(held);
+      arrivals.drainTo(waiting);
+      waiting.addAll(newLocalEvents());
+      waiting.removeIf(past::contains);
+      List<NodeEvent> ordered = inOrder(waiting);
+      int due = held.isEmpty() ? 0 : ordered.lastIndexOf(held.getLast()) + 1;
+      ordered.subList(0, due).forEach(listener);
+      held = ordered.subList(due, ordered.size());
+    }
+
+    private List<NodeEvent> newLocalEvents() {
+      long size = actions.size();
+      if (size != recordedSize) {
+        recordedSize = size;
+        recorded = read(actions);
+      }
+      Set<NodeEvent> before = local;
+      local = new LinkedHashSet<>(recorded);
+      folder.read().map(Timeline.this::exits).ifPresent(local::addAll);
+      return local.stream().filter(event -> !before.contains(event)).toList();
+    }
+  }
+}
