@@ -102,6 +102,7 @@ paths:
       parameters:
         - {name: after, in: query, required: true, schema: {type: integer, minimum: 0}, description: "The index before the first entry."}
         - {name: max, in: query, required: true, schema: {type: integer, minimum: 0, maximum: 100}, description: "The most entries."}
+        - {name: message, in: query, schema: {type: string}, description: "A message to look for in all entries behind after."}
       responses:
         "200":
           description: Success.
@@ -240,6 +241,7 @@ components:
       properties:
         after: {type: integer, description: "Higher than asked if a snapshot has replaced the entries."}
         entries: {type: array, items: {$ref: "#/components/schemas/Cell"}}
+        found: {type: boolean, description: "Only with the parameter message: whether an entry puts it."}
     Cell:
       type: object
       properties:

@@ -7,6 +7,7 @@ import io.mq.shared.tls.TlsFileException;
 import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Consumer;
 import okhttp3.HttpUrl;
 
 /**
@@ -259,6 +260,9 @@ final class Call<T> {
       return;
     }
     Outcome<T> known = evaluate(reply);
+    if (route.listener != null) {
+      report(known instanceof Outcome.Done, describe(reply));
+    }
     // A node reads all of a request before it turns it away, which is slow if that is large.
     if (known == null
         && reply.status() != ErrorCode.OUTCOME_UNKNOWN.httpStatus()
@@ -266,6 +270,23 @@ final class Call<T> {
       credit(route.link.uploadNanos(change.request().body().length(), transferNanos()));
     }
     conclude(known, now);
+  }
+
+  private static String describe(Reply reply) {
+    if (reply.isSuccess()) {
+      return "done" + reply.entry().map(entry -> ", " + entry.replace('=', ' ')).orElse("");
+    }
+    return reply.status() == 307 && reply.location().isPresent()
+        ? "redirect to " + reply.location().get().replaceFirst("(//[^/]*)/.*", "$1")
+        : reply.errorCode().orElse("status " + reply.status());
+  }
+
+  private void report(boolean isDone, String result) {
+    Consumer<AttemptReport> listener = route.listener;
+    if (listener != null) {
+      String request = change.request().method() + " " + change.request().path();
+      listener.accept(new AttemptReport(lastNode, request, isDone, result));
+    }
   }
 
   private Outcome<T> scouted(Reply status) {
@@ -284,6 +305,7 @@ final class Call<T> {
   }
 
   void lost(NoResponseException failure, long now) {
+    report(false, failure.getMessage());
     boolean isOwnFile = failure.getCause() instanceof TlsFileException;
     if (isOwnFile || failure.getCause() instanceof ProxyLoginException) {
       ErrorCode code = isOwnFile ? ErrorCode.BAD_REQUEST : ErrorCode.UNAUTHORIZED;

@@ -357,6 +357,7 @@ public final class Http implements AutoCloseable {
         Optional.ofNullable(response.header(Headers.ERROR)),
         response.header(Headers.REASON, ""),
         Optional.ofNullable(response.header("Location")),
+        Optional.ofNullable(response.header(Headers.ENTRY)),
         response.body().string());
   }
 

@@ -13,9 +13,15 @@ import java.util.regex.Pattern;
  * @param errorCode the header {@code Mq-Error}, if there is one
  * @param reason the header {@code Mq-Reason}, or an empty string
  * @param location the header {@code Location}, if there is one
+ * @param entry the header {@code Mq-Entry}, if there is one
  */
 public record HttpResponse(
-    int status, Optional<String> errorCode, String reason, Optional<String> location, String body)
+    int status,
+    Optional<String> errorCode,
+    String reason,
+    Optional<String> location,
+    Optional<String> entry,
+    String body)
     implements Reply {
 
   /** The field with which other programs answer, whatever the status. Strings cannot contain it. */

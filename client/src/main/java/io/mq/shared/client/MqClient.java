@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * A client of a cluster. It keeps the nodes' URLs, the last known leader and the connections; use
@@ -64,6 +65,14 @@ public final class MqClient implements AutoCloseable {
    */
   public void setToken(String token) {
     http.setToken(token);
+  }
+
+  /**
+   * Reports each attempt at a request to a listener, on the thread that made it. The listener must
+   * not block or use this client. Null ends the reports.
+   */
+  public void onAttempt(Consumer<AttemptReport> listener) {
+    route.listener = listener;
   }
 
   /** Starts a consumer with the default settings. */

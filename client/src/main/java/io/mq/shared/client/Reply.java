@@ -15,6 +15,11 @@ interface Reply {
   /** Returns a URL at the leader, for a redirect. */
   Optional<String> location();
 
+  /** Returns the term and the index of the log entry, if the node has named them. */
+  default Optional<String> entry() {
+    return Optional.empty();
+  }
+
   boolean isSuccess();
 
   /** Returns true if the body reports a failure in the way of the RRMQ API. */

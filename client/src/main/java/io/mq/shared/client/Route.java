@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /** What the calls of one client know about its cluster, and the way there. Pure and thread-safe. */
 final class Route {
@@ -22,6 +23,9 @@ final class Route {
   final Link link;
 
   final SessionPool sessions = new SessionPool();
+
+  /** Gets the end of each attempt; null if there is no listener. */
+  volatile Consumer<AttemptReport> listener;
 
   private final AtomicReference<String> leader = new AtomicReference<>();
   private final AtomicInteger next = new AtomicInteger();

@@ -99,7 +99,8 @@ final class Transfers {
   }
 
   private HttpRequest marked(HttpRequest request) {
-    return route.asksForForwarding(Clock.now()) ? request.with(Headers.FORWARD, "true") : request;
+    HttpRequest sent = route.listener == null ? request : request.with(Headers.SHOW_ENTRY, "true");
+    return route.asksForForwarding(Clock.now()) ? sent.with(Headers.FORWARD, "true") : sent;
   }
 
   private <T> T run(String url, HttpRequest request, Patience patience, Exchange<T> exchange)

@@ -18,6 +18,12 @@ public final class Headers {
   /** {@code true} makes a take, also in a batch, pass over messages that are not UTF-8. */
   public static final String ONLY_TEXT = "Mq-Only-Text";
 
+  /** {@code true} asks for {@link #ENTRY}. */
+  public static final String SHOW_ENTRY = "Mq-Show-Entry";
+
+  /** The log entry that has put or taken the messages, such as {@code term=2, index=9}. */
+  public static final String ENTRY = "Mq-Entry";
+
   /** The session of a command that must take effect exactly once. */
   public static final String SESSION = "Mq-Session";
 

@@ -8,8 +8,20 @@ import java.util.Optional;
 /** The outcome of a client request. */
 public sealed interface Answer {
 
-  /** The state machine answered. The result may itself be an error. */
-  record Done(Result result) implements Answer {}
+  /**
+   * The state machine answered. The result may itself be an error.
+   *
+   * @param entry the log entry of a command that has put or taken messages
+   */
+  record Done(Result result, Optional<Position> entry) implements Answer {
+    /** Creates an answer that names no entry. */
+    public Done(Result result) {
+      this(result, Optional.empty());
+    }
+  }
+
+  /** The place of an entry in the log. */
+  record Position(long term, long index) {}
 
   /**
    * The request got no answer from the state machine.
@@ -38,7 +50,7 @@ public sealed interface Answer {
   /** Returns a short description for logs and traces. */
   default String describe() {
     return switch (this) {
-      case Done(Result result) -> result.describe();
+      case Done(Result result, _) -> result.describe();
       case Failed(ErrorCode code, Optional<NodeId> leader, _) ->
           code + leader.map(node -> ", leader " + node).orElse("");
     };

@@ -60,6 +60,20 @@ final class Deliveries {
     }
   }
 
+  /** Answers a command, and names its entry if it has put or taken messages. */
+  void answer(Result result, Entry entry, Consumer<Answer> client) {
+    if (!(result instanceof Result.Appended || result instanceof Result.References)) {
+      answer(result, client);
+      return;
+    }
+    var at = Optional.of(new Answer.Position(entry.term().value(), entry.index().value()));
+    answer(
+        result,
+        it ->
+            client.accept(
+                it instanceof Answer.Done done ? new Answer.Done(done.result(), at) : it));
+  }
+
   /** Answers now or when the messages are read. */
   void answer(Result result, Consumer<Answer> client) {
     if (!(result instanceof Result.References(List<Reference> messages))) {

@@ -568,7 +568,7 @@ public final class Replica {
         upgrade.requireSupport(command);
         Result result = queues.apply(command, entry.index().value(), entry.timeMillis());
         if (client.isPresent()) {
-          deliveries.answer(result, client.get());
+          deliveries.answer(result, entry, client.get());
         }
         waiting.applied(command, queues.filledTopics());
       }

@@ -192,7 +192,7 @@ public final class CrashedNode implements AutoCloseable {
 
   private void put(int index) {
     Answer answer = await(loop.execute(Command.Put.of(TOPIC, List.of(body(index)))));
-    if (!(answer instanceof Answer.Done(Result.Appended _))) {
+    if (!(answer instanceof Answer.Done(Result.Appended _, _))) {
       throw new IllegalStateException("a put got " + answer);
     }
   }
@@ -204,7 +204,7 @@ public final class CrashedNode implements AutoCloseable {
   private Result whenLeading(Supplier<CompletableFuture<Answer>> request)
       throws InterruptedException {
     while (true) {
-      if (await(request.get()) instanceof Answer.Done(Result result)) {
+      if (await(request.get()) instanceof Answer.Done(Result result, _)) {
         return result;
       }
       pause();

@@ -144,7 +144,7 @@ final class NodeMutants {
   }
 
   private static Answer firstOnly(Answer answer) {
-    return answer instanceof Answer.Done(Result.Messages(List<Result.Delivered> messages))
+    return answer instanceof Answer.Done(Result.Messages(List<Result.Delivered> messages), _)
             && !messages.isEmpty()
         ? new Answer.Done(new Result.Messages(messages.subList(0, 1)))
         : answer;
@@ -310,7 +310,7 @@ final class NodeMutants {
       return port.execute(command)
           .thenApply(
               answer ->
-                  answer instanceof Answer.Done(Result.Refused(Refusal reason))
+                  answer instanceof Answer.Done(Result.Refused(Refusal reason), _)
                           && reason == Refusal.QUEUE_EMPTY
                           && count.incrementAndGet() % 10 == 0
                       ? message(Body.of("ghost-" + count + "-" + System.nanoTime()))
@@ -369,7 +369,7 @@ final class NodeMutants {
     }
 
     private Answer one(Answer answer, ConcurrentLinkedQueue<Body> ours) {
-      if (!(answer instanceof Answer.Done(Result.Messages(List<Result.Delivered> messages)))
+      if (!(answer instanceof Answer.Done(Result.Messages(List<Result.Delivered> messages), _))
           || messages.size() < 2) {
         return answer;
       }

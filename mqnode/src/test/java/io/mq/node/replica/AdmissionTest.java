@@ -153,7 +153,7 @@ class AdmissionTest {
     fill(() -> new Command.Lease("t", 10, 60_000));
     List<Long> sessions = new ArrayList<>();
     while (run(new Command.OpenSession(60_000))
-        instanceof Answer.Done(Result.SessionOpened(long session))) {
+        instanceof Answer.Done(Result.SessionOpened(long session), _)) {
       sessions.add(session);
     }
     for (int sequence = 1; sequence <= Command.InSession.WINDOW; sequence++) {

@@ -96,7 +96,7 @@ class WaitingRequestsTest {
   }
 
   private static String describe(Answer answer) {
-    return answer instanceof Answer.Done(Result.References(List<Result.Reference> messages))
+    return answer instanceof Answer.Done(Result.References(List<Result.Reference> messages), _)
         ? "got " + messages.stream().map(each -> each.receipt().messageId()).toList()
         : answer.describe();
   }

@@ -98,7 +98,7 @@ final class RequestMutants {
   }
 
   private static Answer firstOnly(Answer answer) {
-    return answer instanceof Answer.Done(Result.Messages(List<Result.Delivered> messages))
+    return answer instanceof Answer.Done(Result.Messages(List<Result.Delivered> messages), _)
         ? new Answer.Done(new Result.Messages(messages.subList(0, 1)))
         : answer;
   }

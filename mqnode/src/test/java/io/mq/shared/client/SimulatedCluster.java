@@ -107,7 +107,8 @@ final class SimulatedCluster {
     boolean leads = url.equals(leader) && time.now() >= electedAt;
     if (time.now() < proxyFailsUntil) {
       client.accept(
-          new HttpResponse(404, Optional.empty(), "", Optional.empty(), "<h1>No route</h1>"));
+          new HttpResponse(
+              404, Optional.empty(), "", Optional.empty(), Optional.empty(), "<h1>No route</h1>"));
     } else if (request.path().equals("/status")) {
       client.accept(
           SocketlessApi.success(
@@ -120,7 +121,8 @@ final class SimulatedCluster {
       client.accept(SocketlessApi.failure(ErrorCode.NO_LEADER));
     } else {
       client.accept(
-          new HttpResponse(307, Optional.of("NOT_LEADER"), "", Optional.of(leader + "/"), ""));
+          new HttpResponse(
+              307, Optional.of("NOT_LEADER"), "", Optional.of(leader + "/"), Optional.empty(), ""));
     }
   }
 

@@ -42,9 +42,20 @@ public record LogExcerpt(LogIndex after, List<Entry> entries) {
       boolean truncated,
       boolean binary) {}
 
-  /** Describes the entries, with only the beginning of long messages. */
-  public List<Summary> summaries() {
-    return entries.stream().map(LogExcerpt::summary).toList();
+  /** Describes the first entries, with only the beginning of long messages. */
+  public List<Summary> summaries(int max) {
+    return entries.stream().limit(max).map(LogExcerpt::summary).toList();
+  }
+
+  /** Returns true if one of the entries puts exactly this message, alone or among others. */
+  public boolean puts(String text) {
+    Body wanted = Body.of(text);
+    return entries.stream()
+        .filter(entry -> entry.kind() == Entry.Kind.COMMAND)
+        .anyMatch(
+            entry ->
+                CommandCodec.decode(entry.payload()).bare() instanceof Command.Put put
+                    && put.messages().stream().map(Message::body).anyMatch(wanted::equals));
   }
 
   private static Summary summary(Entry entry) {

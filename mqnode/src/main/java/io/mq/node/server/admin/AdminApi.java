@@ -194,9 +194,16 @@ public final class AdminApi {
   private HttpResponse log(HttpRequest request) throws ApiException {
     LogIndex after = new LogIndex(number(request, "after", Long.MAX_VALUE));
     int max = (int) number(request, "max", MAX_LOG_ENTRIES);
-    LogExcerpt excerpt = await(replica.log(after, max), TIMEOUT_MILLIS);
-    List<?> entries = excerpt.summaries().stream().map(Json::fields).toList();
-    return respond(200, Json.object("after", excerpt.after().value(), "entries", entries));
+    String message = request.queryParam("message");
+    // One excerpt, so that a search sees the log of one moment.
+    int wanted = message == null ? max : Integer.MAX_VALUE;
+    LogExcerpt excerpt = await(replica.log(after, wanted), TIMEOUT_MILLIS);
+    List<?> entries = excerpt.summaries(max).stream().map(Json::fields).toList();
+    Map<String, Object> body = Json.object("after", excerpt.after().value(), "entries", entries);
+    if (message != null) {
+      body.put("found", excerpt.puts(message));
+    }
+    return respond(200, body);
   }
 
   private static long number(HttpRequest request, String name, long max) throws ApiException {

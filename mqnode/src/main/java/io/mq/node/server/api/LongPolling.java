@@ -107,7 +107,7 @@ public final class LongPolling {
             throw request.noRoomToWait();
           }
           keepPaceWith(request.selector());
-          return respond.apply(received);
+          return respond.apply(ReplicaClient.showEntry(request, received));
         },
         responders);
   }

@@ -107,7 +107,20 @@ public final class ReplicaClient {
       HttpRequest request, Command command, Class<R> type) {
     CompletableFuture<Answer> pending = replica.execute(command, memory(request));
     return withTimeout(pending, ErrorCode.OUTCOME_UNKNOWN, commandTimedOut)
-        .thenApplyAsync(answer -> result(answer, type), request.selector());
+        .thenApplyAsync(answer -> result(showEntry(request, answer), type), request.selector());
+  }
+
+  /** Names the log entry of an answer in the response, if the request asks for that. */
+  static Answer showEntry(HttpRequest request, Answer answer) {
+    if (answer instanceof Answer.Done done
+        && "true".equalsIgnoreCase(request.header(Headers.SHOW_ENTRY))) {
+      done.entry()
+          .ifPresent(
+              at ->
+                  request.setResponseHeader(
+                      Headers.ENTRY, "term=" + at.term() + ", index=" + at.index()));
+    }
+    return answer;
   }
 
   /**
@@ -313,9 +326,9 @@ public final class ReplicaClient {
   /** Returns the result in an answer, or throws its failure. */
   public <R extends Result> R result(Answer answer, Class<R> type) throws ApiException {
     return switch (answer) {
-      case Answer.Done(Refused(Refusal reason)) -> throw refused(reason);
-      case Answer.Done(Result result) when type.isInstance(result) -> type.cast(result);
-      case Answer.Done(Result result) ->
+      case Answer.Done(Refused(Refusal reason), _) -> throw refused(reason);
+      case Answer.Done(Result result, _) when type.isInstance(result) -> type.cast(result);
+      case Answer.Done(Result result, _) ->
           throw new ApiException(
               ErrorCode.INTERNAL, "unexpected result " + result.getClass().getSimpleName());
       case Answer.Failed(ErrorCode code, Optional<NodeId> leader, String reason) ->

@@ -170,7 +170,7 @@ final class Subscriptions {
         next.complete(EMPTY);
       }
       Answer answer = next.join();
-      if (answer instanceof Answer.Done(Result.Messages(List<Delivered> messages))) {
+      if (answer instanceof Answer.Done(Result.Messages(List<Delivered> messages), _)) {
         expect(messages);
         send(out, messages);
       } else if (answer.equals(EMPTY)) {

@@ -72,7 +72,7 @@ final class TopicSampler {
   private Optional<Long> read(String topic, long deadline) {
     if (System.nanoTime() - deadline < 0
         && await(loop.queryLocally(new Query.Oldest(topic), AnswerMemory.UNLIMITED), deadline)
-            instanceof Answer.Done(Result.Messages(List<Result.Delivered> messages))) {
+            instanceof Answer.Done(Result.Messages(List<Result.Delivered> messages), _)) {
       return Optional.of(messages.getFirst().stored().putMillis());
     }
     return Optional.empty();

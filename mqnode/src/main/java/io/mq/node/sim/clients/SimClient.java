@@ -333,7 +333,7 @@ abstract class SimClient {
     sim.recorder.delivered(
         name, () -> "reply to #" + mine + " from " + from + ": " + answer.describe());
     switch (answer) {
-      case Answer.Done(Result result) -> {
+      case Answer.Done(Result result, _) -> {
         hint = Optional.of(from);
         done(result, from);
       }

@@ -346,9 +346,9 @@ public final class Narrator {
 
   static Sentence response(NodeId from, String client, Answer answer) {
     return switch (answer) {
-      case Answer.Done(Result.Appended _) ->
+      case Answer.Done(Result.Appended _, _) ->
           new Sentence(from + " tells " + client + " that the message is in the queue.", "");
-      case Answer.Done(Result.Messages(var messages)) ->
+      case Answer.Done(Result.Messages(var messages), _) ->
           new Sentence(
               from
                   + " gives "
@@ -357,7 +357,7 @@ public final class Narrator {
                   + and(messages.stream().map(message -> message.body().text()).toList())
                   + ".",
               "");
-      case Answer.Done(var result) ->
+      case Answer.Done(var result, _) ->
           new Sentence(from + " answers " + client + ": " + result.describe() + ".", "");
       case Answer.Failed(var code, Optional<NodeId> leader, _) ->
           leader.isPresent()

@@ -111,7 +111,7 @@ final class LastingClients {
         node,
         command,
         answer -> {
-          if (answer instanceof Answer.Done(Result result)) {
+          if (answer instanceof Answer.Done(Result result, _)) {
             client.accept(result);
           }
         });

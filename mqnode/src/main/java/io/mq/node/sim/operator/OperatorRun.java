@@ -238,7 +238,7 @@ public final class OperatorRun {
     List<List<String>> answers = new ArrayList<>();
     Consumer<Answer> reader =
         answer -> {
-          if (answer instanceof Answer.Done(Result.Messages(var messages))) {
+          if (answer instanceof Answer.Done(Result.Messages(var messages), _)) {
             answers.add(messages.stream().map(message -> message.body().text()).toList());
           } else if (answer instanceof Answer.Done) {
             answers.add(List.of());

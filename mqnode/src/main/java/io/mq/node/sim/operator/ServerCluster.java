@@ -202,7 +202,7 @@ final class ServerCluster {
         Command.Put.of(ServerFiles.TOPIC, List.of(Body.of(message))),
         answer -> {
           site.trace("c1", () -> "from " + server.id() + ": " + answer.describe());
-          if (answer instanceof Answer.Done(Result.Appended put)) {
+          if (answer instanceof Answer.Done(Result.Appended put, _)) {
             site.counters.operations++;
             site.counters.committedEntries++;
             // A cluster that was ordered may serve until it meets the first; see SecondFoundings.

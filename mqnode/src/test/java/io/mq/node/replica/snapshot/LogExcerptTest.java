@@ -18,7 +18,7 @@ class LogExcerptTest {
     Command put = new Command.RetriablePut(Command.Put.of("t", List.of(bodies)));
     Entry entry =
         Entry.of(new LogIndex(1), new Term(2), Entry.Kind.COMMAND, 0, CommandCodec.encode(put));
-    return new LogExcerpt(new LogIndex(0), List.of(entry)).summaries().getFirst();
+    return new LogExcerpt(new LogIndex(0), List.of(entry)).summaries(1).getFirst();
   }
 
   @Test

@@ -129,6 +129,13 @@ final class AdminApiTest {
   }
 
   @Test
+  void the_beginning_of_a_message_is_not_found_in_the_log() throws Exception {
+    assertEquals(
+        "200 {\"after\":8,\"entries\":[],\"found\":false}",
+        http.answer("GET", "/admin/log?after=8&max=0&message=a%20message", null, TOKEN));
+  }
+
+  @Test
   void the_log_shows_the_beginning_of_long_messages() throws Exception {
     assertEquals(
         "200 {\"after\":8,\"entries\":[{\"term\":7,\"kind\":\"put\","

@@ -144,11 +144,11 @@ public final class SocketlessApi {
   }
 
   public static HttpResponse success(String body) {
-    return new HttpResponse(200, Optional.empty(), "", Optional.empty(), body);
+    return new HttpResponse(200, Optional.empty(), "", Optional.empty(), Optional.empty(), body);
   }
 
   public static HttpResponse failure(ErrorCode code) {
     return new HttpResponse(
-        code.httpStatus(), Optional.of(code.name()), "", Optional.empty(), "{}");
+        code.httpStatus(), Optional.of(code.name()), "", Optional.empty(), Optional.empty(), "{}");
   }
 }

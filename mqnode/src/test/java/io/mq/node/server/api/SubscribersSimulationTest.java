@@ -250,7 +250,7 @@ final class SubscribersSimulationTest {
     }
 
     private void send(Answer answer) {
-      if (answer instanceof Answer.Done(Result.Messages(List<Delivered> messages))) {
+      if (answer instanceof Answer.Done(Result.Messages(List<Delivered> messages), _)) {
         leases.delivered(messages, now());
         after(random.nextLong(1, 20), () -> messages.forEach(reader));
       }

@@ -68,7 +68,7 @@ class FullQueuesTest {
     Command lease = new Command.Lease("t", 10, 60_000);
     List<Receipt> leased = new ArrayList<>();
     Answer answer = execute(lease);
-    while (answer instanceof Answer.Done(Result.Messages(List<Result.Delivered> messages))) {
+    while (answer instanceof Answer.Done(Result.Messages(List<Result.Delivered> messages), _)) {
       messages.forEach(message -> leased.add(message.receipt()));
       answer = execute(lease);
     }
@@ -109,7 +109,7 @@ class FullQueuesTest {
     assertTrue(put > 100, "the queue gets most of 512 KiB: " + put);
     assertEquals("m0", text(answers.getFirst()));
     for (int i = 0; i < answers.size() - 1; i++) {
-      assertEquals(answers.get(i), execute(take(session, i + 1)), "repeat " + i);
+      assertEquals(done(answers.get(i)), done(execute(take(session, i + 1))), "repeat " + i);
     }
     assertInstanceOf(Result.Messages.class, done(execute(take(openSession(), 1))));
   }

@@ -149,7 +149,7 @@ class MembershipTest {
   private void done(Command command) throws Exception {
     Answer answer = cluster.awaitLeader().execute(command).get();
     switch (answer) {
-      case Answer.Done(Result ignored) -> {}
+      case Answer.Done(Result ignored, _) -> {}
       case Answer.Failed failed -> fail("expected an answer to " + command + "; got " + failed);
     }
   }

@@ -108,7 +108,7 @@ class NodeLoopTest {
     cluster.await(
         () ->
             follower.queryLocally(new Query.ShowTopic("t"), AnswerMemory.UNLIMITED).join()
-                instanceof Answer.Done(Result.TopicInfo _),
+                instanceof Answer.Done(Result.TopicInfo _, _),
         "the follower has applied it");
   }
 
@@ -284,7 +284,7 @@ class NodeLoopTest {
 
   private static Result done(NodeLoop node, Command command) throws Exception {
     return switch (answer(node, command)) {
-      case Answer.Done(Result result) -> result;
+      case Answer.Done(Result result, _) -> result;
       case Answer.Failed failed -> fail("expected an answer to " + command + "; got " + failed);
     };
   }

@@ -269,7 +269,7 @@ class RepairTest {
     makeLeader(node);
     for (int taken = 0; taken < 150; ) {
       Answer answer = cluster.node(node).execute(new Command.Get("t", 1)).get();
-      if (answer instanceof Answer.Done(Result.Messages messages)) {
+      if (answer instanceof Answer.Done(Result.Messages messages, _)) {
         assertEquals("m-" + taken++ + "-", messages.messages().getFirst().body().text());
       } else {
         assertTrue(
@@ -427,7 +427,7 @@ class RepairTest {
   private Result done(Command command) throws Exception {
     Answer answer = cluster.awaitLeader().execute(command).get();
     return switch (answer) {
-      case Answer.Done(Result result) -> result;
+      case Answer.Done(Result result, _) -> result;
       case Answer.Failed failed -> fail("expected an answer to " + command + "; got " + failed);
     };
   }

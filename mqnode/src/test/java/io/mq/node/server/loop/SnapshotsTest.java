@@ -271,7 +271,7 @@ class SnapshotsTest {
   private Result done(Command command) throws Exception {
     Answer answer = cluster.awaitLeader().execute(command).get();
     return switch (answer) {
-      case Answer.Done(Result result) -> result;
+      case Answer.Done(Result result, _) -> result;
       case Answer.Failed failed -> fail("expected an answer to " + command + "; got " + failed);
     };
   }
