@@ -67,6 +67,7 @@ import io.mq.ctl.cli.user.UserCommand;
 import io.mq.ctl.cluster.script.CommandRunner;
 import io.mq.ctl.cluster.script.ScriptException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -150,7 +151,7 @@ public final class CommandTree implements Commands {
       case "heal" -> new HealCommand();
       case "fault" -> FaultCommand.create();
       case "node" -> NodeCommand.create();
-      case "when" -> new CommandLine(new WhenCommand()).setStopAtPositional(true);
+      case "when" -> new WhenCommand();
       case "select" -> new SelectCommand();
       case "user" -> UserCommand.create();
       case "topic" -> TopicCommand.create();
@@ -350,6 +351,7 @@ public final class CommandTree implements Commands {
     root.setParameterExceptionHandler(errors);
     root.setExecutionStrategy(CommandTree::execute);
     root.registerConverter(TimeSpan.class, TimeSpan::parse);
+    root.registerConverter(Path.class, file -> Path.of(context.expandHome(file)));
     root.setCaseInsensitiveEnumValuesAllowed(true);
     root.setExpandAtFiles(false); // A word that begins with @ is that text.
     root.setUsageHelpAutoWidth(false);

@@ -69,6 +69,15 @@ class CompletionsTest {
   }
 
   @Test
+  void completes_the_last_node_within_the_quotes_of_a_partition() {
+    assertEquals(
+        List.of("n1 n2 |leader"),
+        completions.next(List.of("partition"), "n1 n2 |lea").stream()
+            .map(Completion::word)
+            .toList());
+  }
+
+  @Test
   void completes_commands_and_subcommands() {
     assertEquals(List.of("start", "stop", "status"), offered("st"));
     assertTrue(offered("").containsAll(List.of("cluster", "put", "watch")));

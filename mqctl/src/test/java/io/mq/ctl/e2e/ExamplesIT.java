@@ -95,6 +95,17 @@ class ExamplesIT {
     }
   }
 
+  @Test
+  void the_scripts_that_check_raft_pass() throws Exception {
+    List<Path> scripts = files("scripts", ".mq").toList();
+    assertEquals(2, scripts.size(), scripts.toString());
+    try (Tool mqctl = new Tool()) {
+      for (Path script : scripts) {
+        mqctl.run("", "run", script.toString()).done();
+      }
+    }
+  }
+
   /** Returns what a command shows on a terminal, into which it must fit. Presses Enter for it. */
   private static String onTerminal(Tool mqctl, String... words) throws Exception {
     List<String> arguments =

@@ -88,6 +88,18 @@ class ShellHabitsIT {
   }
 
   @Test
+  void tab_leaves_the_quote_of_a_partition_open_and_single_quotes_keep_backslashes()
+      throws Exception {
+    type("echo 'a\\b\\", "Enter", "c'", "Enter");
+    await("\na\\\\b\\\\\nc\n.*" + PROMPT);
+
+    type("partition \"lea", "Tab");
+    await("partition \"leader\\s*\\z");
+    type(" | major", "Tab");
+    await("partition \"leader \\| majority\\s*\\z");
+  }
+
+  @Test
   void pasted_lines_run_one_by_one_and_never_become_messages() throws Exception {
     paste(
         """

@@ -119,7 +119,8 @@ final class InspectCommand implements Callable<Integer> {
             Json.object(
                 "term", log.hardState.term().value(),
                 "after", after.value(),
-                "entries", excerpt.summaries(Integer.MAX_VALUE).stream().map(Json::fields).toList())));
+                "entries",
+                    excerpt.summaries(Integer.MAX_VALUE).stream().map(Json::fields).toList())));
     out.flush();
     return log.damages.isEmpty() ? ExitCode.OK : DAMAGED;
   }

@@ -14,6 +14,7 @@ import io.mq.ctl.cluster.config.ClusterSource;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.cluster.script.Interpreter.CapturedOutput;
 import io.mq.ctl.cluster.state.Attachment;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -202,11 +203,19 @@ public abstract class BaseCommand implements Callable<Integer> {
 
   /** Returns a printer of what is meant for stdout, which prints to another writer. */
   protected final Printer printer(PrintWriter writer) {
-    return root().output.printer(writer, style());
+    return format().printer(writer, style());
   }
 
   protected boolean isTable() {
-    return root().output == Printer.Format.TABLE;
+    return format() == Printer.Format.TABLE;
+  }
+
+  /** Returns the format of the output. A shell's own does not change what its keywords read. */
+  protected final Printer.Format format() {
+    if (root().output != null) {
+      return root().output;
+    }
+    return out() instanceof CapturedOutput ? Printer.Format.TABLE : context().format();
   }
 
   protected Style style() {

@@ -1,5 +1,6 @@
 package io.mq.ctl.cli.base;
 
+import io.mq.ctl.cli.output.Printer;
 import io.mq.ctl.cli.output.Style;
 import io.mq.ctl.cli.output.Terminals;
 import io.mq.ctl.cli.shell.Tty;
@@ -27,6 +28,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /**
@@ -40,6 +43,8 @@ public final class Context implements AutoCloseable {
 
   /** The prompt of commands that nobody watches. It is no consent to faults in production. */
   public static final Function<String, Optional<String>> UNATTENDED = _ -> Optional.of("yes");
+
+  private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final Map<String, String> environment;
   private InputStream in;
@@ -57,8 +62,12 @@ public final class Context implements AutoCloseable {
   private Function<String, Optional<String>> prompt;
   private volatile Connection connection;
   private ScriptCluster scriptCluster;
+  private Printer.Format format = Printer.Format.TABLE;
+  private boolean wasServed;
+  private long freshUntil = System.nanoTime();
 
-  private record Connection(List<String> urls, MqClient client, MqSession session) {}
+  private record Connection(
+      List<String> urls, MqClient client, MqSession session, AtomicReference<String> server) {}
 
   public Context(
       Map<String, String> environment,
@@ -130,6 +139,8 @@ public final class Context implements AutoCloseable {
 
   public void leaveCommand() {
     nesting--;
+    freshUntil = System.nanoTime() + (wasServed ? FRESH_NANOS : 0);
+    wasServed = false;
   }
 
   /** Returns whether colors are disabled. */
@@ -153,6 +164,23 @@ public final class Context implements AutoCloseable {
             && environment.getOrDefault("NO_COLOR", "").isEmpty()
             && !"dumb".equals(environment.get("TERM"));
     return new Style(colored, true, Terminals.columns());
+  }
+
+  /** Expands {@code ~/} in the name of a file, in a script or shell: no other shell has done so. */
+  public String expandHome(String file) {
+    boolean isInHome = shared && (file.equals("~") || file.startsWith("~/"));
+    return isInHome ? environment.getOrDefault("HOME", "~") + file.substring(1) : file;
+  }
+
+  Printer.Format format() {
+    return format;
+  }
+
+  /** Sets the format of commands without {@code -o}, and returns the previous one. */
+  public Printer.Format setFormat(Printer.Format newFormat) {
+    Printer.Format previous = format;
+    format = newFormat;
+    return previous;
   }
 
   /** Returns whether the commands are those of a script or shell. */
@@ -291,9 +319,25 @@ public final class Context implements AutoCloseable {
       close();
       MqClient client =
           new MqClient(urlsRunningFirst(state), withToken(Host.clientSettings(state)));
-      connection = new Connection(urls, client, client.session());
+      connection = new Connection(urls, client, client.session(), new AtomicReference<>());
     }
     return connection.session();
+  }
+
+  /** Returns true if the previous command has succeeded in that session, and only just. */
+  public boolean isSessionFresh() {
+    return System.nanoTime() - freshUntil < 0;
+  }
+
+  /** Returns the client of the last {@link #session}. */
+  public MqClient client() {
+    return connection.client();
+  }
+
+  /** Notes the URL of the node that has served that session, and returns the one before it. */
+  public Optional<String> servedBy(String url) {
+    wasServed = true;
+    return Optional.ofNullable(connection).map(open -> open.server().getAndSet(url));
   }
 
   /** Returns the settings with the token in {@code $MQ_TOKEN}, if that is set. */

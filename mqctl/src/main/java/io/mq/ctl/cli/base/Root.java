@@ -39,7 +39,7 @@ public final class Root {
       paramLabel = "FORMAT",
       scope = ScopeType.INHERIT,
       description = "table, json, yaml or tsv (default: table)")
-  Printer.Format output = Printer.Format.TABLE;
+  Printer.Format output;
 
   @Option(
       names = "--no-color",

@@ -449,7 +449,7 @@ final class ClusterUpCommand extends BaseCommand {
     Optional<String> wanted =
         users == null
             ? settings.flatMap(read -> read.description().get(Fields.USERS))
-            : Optional.of(ClusterFile.usersAt(users, Path.of("")));
+            : Optional.of(ClusterFile.usersAt(context().expandHome(users), Path.of("")));
     if (wanted.isEmpty()) {
       return settings;
     }

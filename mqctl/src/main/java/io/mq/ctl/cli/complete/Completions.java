@@ -155,8 +155,7 @@ public final class Completions {
   private List<Completion> values(ArgSpec argument, String start) {
     return switch (ValueKind.of(argument)) {
       case NODES ->
-          withPrefix(
-              start.substring(0, start.lastIndexOf(',') + 1), start, word -> nodes(argument, word));
+          withPrefix(start.replaceFirst("[^,| ]*$", ""), start, word -> nodes(argument, word));
       case TOPICS -> matching(names.topics(), start, "topic");
       case CLUSTERS -> matching(names.clusters(), start, "cluster");
       case CLUSTERS_TO_USE -> {
@@ -205,8 +204,10 @@ public final class Completions {
     String folder = start.substring(0, slash + 1);
     String name = start.substring(slash + 1);
     TreeSet<String> found = new TreeSet<>();
+    String home = System.getenv().getOrDefault("HOME", "~");
+    String path = folder.startsWith("~/") ? home + folder.substring(1) : folder;
     try (DirectoryStream<Path> files =
-        Files.newDirectoryStream(Path.of(folder.isEmpty() ? "." : folder))) {
+        Files.newDirectoryStream(Path.of(path.isEmpty() ? "." : path))) {
       for (Path file : files) {
         String fileName = file.getFileName().toString();
         boolean visible = !fileName.startsWith(".") || name.startsWith(".");

@@ -65,6 +65,7 @@ public final class LiveValues implements Completions.Names, AutoCloseable {
   private volatile boolean refreshTopics = true;
   private volatile long topicsNanos = System.nanoTime();
   private volatile boolean closed;
+  private Thread topicsThread = Thread.ofPlatform().unstarted(() -> {});
 
   /**
    * Starts polling.
@@ -161,8 +162,10 @@ public final class LiveValues implements Completions.Names, AutoCloseable {
               state.nodes().stream().map(node -> node.id().toString()).toList(),
               all),
           polled);
-      if (refreshTopics && health.leader().isPresent()) {
-        pollTopics(state, health.leader().get());
+      if (refreshTopics && health.leader().isPresent() && !topicsThread.isAlive()) {
+        // A leader that is cut off does not answer, and the prompt must not wait for that.
+        topicsThread =
+            Thread.ofPlatform().daemon().start(() -> pollTopics(state, health.leader().get()));
       }
     } catch (ClusterException e) {
       // There is no cluster, or none is selected.

@@ -2,19 +2,25 @@ package io.mq.ctl.cli.queue;
 
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.FailureCause;
 import io.mq.ctl.cli.base.RequestException;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.state.NodeKind;
+import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.MqSession;
 import io.mq.shared.client.Outcome;
+import io.mq.shared.wire.ErrorCode;
+import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** Base class of commands that use the client API. */
@@ -80,7 +86,12 @@ abstract class ClientCommand extends BaseCommand {
     if (node == null) {
       MqSession session = context().session(cluster);
       session.setDeadlineMillis(deadlineMillis);
-      return runSuggesting(session);
+      ExitCode code = runReporting(context().client(), session);
+      // Only after a success is the last node known to be the leader.
+      if (code == ExitCode.OK && !session.lastNode().isEmpty()) {
+        noteNewLeader(session.lastNode());
+      }
+      return code;
     }
     String url = cluster.state().node(selectOne(cluster, node)).clientUrl();
     // There is no other node to try before the deadline.
@@ -91,7 +102,63 @@ abstract class ClientCommand extends BaseCommand {
             .withTryTimeoutMillis(deadlineMillis)
             .withDeadlineMillis(deadlineMillis);
     try (MqClient client = new MqClient(List.of(url), settings)) {
-      return runSuggesting(client.session(deadlineMillis));
+      MqSession session = needsSession() ? client.session() : client.withoutSession();
+      session.setDeadlineMillis(deadlineMillis);
+      return runReporting(client, session);
+    }
+  }
+
+  /** Returns false if a request that is aimed at one node is sent once, without a session. */
+  boolean needsSession() {
+    return true;
+  }
+
+  /** Returns true if {@code -v} prints the attempts of this command. */
+  boolean showsAttempts() {
+    return false;
+  }
+
+  /**
+   * Finds the leader with a read, if the node that this session last asked has stopped leading. A
+   * change that a dead node's connection swallows, or that a follower holds until the timeout,
+   * would have an unknown outcome. A new session is safe from that, because it is opened first.
+   */
+  final void findLeader(MqSession session) {
+    if (!context().isSessionFresh()
+        && cluster.state().runsMqnode()
+        && !session.lastNode().isEmpty()
+        && !claimsToLead(session.lastNode())
+        && session.topicNames() instanceof Outcome.Refused<?> refused
+        && refused.code() == ErrorCode.NO_LEADER) {
+      RequestException.require(refused);
+    }
+  }
+
+  private boolean claimsToLead(String url) {
+    Optional<NodeRecord> asked =
+        cluster.state().nodes().stream().filter(it -> it.clientUrl().equals(url)).findAny();
+    try (AdminClient admin = new AdminClient(cluster.state())) {
+      return asked.isPresent() && admin.state(asked.get()).role().equals("LEADER");
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private void noteNewLeader(String url) {
+    Optional<String> before = context().servedBy(url);
+    if (before.isPresent() && !before.get().equals(url) && cluster.state().runsMqnode()) {
+      String move = "Moved from " + before.get() + " to the new leader " + url + ".";
+      note(FailureCause.withNames(move, cluster.state()));
+    }
+  }
+
+  private ExitCode runReporting(MqClient client, MqSession session) throws Exception {
+    client.onAttempt(
+        isVerbose() && showsAttempts() ? new AttemptLines(cluster.state(), this::note) : null);
+    try {
+      return runSuggesting(session);
+    } finally {
+      client.onAttempt(null);
     }
   }
 

@@ -45,6 +45,11 @@ public final class GetCommand extends ReceiveCommand {
   private boolean isComplete;
 
   @Override
+  boolean showsAttempts() {
+    return true;
+  }
+
+  @Override
   long leaseMillis() {
     return LEASE_MILLIS;
   }

@@ -108,9 +108,27 @@ public final class PutCommand extends ClientCommand {
     }
   }
 
+  /**
+   * A leader that is cut off cannot open a session, and would never get the message. A stream of
+   * lines needs one, to have many puts under way in order.
+   */
+  @Override
+  boolean needsSession() {
+    return readsLines();
+  }
+
+  @Override
+  boolean showsAttempts() {
+    return true;
+  }
+
+  private boolean readsLines() {
+    return !literal && messages.equals(List.of(STDIN));
+  }
+
   @Override
   ExitCode run(MqSession session) throws IOException {
-    boolean readsStdin = !literal && messages.equals(List.of(STDIN));
+    boolean readsStdin = readsLines();
     if (id != null && (messages.size() > 1 || readsStdin)) {
       throw ClusterException.usage("--id requires a single message.");
     }
@@ -122,6 +140,7 @@ public final class PutCommand extends ClientCommand {
       } else {
         List<String> batch = file == null ? messages : List.of(readFile());
         beginRequest();
+        findLeader(session);
         change(() -> put(session, batch));
       }
     } catch (RequestException | IOException e) {

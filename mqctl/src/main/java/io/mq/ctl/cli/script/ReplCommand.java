@@ -41,6 +41,7 @@ public final class ReplCommand extends BaseCommand {
       return ExitCode.OK;
     }
     passOptionsOn();
+    var _ = context().setFormat(format());
     Commands commands = commands(context());
     if (context().terminals().in()) {
       runOnTerminal(commands);

@@ -69,7 +69,7 @@ public final class RunCommand extends ScriptCommand {
   protected ExitCode run() throws Exception {
     List<String> scripts = new ArrayList<>();
     for (String name : names) {
-      scripts.addAll(expand(name));
+      scripts.addAll(expand(context().expandHome(name)));
     }
     if (step && scripts.contains(STDIN)) {
       throw ClusterException.usage("--step reads from stdin; pass the script as a file.");

@@ -3,6 +3,7 @@ package io.mq.ctl.cli.script;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.base.ScriptCluster;
+import io.mq.ctl.cli.output.Printer.Format;
 import io.mq.ctl.cluster.script.CommandRunner;
 import io.mq.ctl.cluster.script.Interpreter;
 import io.mq.ctl.cluster.script.LineReader;
@@ -44,6 +45,7 @@ abstract class ScriptCommand extends BaseCommand {
     // Scripts run without confirmation.
     Function<String, Optional<String>> outerPrompt = context().setPrompt(Context.UNATTENDED);
     Optional<ScriptCluster> outerCluster = context().scriptCluster();
+    Format outerFormat = context().setFormat(Format.TABLE);
     try (ScriptCluster cluster = new ScriptCluster(context(), isDemo());
         LineReader lines = new TextLines(file, script);
         Interpreter interpreter = new Interpreter(runner, out, err, style()::narration)) {
@@ -67,6 +69,7 @@ abstract class ScriptCommand extends BaseCommand {
     } finally {
       context().setScriptCluster(outerCluster);
       context().setPrompt(outerPrompt);
+      var _ = context().setFormat(outerFormat);
       out.flush();
       err.flush();
     }

@@ -40,9 +40,27 @@ final class LineParser implements Parser {
     return new Position(line, cursor, words, 0, Optional.empty(), Optional.empty());
   }
 
+  /** Joins the lines that a backslash has continued. In single quotes, a backslash is text. */
+  static String joined(String typed) {
+    StringBuilder joined = new StringBuilder();
+    for (String piece : typed.splitWithDelimiters("(?<=\\\\)\n", -1)) {
+      boolean isBreak = piece.equals("\n") && joined.toString().endsWith("\\");
+      if (isBreak && (isNarration(typed) || Words.scan(joined.toString()).endsInBackslash())) {
+        joined.setLength(joined.length() - 1);
+      } else {
+        joined.append(piece);
+      }
+    }
+    return joined.toString();
+  }
+
+  /** The text of say is not split into words, so an apostrophe in it opens no quote. */
+  private static boolean isNarration(String line) {
+    return line.stripLeading().startsWith("say ");
+  }
+
   private static void requireComplete(String line, Scan scan) {
-    // The text of say is not split into words, so an apostrophe in it opens no quote.
-    if (scan.openQuote().isPresent() && !line.stripLeading().startsWith("say ")) {
+    if (scan.openQuote().isPresent() && !isNarration(line)) {
       throw new EOFError(-1, line.length(), "missing closing quote", "" + scan.openQuote().get());
     }
     if (scan.endsInBackslash()) {

@@ -3,13 +3,16 @@ package io.mq.ctl.cli.shell;
 import io.mq.ctl.cli.complete.Completions;
 import io.mq.ctl.cli.complete.Completions.Completion;
 import io.mq.ctl.cluster.script.Keywords;
+import io.mq.ctl.cluster.script.Words;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -138,10 +141,26 @@ public final class TerminalLines implements io.mq.ctl.cluster.script.LineReader 
       if (Files.notExists(file)) {
         Files.createFile(file, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
       }
+      repair(file);
       Files.setPosixFilePermissions(file, OWNER_ONLY);
       return true;
     } catch (IOException | UnsupportedOperationException e) {
       return false;
+    }
+  }
+
+  /**
+   * A full disk or a crash can cut the history anywhere. JLine throws for bytes that are not UTF-8,
+   * and would append the next line to one that has no end.
+   */
+  private static void repair(Path history) throws IOException {
+    byte[] bytes = Files.readAllBytes(history);
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    byte[] whole =
+        (text.isEmpty() || text.endsWith("\n") ? text : text + "\n")
+            .getBytes(StandardCharsets.UTF_8);
+    if (!Arrays.equals(bytes, whole)) {
+      Files.write(history, whole);
     }
   }
 
@@ -164,7 +183,10 @@ public final class TerminalLines implements io.mq.ctl.cluster.script.LineReader 
       String typed = line.word().substring(0, line.wordCursor());
       boolean isShort =
           found.stream().filter(each -> each.word().startsWith(typed)).count() <= MAX_DESCRIBED;
-      found.forEach(completion -> candidates.add(candidate(completion, isShort)));
+      // More nodes follow within the quotes of a partition.
+      boolean goesOn =
+          before.contains("partition") && Words.scan(line.line()).openQuote().isPresent();
+      found.forEach(completion -> candidates.add(candidate(completion, isShort, goesOn)));
     };
   }
 
@@ -174,14 +196,15 @@ public final class TerminalLines implements io.mq.ctl.cluster.script.LineReader 
    */
   private static String startOfWord(ParsedLine line) {
     String typed = line.word().substring(0, line.wordCursor());
-    return typed.chars().anyMatch(c -> "-,=/".indexOf(c) >= 0) ? typed : "";
+    return typed.chars().anyMatch(c -> "-,=/| ".indexOf(c) >= 0) ? typed : "";
   }
 
-  private static Candidate candidate(Completion completion, boolean isDescribed) {
+  private static Candidate candidate(Completion completion, boolean isDescribed, boolean goesOn) {
     String description =
         !isDescribed || completion.description().isEmpty() ? null : completion.description();
+    boolean isComplete = completion.complete() && !goesOn;
     return new Candidate(
-        completion.word(), completion.word(), null, description, null, null, completion.complete());
+        completion.word(), completion.word(), null, description, null, null, isComplete);
   }
 
   @Override
@@ -191,7 +214,7 @@ public final class TerminalLines implements io.mq.ctl.cluster.script.LineReader 
     while (true) {
       try {
         String typed = reader.readLine(promptText());
-        return Optional.of(new Line("", typed.replace("\\\n", "")));
+        return Optional.of(new Line("", LineParser.joined(typed)));
       } catch (UserInterruptException e) {
         Thread.interrupted(); // Discards the line.
         paste.discard();

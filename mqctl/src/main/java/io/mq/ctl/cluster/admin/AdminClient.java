@@ -170,6 +170,18 @@ public final class AdminClient implements AutoCloseable {
   }
 
   /**
+   * Returns whether a node's log has a put of a message; empty if a snapshot has replaced entries
+   * that might, or if the node cannot search.
+   */
+  public Optional<Boolean> logHas(NodeRecord node, String message) throws IOException {
+    String text = URLEncoder.encode(message, StandardCharsets.UTF_8).replace("+", "%20");
+    JsonObject json = send(node, HttpRequest.of("GET", "/admin/log?after=0&max=0&message=" + text));
+    boolean isFound = json.truth("found", false);
+    boolean isWhole = json.has("found") && json.number("after") == 0;
+    return isFound || isWhole ? Optional.of(isFound) : Optional.empty();
+  }
+
+  /**
    * Returns true if a node lets the user with a token peek into a topic. The node answers from its
    * own state, so this needs no leader.
    */

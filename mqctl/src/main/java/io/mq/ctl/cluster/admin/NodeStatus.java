@@ -17,6 +17,7 @@ public record NodeStatus(NodeId id, Condition condition, Optional<State> state) 
    * The part of a node in replication. The indexes are -1 if the system does not tell them.
    *
    * @param role such as {@code LEADER}; empty if it is unknown
+   * @param lastTerm the term of the entry at {@code lastIndex}
    * @param hash of the state at {@code appliedIndex}, or null
    * @param divergence what the node has found, if its state differs from that of others
    */
@@ -24,6 +25,7 @@ public record NodeStatus(NodeId id, Condition condition, Optional<State> state) 
       String role,
       long term,
       long lastIndex,
+      long lastTerm,
       long commitIndex,
       long appliedIndex,
       String hash,
@@ -31,7 +33,7 @@ public record NodeStatus(NodeId id, Condition condition, Optional<State> state) 
 
     /** Creates the state of a node that tells nothing about its log. */
     public State(String role, long term) {
-      this(role, term, -1, -1, -1, null, Optional.empty());
+      this(role, term, -1, -1, -1, -1, null, Optional.empty());
     }
 
     static State of(AdminState state) {
@@ -39,6 +41,7 @@ public record NodeStatus(NodeId id, Condition condition, Optional<State> state) 
           state.role(),
           state.term(),
           state.lastIndex(),
+          state.lastTerm(),
           state.commitIndex(),
           state.appliedIndex(),
           state.stateHash(),
@@ -49,6 +52,7 @@ public record NodeStatus(NodeId id, Condition condition, Optional<State> state) 
       return new State(
           status.role(),
           status.term(),
+          -1,
           -1,
           -1,
           status.appliedIndex().orElse(-1L),

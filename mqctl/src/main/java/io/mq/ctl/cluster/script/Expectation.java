@@ -31,6 +31,8 @@ final class Expectation {
           "wait",
           "logs");
 
+  private static final int UNDECIDED = 5;
+
   private final Variables variables;
   private final String kind;
   private final Word operand;
@@ -66,7 +68,13 @@ final class Expectation {
   void check(Result result) {
     boolean succeeded = result.exitCode() == 0;
     switch (kind) {
-      case "fail" -> check(!succeeded, "a failure", result);
+      case "fail" -> {
+        // Otherwise this would be a way to pass on a condition that cannot be decided.
+        boolean isUndecided =
+            result.exitCode() == UNDECIDED && Keywords.commandName(command).equals("when");
+        check(!isUndecided, "a condition that is false", result);
+        check(!succeeded, "a failure", result);
+      }
       case "exit" ->
           check(Integer.toString(result.exitCode()).equals(text), "exit code " + text, result);
       case "contains" ->

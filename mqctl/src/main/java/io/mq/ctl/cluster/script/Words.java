@@ -110,6 +110,8 @@ public final class Words {
       if (quote == '"' && c == '\\' && position + 1 < line.length()) {
         c = escaped();
         c = c == 'n' ? '\n' : c;
+      } else if (quote == '"' && c == '\\') {
+        endsInBackslash = true;
       }
       word.append(c);
       position++;

@@ -1,11 +1,13 @@
 package io.mq.ctl.cluster.trigger;
 
+import io.mq.ctl.cluster.admin.NodeStatus.State;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -13,16 +15,30 @@ import java.util.regex.Pattern;
 @FunctionalInterface
 public interface Condition {
 
-  /** Returns true if the condition is met. */
-  boolean holds(Facts facts);
+  Truth evaluate(Facts facts);
+
+  /** Returns true if the condition is known to be met. */
+  default boolean holds(Facts facts) {
+    return evaluate(facts) == Truth.TRUE;
+  }
 
   /**
-   * Parses a condition.
+   * Parses a condition on the status of the nodes, which is all that a schedule sees.
    *
    * @throws ClusterException if the text is invalid
    */
   static Condition parse(String text) {
-    return new Parser(text).parse();
+    return new Parser(text, false).whole(Parser::or);
+  }
+
+  /** Like {@link #parse}, but also allows {@code has}, for the facts of an {@link Observer}. */
+  static Condition parseWithLogs(String text) {
+    return new Parser(text, true).whole(Parser::or);
+  }
+
+  /** Parses a figure, such as {@code commit(n1)}. Its value is empty if it is unknown. */
+  static Function<Facts, Optional<Long>> parseFigure(String text) {
+    return new Parser(text, false).whole(parser -> parser.figure(parser.token()));
   }
 
   /**
@@ -32,24 +48,30 @@ public interface Condition {
    * or      = and { "or" and }
    * and     = not { "and" not }
    * not     = "not" not | "(" or ")" | ["after"] fact
-   * fact    = "leader" [ "(" NODE ")" ] | "up" "(" NODE ")" | "down" "(" NODE ")"
-   *         | "elections" "(" NUMBER ")" | figure OPERATOR NUMBER
-   * figure  = "lag" "(" NODE ")" | "term" | "commit" | "nodes" | "elections"
+   * fact    = "leader" [ node ] | "up" node | "down" node | "elections" "(" NUMBER ")"
+   *         | "agree" [ "(" NODE "," NODE { "," NODE } ")" ] | "has" "(" NODE "," MESSAGE ")"
+   *         | figure OPERATOR NUMBER
+   * figure  = "lag" node | "term" [ node ] | "commit" [ node ] | "nodes" | "elections"
+   * node    = "(" NODE ")"
    * </pre>
    */
   final class Parser {
 
+    /** The word behind a comma may be a message: any characters, in quotes if need be. */
     private static final Pattern TOKEN =
-        Pattern.compile("\\s*([a-z][a-z0-9]*|[0-9]+|[<>!]=|[<>=()])");
+        Pattern.compile(
+            "(?<=,)\\s*(\"[^\"]*\"|'[^']*'|[^\\s(),\"']+)|\\s*([a-z][a-z0-9]*|[0-9]+|[<>!]=|[<>=(),])");
 
     /** Also bounds the depth of the recursion. */
     private static final int MAX_LENGTH = 1_000;
 
     private final String text;
+    private final boolean readsLogs;
     private final List<String> tokens = new ArrayList<>();
     private int next;
 
-    private Parser(String text) {
+    private Parser(String text, boolean readsLogs) {
+      this.readsLogs = readsLogs;
       this.text = text;
       if (text.length() > MAX_LENGTH) {
         throw ClusterException.usage("a condition can have at most " + MAX_LENGTH + " characters.");
@@ -60,17 +82,17 @@ public interface Condition {
         if (!matcher.find(end) || matcher.start() != end) {
           throw invalid("unexpected \"" + text.substring(end).strip() + "\"");
         }
-        tokens.add(matcher.group(1));
+        tokens.add(matcher.group().strip());
         end = matcher.end();
       }
     }
 
-    private Condition parse() {
-      Condition condition = or();
+    private <T> T whole(Function<Parser, T> rule) {
+      T parsed = rule.apply(this);
       if (next < tokens.size()) {
         throw invalid("unexpected \"" + tokens.get(next) + "\"");
       }
-      return condition;
+      return parsed;
     }
 
     private Condition or() {
@@ -78,7 +100,7 @@ public interface Condition {
       while (accept("or")) {
         Condition left = condition;
         Condition right = and();
-        condition = facts -> left.holds(facts) || right.holds(facts);
+        condition = facts -> left.evaluate(facts).or(right.evaluate(facts));
       }
       return condition;
     }
@@ -88,7 +110,7 @@ public interface Condition {
       while (accept("and")) {
         Condition left = condition;
         Condition right = not();
-        condition = facts -> left.holds(facts) && right.holds(facts);
+        condition = facts -> left.evaluate(facts).and(right.evaluate(facts));
       }
       return condition;
     }
@@ -96,7 +118,7 @@ public interface Condition {
     private Condition not() {
       if (accept("not")) {
         Condition condition = not();
-        return facts -> !condition.holds(facts);
+        return facts -> condition.evaluate(facts).not();
       }
       if (accept("(")) {
         Condition condition = or();
@@ -112,52 +134,84 @@ public interface Condition {
         case "leader" -> {
           if (peek("(")) {
             NodeId node = node();
-            yield facts -> facts.leader().filter(node::equals).isPresent();
+            yield facts -> facts.leads(node);
           }
-          yield facts -> facts.leader().isPresent();
+          yield facts -> Truth.of(facts.leader().isPresent());
         }
-        case "up" -> {
+        case "up", "down" -> {
           NodeId node = node();
-          yield facts -> facts.isUp(node);
+          yield facts -> Truth.of(facts.isUp(node) == name.equals("up"));
         }
-        case "down" -> {
-          NodeId node = node();
-          yield facts -> !facts.isUp(node);
-        }
-        case "elections" -> {
-          if (accept("(")) {
+        case "agree" -> agree();
+        case "has" -> has();
+        default -> {
+          if (name.equals("elections") && accept("(")) {
             long number = number();
             require(")");
-            yield facts -> facts.elections() >= number;
+            yield facts -> Truth.of(facts.elections() >= number);
           }
-          yield comparison(facts -> OptionalLong.of(facts.elections()));
+          yield comparison(figure(name));
         }
-        case "lag" -> {
-          NodeId node = node();
-          yield comparison(facts -> facts.lag(node));
-        }
-        case "term" -> comparison(facts -> OptionalLong.of(facts.term()));
-        case "commit" -> comparison(facts -> OptionalLong.of(facts.commit()));
-        case "nodes" -> comparison(facts -> OptionalLong.of(facts.last().size()));
-        default ->
-            throw invalid(
-                "expected leader, up, down, lag, term, commit, nodes or elections, got \""
-                    + name
-                    + "\"");
       };
     }
 
-    /** An unknown figure meets no comparison. */
-    private Condition comparison(Function<Facts, OptionalLong> figure) {
+    private Condition agree() {
+      if (!accept("(")) {
+        return facts -> facts.agree(facts.nodes());
+      }
+      List<NodeId> nodes = new ArrayList<>(List.of(name()));
+      require(",");
+      do {
+        nodes.add(name());
+      } while (accept(","));
+      require(")");
+      return facts -> facts.agree(nodes);
+    }
+
+    private Condition has() {
+      if (!readsLogs) {
+        throw invalid("only mqctl when can look for a message in a log");
+      }
+      require("(");
+      NodeId node = name();
+      require(",");
+      String word = token();
+      String message = word.matches("(?s)[\"'].*") ? word.substring(1, word.length() - 1) : word;
+      require(")");
+      return facts ->
+          facts.isUp(node) ? Truth.of(facts.logHas().apply(node, message)) : Truth.UNKNOWN;
+    }
+
+    private Function<Facts, Optional<Long>> figure(String name) {
+      return switch (name) {
+        case "lag" -> {
+          NodeId node = node();
+          yield facts -> facts.lag(node);
+        }
+        case "term", "commit" -> {
+          ToLongFunction<State> figure = name.equals("term") ? State::term : State::commitIndex;
+          if (peek("(")) {
+            NodeId node = node();
+            yield facts -> facts.of(node, figure);
+          }
+          yield facts -> facts.highest(figure);
+        }
+        case "nodes" -> facts -> Optional.of(facts.answers().count());
+        case "elections" -> facts -> Optional.of(facts.elections());
+        default ->
+            throw invalid(
+                "expected leader, up, down, agree, has, lag, term, commit, nodes or elections, got \"%s\""
+                    .formatted(name));
+      };
+    }
+
+    private Condition comparison(Function<Facts, Optional<Long>> figure) {
       String operator = token();
       if (!List.of(">", ">=", "<", "<=", "=", "!=").contains(operator)) {
         throw invalid("expected > >= < <= = or !=, got \"" + operator + "\"");
       }
       long number = number();
-      return facts -> {
-        OptionalLong value = figure.apply(facts);
-        return value.isPresent() && compare(value.getAsLong(), operator, number);
-      };
+      return facts -> Truth.of(figure.apply(facts).map(value -> compare(value, operator, number)));
     }
 
     private static boolean compare(long value, String operator, long number) {
@@ -173,8 +227,13 @@ public interface Condition {
 
     private NodeId node() {
       require("(");
-      String name = token();
+      NodeId node = name();
       require(")");
+      return node;
+    }
+
+    private NodeId name() {
+      String name = token();
       return NodeId.parseFromZero(name)
           .orElseThrow(() -> invalid("expected a node such as n3, got \"" + name + "\""));
     }

@@ -1,65 +1,111 @@
 package io.mq.ctl.cluster.trigger;
 
 import io.mq.ctl.cluster.admin.NodeStatus;
+import io.mq.ctl.cluster.admin.NodeStatus.State;
 import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.shared.id.NodeId;
-import java.util.Map;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
- * The figures of a cluster that conditions can test.
+ * What conditions can test about a cluster. A figure is empty if the nodes have not told it.
  *
- * @param term the highest term
- * @param commit the highest commit index
- * @param last the last log index of each node that answers
  * @param elections won since the observation began
+ * @param logHas asks a node whether its log has a message
  */
 public record Facts(
-    Optional<NodeId> leader, long term, long commit, SortedMap<NodeId, Long> last, long elections) {
+    SystemStatus status, long elections, BiFunction<NodeId, String, Optional<Boolean>> logHas) {
 
-  /** Extracts the figures from the status of the nodes. */
+  /** Raft's order of logs (§5.4.1). Two logs with the same last entry are the same (§5.3). */
+  private static final Comparator<State> UP_TO_DATE =
+      Comparator.comparingLong(State::lastTerm).thenComparingLong(State::lastIndex);
+
+  /** Returns facts that say nothing about the messages in the logs. */
   public static Facts of(SystemStatus status, long elections) {
-    long term = 0;
-    long commit = 0;
-    TreeMap<NodeId, Long> last = new TreeMap<>();
-    for (NodeStatus node : status.nodes()) {
-      Optional<NodeStatus.State> state = node.state();
-      if (state.isPresent()) {
-        term = Math.max(term, state.get().term());
-        commit = Math.max(commit, state.get().commitIndex());
-        last.put(node.id(), state.get().lastIndex());
-      }
-    }
-    return new Facts(status.leader().map(NodeStatus::id), term, commit, last, elections);
+    return new Facts(status, elections, (_, _) -> Optional.empty());
+  }
+
+  public Optional<NodeId> leader() {
+    return status.leader().map(NodeStatus::id);
+  }
+
+  /** A silent node is known not to be the leader only while another one is. */
+  Truth leads(NodeId node) {
+    return leader().isPresent() || isUp(node)
+        ? Truth.of(leader().equals(Optional.of(node)))
+        : Truth.UNKNOWN;
   }
 
   /** Returns true if the node answers. */
   boolean isUp(NodeId node) {
-    return last.containsKey(node);
+    return state(node).isPresent();
   }
 
-  /** Returns how many entries the node lacks; empty if it does not answer. */
-  OptionalLong lag(NodeId node) {
-    Long own = last.get(node);
-    if (own == null) {
-      return OptionalLong.empty();
+  List<NodeId> nodes() {
+    return status.nodes().stream().map(NodeStatus::id).toList();
+  }
+
+  Stream<State> answers() {
+    return status.nodes().stream().flatMap(node -> node.state().stream());
+  }
+
+  private Optional<State> state(NodeId id) {
+    return status.nodes().stream()
+        .filter(node -> node.id().equals(id))
+        .findAny()
+        .flatMap(NodeStatus::state);
+  }
+
+  private Optional<State> log(NodeId node) {
+    return state(node).filter(state -> state.lastIndex() >= 0);
+  }
+
+  Optional<Long> highest(ToLongFunction<State> figure) {
+    return answers().map(figure::applyAsLong).filter(value -> value >= 0).max(Long::compare);
+  }
+
+  Optional<Long> of(NodeId node, ToLongFunction<State> figure) {
+    return state(node).map(figure::applyAsLong).filter(value -> value >= 0);
+  }
+
+  /**
+   * Returns how many entries of the most up-to-date log the node lacks at least. Only a leader or a
+   * majority can tell which log that is.
+   */
+  Optional<Long> lag(NodeId node) {
+    if (log(node).isEmpty() || (leader().isEmpty() && 2 * answers().count() <= nodes().size())) {
+      return Optional.empty();
     }
-    long longest = last.values().stream().mapToLong(Long::longValue).max().orElse(own);
-    return OptionalLong.of(longest - own);
+    State own = log(node).get();
+    State best = answers().max(UP_TO_DATE).orElseThrow();
+    long differing = own.lastTerm() == best.lastTerm() ? 0 : 1;
+    return Optional.of(Math.max(differing, best.lastIndex() - own.lastIndex()));
+  }
+
+  /** Returns whether the nodes have the same log. */
+  Truth agree(List<NodeId> nodes) {
+    List<State> logs = nodes.stream().flatMap(node -> log(node).stream()).toList();
+    return logs.size() < nodes.size() || logs.isEmpty()
+        ? Truth.UNKNOWN
+        : Truth.of(logs.stream().allMatch(log -> UP_TO_DATE.compare(log, logs.getFirst()) == 0));
   }
 
   /** Returns a description such as {@code leader n1, term 3, commit 90, elections 1}. */
   public String describe() {
     StringBuilder text = new StringBuilder();
-    text.append(leader.map(node -> "leader " + node).orElse("no leader"));
-    text.append(", term ").append(term).append(", commit ").append(commit);
-    for (Map.Entry<NodeId, Long> node : last.entrySet()) {
-      long behind = lag(node.getKey()).orElse(0);
-      if (behind > 0) {
-        text.append(", ").append(node.getKey()).append(" behind by ").append(behind);
+    text.append(leader().map(node -> "leader " + node).orElse("no leader"));
+    highest(State::term).ifPresent(term -> text.append(", term ").append(term));
+    highest(State::commitIndex).ifPresent(commit -> text.append(", commit ").append(commit));
+    for (NodeId node : nodes()) {
+      long behind = lag(node).orElse(0L);
+      if (behind > 0 || !isUp(node)) {
+        text.append(", ")
+            .append(node)
+            .append(behind > 0 ? " behind by " + behind : " does not answer");
       }
     }
     return text.append(", elections ").append(elections).toString();

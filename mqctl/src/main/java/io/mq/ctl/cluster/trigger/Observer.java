@@ -1,14 +1,18 @@
 package io.mq.ctl.cluster.trigger;
 
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.cluster.events.EventFeed;
 import io.mq.ctl.support.Threads;
+import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.NodeEvent;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Observes a cluster and waits for conditions. Counts elections from the events of the nodes, so
@@ -40,22 +44,41 @@ public final class Observer implements AutoCloseable {
   }
 
   /** Returns the current figures. */
-  public Facts look() {
+  private Facts look() {
     ClusterHealth health = cluster.health();
     synchronized (wonTerms) {
-      return Facts.of(SystemStatus.of(health), wonTerms.size());
+      return new Facts(SystemStatus.of(health), wonTerms.size(), this::logHas);
     }
   }
+
+  private Optional<Boolean> logHas(NodeId node, String message) {
+    try (AdminClient admin = new AdminClient(cluster.state())) {
+      return admin.logHas(cluster.state().node(node), message);
+    } catch (IOException e) {
+      return Optional.empty(); // The node has just stopped answering, or is no mqnode.
+    }
+  }
+
+  /** The facts at one moment, and the value that a condition had then. */
+  public record Sight(Facts facts, Truth truth) {}
 
   /**
    * Waits until a condition is met.
    *
-   * @return the figures at that time; empty after a timeout
+   * @return the sight in which it was met, or after a timeout the last one
    * @throws io.mq.ctl.support.ClusterException if the thread is interrupted
    */
-  public Optional<Facts> await(Condition condition, long timeoutMillis) {
+  public Sight await(Condition condition, long timeoutMillis) {
+    AtomicReference<Sight> last = new AtomicReference<>();
     return Threads.poll(
-        POLL_MILLIS, timeoutMillis, () -> Optional.of(look()).filter(condition::holds));
+            POLL_MILLIS,
+            timeoutMillis,
+            () -> {
+              Facts facts = look();
+              last.set(new Sight(facts, condition.evaluate(facts)));
+              return Optional.of(last.get()).filter(sight -> sight.truth() == Truth.TRUE);
+            })
+        .orElseGet(last::get);
   }
 
   @Override

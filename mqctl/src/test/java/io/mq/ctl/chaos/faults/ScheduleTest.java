@@ -17,6 +17,9 @@ import io.mq.ctl.chaos.drive.system.SystemUnderTest.Selectable;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.faults.PlannedFault.Trigger;
 import io.mq.ctl.checker.workload.QueueWorkload;
+import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.ctl.cluster.admin.NodeStatus;
+import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.cluster.trigger.Facts;
 import io.mq.ctl.support.ClusterException;
@@ -31,7 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -160,9 +162,14 @@ class ScheduleTest {
 
   /** n{@code leads} leads, and n2 is behind by {@code lag} entries. */
   private static Facts facts(int leads, long lag, long elections) {
-    TreeMap<NodeId, Long> last =
-        new TreeMap<>(Map.of(new NodeId(1), 100L, new NodeId(2), 100 - lag, new NodeId(3), 100L));
-    return new Facts(Optional.of(new NodeId(leads)), 1, 100, last, elections);
+    List<NodeStatus> nodes = new ArrayList<>();
+    for (int i = 1; i <= 3; i++) {
+      long last = i == 2 ? 100 - lag : 100;
+      String role = i == leads ? "LEADER" : "FOLLOWER";
+      var state = new NodeStatus.State(role, 1, last, 1, last, last, null, Optional.empty());
+      nodes.add(new NodeStatus(new NodeId(i), NodeHealth.Condition.UP, Optional.of(state)));
+    }
+    return Facts.of(new SystemStatus(nodes), elections);
   }
 
   @Test

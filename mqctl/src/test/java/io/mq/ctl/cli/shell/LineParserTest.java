@@ -47,6 +47,14 @@ class LineParserTest {
   }
 
   @Test
+  void a_backslash_at_the_end_of_a_line_is_kept_in_single_quotes() {
+    assertEquals("put t ab \"cd\"", LineParser.joined("put t a\\\nb \"c\\\nd\""));
+    for (String kept : List.of("put t 'a\\\nb'", "put t \"a\\\\\nb\"")) {
+      assertEquals(kept, LineParser.joined(kept));
+    }
+  }
+
+  @Test
   void completed_words_are_quoted_if_needed() {
     assertEquals("orders", at("get o|").escape("orders", true));
     assertEquals("\"two words\"", at("get t|").escape("two words", true));

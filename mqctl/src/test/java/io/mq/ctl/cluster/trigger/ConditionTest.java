@@ -4,25 +4,70 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.ctl.cluster.admin.NodeStatus;
+import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
-import java.util.Map;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class ConditionTest {
 
-  /** n1 leads, n2 lags by 60, n3 has all, n4 does not answer. */
+  /**
+   * n1 leads, n2 lags by 60, n3 has all, n4 does not answer, and n5 is a deposed leader whose log
+   * is as long as that of n1. n2 has compacted its log.
+   */
   private static final Facts FACTS =
       new Facts(
-          Optional.of(new NodeId(1)),
-          7,
-          95,
-          new TreeMap<>(Map.of(new NodeId(1), 100L, new NodeId(2), 40L, new NodeId(3), 100L)),
-          3);
+          new SystemStatus(
+              List.of(
+                  node(1, "LEADER", 7, 100),
+                  node(2, "FOLLOWER", 7, 40),
+                  node(3, "FOLLOWER", 7, 100),
+                  silent(4),
+                  node(5, "LEADER", 6, 100))),
+          3,
+          (node, message) ->
+              node.equals(new NodeId(2))
+                  ? Optional.empty()
+                  : Optional.of(List.of("Kiwis-1", "a, (b)").contains(message)));
+
+  private static NodeStatus node(int id, String role, long term, long last) {
+    var state = new NodeStatus.State(role, term, last, term, last - 5, 0, null, Optional.empty());
+    return new NodeStatus(new NodeId(id), NodeHealth.Condition.UP, Optional.of(state));
+  }
+
+  private static NodeStatus silent(int id) {
+    return new NodeStatus(new NodeId(id), NodeHealth.Condition.DOWN, Optional.empty());
+  }
+
+  private static Truth evaluate(String text, NodeStatus... nodes) {
+    return Condition.parse(text).evaluate(Facts.of(new SystemStatus(List.of(nodes)), 0));
+  }
+
+  @Test
+  void a_lone_follower_cannot_tell_who_leads_or_how_far_it_lags() {
+    NodeStatus[] nodes = {node(1, "FOLLOWER", 2, 9), silent(2), silent(3)};
+    assertEquals(Truth.UNKNOWN, evaluate("lag(n1) = 0", nodes));
+    assertEquals(Truth.UNKNOWN, evaluate("not leader(n2)", nodes));
+    assertEquals(Truth.TRUE, evaluate("not leader and not leader(n1) and down(n2)", nodes));
+  }
+
+  @Test
+  void a_figure_that_no_node_tells_is_unknown() {
+    assertEquals(Truth.UNKNOWN, evaluate("commit < 5 or term < 5", silent(1)));
+    var program = Optional.of(new NodeStatus.State("LEADER", 1));
+    assertEquals(
+        Truth.UNKNOWN,
+        evaluate(
+            "lag(n1) = 0 or agree or commit = 0",
+            new NodeStatus(new NodeId(1), NodeHealth.Condition.UP, program)));
+  }
 
   @ParameterizedTest
   @CsvSource(
@@ -34,7 +79,22 @@ final class ConditionTest {
         "lag(n2) > 59                              | true",
         "lag(n2)>60                                | false",
         "lag(n3) = 0                               | true",
-        "lag(n4) >= 0                              | false",
+        "lag(n4) >= 0                              | unknown",
+        "not lag(n4) > 0                           | unknown",
+        "lag(n4) = 0 or leader                     | true",
+        "not (lag(n4) = 0 and leader)              | unknown",
+        "lag(n5) = 0                               | false",
+        "leader and not leader(n4)                 | true",
+        "agree                                     | unknown",
+        "agree(n1, n3)                             | true",
+        "agree(n1, n3, n5)                         | false",
+        "not agree(n1, n2, n4)                     | unknown",
+        "has(n1, Kiwis-1)                          | true",
+        "has(n1,\"a, (b)\") and not has(n1, figs)  | true",
+        "not has(n2, figs)                         | unknown",
+        "not has(n4, figs)                         | unknown",
+        "commit(n2) = 35 and term(n5) = 6          | true",
+        "commit(n4) != 35                          | unknown",
         "up(n2) and down(n4)                       | true",
         "not up(n4)                                | true",
         "leader(n2) or leader(n3) or leader(n1)    | true",
@@ -46,10 +106,12 @@ final class ConditionTest {
         "elections < 4                             | true",
         "term != 7                                 | false",
         "commit <= 95                              | true",
-        "nodes = 3                                 | true",
+        "nodes = 4                                 | true",
       })
-  void evaluates_conditions(String text, boolean holds) {
-    assertEquals(holds, Condition.parse(text).holds(FACTS));
+  void evaluates_conditions(String text, String value) {
+    assertEquals(
+        Truth.valueOf(value.toUpperCase(Locale.ROOT)),
+        Condition.parseWithLogs(text).evaluate(FACTS));
   }
 
   @ParameterizedTest
@@ -61,6 +123,8 @@ final class ConditionTest {
         "lag(n1)             | unexpected end",
         "lag(n1) ~ 3         | unexpected \"~ 3\"",
         "lag(n1) and 3       | expected > >= < <= = or !=, got \"and\"",
+        "agree(n1)           | expected \",\", got \")\"",
+        "has(n1, figs)       | only mqctl when can look",
         "leader leader       | unexpected \"leader\"",
         "sunny               | lag, term, commit, nodes or elections, got \"sunny\"",
         "(leader             | expected \")\", got the end",
@@ -73,6 +137,9 @@ final class ConditionTest {
 
   @Test
   void describes_the_figures() {
-    assertEquals("leader n1, term 7, commit 95, n2 behind by 60, elections 3", FACTS.describe());
+    assertEquals(
+        "leader n1, term 7, commit 95, n2 behind by 60, n4 does not answer, n5 behind by 1,"
+            + " elections 3",
+        FACTS.describe());
   }
 }

@@ -93,6 +93,7 @@ class ReplicasTest {
                                 1,
                                 -1,
                                 -1,
+                                -1,
                                 counts[i],
                                 null,
                                 Optional.empty()))))

@@ -45,6 +45,7 @@ final class FakeRoles {
         term,
         -1,
         -1,
+        -1,
         stuckAt.getOrDefault(node, applied),
         null,
         Optional.empty());
