@@ -467,7 +467,7 @@ public final class NodeProcesses {
         }
         admin.losePower(node);
       } catch (IOException e) {
-        actions.failed(node.id(), "did not lose its power");
+        actions.outcome(node.id(), "has not confirmed the power loss");
         throw ClusterException.failed(
             "cannot simulate a power loss of " + node.id() + ": it " + e.getMessage() + ".");
       }

@@ -468,7 +468,8 @@ final class Node {
     if (!(event instanceof ReplicaEvent.CheckpointReached)) {
       log.accept(event.describe());
     }
-    events.replica(event);
+    // The replica reports its first events while the loop is being built.
+    events.replica(event, loop == null ? Instant.now() : loop.batchTime());
     monitor.observe(event);
     if (event instanceof ReplicaEvent.Decided(Decision decision)) {
       introductions.admission.record(decision);

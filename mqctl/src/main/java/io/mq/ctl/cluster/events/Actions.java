@@ -35,8 +35,8 @@ public record Actions(ClusterFolder folder) {
         .append(nodes.stream().map(node -> event(now, node, TYPE, command + " " + node)).toList());
   }
 
-  /** Records that a node has not done what the last action asked of it. */
-  public void failed(NodeId node, String text) {
+  /** Records what has become of a fault on a node, if the node cannot report that itself. */
+  public void outcome(NodeId node, String text) {
     file().append(List.of(event(Instant.now(), node, "fault", text)));
   }
 

@@ -79,7 +79,7 @@ public final class Faults implements AutoCloseable {
   public Outcome apply(FaultPlan plan) {
     actions.ifPresent(log -> describe(plan).forEach(log::record));
     return noting(
-        "did not inject the fault",
+        "has not confirmed the fault",
         onAll(
             nodes(plan.specs().keySet()),
             node -> admin.addFaults(node, plan.specs().get(node.id()))));
@@ -112,7 +112,7 @@ public final class Faults implements AutoCloseable {
     if (actions.isPresent() && !outcome.failed().isEmpty()) {
       Host.of(cluster.get())
           .alive(nodes(outcome.failed().keySet()))
-          .forEach(node -> actions.get().failed(node.id(), failure));
+          .forEach(node -> actions.get().outcome(node.id(), failure));
     }
     return outcome;
   }
@@ -124,7 +124,7 @@ public final class Faults implements AutoCloseable {
   /** Clears all faults of some nodes. */
   public Outcome heal(Collection<NodeId> nodes) {
     record(nodes.containsAll(cluster.get().nodeIds()) ? "heal" : "heal " + words(nodes));
-    return noting("did not clear its faults", onAll(nodes(nodes), admin::clearFaults));
+    return noting("has not confirmed the repair", onAll(nodes(nodes), admin::clearFaults));
   }
 
   /** Clears some faults. Nodes that cannot be reached clear them when they expire. */
@@ -133,7 +133,7 @@ public final class Faults implements AutoCloseable {
       FaultSummary.of(faults, cluster.get().nodeIds()).forEach(it -> record("clear " + it.text()));
     }
     return noting(
-        "did not clear the fault",
+        "has not confirmed the repair",
         onAll(
             nodes(faults.keySet()),
             node -> {
@@ -149,7 +149,7 @@ public final class Faults implements AutoCloseable {
   public Outcome unblock(Set<Link> links) {
     List<NodeRecord> ends = nodes(links.stream().map(Link::from).toList());
     record("unblock " + words(ends.stream().map(NodeRecord::id).toList()));
-    return noting("did not clear its block", onAll(ends, node -> unblock(node, links)));
+    return noting("has not confirmed the repair", onAll(ends, node -> unblock(node, links)));
   }
 
   /** A block of several peers is replaced by one of the others, before it is cleared. */

@@ -6,6 +6,7 @@ import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.Checkpoint;
 import io.mq.shared.wire.NodeEvent;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.HexFormat;
 import java.util.List;
@@ -37,12 +38,18 @@ public final class EventLog {
     this.lastId = clock.millis() * IDS_PER_MILLI;
   }
 
-  /** Records an event of the replica. */
-  public void replica(ReplicaEvent event) {
+  /**
+   * Records an event of the replica.
+   *
+   * @param decidedAt the time of a new role. The replica reports a role after it has sent its
+   *     messages, and by then another node may have recorded that it follows this one
+   */
+  public void replica(ReplicaEvent event, Instant decidedAt) {
     switch (event) {
       case ReplicaEvent.CheckpointReached reached -> checkpoint(reached);
       case ReplicaEvent.RoleChanged changed ->
           add(
+              decidedAt,
               "role",
               changed.describe(),
               changed.role().name(),
@@ -54,29 +61,36 @@ public final class EventLog {
       case ReplicaEvent.MessageUnreadable _,
           ReplicaEvent.SnapshotSending _,
           ReplicaEvent.SnapshotSent _ ->
-          add("peer", event.describe(), null, null, null);
+          add("peer", event.describe());
       default -> storage(event.describe());
     }
   }
 
   /** Records a membership event. */
   public void members(String text) {
-    add("members", text, null, null, null);
+    add("members", text);
   }
 
   /** Records the start or end of a fault. */
   public void fault(String text) {
-    add("fault", text, null, null, null);
+    add("fault", text);
   }
 
   /** Records a storage event. */
   public void storage(String text) {
-    add("storage", text, null, null, null);
+    add("storage", text);
   }
 
-  private synchronized void add(String type, String text, String role, Long term, String leader) {
+  private void add(String type, String text) {
+    add(clock.instant(), type, text, null, null, null);
+  }
+
+  private synchronized void add(
+      Instant at, String type, String text, String role, Long term, String leader) {
     lastId++;
-    events.add(new NodeEvent(lastId, now(), node.toString(), type, text, role, term, leader, null));
+    events.add(
+        new NodeEvent(
+            lastId, at.toString(), node.toString(), type, text, role, term, leader, null));
     if (events.size() > CAPACITY) {
       events.remove();
     }

@@ -41,6 +41,7 @@ import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -104,6 +105,7 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
   private boolean statusIsOld;
   private volatile ReplicaStatus status;
   private volatile long lastTurnNanos = System.nanoTime();
+  private volatile Instant batchTime = Instant.now();
   private volatile boolean accepting = true;
   private volatile boolean running = true;
 
@@ -420,6 +422,11 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
     future.complete(answer);
   }
 
+  /** Returns a time after all inputs of the current batch have arrived, and before any output. */
+  public Instant batchTime() {
+    return batchTime;
+  }
+
   private boolean post(Runnable event) {
     return mailbox.offer(event);
   }
@@ -453,6 +460,7 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
     }
     lastTurnNanos = System.nanoTime(); // Not the clock of the timers, which faults can move.
     mailbox.drainTo(events, MAX_BATCH);
+    batchTime = Instant.now();
     lingeringBatches =
         events.size() >= LARGE_BATCH ? LINGERING_BATCHES : Math.max(0, lingeringBatches - 1);
     // Quiet ticks passed before these events arrived. Ticks missed in a stall run after them: a

@@ -445,7 +445,8 @@ final class AdminApiTest {
   private void publishLeadership() {
     events.replica(
         new ReplicaEvent.RoleChanged(
-            RoleName.LEADER, new Term(3), Optional.of(N1), Optional.empty()));
+            RoleName.LEADER, new Term(3), Optional.of(N1), Optional.empty()),
+        Instant.ofEpochSecond(9));
   }
 
   @Test
@@ -488,7 +489,7 @@ final class AdminApiTest {
 
   @Test
   void checkpoints_are_streamed_on_request() throws Exception {
-    events.replica(reached(64, OptionalLong.of(0xe1)));
+    events.replica(reached(64, OptionalLong.of(0xe1)), Instant.ofEpochSecond(9));
     try (BufferedReader lines = http.stream("/admin/events?checkpoints=true", TOKEN)) {
       assertEquals("event: commit", lines.readLine());
       lines.readLine();
@@ -496,13 +497,13 @@ final class AdminApiTest {
       assertEquals("event: checkpoint", lines.readLine());
       assertEquals("data: " + checkpoint(64, "\"00000000000000e1\""), lines.readLine());
       lines.readLine();
-      events.replica(reached(128, OptionalLong.empty()));
+      events.replica(reached(128, OptionalLong.empty()), Instant.ofEpochSecond(9));
       assertEquals("event: checkpoint", lines.readLine());
       assertEquals("data: " + checkpoint(128, "null"), lines.readLine());
     }
     assertEquals("200 {\"events\":[]}", http.answer("GET", "/admin/events", null, TOKEN));
     for (int i = 0; i < 2 * EventLog.CAPACITY; i++) {
-      events.replica(reached(64L * (i + 3), OptionalLong.empty()));
+      events.replica(reached(64L * (i + 3), OptionalLong.empty()), Instant.ofEpochSecond(9));
     }
     assertEquals(EventLog.CAPACITY, events.checkpointsAfter(0).size());
     assertEquals(1, events.checkpointsAfter(2 * EventLog.CAPACITY + 1).size());
