@@ -1,6 +1,7 @@
 package io.mq.ctl.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
@@ -47,7 +48,7 @@ class EightyColumnsIT {
             """
                 .formatted(topic)
             + TABLES
-            + "heal\nversion\n";
+            + "heal\ncluster up\nversion\n";
     Path typed = Files.writeString(mqctl.state().resolve("typed"), lines);
 
     try (Screen screen =
@@ -61,6 +62,8 @@ class EightyColumnsIT {
       var _ = screen.awaitExit();
 
       assertTrue(screen.transcript().contains("Healed"), screen.transcript());
+      assertTrue(screen.transcript().contains("APPLIED  LAST  FAULTS"), screen.transcript());
+      assertFalse(screen.transcript().contains("n2 is ready"), screen.transcript());
       assertEquals(List.of(), screen.overlongLines());
     }
   }
