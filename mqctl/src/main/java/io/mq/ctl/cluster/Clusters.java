@@ -172,7 +172,7 @@ public final class Clusters {
             progress.note(names.inMessage(what));
           }
 
-          /** Services start slowly and one by one, so their steps count as notes. */
+          // Services start slowly and one by one, so their steps count as notes.
           @Override
           public void node(NodeId node, String what) {
             if (names.inMessage(node + " " + what).startsWith(node + " ")) {
