@@ -51,7 +51,11 @@ public record OutageTimer(Cluster cluster, long epochMillis) {
       if (leftMillis <= 0) {
         try (ClusterLock _ = ClusterLock.take(cluster.folder())) {
           List<NodeId> due = all.stream().filter(this::isSet).toList();
-          due.forEach(node -> cluster.actions().outcome(node, "its time of --for has expired"));
+          due.forEach(
+              node ->
+                  cluster
+                      .actions()
+                      .outcome(node, "its fault has expired, so mqctl brings it back"));
           NodeProcesses processes = new NodeProcesses(cluster, Progress.NONE);
           if (processes.signal(due, Signal.CONT).size() < due.size()) {
             processes.start(due.stream().map(cluster.state()::node).toList(), startMillis);
