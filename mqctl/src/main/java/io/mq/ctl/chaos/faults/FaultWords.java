@@ -52,6 +52,21 @@ public final class FaultWords {
           start: start revive
           """);
 
+  /** A fault, and those that it resembles more than a kill, a pause or an isolation does. */
+  private static final Map<String, String> STAND_INS =
+      inverse(
+          """
+          restart: new-address recreate reboot
+          pause: hang client-cut
+          late-start: late-boot warming-up
+          terminate: maintenance transfer
+          delay: overloaded client-delay reorder
+          drop: client-drop
+          reset: lost-reply duplicate
+          torn-tail: truncate bit-flip
+          isolate: stale-leader stale-candidate election
+          """);
+
   private FaultWords() {}
 
   private static Map<String, String> inverse(String table) {
@@ -107,7 +122,8 @@ public final class FaultWords {
     FaultKind wanted = FaultNames.find(name).orElseThrow();
     String plainest =
         wanted.has(Impact.RESTARTS) ? "kill" : wanted.has(Impact.LINKS) ? "isolate" : "pause";
-    return Stream.of(name, plainest, "isolate", "pause", "kill")
+    String standIn = STAND_INS.getOrDefault(wanted.name(), plainest);
+    return Stream.of(name, standIn, plainest, "isolate", "pause", "kill")
         .flatMap(each -> FaultNames.find(each).stream())
         .filter(works)
         .findFirst();
