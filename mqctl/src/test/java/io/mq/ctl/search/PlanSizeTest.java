@@ -6,9 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.search.judge.Ledger.Tally;
+import io.mq.ctl.search.loop.Saved;
+import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Options;
+import io.mq.ctl.search.model.Outdated;
 import io.mq.ctl.support.finding.Status;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -80,6 +84,32 @@ class PlanSizeTest {
 
     assertEquals(Stories.column(first, 0), Stories.column(second, 0));
     assertEquals(List.of(), second.progress().unasked());
+  }
+
+  @Test
+  void after_a_change_a_trial_that_had_failed_runs_again_although_only_a_deep_search_plans_it() {
+    String routine = ":write snap.tmp after create|long|disk-full|STAYS_FULL";
+    List<String> failed = List.of("leader:long-stop", routine, routine + Attempt.SECOND);
+    Saved start = Saved.START;
+    Saved changed =
+        new Saved(
+            start.calm(),
+            start.company(),
+            start.catalog(),
+            start.tallies(),
+            start.trust(),
+            start.oddities(),
+            start.findings(),
+            0,
+            start.spentMillis(),
+            Optional.of(Outdated.NONE.plus(failed, failed)),
+            start.journal(),
+            start.observations());
+
+    SimulatedSearch search = search(raft, "kill,long-stop,disk-full", "").from(changed).call(HOURS);
+
+    Set<String> tried = tried(search, "");
+    assertEquals(List.of(), failed.stream().filter(it -> !tried.contains(it)).toList());
   }
 
   @Test

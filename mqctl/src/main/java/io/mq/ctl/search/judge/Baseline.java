@@ -28,7 +28,7 @@ public final class Baseline {
   private static final long SECOND_MILLIS = 16_000;
 
   /** Servers like to do their rare work once a minute. */
-  private static final long MINUTE_MILLIS = 70_000;
+  public static final long MINUTE_MILLIS = 70_000;
 
   /**
    * If the tests fail without supervisors too, the user should not have to wait twice to hear it.

@@ -7,7 +7,8 @@ import java.util.TreeMap;
 
 /**
  * What a search had tried before its files or variables changed. None of it counts for a verdict.
- * It only orders the work, so that a search that meets a change in each call still gets everywhere.
+ * It keeps the failed trials in the plan and orders the work, so that a search that meets a change
+ * in each call still gets everywhere.
  *
  * @param ranks by the key of an attempt or of a missed point; the higher, the more recent
  */
@@ -26,8 +27,14 @@ public record Outdated(Map<String, Long> ranks) {
     return ranks.getOrDefault(attempt.key(), ranks.getOrDefault(attempt.point(), NEVER_TRIED));
   }
 
+  /** Returns true if an attempt had a finding before a change. */
   public boolean hasFailed(Attempt attempt) {
     return rank(attempt) == FAILED;
+  }
+
+  /** Returns true for the key of such an attempt. A plan must not spare it, as it does others. */
+  public boolean hasFailed(String key) {
+    return ranks.getOrDefault(key, NEVER_TRIED) == FAILED;
   }
 
   /** Adds the keys of the results that a change has just outdated. */

@@ -138,8 +138,7 @@ public final class Order {
     millis += spentMillis.getOrDefault(share.name(), 0L);
     millis += lanes.running().filter(it -> it.share() == share).mapToLong(Work::millis).sum();
     // Rare bugs of consensus show in storms first. So those get most of the first five minutes,
-    // also
-    // on a machine with so many clusters that their first two passes end sooner.
+    // also on a machine with so many clusters that their first two passes end sooner.
     long allMillis = spentMillis.values().stream().mapToLong(it -> it).sum();
     boolean isEarly = share == Share.LONG_STORMS && allMillis < EARLY_MILLIS * lanes.limit();
     return millis / share.weight(known.layout) / (isEarly ? EARLY_FACTOR : 1);

@@ -76,10 +76,13 @@ record AtPoints(Knowledge known, Plan plan) {
                 .toList();
         boolean isWanted =
             isLead || plan.samples().wants(point, outage) || wantsManyResets(point, outage);
-        if (!victims.isEmpty() && isWanted) {
-          plan.samples()
-              .variants(point, outage)
-              .forEach(variant -> slots.add(new Slot(point, outage, variant, victims, isLead)));
+        List<FaultVariant> wanted = isWanted ? plan.samples().variants(point, outage) : List.of();
+        for (FaultVariant variant : FaultVariant.of(outage)) {
+          Slot slot = new Slot(point, outage, variant, victims, isLead);
+          if (!victims.isEmpty()
+              && (wanted.contains(variant) || known.outdated.hasFailed(slot.key()))) {
+            slots.add(slot);
+          }
         }
       }
     }
@@ -89,14 +92,15 @@ record AtPoints(Knowledge known, Plan plan) {
             slots.stream()
                 .filter(slot -> wantsManyResets(slot.point(), slot.outage()))
                 .map(this::leak),
-            slots.stream()
-                .filter(
-                    slot ->
-                        slot.hasSecondForm()
-                            && plan.samples().wantsSecondPass(slot.point(), slot.outage()))
-                .map(slot -> attempt(slot, true)))
+            slots.stream().filter(this::wantsSecondPass).map(slot -> attempt(slot, true)))
         .flatMap(some -> some)
         .toList();
+  }
+
+  private boolean wantsSecondPass(Slot slot) {
+    return slot.hasSecondForm()
+        && (plan.samples().wantsSecondPass(slot.point(), slot.outage())
+            || known.outdated.hasFailed(slot.key() + Attempt.SECOND));
   }
 
   private boolean wantsManyResets(KnownPoint point, Outage outage) {

@@ -95,12 +95,13 @@ record WholeServices(Knowledge known, Plan plan) {
     }
     // A leader that is away is replaced within seconds, and spends the rest of a long outage like a
     // follower. Its return is tried by the short outages and the sequences. The follower's outage
-    // is
-    // the harder one, since no election gives its peers a new start.
+    // is the harder one, since no election gives its peers a new start.
+    String ofLeader = "leader:" + outage.word();
     boolean sparesLeader =
         outage.has(Lasts.OVER_A_MINUTE)
             && !known.options.isDeep()
-            && known.ledger.tally("leader:" + outage.word()).isEmpty();
+            && known.ledger.tally(ofLeader).isEmpty()
+            && !known.outdated.hasFailed(ofLeader);
     return Stream.of("leader", "follower")
         .skip(sparesLeader ? 1 : 0)
         .map(role -> attempt(role + ":" + outage.word(), outage, role, twins))

@@ -1,6 +1,7 @@
 package io.mq.ctl.search.store;
 
 import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.search.judge.Baseline;
 import io.mq.ctl.search.loop.Saved;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.support.LocalFiles;
@@ -36,7 +37,22 @@ final class OldSearch {
     search.fields().putIfAbsent("observations", Map.of());
     addNotes(search.fields());
     convertOddities(search.object("oddities"));
+    reopenPoints(search);
     return search.as(Saved.class);
+  }
+
+  /**
+   * A message without a command may have run a prepared statement, which has a name of its own
+   * today. A fault at the old name would miss it, and only a run without faults finds the new one.
+   */
+  private static void reopenPoints(JsonObject search) throws JsonException {
+    JsonObject calm = search.object("calm");
+    for (JsonObject known : search.object("catalog").objects("points")) {
+      if (known.object("point").text("name").matches("(request|reply) on [0-9]+ .*")
+          && calm.number("nextMillis") == 0) {
+        calm.fields().put("nextMillis", Baseline.MINUTE_MILLIS);
+      }
+    }
   }
 
   /** Up to 0.8.0, the run of an outcome had no notes. Outcomes lie in many parts of the state. */

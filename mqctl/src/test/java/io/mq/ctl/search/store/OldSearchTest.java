@@ -1,17 +1,21 @@
 package io.mq.ctl.search.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.search.Model;
+import io.mq.ctl.search.SimulatedSearch;
 import io.mq.ctl.search.judge.Oddities;
 import io.mq.ctl.search.judge.Oddities.Standing;
+import io.mq.ctl.search.loop.Saved;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Remark;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -44,6 +48,29 @@ class OldSearchTest {
     assertEquals("In the trial kill of n1, the test failed.", doubt.reason());
     assertTrue(doubt.is(Remark.Why.QUESTION));
     assertEquals(List.of("got 2"), doubt.notes().brief());
+  }
+
+  /**
+   * Returns whether a search with one such reply, whose runs without faults are over, needs one.
+   */
+  private boolean looksForPointsAgain(String reply) throws IOException {
+    try (InputStream in = OldSearchTest.class.getResourceAsStream("0.6-points.json")) {
+      String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+      JsonObject state = Json.parse(text.replace("reply POST /transfers on 7401", reply));
+      state.object("search").object("calm").fields().put("nextMillis", 0L);
+      Model model = new Model("bank", 150).nodes(1);
+      Saved saved = OldSearch.read(Json.write(state.fields()), folder, model.layout());
+      return new SimulatedSearch(model, 1, SimulatedSearch.options("", ""))
+          .from(saved)
+          .progress()
+          .needsBaseline();
+    }
+  }
+
+  @Test
+  void a_search_that_could_not_name_a_message_looks_for_its_points_again() throws IOException {
+    assertTrue(looksForPointsAgain("reply on 5432"), "it may have been a prepared INSERT");
+    assertFalse(looksForPointsAgain("reply POST /transfers on 7401"));
   }
 
   @Test
