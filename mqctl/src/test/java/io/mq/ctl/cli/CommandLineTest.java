@@ -204,7 +204,8 @@ class CommandLineTest extends CommandLineFixture {
     assertTrue(err.toString().contains("-n must not be negative; got -5."), err.toString());
     assertEquals(2, mqctl("events", "--type", "rol"));
     assertTrue(
-        err.toString().contains("no events of type rol; use role, members,"), err.toString());
+        err.toString().contains("no events of type rol; use action, role, members,"),
+        err.toString());
     assertFalse(err.toString().contains("\tat "), "no stack trace without -v");
   }
 

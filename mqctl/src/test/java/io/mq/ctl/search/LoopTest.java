@@ -419,7 +419,7 @@ class LoopTest {
         .ran(trial.job(), trial.result().orElseThrow(), List.of(onAny), search.progress());
 
     assertTrue(
-        lines.getFirst().startsWith("db: kill before reply INSERT on 5432: BACK ["),
+        lines.getFirst().startsWith("db: kill before reply INSERT on 5432: back ["),
         lines.toString());
   }
 

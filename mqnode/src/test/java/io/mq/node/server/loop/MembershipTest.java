@@ -94,10 +94,13 @@ class MembershipTest {
     NodeLoop old = leader();
     NodeId self = status(old).self();
     TreeSet<NodeId> gone = new TreeSet<>(List.of(self));
+    // The puts needed only one follower, but the remaining majority needs both.
+    cluster.await(
+        () -> status(old).followers().stream().allMatch(it -> isCaughtUp(it.node())),
+        "both followers have caught up");
 
-    AdminOutcome<Configuration> outcome = change(new MemberChange.Remove(gone));
+    done(new MemberChange.Remove(gone));
 
-    assertInstanceOf(AdminOutcome.Done.class, outcome);
     cluster.await(() -> status(old).membership().equals("removed"), "it knows that it was removed");
     cluster.stop(self);
     put(10, 20);
