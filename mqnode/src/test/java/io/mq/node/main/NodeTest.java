@@ -1,5 +1,6 @@
 package io.mq.node.main;
 
+import static io.mq.node.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,11 +11,15 @@ import io.mq.node.raft.Rules;
 import io.mq.node.replica.identity.Bootstrap;
 import io.mq.node.server.api.HttpCaller;
 import io.mq.node.server.loop.ReplicaPort;
+import io.mq.shared.json.Json;
+import io.mq.shared.wire.NodeEvent;
+import io.mq.shared.json.JsonObject;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -130,6 +135,40 @@ final class NodeTest {
     assertEquals(
         "thread n1-loop failed: java.lang.IllegalStateException: planted", node.failure().get());
     node.stop();
+  }
+
+  @Test
+  void an_election_is_dated_before_its_first_follower_even_if_the_leader_reports_it_later()
+      throws Exception {
+    try (TestCluster cluster = new TestCluster(folder, 2)) {
+      cluster.afterLine =
+          line -> {
+            if (line.matches("n. leader .*")) {
+              waitFor("a follower").until(() -> firstTime(cluster, line, false).isPresent());
+            }
+          };
+      cluster.startAll();
+      String line = "n" + cluster.awaitLeader();
+
+      Instant elected = waitFor("the election").until(() -> firstTime(cluster, line, true), Optional::isPresent).orElseThrow();
+
+      assertFalse(firstTime(cluster, line, false).orElseThrow().isBefore(elected));
+    }
+  }
+
+  /** Returns when the leader that a line begins with, or else its follower, has first named it. */
+  private static Optional<Instant> firstTime(TestCluster cluster, String line, boolean ofLeader)
+      throws Exception {
+    int leader = line.charAt(1) - '0';
+    try (HttpCaller admin = cluster.admin(ofLeader ? leader : 3 - leader)) {
+      for (JsonObject event : Json.parse(admin.call("GET", "/admin/events", null, TOKEN).body()).objects("events")) {
+        NodeEvent read = event.as(NodeEvent.class);
+        if (("n" + leader).equals(read.leader())) {
+          return Optional.of(Instant.parse(read.at()));
+        }
+      }
+      return Optional.empty();
+    }
   }
 
   @Test

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -57,6 +58,10 @@ final class TestCluster implements AutoCloseable {
   private static int lastOffset;
 
   final List<String> log = new CopyOnWriteArrayList<>();
+
+  /** Runs on the thread that has printed a line, and so can hold it up. */
+  volatile Consumer<String> afterLine = _ -> {};
+
 
   /** The TLS options of each node at its next start. */
   final Map<Integer, TlsSettings> tls = new HashMap<>();
@@ -179,8 +184,13 @@ final class TestCluster implements AutoCloseable {
     running.put(
         number,
         Node.start(
-            options(number), line -> log.add("n" + number + " " + line), parts, Optional.empty()));
+            options(number), line -> print("n" + number + " " + line), parts, Optional.empty()));
     reconnect(number);
+  }
+
+  private void print(String line) {
+    log.add(line);
+    afterLine.accept(line);
   }
 
   /** Uses a new connection, with the current certificates, for the next state of a node. */
