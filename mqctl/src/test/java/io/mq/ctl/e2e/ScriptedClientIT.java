@@ -1,6 +1,7 @@
 package io.mq.ctl.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.e2e.Tool.Ended;
@@ -49,6 +50,20 @@ class ScriptedClientIT {
       assertEquals(
           1, mqctl.run("expect fail when has(n3,x) --timeout 100ms\n", "run", "-").status());
       mqctl.run("expect fail when has(n1,x) --timeout 100ms\n", "run", "-").done();
+    }
+  }
+
+  @Test
+  void a_put_that_is_not_confirmed_is_an_ordinary_failure() throws Exception {
+    try (Tool mqctl = new Tool()) {
+      start(mqctl);
+      mqctl.run("kill n2 n3").done();
+
+      Ended put = mqctl.run("put -v t a --node n1 --timeout 1s");
+
+      assertTrue(put.err().contains("the put was not confirmed"), put.err());
+      assertFalse(put.err().contains("\tat "), put.err());
+      mqctl.run("expect fail when up(n1) put t b --node n1 --timeout 1s\n", "run", "-").done();
     }
   }
 

@@ -1,5 +1,7 @@
 package io.mq.ctl.cli.script;
 
+import static io.mq.ctl.cluster.script.Keywords.UNDECIDED;
+
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.FailureCause;
@@ -96,7 +98,7 @@ public final class WhenCommand extends BaseCommand {
               .map(node -> "The condition holds; " + node + " is the leader.")
               .orElse("The condition holds; there is no leader."));
       if (figure.isPresent()) {
-        String unknown = printed + " is unknown; now: " + facts.describe() + ".";
+        String unknown = printed + " " + UNDECIDED + "; now: " + facts.describe() + ".";
         out()
             .println(
                 figure.get().apply(facts).orElseThrow(() -> ClusterException.unknown(unknown)));
@@ -121,7 +123,7 @@ public final class WhenCommand extends BaseCommand {
     if (sight.truth() == Truth.UNKNOWN) {
       return ClusterException.unknown(
           message
-              + " The condition is undecided: a node that it needs does not answer, does not report"
+              + " The condition " + UNDECIDED + ": a node that it needs does not answer, does not report"
               + " its log, or has replaced a part of it with a snapshot.");
     }
     return ClusterException.failed(

@@ -70,8 +70,11 @@ final class Expectation {
     switch (kind) {
       case "fail" -> {
         // Otherwise this would be a way to pass on a condition that cannot be decided.
+        // The command behind a condition that holds may have the same exit code, such as a put.
         boolean isUndecided =
-            result.exitCode() == UNDECIDED && Keywords.commandName(command).equals("when");
+            result.exitCode() == UNDECIDED
+                && Keywords.commandName(command).equals("when")
+                && result.err().contains(Keywords.UNDECIDED);
         check(!isUndecided, "a condition that is false", result);
         check(!succeeded, "a failure", result);
       }

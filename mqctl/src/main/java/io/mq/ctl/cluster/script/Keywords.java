@@ -8,6 +8,9 @@ import java.util.List;
  */
 public final class Keywords {
 
+  /** The words by which {@code expect} knows that {@code when} has found no answer. */
+  public static final String UNDECIDED = "is undecided";
+
   public static final List<String> ALL =
       List.of("echo", "say", "sleep", "let", "repeat", "expect", "within", "timeout", "background");
 

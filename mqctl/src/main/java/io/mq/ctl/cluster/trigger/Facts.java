@@ -73,11 +73,11 @@ public record Facts(
   }
 
   /**
-   * Returns how many entries of the most up-to-date log the node lacks at least. Only a leader or a
-   * majority can tell which log that is.
+   * Returns how many entries of the most up-to-date log the node lacks at least. Only a
+   * majority can tell which log that is: a leader may have been deposed without knowing it.
    */
   Optional<Long> lag(NodeId node) {
-    if (log(node).isEmpty() || (leader().isEmpty() && 2 * answers().count() <= nodes().size())) {
+    if (log(node).isEmpty() || 2 * answers().count() <= nodes().size()) {
       return Optional.empty();
     }
     State own = log(node).get();

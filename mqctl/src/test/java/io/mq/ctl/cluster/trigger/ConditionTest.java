@@ -59,6 +59,12 @@ final class ConditionTest {
   }
 
   @Test
+  void a_lone_leader_may_be_deposed_and_so_cannot_tell_how_far_it_lags() {
+    assertEquals(
+        Truth.UNKNOWN, evaluate("lag(n1) = 0", node(1, "LEADER", 2, 9), silent(2), silent(3)));
+  }
+
+  @Test
   void a_figure_that_no_node_tells_is_unknown() {
     assertEquals(Truth.UNKNOWN, evaluate("commit < 5 or term < 5", silent(1)));
     var program = Optional.of(new NodeStatus.State("LEADER", 1));
