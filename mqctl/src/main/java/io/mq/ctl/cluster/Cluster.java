@@ -211,6 +211,7 @@ public final class Cluster {
     try {
       next = admin(state).transfer(before.node(), target);
     } catch (IOException e) {
+      actions().outcome(before.id(), "has not confirmed the transfer");
       throw ClusterException.failed(
           before.id() + " does not transfer leadership: it " + e.getMessage() + ".");
     }
@@ -374,6 +375,7 @@ public final class Cluster {
       try {
         admin(state).startElection(state.node(id), delay);
       } catch (IOException e) {
+        actions().outcome(id, "has not confirmed the election");
         failures.put(id, e.getMessage());
       }
     }

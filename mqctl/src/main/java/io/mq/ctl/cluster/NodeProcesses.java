@@ -63,10 +63,14 @@ public final class NodeProcesses {
   private final Set<NodeId> givenUp = new TreeSet<>();
 
   public NodeProcesses(Cluster cluster, Progress progress) {
+    this(cluster, progress, cluster.actions());
+  }
+
+  NodeProcesses(Cluster cluster, Progress progress, Actions actions) {
     this.cluster = cluster;
     this.host = cluster.host();
     this.progress = progress;
-    this.actions = new Actions(cluster.folder());
+    this.actions = actions;
   }
 
   /**
@@ -145,11 +149,16 @@ public final class NodeProcesses {
 
   /** Starts nodes, waits until they answer, and returns those that run now. */
   public List<NodeRecord> start(List<NodeRecord> nodes, long timeoutMillis) {
-    requireFitPeers(nodes);
-    new SidecarProcess(cluster.folder(), cluster.state()).start(progress, timeoutMillis);
-    List<NodeRecord> running = launch(nodes);
+    List<NodeRecord> running = startWithoutWaiting(nodes, timeoutMillis);
     await(running, false, timeoutMillis);
     return running;
+  }
+
+  /** Like {@link #launch}, but first starts the sidecar if need be. */
+  List<NodeRecord> startWithoutWaiting(List<NodeRecord> nodes, long sidecarMillis) {
+    requireFitPeers(nodes);
+    new SidecarProcess(cluster.folder(), cluster.state()).start(progress, sidecarMillis);
+    return launch(nodes);
   }
 
   private void requireFitPeers(List<NodeRecord> nodes) {
@@ -183,9 +192,15 @@ public final class NodeProcesses {
       OutageTimer.cancel(cluster.folder(), node.id());
       logOffsets.put(node.id(), cluster.log(node.id()).size());
       actions.starts(state, node.id());
-      NodeRecord started =
-          host.runner()
-              .start(cluster.folder(), state, state.node(node.id()), cluster.environment());
+      NodeRecord started;
+      try {
+        started =
+            host.runner()
+                .start(cluster.folder(), state, state.node(node.id()), cluster.environment());
+      } catch (ClusterException e) {
+        actions.outcome(node.id(), "has not started");
+        throw e;
+      }
       state = state.with(started);
       cluster.folder().save(state);
       running.add(started);

@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster;
 
+import io.mq.ctl.cluster.events.Actions;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterLock;
 import io.mq.ctl.os.process.ChildProcess;
@@ -14,6 +15,7 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Starts or resumes nodes at a set time, also after mqctl has exited. A stopped node cannot do that
@@ -25,11 +27,17 @@ public record OutageTimer(Cluster cluster, long epochMillis) {
   private static final long POLL_MILLIS = 200;
   private static final String SCRIPT = "\"$0\" -q --cluster \"$1\" heal --at \"$2\" >&2 &";
 
+  /** What ends an outage. The end of a pause never starts a node that has died meanwhile. */
+  public enum Ending {
+    RESUME,
+    START
+  }
+
   /** Sets the timer of some nodes. If it cannot start them, the first one's log says why. */
-  public void set(List<NodeId> nodes) {
+  public void set(List<NodeId> nodes, Ending ending) {
     String time = Long.toString(epochMillis);
     ClusterFolder folder = cluster.folder();
-    nodes.forEach(node -> ClusterFolder.writePrivately(file(folder, node), time));
+    nodes.forEach(node -> ClusterFolder.writePrivately(file(folder, node), ending + " " + time));
     List<String> shell =
         List.of("/bin/sh", "-c", SCRIPT, Launcher.of("mqctl").toString(), folder.name(), time);
     ProcessBuilder builder =
@@ -45,21 +53,13 @@ public record OutageTimer(Cluster cluster, long epochMillis) {
 
   /** Waits for the time, and brings the nodes back. Returns early once none is left to wait for. */
   public void run(long startMillis) {
+    ClusterFolder folder = cluster.folder();
     List<NodeId> all = cluster.layout().nodeIds();
-    while (all.stream().anyMatch(this::isSet)) {
+    while (all.stream().anyMatch(node -> read(folder, node).endsWith(" " + epochMillis))) {
       long leftMillis = epochMillis - System.currentTimeMillis();
       if (leftMillis <= 0) {
-        try (ClusterLock _ = ClusterLock.take(cluster.folder())) {
-          List<NodeId> due = all.stream().filter(this::isSet).toList();
-          due.forEach(
-              node ->
-                  cluster
-                      .actions()
-                      .outcome(node, "its fault has expired, so mqctl brings it back"));
-          NodeProcesses processes = new NodeProcesses(cluster, Progress.NONE);
-          if (processes.signal(due, Signal.CONT).size() < due.size()) {
-            processes.start(due.stream().map(cluster.state()::node).toList(), startMillis);
-          }
+        try (ClusterLock _ = ClusterLock.take(folder)) {
+          bringBack(startMillis);
         }
         return;
       }
@@ -67,11 +67,39 @@ public record OutageTimer(Cluster cluster, long epochMillis) {
     }
   }
 
-  private boolean isSet(NodeId node) {
+  /**
+   * Does not wait until the nodes answer. Without a majority they may never do so, and the lock
+   * would keep the user and the other timers from bringing that majority back.
+   */
+  private void bringBack(long sidecarMillis) {
+    Actions expiry = new Actions(cluster.folder(), true);
+    NodeProcesses processes = new NodeProcesses(cluster, Progress.NONE, expiry);
+    List<NodeId> down = due(Ending.START);
+    List<NodeId> paused = due(Ending.RESUME);
+    Stream.concat(down.stream(), paused.stream()).forEach(node -> cancel(cluster.folder(), node));
+    processes.signal(paused, Signal.CONT);
+    if (!down.isEmpty()) {
+      processes.startWithoutWaiting(
+          down.stream().map(cluster.state()::node).toList(), sidecarMillis);
+    }
+  }
+
+  private List<NodeId> due(Ending ending) {
+    return cluster.layout().nodeIds().stream()
+        .filter(node -> read(cluster.folder(), node).equals(ending + " " + epochMillis))
+        .toList();
+  }
+
+  /** Returns true if a timer is going to start a node. */
+  public static boolean willStart(ClusterFolder folder, NodeId node) {
+    return read(folder, node).startsWith(Ending.START + " ");
+  }
+
+  private static String read(ClusterFolder folder, NodeId node) {
     try {
-      return Files.readString(file(cluster.folder(), node)).equals(Long.toString(epochMillis));
+      return Files.readString(file(folder, node));
     } catch (IOException e) {
-      return false;
+      return "";
     }
   }
 

@@ -76,6 +76,18 @@ class AimAndUndoIT {
     assertEquals(List.of("down", "down", "down"), states());
   }
 
+  @Test
+  void a_second_time_replaces_the_first_and_the_timeline_says_who_has_acted() {
+    script("kill n1", "expect fail elect n1", "power-loss n2 --for 60m", "kill all --for 1ms");
+
+    waitFor("n2 and n3 are back").until(() -> states().equals(List.of("down", "up", "up")));
+
+    String events = mqctl.run("events").done();
+    assertTrue(events.contains("n1   fault    has not confirmed the election"), events);
+    assertTrue(events.contains("n2   fault    its fault has expired, so mqctl starts it"), events);
+    assertFalse(events.substring(events.indexOf("kill n1")).contains("action   start"), events);
+  }
+
   private boolean isTimer(ProcessHandle process) {
     try {
       return process.info().commandLine().orElse("").contains(" heal --at ")

@@ -90,6 +90,11 @@ class MemberCommandsIT {
       Ended start = mqctl.run("start n2");
       assertTrue(start.err().contains("run mqctl node rejoin n2"), start.toString());
       assertFalse(Files.exists(starts));
+      assertTrue(mqctl.run("events").done().contains("n2   fault    has not started"));
+
+      mqctl.run("kill n3").done();
+      assertTrue(mqctl.run("heal --all").err().contains("run mqctl node rejoin n2"));
+      assertTrue(mqctl.run("start n3").err().contains("n3 is already running"));
 
       Files.createFile(folder.resolve("permit"));
       mqctl.run("node rejoin n2").done();

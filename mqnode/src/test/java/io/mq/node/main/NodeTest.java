@@ -12,8 +12,8 @@ import io.mq.node.replica.identity.Bootstrap;
 import io.mq.node.server.api.HttpCaller;
 import io.mq.node.server.loop.ReplicaPort;
 import io.mq.shared.json.Json;
-import io.mq.shared.wire.NodeEvent;
 import io.mq.shared.json.JsonObject;
+import io.mq.shared.wire.NodeEvent;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.http.HttpResponse;
@@ -150,7 +150,10 @@ final class NodeTest {
       cluster.startAll();
       String line = "n" + cluster.awaitLeader();
 
-      Instant elected = waitFor("the election").until(() -> firstTime(cluster, line, true), Optional::isPresent).orElseThrow();
+      Instant elected =
+          waitFor("the election")
+              .until(() -> firstTime(cluster, line, true), Optional::isPresent)
+              .orElseThrow();
 
       assertFalse(firstTime(cluster, line, false).orElseThrow().isBefore(elected));
     }
@@ -161,7 +164,8 @@ final class NodeTest {
       throws Exception {
     int leader = line.charAt(1) - '0';
     try (HttpCaller admin = cluster.admin(ofLeader ? leader : 3 - leader)) {
-      for (JsonObject event : Json.parse(admin.call("GET", "/admin/events", null, TOKEN).body()).objects("events")) {
+      for (JsonObject event :
+          Json.parse(admin.call("GET", "/admin/events", null, TOKEN).body()).objects("events")) {
         NodeEvent read = event.as(NodeEvent.class);
         if (("n" + leader).equals(read.leader())) {
           return Optional.of(Instant.parse(read.at()));

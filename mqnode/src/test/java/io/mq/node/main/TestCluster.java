@@ -62,7 +62,6 @@ final class TestCluster implements AutoCloseable {
   /** Runs on the thread that has printed a line, and so can hold it up. */
   volatile Consumer<String> afterLine = _ -> {};
 
-
   /** The TLS options of each node at its next start. */
   final Map<Integer, TlsSettings> tls = new HashMap<>();
 

@@ -66,7 +66,9 @@ public final class ErrorHandler implements IExecutionExceptionHandler, IParamete
     PrintWriter err = command.getErr();
     print(thrown, err);
     // A request that the cluster has not served is an ordinary end of what put -v and get -v show.
-    if (!(thrown instanceof RequestException) && command.getCommand() instanceof BaseCommand failed && failed.isVerbose()) {
+    if (!(thrown instanceof RequestException)
+        && command.getCommand() instanceof BaseCommand failed
+        && failed.isVerbose()) {
       thrown.printStackTrace(err);
     }
     err.flush();

@@ -4,7 +4,9 @@ import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.OutageTimer;
 import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.cluster.state.MemberStatus;
 import io.mq.shared.id.NodeId;
+import java.util.Comparator;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -50,7 +52,10 @@ public final class HealCommand extends ClearingCommand {
     // The faults end first, because they may keep a node from getting ready.
     ExitCode cleared = clear(cluster, nodes, down.isEmpty());
     if (!down.isEmpty()) {
-      cluster.start(down, START_MILLIS, briefProgress());
+      // A wiped node ends the command, and can rejoin only once the others run.
+      Comparator<NodeId> wipedLast =
+          Comparator.comparing(node -> !MemberStatus.of(cluster.folder(), node).mayRun());
+      cluster.start(down.stream().sorted(wipedLast).toList(), START_MILLIS, briefProgress());
       note("Started " + names(down) + ".");
     }
     return down.equals(nodes) ? ExitCode.OK : cleared;

@@ -3,6 +3,7 @@ package io.mq.ctl.cli.node;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.OutageTimer.Ending;
 import io.mq.ctl.cluster.admin.ActsOn;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.shared.id.NodeId;
@@ -22,7 +23,10 @@ public final class KillCommand extends NodesCommand implements ActsOn {
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
     return report(
-        "Killed", selected, outage.limit(cluster, () -> cluster.kill(selected)), outage.words());
+        "Killed",
+        selected,
+        outage.limit(cluster, selected, Ending.START, () -> cluster.kill(selected)),
+        outage.words());
   }
 
   @Override

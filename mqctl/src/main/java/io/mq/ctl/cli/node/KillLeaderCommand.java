@@ -3,7 +3,9 @@ package io.mq.ctl.cli.node;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.OutageTimer.Ending;
 import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.shared.id.NodeId;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,7 +23,8 @@ public final class KillLeaderCommand extends BaseCommand {
   protected ExitCode run() {
     Cluster cluster = cluster();
     NodeHealth leader = cluster.leader();
-    var _ = outage.limit(cluster, () -> cluster.kill(List.of(leader.id())));
+    List<NodeId> nodes = List.of(leader.id());
+    var _ = outage.limit(cluster, nodes, Ending.START, () -> cluster.kill(nodes));
     String duration = outage.time == null ? "" : "," + outage.words();
     note("Killed " + leader.id() + ", leader of term " + leader.term() + duration + ".");
     return ExitCode.OK;

@@ -3,6 +3,7 @@ package io.mq.ctl.cli.node;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.OutageTimer.Ending;
 import io.mq.ctl.cluster.admin.ActsOn;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.shared.id.NodeId;
@@ -22,7 +23,8 @@ public final class PauseCommand extends NodesCommand implements ActsOn {
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
     List<NodeId> before = inState(cluster, selected, RunState.PAUSED);
-    List<NodeId> paused = outage.limit(cluster, () -> cluster.pause(selected));
+    List<NodeId> paused =
+        outage.limit(cluster, selected, Ending.RESUME, () -> cluster.pause(selected));
     if (before.isEmpty() || outage.time != null) {
       return report("Paused", selected, paused, outage.words());
     }

@@ -4,6 +4,7 @@ import io.mq.ctl.cli.base.Destructive;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.OutageTimer.Ending;
 import io.mq.ctl.cluster.admin.ActsOn;
 import io.mq.ctl.cluster.fault.ProgramDisks;
 import io.mq.ctl.cluster.fault.Tells;
@@ -58,7 +59,8 @@ public final class PowerLossCommand extends NodesCommand implements ActsOn, Dest
       throw ClusterException.usage("mqnode always discards all unsynced data; omit --seed.");
     }
     confirmFaults(cluster);
-    List<NodeId> hit = outage.limit(cluster, () -> cluster.losePower(selected));
+    List<NodeId> hit =
+        outage.limit(cluster, selected, Ending.START, () -> cluster.losePower(selected));
     return report("Cut the power of", selected, hit, outage.words());
   }
 
@@ -68,6 +70,8 @@ public final class PowerLossCommand extends NodesCommand implements ActsOn, Dest
     List<NodeId> hit =
         outage.limit(
             cluster,
+            selected,
+            Ending.START,
             () -> {
               losses.putAll(new ProgramDisks(cluster).losePower(selected, part, Tells.CLIENTS));
               return List.copyOf(losses.keySet());

@@ -3,6 +3,7 @@ package io.mq.ctl.cli.node;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.OutageTimer.Ending;
 import io.mq.ctl.cluster.admin.ActsOn;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.shared.id.NodeId;
@@ -22,7 +23,11 @@ public final class StopCommand extends NodesCommand implements ActsOn {
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
     List<NodeId> stopped =
-        outage.limit(cluster, () -> cluster.stop(selected, STOP_MILLIS, briefProgress()));
+        outage.limit(
+            cluster,
+            selected,
+            Ending.START,
+            () -> cluster.stop(selected, STOP_MILLIS, briefProgress()));
     return report("Stopped", selected, stopped, outage.words());
   }
 

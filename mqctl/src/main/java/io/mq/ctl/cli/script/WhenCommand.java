@@ -123,7 +123,9 @@ public final class WhenCommand extends BaseCommand {
     if (sight.truth() == Truth.UNKNOWN) {
       return ClusterException.unknown(
           message
-              + " The condition " + UNDECIDED + ": a node that it needs does not answer, does not report"
+              + " The condition "
+              + UNDECIDED
+              + ": a node that it needs does not answer, does not report"
               + " its log, or has replaced a part of it with a snapshot.");
     }
     return ClusterException.failed(

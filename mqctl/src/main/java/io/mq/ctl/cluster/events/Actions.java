@@ -12,12 +12,19 @@ import java.util.List;
 
 /**
  * Records what mqctl does to a cluster. An action is recorded before it is carried out, so that no
- * reader of the {@link Timeline} can see its effects first.
+ * reader of the {@link Timeline} can see its effects first. One that fails needs an {@link
+ * #outcome}.
+ *
+ * @param isExpiry whether a timer acts on the nodes, and not the user
  */
-public record Actions(ClusterFolder folder) {
+public record Actions(ClusterFolder folder, boolean isExpiry) {
 
   /** The type of these events. */
   public static final String TYPE = "action";
+
+  public Actions(ClusterFolder folder) {
+    this(folder, false);
+  }
 
   EventFile file() {
     return new EventFile(folder.path().resolve("events.jsonl"));
@@ -30,12 +37,18 @@ public record Actions(ClusterFolder folder) {
 
   /** Records a command such as {@code kill}, once for each node. */
   public void record(String command, Collection<NodeId> nodes) {
+    if (isExpiry) {
+      nodes.forEach(node -> outcome(node, "its fault has expired, so mqctl " + command + "s it"));
+      return;
+    }
     Instant now = Instant.now();
     file()
         .append(nodes.stream().map(node -> event(now, node, TYPE, command + " " + node)).toList());
   }
 
-  /** Records what has become of a fault on a node, if the node cannot report that itself. */
+  /**
+   * Records what has become of an action or fault on a node, if the node cannot report that itself.
+   */
   public void outcome(NodeId node, String text) {
     file().append(List.of(event(Instant.now(), node, "fault", text)));
   }

@@ -55,11 +55,19 @@ public final class ProgramDisks extends Disks {
     if (refusal.isPresent()) {
       throw ClusterException.usage(refusal.get() + ".");
     }
-    if (cluster.host().isAlive(cluster.state().node(node))) {
+    boolean isAlive = cluster.host().isAlive(cluster.state().node(node));
+    if (isAlive) {
       new ExitFile(cluster.folder(), node).delete();
       cluster.actions().record("power-loss", List.of(node));
     }
-    return SupervisorClient.losePower(state, node, seed, tells.hosts(state));
+    try {
+      return SupervisorClient.losePower(state, node, seed, tells.hosts(state));
+    } catch (ClusterException e) {
+      if (isAlive) {
+        cluster.actions().outcome(node, "has not confirmed the power loss");
+      }
+      throw e;
+    }
   }
 
   @Override

@@ -73,8 +73,8 @@ public record Facts(
   }
 
   /**
-   * Returns how many entries of the most up-to-date log the node lacks at least. Only a
-   * majority can tell which log that is: a leader may have been deposed without knowing it.
+   * Returns how many entries of the most up-to-date log the node lacks at least. Only a majority
+   * can tell which log that is: a leader may have been deposed without knowing it.
    */
   Optional<Long> lag(NodeId node) {
     if (log(node).isEmpty() || 2 * answers().count() <= nodes().size()) {
