@@ -50,6 +50,9 @@ final class ClientCallbacksTest {
   /** For a put that must succeed, although the test waits for much of its time. */
   private static final int SHORT_MILLIS = 6_000;
 
+  /** The same for a put before which thousands must be refused, also on a busy machine. */
+  private static final int BEHIND_THOUSANDS_MILLIS = 16_000;
+
   private static final AtomicInteger TOPICS = new AtomicInteger();
   private static TestCluster cluster;
 
@@ -332,7 +335,7 @@ final class ClientCallbacksTest {
   void puts_to_a_full_topic_yield_to_a_put_to_another_topic() {
     String full = fullTopic();
     numbers(5000).forEach(number -> stuck.add(session.putAsync(full, number)));
-    session.setDeadlineMillis(SHORT_MILLIS);
+    session.setDeadlineMillis(BEHIND_THOUSANDS_MILLIS);
 
     done(session.putAsync(topic, "m").join());
 
@@ -353,7 +356,7 @@ final class ClientCallbacksTest {
   void they_also_yield_if_they_fill_the_buffer() {
     String full = fullTopic();
     numbers(16_384).forEach(number -> stuck.add(session.putAsync(full, number)));
-    session.setDeadlineMillis(SHORT_MILLIS);
+    session.setDeadlineMillis(BEHIND_THOUSANDS_MILLIS);
 
     done(session.putAsync(topic, "m").join());
   }

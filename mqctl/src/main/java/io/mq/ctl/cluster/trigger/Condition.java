@@ -140,7 +140,7 @@ public interface Condition {
         }
         case "up", "down" -> {
           NodeId node = node();
-          yield facts -> Truth.of(facts.isUp(node) == name.equals("up"));
+          yield facts -> name.equals("up") ? facts.up(node) : facts.up(node).not();
         }
         case "agree" -> agree();
         case "has" -> has();

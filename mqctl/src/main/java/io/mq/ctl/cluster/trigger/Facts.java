@@ -35,9 +35,14 @@ public record Facts(
 
   /** A silent node is known not to be the leader only while another one is. */
   Truth leads(NodeId node) {
-    return leader().isPresent() || isUp(node)
+    return (leader().isPresent() && nodes().contains(node)) || isUp(node)
         ? Truth.of(leader().equals(Optional.of(node)))
         : Truth.UNKNOWN;
+  }
+
+  /** Nothing is known of a node that the cluster lacks, so a mistyped name passes no check. */
+  Truth up(NodeId node) {
+    return nodes().contains(node) ? Truth.of(isUp(node)) : Truth.UNKNOWN;
   }
 
   /** Returns true if the node answers. */

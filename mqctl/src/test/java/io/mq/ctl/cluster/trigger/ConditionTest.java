@@ -103,6 +103,7 @@ final class ConditionTest {
         "commit(n4) != 35                          | unknown",
         "up(n2) and down(n4)                       | true",
         "not up(n4)                                | true",
+        "down(n9) or not up(n9) or not leader(n9)  | unknown",
         "leader(n2) or leader(n3) or leader(n1)    | true",
         "leader(n2) and leader(n3) or leader(n1)   | true",
         "leader(n2) and (leader(n3) or leader(n1)) | false",
