@@ -80,7 +80,7 @@ class ReadmeTourIT {
   @Tag("e2e")
   void the_scripts_in_the_manual_pass() throws Exception {
     List<String> scripts = blocks("docs/start/scripts.md", "mq");
-    assertEquals(2, scripts.size());
+    assertEquals(3, scripts.size());
     for (String script : scripts) {
       reader.type("mqctl run '" + Files.writeString(folder.resolve("script.mq"), script) + "'");
     }
