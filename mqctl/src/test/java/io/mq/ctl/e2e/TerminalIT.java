@@ -261,11 +261,11 @@ class TerminalIT {
         screen.type("mqctl status", "Enter");
         screen.awaitLines(
             "a row on one line",
-            lines -> lines.stream().anyMatch(line -> line.matches("n1 +up +leader .*:\\d{4,5}")));
+            lines -> lines.stream().anyMatch(line -> line.matches("n1 +up +leader( +\\d+){6}")));
         screen.awaitAtEnd(")>");
         screen.resize(100, 30);
         screen.type("status", "Enter");
-        screen.await("APPLIED  LAST");
+        screen.await("URL");
         screen.awaitAtEnd(")>");
         screen.type("pause n1", "Enter");
         screen.awaitAtEnd("(no leader)>");
