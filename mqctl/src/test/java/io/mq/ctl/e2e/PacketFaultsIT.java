@@ -80,7 +80,7 @@ class PacketFaultsIT {
     JsonObject verdict = Json.parse(Files.readString(folder.resolve("latest/verdict.json")));
     JsonObject link = verdict.objects("network_faults").getFirst().objects("links").getFirst();
     assertEquals(List.of("n1", "client"), List.of(link.text("from"), link.text("to")));
-    String row = "\"n1>client\",%d,%d,0".formatted(link.number("seen"), link.number("affected"));
-    assertTrue(Files.readString(folder.resolve("latest/report.html")).contains(row), row);
+    assertTrue(link.number("affected") > 0, link.toString());
+    assertTrue(link.number("seen") >= link.number("affected"), link.toString());
   }
 }

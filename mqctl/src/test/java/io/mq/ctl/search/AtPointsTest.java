@@ -81,7 +81,7 @@ class AtPointsTest {
             .parts()
             .points();
 
-    assertEquals(List.of("recovering", "work"), occasions(table, "write wal/"));
+    assertEquals(List.of("at work", "recovering"), occasions(table, "write wal/"));
     assertEquals(List.of("recovering", "recovering"), occasions(table, "unlink first/"));
   }
 

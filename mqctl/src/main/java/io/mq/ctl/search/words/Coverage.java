@@ -69,6 +69,27 @@ final class Coverage {
           word(place.point().occasion()));
     }
 
+    private static String word(KnownPoint.Origin origin) {
+      return switch (origin) {
+        case WORK -> "at work";
+        case NEW_CLUSTER -> "on a new cluster";
+        case RECOVERY -> "after a restart";
+        case LONG_OUTAGE -> "after a long outage";
+        case FAULT_AT_POINT -> "after a fault at a point";
+        case TWO_FAULTS -> "after two faults at points";
+        case FIRST_USE -> "as the load began";
+      };
+    }
+
+    private static String word(KnownPoint.Occasion occasion) {
+      return switch (occasion) {
+        case WORK -> "at work";
+        case STARTING -> "starting";
+        case RECOVERING -> "recovering";
+        case CATCHING_UP -> "catching up";
+      };
+    }
+
     private static String word(Enum<?> value) {
       return value.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
