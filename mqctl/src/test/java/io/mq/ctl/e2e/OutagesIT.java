@@ -282,8 +282,8 @@ class OutagesIT {
   void a_service_that_connects_only_once_exits_when_it_starts_first() throws Exception {
     assertSays(
         4,
-        "VIOLATION After bank was down while [^\\v]* shop exited with 1 [^\\v]*no bank at the start"
-            + ".*stopped at its first violation.*or without --fail-fast.*Verdict: VIOLATION",
+        "stopped at its first violation.*or without --fail-fast.*VIOLATION After bank was down"
+            + " while [^\\v]* shop exited with 1 [^\\v]*no bank at the start.*Verdict: VIOLATION",
         chaos("tries-once", "search --only bank:late-start --fail-fast"));
     String page = Files.readString(folder.resolve("runs/latest/report.html"));
     assertTrue(

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The table of a search, with a row for each outage and a column for each service. */
-public record OutageTable(List<Cell> cells, Optional<Pace> pace) {
+public record OutageTable(List<Cell> cells, Optional<Pace> pace, long longMillis) {
 
   /**
    * Returns the table, a wide one in parts. Only a verbose one has rows in which nothing was tried.
@@ -120,8 +120,9 @@ public record OutageTable(List<Cell> cells, Optional<Pace> pace) {
           .map(it -> OutcomeText.label(it) + ": " + OutcomeText.reason(it.outcome()))
           .distinct()
           .forEach(lines::add);
+      String ofLong = ", and a long one " + Durations.format(longMillis) + ".";
       pace.ifPresent(
-          it -> lines.add("A usual outage lasted " + Durations.format(it.forMillis()) + "."));
+          it -> lines.add("A usual outage lasts " + Durations.format(it.forMillis()) + ofLong));
     }
     return lines;
   }

@@ -96,7 +96,8 @@ final class Summary {
                             || it.outage().status().isEmpty()
                             || it.finding().isPresent())
                 .toList(),
-            pace);
+            pace,
+            options.longMillis());
     untried = Untried.of(progress, coverage, stopped);
     failures = new FailureList(progress);
     otherFindings =
