@@ -1,5 +1,6 @@
 package io.mq.ctl.search.words;
 
+import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.search.judge.Ledger;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Attempt;
@@ -74,6 +75,16 @@ final class Notes {
               + " after its outage.");
     }
 
+    progress.cells().stream()
+        .filter(
+            cell ->
+                cell.outage().has(Returns.WITH_ONLY_VOLUMES)
+                    && cell.is(Outcome.Kind.IDLE)
+                    && cell.outcome().failures() > 0)
+        .filter(cell -> !progress.unreached().contains(cell.service()))
+        .map(cell -> OutcomeText.reason(cell.outcome()))
+        .distinct()
+        .forEach(notes::add);
     return notes;
   }
 
