@@ -1,4 +1,4 @@
-"""Turns mqctl's requests (docs/reference/client-protocol.md) into calls of etcd's JSON API.
+"""Turns mqctl's requests (docs/testing/workloads.md) into calls of etcd's JSON API.
 
 With STALE_READS=1 in the environment, nodes answer reads from their own state.
 """

@@ -1,4 +1,4 @@
-"""Turns mqctl's requests (docs/reference/client-protocol.md) into statements for MariaDB, through PyMySQL."""
+"""Turns mqctl's requests (docs/testing/workloads.md) into statements for MariaDB, through PyMySQL."""
 
 import json
 import sys

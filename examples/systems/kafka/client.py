@@ -1,4 +1,4 @@
-"""Turns mqctl's requests (docs/reference/client-protocol.md) into requests to Kafka.
+"""Turns mqctl's requests (docs/testing/workloads.md) into requests to Kafka.
 
 It uses the protocol classes of kafka-python, whose producer and consumer would retry, and hide which request had which
 outcome. ACKS in the environment is 1 or all.

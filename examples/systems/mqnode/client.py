@@ -1,4 +1,4 @@
-"""Turns mqctl's requests (docs/reference/client-protocol.md) into requests to the RRMQ API of mqnode."""
+"""Turns mqctl's requests (docs/testing/workloads.md) into requests to the RRMQ API of mqnode."""
 
 import http.client
 import json

@@ -1,4 +1,4 @@
-"""Turns mqctl's requests (docs/reference/client-protocol.md) into requests to JetStream, the storage of NATS.
+"""Turns mqctl's requests (docs/testing/workloads.md) into requests to JetStream, the storage of NATS.
 
 A register is the last message of a subject, and each element of a set has a subject of its own.
 """

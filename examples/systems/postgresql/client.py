@@ -1,4 +1,4 @@
-"""Turns mqctl's requests (docs/reference/client-protocol.md) into statements for PostgreSQL, through psycopg2.
+"""Turns mqctl's requests (docs/testing/workloads.md) into statements for PostgreSQL, through psycopg2.
 
 With STALE_READS=1 in the environment, standbys answer reads. ISOLATION is the level of transactions, such as
 repeatable-read; the default is serializable.

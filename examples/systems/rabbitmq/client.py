@@ -1,4 +1,4 @@
-"""Turns mqctl's requests (docs/reference/client-protocol.md) into calls of RabbitMQ's client library pika.
+"""Turns mqctl's requests (docs/testing/workloads.md) into calls of RabbitMQ's client library pika.
 
 A topic is a quorum queue. Each has its own leader, so every node reports that it is one.
 """

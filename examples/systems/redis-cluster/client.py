@@ -1,4 +1,4 @@
-"""Turns mqctl's requests (docs/reference/client-protocol.md) into calls of redis-py's client for Redis Cluster."""
+"""Turns mqctl's requests (docs/testing/workloads.md) into calls of redis-py's client for Redis Cluster."""
 
 import json
 import logging

@@ -1,4 +1,4 @@
-"""Turns mqctl's requests (docs/reference/client-protocol.md) into calls of the Lock of redis-py."""
+"""Turns mqctl's requests (docs/testing/workloads.md) into calls of the Lock of redis-py."""
 
 import json
 import os

@@ -1,4 +1,4 @@
-"""Turns mqctl's requests (docs/reference/client-protocol.md) into calls of Redis' client library redis-py.
+"""Turns mqctl's requests (docs/testing/workloads.md) into calls of Redis' client library redis-py.
 
 Each node is a Sentinel, which tells where the primary is, and a Redis server at the same IP address.
 With --alone, the only node is a Redis server.

@@ -1,4 +1,4 @@
-"""Turns mqctl's requests (docs/reference/client-protocol.md) into calls of Serf's RPC protocol.
+"""Turns mqctl's requests (docs/testing/workloads.md) into calls of Serf's RPC protocol.
 
 An element is a user event with the name of its set. Each node writes the events that it hears to files, which it
 serves over HTTP.

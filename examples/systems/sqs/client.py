@@ -1,4 +1,4 @@
-"""Turns mqctl's requests (docs/reference/client-protocol.md) into calls of boto3, the AWS SDK for Python, as it comes.
+"""Turns mqctl's requests (docs/testing/workloads.md) into calls of boto3, the AWS SDK for Python, as it comes.
 
 A dequeue receives a message and deletes it. A topic is a FIFO queue with one group, so that no message
 overtakes another. `mqctl chaos run --workload sqs` runs this program, too.

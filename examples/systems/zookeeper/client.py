@@ -1,4 +1,4 @@
-"""Turns mqctl's requests (docs/reference/client-protocol.md) into calls of ZooKeeper's client library kazoo."""
+"""Turns mqctl's requests (docs/testing/workloads.md) into calls of ZooKeeper's client library kazoo."""
 
 import json
 import logging

@@ -23,7 +23,7 @@ class OwnClusterTest {
 
   /** Its steps are meant for the reader's cluster. */
   private static final Path CONVERSION =
-      ROOT.resolve("docs/operating/upgrading-from-old-releases.md");
+      ROOT.resolve("docs/operating/upgrading.md");
 
   private static final String NAME = "(?!default\\b|shop\\b)[a-z][\\w-]*";
 

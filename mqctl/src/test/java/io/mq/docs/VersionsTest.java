@@ -21,7 +21,7 @@ class VersionsTest {
 
   private static final Path ROOT = Path.of("..");
   private static final String UPGRADING = "docs/operating/upgrading.md";
-  private static final String OLD_RELEASES = "docs/operating/upgrading-from-old-releases.md";
+  private static final String OLD_RELEASES = "docs/operating/upgrading.md";
 
   @ParameterizedTest
   @CsvSource(

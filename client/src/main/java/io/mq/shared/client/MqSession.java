@@ -133,7 +133,7 @@ public final class MqSession implements AutoCloseable {
     return change(HttpRequest.json("PUT", "/topic", body), response -> true);
   }
 
-  /** Creates an empty topic with settings, which {@code docs/reference/http-api.md} describes. */
+  /** Creates an empty topic with settings, which {@code docs/queue/http.md} describes. */
   public Outcome<Boolean> createTopic(String topic, Map<String, Object> settings) {
     return settings.isEmpty()
         ? createTopic(topic)
@@ -174,7 +174,7 @@ public final class MqSession implements AutoCloseable {
     return putInTurn(topic, putOne(topic, Json.quote(message)));
   }
 
-  /** Appends one message with options, which {@code docs/reference/http-api.md} describes. */
+  /** Appends one message with options, which {@code docs/queue/http.md} describes. */
   public Outcome<Boolean> put(String topic, String message, Map<String, Object> options) {
     return options.isEmpty()
         ? put(topic, message)

@@ -5,7 +5,7 @@ import static io.mq.shared.wire.ErrorCode.RetryRule.NEVER;
 import static io.mq.shared.wire.ErrorCode.RetryRule.WITH_SESSION;
 
 /**
- * The errors of a node. The table in {@code docs/reference/http-api.md} lists them; a test compares
+ * The errors of a node. The table in {@code docs/queue/http.md} lists them; a test compares
  * the two.
  */
 public enum ErrorCode {

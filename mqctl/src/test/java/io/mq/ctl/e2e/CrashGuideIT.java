@@ -33,7 +33,7 @@ class CrashGuideIT {
 
   @Test
   void so_have_those_of_the_reference() throws Exception {
-    assertVerdicts("docs/reference/crashes.md", "stays.sh", List.of(4, 0, 4));
+    assertVerdicts("docs/testing/crashes.md", "stays.sh", List.of(4, 0, 4));
   }
 
   private static void assertVerdicts(String page, String script, List<Integer> expected)

@@ -40,8 +40,8 @@ class GuidesIT {
 
   @ParameterizedTest
   @CsvSource({
-    "docs/operating/users.md, lacks the right manage",
-    "docs/testing/faults.md, Blocked n1 <-> n2"
+    "docs/operating/security.md, lacks the right manage",
+    "docs/reference/faults.md, Blocked n1 <-> n2"
   })
   void the_first_example_of_a_guide_leaves_the_readers_clusters_alone(String page, String expected)
       throws Exception {

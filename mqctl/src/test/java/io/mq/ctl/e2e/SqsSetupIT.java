@@ -139,7 +139,7 @@ class SqsSetupIT {
 
   @Test
   void the_first_commands_of_the_http_manual_work_as_typed() throws Exception {
-    String page = Files.readString(Tool.root().resolve("docs/reference/http-api.md"));
+    String page = Files.readString(Tool.root().resolve("docs/queue/http.md"));
     int start = page.indexOf("```sh") + "```sh".length();
 
     String out =

@@ -57,7 +57,7 @@ class UsersIT {
 
   /** Returns the first script below a heading of the manual. */
   private static String script(String heading) throws Exception {
-    String page = Files.readString(Tool.root().resolve("docs/operating/users.md"));
+    String page = Files.readString(Tool.root().resolve("docs/operating/security.md"));
     int start = page.indexOf("```sh", page.indexOf("# " + heading + "\n")) + "```sh".length();
     return page.substring(start, page.indexOf("```", start));
   }

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Reads and writes the file of users, as in {@code docs/operating/users.md}.
+ * Reads and writes the file of users, as in {@code docs/operating/security.md}.
  *
  * <p>Errors end up in logs, and any value in a broken file may be a misplaced secret. So unlike
  * those of other files, they name the line but never quote a value. Unknown fields are errors,

@@ -20,6 +20,6 @@
  * <p>{@code fail} means that the operation did not take effect. After a timeout or a connection
  * error, the outcome is {@code info}, like that of an operation without an end. A dequeue that is
  * {@code ok} with a null value found the topic empty. Unknown keys are ignored. {@code
- * docs/reference/history-format.md} lists the other workloads and their operations.
+ * docs/testing/histories.md} lists the other workloads and their operations.
  */
 package io.mq.shared.history;

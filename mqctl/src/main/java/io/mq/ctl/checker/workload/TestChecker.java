@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /**
  * Judges the runs of a user's tests and their assertions, by the table in {@code
- * docs/reference/verdicts.md}.
+ * docs/testing/tests.md}.
  *
  * <p>A test that got no answer while faults came and went may show a bug, or only that a killed
  * node does not answer. Only the user knows which, so such a run is undecided until they have said

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The table for chaos runs in docs/reference/verdicts.md. */
+/** The table for chaos runs in docs/testing/tests.md. */
 class TestCheckerTest {
 
   /** Writes the history of a run of tests. */

@@ -13,7 +13,7 @@ import picocli.CommandLine.Model.CommandSpec;
 /** The manual's list of all commands is made from their help, below an introduction of its own. */
 class CommandListTest {
 
-  private static final Path PAGE = Path.of("../docs/reference/commands.md");
+  private static final Path PAGE = Path.of("../docs/start/mqctl.md");
 
   @Test
   void the_manual_lists_every_command_as_its_help_describes_it() throws IOException {

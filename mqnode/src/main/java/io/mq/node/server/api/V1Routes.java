@@ -38,7 +38,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
-/** The {@code /v1} API, documented in {@code docs/reference/http-api.md}. */
+/** The {@code /v1} API, documented in {@code docs/queue/http.md}. */
 final class V1Routes {
 
   static final long MIN_LEASE_MILLIS = 100;

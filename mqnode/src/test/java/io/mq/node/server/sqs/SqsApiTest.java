@@ -531,7 +531,7 @@ final class SqsApiTest {
 
   @Test
   void the_documentation_names_all_operations() throws Exception {
-    String page = Files.readString(Path.of("../docs/reference/sqs-compatibility.md"));
+    String page = Files.readString(Path.of("../docs/queue/sqs.md"));
     List<String> names = List.copyOf(new Operations(null, null, null, null).names());
 
     assertEquals(List.of(), names.stream().filter(n -> !page.contains("`" + n + "`")).toList());

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 /**
  * Translates operations to messages of Maelstrom's protocol, and answers back. Maelstrom nodes are
  * on trial, so their answers must be exactly right. Client programs only stand between mqctl and
- * the system, so they have more freedom; see {@code docs/reference/client-protocol.md}.
+ * the system, so they have more freedom; see {@code docs/testing/workloads.md}.
  */
 public final class Messages {
 
