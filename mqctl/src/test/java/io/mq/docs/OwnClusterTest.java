@@ -21,10 +21,6 @@ class OwnClusterTest {
 
   private static final Path ROOT = Path.of("..");
 
-  /** Its steps are meant for the reader's cluster. */
-  private static final Path CONVERSION =
-      ROOT.resolve("docs/operating/upgrading.md");
-
   private static final String NAME = "(?!default\\b|shop\\b)[a-z][\\w-]*";
 
   @Test
@@ -55,7 +51,7 @@ class OwnClusterTest {
         String code = block.group(1);
         boolean isSelected =
             !find("(?s)export MQ_CLUSTER=" + NAME + "\n.*cluster up", code).isEmpty();
-        if (!isSelected && !page.equals(CONVERSION)) {
+        if (!isSelected) {
           unnamedFromTheStart(code).forEach(line -> wrong.add(page + ": " + line));
         }
       }

@@ -7,7 +7,6 @@ import io.mq.shared.wire.Version;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -21,7 +20,6 @@ class VersionsTest {
 
   private static final Path ROOT = Path.of("..");
   private static final String UPGRADING = "docs/operating/upgrading.md";
-  private static final String OLD_RELEASES = "docs/operating/upgrading.md";
 
   @ParameterizedTest
   @CsvSource(
@@ -41,13 +39,13 @@ class VersionsTest {
 
   @Test
   void each_release_has_a_row_an_entry_in_the_changelog_and_steps_to_upgrade() throws IOException {
-    List<String> releases = find(UPGRADING, "(?m)^\\| \\[?([0-9]+\\.[0-9.]+)");
+    List<String> releases = find(UPGRADING, "(?m)^\\| ([0-9]+\\.[0-9.]+)");
 
     assertEquals(Version.current(), releases.getFirst());
     assertEquals(releases, find("CHANGELOG.md", "(?m)^## (.*)"));
-    List<String> withSteps = new ArrayList<>(find(UPGRADING, "(?m)^### From (.*)"));
-    withSteps.addAll(find(OLD_RELEASES, "(?m)^### From (.*)"));
-    assertEquals(releases.subList(1, releases.size()), withSteps);
+    assertEquals(releases.subList(1, 2), find(UPGRADING, "(?m)^## From ([0-9.]+)"));
+    assertEquals(
+        releases.subList(2, releases.size()), find(UPGRADING, "(?m)^- \\*\\*From ([0-9.]+):"));
   }
 
   @Test

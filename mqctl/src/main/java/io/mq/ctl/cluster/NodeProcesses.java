@@ -326,7 +326,7 @@ public final class NodeProcesses {
                 timeoutMillis));
   }
 
-  /** The node's own error message (lesson 41). */
+  /** The node's own error message. */
   private String output(NodeId node) {
     List<String> lines = cluster.log(node).tail(logOffsets.getOrDefault(node, 0L), LOG_LINES);
     return lines.isEmpty()

@@ -48,6 +48,7 @@
  * Rules} holds each decision that safety depends on; {@code Durability} tracks what is on disk;
  * {@code Repair} describes how a node with a damaged disk rejoins, and why that is safe; {@code
  * Membership} and {@code Configurations} handle membership changes. Lost and swapped disks are not
- * decided here: the core only asks {@code Eligibility}.
+ * decided here: the core only asks {@code Eligibility}. The numbered lessons that comments cite are
+ * listed in {@code LessonsTest}.
  */
 package io.mq.node.raft;

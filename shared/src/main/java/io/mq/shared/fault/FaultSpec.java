@@ -16,7 +16,7 @@ import java.util.TreeSet;
  * @param messages the affected types; empty for all
  * @param port the TCP or UDP port at either end of the affected packets; 0 for all traffic
  * @param seed of random choices; if empty, the node chooses one
- * @param leaseMillis after which the node clears the fault by itself (lesson 37)
+ * @param leaseMillis after which the node clears the fault by itself
  */
 public record FaultSpec(
     Effect effect,

@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 
 /**
  * The active faults of a node. Each has a lease. When it expires, the table clears the fault, even
- * if the tool that injected it is gone (lesson 37). Thread-safe; while there is no fault, a lookup
- * costs one volatile read.
+ * if the tool that injected it is gone. Thread-safe; while there is no fault, a lookup costs one
+ * volatile read.
  */
 public final class FaultTable {
 

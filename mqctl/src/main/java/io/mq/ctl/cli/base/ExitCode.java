@@ -1,6 +1,6 @@
 package io.mq.ctl.cli.base;
 
-/** The exit codes of the tool (lesson 42). */
+/** The exit codes of the tool. */
 public enum ExitCode {
   OK(0, "done"),
   FAILED(1, "failed, or rejected by the cluster"),

@@ -96,7 +96,7 @@ final class ClusterChecks {
   }
 
   /**
-   * The port of a stopped process (lesson 38).
+   * The port of a stopped process.
    *
    * @param part n1, n2, ... or "the sidecar"
    */
@@ -237,7 +237,7 @@ final class ClusterChecks {
     return CheckResult.orOk(failures, "leftovers", "there are no orphaned processes");
   }
 
-  /** Finds faults that were not cleared (lesson 37) and nodes that do not answer. */
+  /** Finds faults that were not cleared and nodes that do not answer. */
   static List<CheckResult> faults(List<ClusterState> clusters) {
     List<CheckResult> failures = new ArrayList<>();
     for (ClusterState cluster : clusters) {

@@ -1,6 +1,6 @@
 /**
  * Job: injects faults into the network and the disks of nodes. Nodes clear faults themselves when
- * the lease expires (lesson 37).
+ * the lease expires.
  *
  * <p>Import rule: the JDK, {@code shared}, {@code ctl.cluster}, {@code ctl.cluster.config}, {@code
  * ctl.os.disk}, {@code ctl.os.point}, {@code ctl.os.sidecar} and {@code ctl.support}; nothing of

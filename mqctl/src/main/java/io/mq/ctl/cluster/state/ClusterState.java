@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * The saved state of a cluster, {@code cluster.json}. It contains the ports, so that nodes keep
- * theirs when they restart (lesson 38).
+ * theirs when they restart.
  *
  * @param secret with which nodes authenticate to each other
  * @param adminToken with which mqctl authenticates to nodes

@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 
 /**
  * A process, identified by its pid and start time, so that it is never confused with a later
- * process of the same pid (lesson 39). Only a host asks the system about it.
+ * process of the same pid. Only a host asks the system about it.
  *
  * @param startMillis by the wall clock. Linux derives it from the time of boot, so it moves when
  *     the clock is set or the machine has slept. Earlier releases saved nothing else

@@ -18,7 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Injects faults with short leases and renews them until they are cleared, so that they end soon
- * after this program is killed (lesson 37). Has a thread of its own.
+ * after this program is killed. Has a thread of its own.
  */
 final class LeasedFaults implements AutoCloseable {
 
