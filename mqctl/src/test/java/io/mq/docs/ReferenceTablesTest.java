@@ -59,7 +59,7 @@ class ReferenceTablesTest {
   void the_table_of_outages_lists_each_once_and_the_readme_counts_them() throws IOException {
     assertEquals(
         Stream.of(Outage.values()).map(Outage::word).toList(),
-        fields(page("reference/outages"), "| outage |"));
+        fields(page("testing/search"), "| outage |"));
 
     String count = Outage.values().length + " [kinds of outage]";
     assertTrue(String.join(" ", page("../README")).contains(" " + count), count);
@@ -67,7 +67,7 @@ class ReferenceTablesTest {
 
   @Test
   void the_page_on_failed_tests_has_the_words_that_a_verdict_prints() throws IOException {
-    String text = String.join(" ", page("reference/verdicts"));
+    String text = String.join(" ", page("testing/tests"));
     for (TestEnd end : EnumSet.complementOf(EnumSet.of(TestEnd.PASSED, TestEnd.CANCELLED))) {
       assertTrue(text.contains("`" + end.phrase() + "`"), end.phrase());
     }

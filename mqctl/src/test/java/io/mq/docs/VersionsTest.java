@@ -29,7 +29,6 @@ class VersionsTest {
           mqnode/chart/Chart.yaml;   (?m)^(?:version|appVersion): (.*)
           docs/queue/java-client.md; mq-client</artifactId>\\s*<version>(.*)<
           docs/testing/junit.md;     (?:-Dversion=|mq-junit:)([\\w.-]+)
-          docs/testing/ci.md;        MQ_VERSION: (.*)
           examples/junit/pom.xml;    mq-junit</artifactId>\\s*<version>(.*)<
           examples/orders/pom.xml;   mq-junit</artifactId>\\s*<version>(.*)<
           """)

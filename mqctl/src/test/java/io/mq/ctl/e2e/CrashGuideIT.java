@@ -16,7 +16,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The pages on {@code chaos crash}, and the report that they mention. */
+/** The page on {@code chaos crash}, and the report that it mentions. */
 @EnabledOnOs(OS.LINUX)
 class CrashGuideIT {
 
@@ -28,22 +28,13 @@ class CrashGuideIT {
 
   @Test
   void the_commands_of_the_guide_have_its_verdicts() throws Exception {
-    assertVerdicts("docs/testing/crashes.md", "check.sh", List.of(4, 4, 0, 0, 4));
-  }
-
-  @Test
-  void so_have_those_of_the_reference() throws Exception {
-    assertVerdicts("docs/testing/crashes.md", "stays.sh", List.of(4, 0, 4));
-  }
-
-  private static void assertVerdicts(String page, String script, List<Integer> expected)
-      throws Exception {
-    String guide = Files.readString(Tool.root().resolve(page));
+    String guide = Files.readString(Tool.root().resolve("docs/testing/crashes.md"));
     List<Integer> codes = new ArrayList<>();
     try (Tool mqctl = new Tool()) {
       mqctl.runProgram(SHELL, "-c", find("`(mkdir .*?)`", guide).getFirst().group(1)).done();
-      Files.writeString(
-          mqctl.state().resolve(script), find("```sh\n(.*?)```", guide).getLast().group(1));
+      for (MatchResult script : find("`(\\w+\\.sh)`:\n\n```sh\n(.*?)```", guide)) {
+        Files.writeString(mqctl.state().resolve(script.group(1)), script.group(2));
+      }
 
       for (MatchResult block : find("```console\n\\$ mqctl ([^\n]*)\n(\\w+) ", guide)) {
         Ended run =
@@ -53,7 +44,7 @@ class CrashGuideIT {
         codes.add(run.status());
       }
 
-      assertEquals(expected, codes);
+      assertEquals(List.of(4, 4, 0, 0, 4, 4, 0), codes);
       assertEquals("old\n", Files.readString(mqctl.state().resolve("d/f")));
       assertTrue(Files.exists(mqctl.state().resolve("runs/latest/report.html")));
     }

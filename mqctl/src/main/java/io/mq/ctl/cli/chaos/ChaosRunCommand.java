@@ -44,7 +44,7 @@ import picocli.CommandLine.Option;
       "drain and a check, and leaves a folder with a report. A seed repeats the",
       "schedule of faults, not the exact run. Exit code 4 for a violation, 5 if",
       "undecided. With -- COMMAND or --tests, your own tests are the load; see",
-      "docs/testing/chaos.md."
+      "docs/testing/tests.md."
     },
     footer = {
       "  mqctl chaos run -n 5 --faults kill,pause,partition --duration 60s --seed 1..3",

@@ -13,8 +13,8 @@ import java.util.Set;
  * of one command and the power losses of running clusters both draw from this list.
  *
  * <p>The list assumes blocks of 4 KiB and a disk that honours flushes. {@code RealFileSystemsIT}
- * checks it against copies of real images, and the reference says which losses those have shown.
- * POSIX allows every loss.
+ * checks it against copies of real images, which have shown every loss on each of its file systems,
+ * except for a cut write and a torn page. POSIX allows every loss.
  */
 public enum Loss {
   KILL("the process is killed between two calls", EXT4, XFS, BTRFS),
