@@ -2,7 +2,7 @@ openapi: 3.1.0
 info:
   title: The admin API of mqnode
   version: "1"
-  description: Served on the internal port of each node. Later releases only add to it. See admin-api.md.
+  description: Served on the internal port of each node. Later releases only add to it. See docs/operating/operations.md.
 security:
   - token: []
 paths:
@@ -179,7 +179,7 @@ components:
     token: {type: http, scheme: bearer, description: MQ_ADMIN_TOKEN of the node.}
   responses:
     Error:
-      description: An error, or with 307 the address of the leader in Location. http-api.md lists the codes.
+      description: An error, or with 307 the address of the leader in Location. docs/queue/http.md lists the codes.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
   schemas:
     NewFaults:

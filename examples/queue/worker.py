@@ -1,7 +1,9 @@
-"""Puts two orders into a queue, and handles them. Usage: worker.py URL"""
+"""Puts two orders into a queue and handles them, even if the leader dies. Usage: worker.py URL"""
 
+import http.client
 import json
 import sys
+import time
 import urllib.error
 import urllib.request
 from typing import Any
@@ -10,31 +12,37 @@ from typing import Any
 HEADERS = {"Content-Type": "application/json", "Mq-Forward": "true"}
 
 
-def post(path: str, body: Any = None) -> Any:
-    data = json.dumps(body).encode() if body else b""
-    request = urllib.request.Request(f"{sys.argv[1]}/v1/topics/{path}", data, HEADERS)
-    try:
-        with urllib.request.urlopen(request, timeout=30) as response:
-            return json.load(response)
-    except urllib.error.HTTPError as error:
-        problem = json.load(error)
-        if problem["code"] == "QUEUE_EMPTY":
-            return {"messages": []}
-        if problem["code"] == "RECEIPT_STALE":
-            return {}  # The lease has expired, so the message will be delivered again.
-        sys.exit(f"{problem['code']}: {problem['detail']}")
+def post(path: str, body: Any = None, headers: Any = None) -> Any:
+    data = json.dumps(body or {}).encode()
+    request = urllib.request.Request(f"{sys.argv[1]}/v1/{path}", data, HEADERS | (headers or {}))
+    deadline = time.monotonic() + 60
+    while True:
+        try:
+            with urllib.request.urlopen(request, timeout=10) as response:
+                return json.load(response)
+        except (OSError, http.client.HTTPException) as error:
+            if isinstance(error, urllib.error.HTTPError) and 400 <= error.code < 500:
+                if error.headers["Mq-Error"] in ("QUEUE_EMPTY", "RECEIPT_STALE"):
+                    return {"messages": []}
+                sys.exit(f"{path} failed: {error.read().decode()}")
+            if time.monotonic() > deadline:
+                sys.exit(f"{path} may or may not have taken effect: {error}")
+            time.sleep(0.2)
 
 
-post("orders/messages", {"messages": ["a pen", "a dragon"]})
+# In a session, a request takes effect once, however often it is retried.
+session = {"Mq-Session": str(post("sessions")["session"])}
+post("topics/orders/messages", {"messages": ["a pen", "a dragon"]}, session | {"Mq-Sequence": "1"})
 
-while messages := post("orders/messages/lease?leaseMillis=60000&waitMillis=2000")["messages"]:
-    order = messages[0]
+while orders := post("topics/orders/messages/lease?leaseMillis=60000&waitMillis=2000")["messages"]:
+    order = orders[0]
     if "dragon" in order["message"]:
         print(f"cannot ship {order['message']} (attempt {order['attempt']})")
-        post("orders/messages/return", {"receipts": [order["receipt"]]})
+        post("topics/orders/messages/return", {"receipts": [order["receipt"]]})
     else:
         print(f"shipped {order['message']}")
-        post("orders/messages/acknowledge", {"receipts": [order["receipt"]]})
+        post("topics/orders/messages/acknowledge", {"receipts": [order["receipt"]]})
 
-for letter in post("failed/messages/take?max=10")["messages"]:
+letters = post("topics/failed/messages/take?max=10", headers=session | {"Mq-Sequence": "2"})
+for letter in letters["messages"]:
     print(f"dead letter: {letter['message']}")

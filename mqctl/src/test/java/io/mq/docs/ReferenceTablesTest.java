@@ -39,8 +39,7 @@ class ReferenceTablesTest {
                   again(code.retryRule())));
     }
 
-    assertEquals(
-        expected, firstFourColumns(page("reference/http-api"), "| `[A-Z_]+` \\| \\d+ \\|.*"));
+    assertEquals(expected, firstFourColumns(page("queue/http"), "| `[A-Z_]+` \\| \\d+ \\|.*"));
   }
 
   @Test

@@ -17,7 +17,10 @@ class AdminPageIT {
 
   @Test
   void curl_blocks_a_peer_unblocks_it_and_fetches_a_backup() throws Exception {
-    List<String> blocks = ManualReader.blocks("docs/operating/operations.md", "sh");
+    List<String> blocks =
+        ManualReader.blocks("docs/operating/operations.md", "sh").stream()
+            .dropWhile(block -> !block.contains("admin-guide"))
+            .toList();
     assertEquals(4, blocks.size());
     String mqctl = "mqctl --cluster admin-guide ";
 

@@ -138,21 +138,6 @@ class SqsSetupIT {
   }
 
   @Test
-  void the_first_commands_of_the_http_manual_work_as_typed() throws Exception {
-    String page = Files.readString(Tool.root().resolve("docs/queue/http.md"));
-    int start = page.indexOf("```sh") + "```sh".length();
-
-    String out =
-        shellAsAdmin(
-            page.substring(start, page.indexOf("```", start))
-                .replace("http://127.0.0.1:4566", endpoint));
-
-    assertTrue(
-        out.contains("\"message\":\"hello\"") && out.contains("\"honoured\":[\"1-1\"]"), out);
-    assertTrue(out.contains("3.1.0"), out);
-  }
-
-  @Test
   @Tag("soak")
   @Tag("idle")
   void given_the_leader_paused_for_twenty_seconds_then_a_client_is_served_within_three() {

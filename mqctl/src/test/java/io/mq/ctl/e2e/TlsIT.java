@@ -231,7 +231,13 @@ class TlsIT {
   @Tag("share-7")
   void the_commands_of_the_manual_work() throws Exception {
     try (ManualReader reader = new ManualReader()) {
-      String out = reader.paste(ManualReader.blocks("docs/operating/security.md", "sh").getFirst());
+      String commands =
+          ManualReader.blocks("docs/operating/security.md", "sh").stream()
+              .filter(block -> block.contains("tls-guide"))
+              .findFirst()
+              .orElseThrow();
+
+      String out = reader.paste(commands);
 
       assertTrue(out.contains("\"orders\""), out);
       reader.assertNothingChanged();

@@ -14,10 +14,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
-/** What the manual and its OpenAPI file say about the admin API. */
+/** What the manual's OpenAPI file says about the admin API. */
 final class AdminDocs {
 
   private static final Path FOLDER = Path.of("../docs/reference");
@@ -27,14 +25,6 @@ final class AdminDocs {
   AdminDocs() throws IOException, ConfigException {
     String text = Files.readString(FOLDER.resolve("admin-api.yaml"));
     openApi = Json.parse(Json.write(ConfigValue.parse(text, false, "it is empty").plainFields()));
-  }
-
-  static Set<String> routesOfPage() throws IOException {
-    return Pattern.compile("(?m)^\\| `([A-Z]+ /admin/[a-z-]+)` \\|")
-        .matcher(Files.readString(FOLDER.resolve("admin-api.md")))
-        .results()
-        .map(row -> row.group(1))
-        .collect(Collectors.toSet());
   }
 
   Set<String> routesOfOpenApi() throws IOException {

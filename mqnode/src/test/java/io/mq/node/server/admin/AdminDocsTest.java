@@ -51,12 +51,11 @@ final class AdminDocsTest {
           .routes();
 
   @Test
-  void the_manual_and_the_openapi_file_have_exactly_the_routes_of_the_node() throws Exception {
+  void the_openapi_file_has_exactly_the_routes_of_the_node() throws Exception {
     Set<String> real =
         routes.stream().map(it -> it.method() + " " + it.path()).collect(Collectors.toSet());
 
     assertEquals(real, new AdminDocs().routesOfOpenApi());
-    assertEquals(real, AdminDocs.routesOfPage());
   }
 
   @ParameterizedTest
