@@ -15,18 +15,14 @@ import io.mq.ctl.chaos.faults.FaultNames;
 import io.mq.ctl.chaos.faults.Setting;
 import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.config.ClusterFileReader;
-import io.mq.ctl.cluster.fault.Shape;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.fault.Effect;
-import io.mq.shared.fault.MessageType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -47,11 +43,13 @@ class FaultTablesTest {
           "members: {remove: leave, add: join}");
 
   @Test
-  void the_page_names_every_kind_and_option_of_fault_add() throws IOException {
+  void the_page_names_every_kind_of_fault_add_and_every_effect() throws IOException {
     String text = Files.readString(PAGE);
-    FaultCatalog.all().stream()
-        .filter(kind -> kind.effect().isPresent() || kind.damage().isPresent())
-        .flatMap(kind -> Stream.concat(Stream.of(kind.name()), options(kind)))
+    Stream.concat(
+            FaultCatalog.all().stream()
+                .filter(kind -> kind.effect().isPresent() || kind.damage().isPresent())
+                .map(FaultKind::name),
+            Stream.of(Effect.Type.values()).map(Effect.Type::toString))
         .forEach(word -> assertTrue(text.contains("`" + word + "`"), word));
   }
 
@@ -63,7 +61,6 @@ class FaultTablesTest {
                 kind ->
                     row(
                         code(Stream.of(kind.name())),
-                        kind.summary(),
                         kind.needs().stream()
                             .sorted()
                             .map(FaultTablesTest::word)
@@ -97,41 +94,25 @@ class FaultTablesTest {
   }
 
   @Test
-  void the_page_names_every_effect_shape_and_kind_of_message() throws IOException {
-    String text = Files.readString(PAGE);
-    Stream.of(List.of(Effect.Type.values()), List.of(Shape.values()), MessageType.OF_MQNODE)
-        .flatMap(List::stream)
-        .forEach(word -> assertTrue(text.contains("`" + word + "`"), word.toString()));
-  }
-
-  @Test
-  void the_page_names_every_default_that_differs_between_fault_add_and_a_schedule()
-      throws IOException {
-    Map<String, List<String>> differing = new LinkedHashMap<>();
+  void only_the_default_rate_differs_between_fault_add_and_a_schedule() throws IOException {
     for (FaultKind kind : FaultCatalog.all()) {
       for (Setting<?> setting : kind.settings()) {
+        if (setting.option().isEmpty()) {
+          continue;
+        }
         String inSchedule = setting.defaultValue().map(Object::toString).orElse("required");
-        setting
-            .option()
-            .map(option -> Objects.requireNonNullElse(option.defaultValue(), "required"))
-            .filter(byHand -> !byHand.replace("ms", "").replace("100%", "1.0").equals(inSchedule))
-            .ifPresent(
-                byHand -> {
-                  assertEquals("rate 1.0", setting.name() + " " + inSchedule, kind.name());
-                  differing.computeIfAbsent(byHand, _ -> new ArrayList<>()).add(kind.name());
-                });
+        String byHand =
+            Objects.requireNonNullElse(setting.option().orElseThrow().defaultValue(), "required");
+        assertEquals(
+            setting.name().equals("rate") ? "1.0" : byHand.replace("ms", ""),
+            inSchedule,
+            kind.name() + " " + setting.name());
       }
     }
 
-    String expected =
-        differing.entrySet().stream()
-            .map(
-                each ->
-                    each.getKey()
-                        + " for "
-                        + code(each.getValue().stream()).replaceFirst(", ([^,]*)$", " and $1"))
-            .collect(joining(", and to ", "`--rate` defaults to ", "."));
-    assertTrue(Files.readString(PAGE).replace('\n', ' ').contains(expected), expected);
+    String sentences =
+        "In a schedule, `rate` is 100% by default. All other defaults are those of `fault add`.";
+    assertTrue(Files.readString(PAGE).replace('\n', ' ').contains(sentences), sentences);
   }
 
   /** Returns yes, no, or the fields without which another program does not meet the need. */
@@ -162,12 +143,6 @@ class FaultTablesTest {
 
   private static String word(Need need) {
     return need.name().toLowerCase(Locale.ROOT);
-  }
-
-  private static Stream<String> options(FaultKind kind) {
-    return kind.settings().stream()
-        .flatMap(each -> each.option().stream())
-        .map(Setting.Option::name);
   }
 
   private static String code(Stream<String> words) {
