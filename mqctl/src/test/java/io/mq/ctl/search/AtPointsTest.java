@@ -210,6 +210,30 @@ class AtPointsTest {
         Status.VIOLATION, new SimulatedSearch(model, 1, deep).callUntilViolation(HOURS).status());
   }
 
+  private static SimulatedSearch ofPublisher(String only) {
+    return Stories.search(Models.named("commit, then publish").fixed(), only, "");
+  }
+
+  @Test
+  void a_point_can_be_chosen_by_the_name_that_has_its_receiver() {
+    SimulatedSearch search = ofPublisher("kill before request PUBLISH on 7000 to n2").call(HOURS);
+
+    assertEquals(Status.OK, search.status(), search.verdict());
+    assertTrue(search.verdict().contains("Faults were tried at 1 of"), search.verdict());
+  }
+
+  @Test
+  void a_choice_that_selects_nothing_is_not_ok_although_an_earlier_call_has_tried_other_points() {
+    SimulatedSearch first = ofPublisher("kill before sync orders").call(HOURS);
+    assertEquals(Status.OK, first.status(), first.verdict());
+
+    SimulatedSearch second = ofPublisher("kill before sync odrers").from(first.saved()).call(HOURS);
+
+    assertEquals(Status.UNDECIDED, second.status(), second.verdict());
+    String screen = second.result().lines(false).toString();
+    assertTrue(screen.contains("has seen: kill before sync odrers."), screen);
+  }
+
   @Test
   void a_lucky_power_loss_does_not_lead_to_damaging_the_files_of_a_dependency() {
     AtomicInteger losses = new AtomicInteger();

@@ -4,13 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.judge.Ledger.Tally;
 import io.mq.ctl.search.loop.Saved;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Options;
+import io.mq.ctl.search.model.Outdated;
 import io.mq.ctl.support.finding.Status;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -102,5 +105,89 @@ class NightlySearchTest {
 
     assertFalse(night(model, options, found, 1).result().isOnlyUnfinished());
     assertEquals(Status.VIOLATION, night(model, options, found, 4 * NIGHT).status());
+  }
+
+  @Test
+  void a_finding_in_the_files_of_a_dependency_is_tried_again_without_deep() {
+    Model model = Stories.shop(Model.Effect.EXITS, (hit, _, _) -> hit.crashesAt("write wal"));
+    Options usual = SimulatedSearch.options("", "");
+    Options deep =
+        new Options(
+            usual.selection(),
+            0,
+            usual.longMillis(),
+            1,
+            usual.backWithinMillis(),
+            usual.patientMillis(),
+            true);
+    Saved found = new SimulatedSearch(model, 1, deep).callUntilViolation(HOURS).saved();
+
+    assertEquals(Status.VIOLATION, night(model, usual, found, HOURS).status());
+    SimulatedSearch fixed = night(Stories.soundShop(), usual, found, HOURS);
+    assertEquals(Status.OK, fixed.status(), fixed.verdict());
+    String screen = fixed.result().lines(false).toString();
+    assertTrue(screen.matches("(?s).*did not show again in [^.]*write wal.*"), screen);
+  }
+
+  /** Returns a search in which only these trials have run before a change, and have failed. */
+  private static Saved afterFailures(String... keys) {
+    Saved start = Saved.START;
+    return new Saved(
+        start.calm(),
+        start.company(),
+        start.catalog(),
+        start.tallies(),
+        start.trust(),
+        start.oddities(),
+        start.findings(),
+        0,
+        start.spentMillis(),
+        Optional.of(Outdated.NONE.plus(List.of(keys), List.of(keys))),
+        start.journal(),
+        start.observations());
+  }
+
+  @Test
+  void a_sequence_that_only_an_earlier_release_has_planned_is_tried_again() {
+    Model raft = Models.named("received snapshot has the name of a routine one").fixed();
+    String sequence = "long pause leader, kill same, power-loss all";
+    Options options = SimulatedSearch.options("points", "disk-fail,disk-full,reset");
+
+    SimulatedSearch search = night(raft, options, afterFailures(sequence), 10 * NIGHT);
+
+    assertTrue(cells(search).contains(sequence), cells(search).toString());
+  }
+
+  @Test
+  void a_failure_that_cannot_be_tried_again_is_named_and_keeps_the_search_from_ok() {
+    Saved before = afterFailures("cache:kill", "cache:write dump after open|start|power-loss|2");
+
+    SimulatedSearch search = night(Stories.soundShop(), OPTIONS, before, HOURS);
+
+    assertEquals(
+        "UNDECIDED These failed before the last change, and are not among the trials of this"
+            + " search: cache:kill, power-loss before write dump after open. If the change or the"
+            + " options rule them out, give --fresh.",
+        search.verdict());
+  }
+
+  @Test
+  void a_failure_outlasts_a_night_in_which_its_trial_has_proved_nothing() {
+    Model model = Stories.soundShop();
+    SimulatedSearch busy =
+        new SimulatedSearch(model, 1, OPTIONS)
+            .withJobs(1)
+            .distorting(
+                it ->
+                    it.faults().haveActed()
+                        ? Stories.changed(it, Stories.failure(it, Symptom.Kind.HANG), true)
+                        : it)
+            .from(afterFailures("db:kill"))
+            .call(NIGHT);
+    assertTrue(cells(busy).contains("db:kill"), cells(busy).toString());
+
+    Saved next = busy.saved().afterChange(model.layout(), OPTIONS, (_, _) -> false);
+
+    assertTrue(next.outdated().orElseThrow().hasFailed("db:kill"));
   }
 }

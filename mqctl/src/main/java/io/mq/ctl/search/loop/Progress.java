@@ -17,6 +17,7 @@ import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Pace;
 import io.mq.ctl.search.model.Remark.Why;
+import io.mq.ctl.search.model.Selection;
 import io.mq.ctl.search.model.Service;
 import io.mq.ctl.search.model.Topology;
 import io.mq.ctl.search.plan.Plan;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** A view of what a search has shown, and of what it has left. */
@@ -106,9 +108,42 @@ public final class Progress {
     return open().stream().filter(known.outdated::hasFailed).toList();
   }
 
-  /** Returns the attempts that failed before the inputs changed, also those that have run since. */
-  public List<Attempt> failedBeforeChange() {
-    return plan.attempts().filter(known.outdated::hasFailed).toList();
+  /**
+   * Returns the places of the other trials that failed before the inputs changed, and that this
+   * search does not repeat, because its plan lacks them. It starts from what has failed, and not
+   * from the plan, so that no rule of the plan can hide a failure.
+   */
+  public List<String> unplannedFailures() {
+    return failedPlaces(key -> plan.attempt(key).isEmpty() && !hasVanished(key) && !hasResult(key));
+  }
+
+  /** Returns the places of the trials that failed before the inputs changed, and not since. */
+  public List<String> notSeenAgain() {
+    List<String> gone = new ArrayList<>(failedPlaces(_ -> true));
+    gone.removeAll(failedPlaces(key -> tally(key).filter(it -> !it.isUneventful()).isPresent()));
+    gone.removeAll(unplannedFailures());
+    formerFailures().forEach(it -> gone.remove(it.place()));
+    allFindings().forEach(it -> gone.remove(it.subject().place()));
+    return gone;
+  }
+
+  private List<String> failedPlaces(Predicate<String> isChosen) {
+    return known.outdated.failed().stream()
+        .filter(isChosen)
+        .map(key -> plan.attempt(key).map(Attempt::place).orElseGet(() -> Attempt.placeOf(key)))
+        .distinct()
+        .toList();
+  }
+
+  private boolean hasResult(String key) {
+    return tally(key).filter(it -> it.isUneventful() || it.state().hasStruck()).isPresent();
+  }
+
+  /** Returns true if a run without faults has shown that the point of an attempt comes no more. */
+  private boolean hasVanished(String key) {
+    return plan.catalog.all().stream()
+        .anyMatch(
+            it -> it.origin() == KnownPoint.Origin.FIRST_USE && key.startsWith(it.key() + "|"));
   }
 
   /** Returns the storms of the plan, also those that have run. */
@@ -319,6 +354,31 @@ public final class Progress {
                 new Place(
                     it, tallies.getOrDefault(it.key(), List.of()), left.getOrDefault(it.key(), 0L)))
         .toList();
+  }
+
+  /** Returns true if a fault that this call has chosen has struck at a point. */
+  public boolean hasTriedChosenPoint() {
+    Selection selection = known.options.selection();
+    for (Place place : places()) {
+      for (Tally tally : place.tallies()) {
+        if (tally.state().hasStruck()
+            && known.layout.targets().stream()
+                .filter(
+                    it -> known.baseline.hasRoles() || place.point().nodes().contains(it.node()))
+                .anyMatch(it -> selection.includes(it, tally.outage(), place.point().point()))) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** Returns the names of points in {@code --only} that match none which the search has seen. */
+  public List<String> unknownPoints() {
+    return known
+        .options
+        .selection()
+        .unmatched(plan.catalog.all().stream().map(KnownPoint::point).toList());
   }
 
   /** See {@link Plan#notAimed}. */

@@ -2,7 +2,6 @@ package io.mq.ctl.search.loop;
 
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.search.judge.Baseline;
-import io.mq.ctl.search.judge.Findings;
 import io.mq.ctl.search.judge.Journal;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.judge.Ledger;
@@ -75,23 +74,33 @@ public record Saved(
    * first, and the way to each point at which something has failed.
    */
   public Saved afterChange(Layout layout, Options options, BiPredicate<Site, Outcome> accepts) {
-    Findings old = new Knowledge(layout, options, this).findings;
-    old.accept(accepts);
+    Knowledge old = new Knowledge(layout, options, this);
+    old.findings.accept(accepts);
     List<String> tried = new ArrayList<>();
     for (Tally tally : tallies) {
-      tried.add(tally.attempt());
+      // A run that has proved nothing does not clear an earlier failure.
+      if (tally.isUneventful()
+          || tally.state().hasStruck()
+          || !old.outdated.hasFailed(tally.attempt())) {
+        tried.add(tally.attempt());
+      }
       if (tally.state() == Ledger.State.MISSED && !tally.point().isEmpty()) {
         tried.add(tally.point()); // Its other attempts never run, and must not stay first.
       }
     }
     findings.forEach(it -> tried.add(it.subject().key()));
-    List<String> failed =
-        old.open().stream()
+    Stream<String> ofFindings =
+        old.findings.open().stream()
             .flatMap(it -> it.recipe().steps().stream())
             .flatMap(it -> Stream.of(it.key(), it.follows()))
-            .filter(key -> !key.isEmpty())
-            .toList();
-    Outdated all = outdated.orElse(Outdated.NONE).plus(tried, failed);
+            .filter(key -> !key.isEmpty());
+    // These looked like another finding, but its fix need not be theirs.
+    Stream<String> alike =
+        old.ledger.all().stream()
+            .filter(it -> it.state() == Ledger.State.FAILED)
+            .filter(it -> it.outcome().filter(run -> accepts.test(Site.of(it), run)).isEmpty())
+            .map(Tally::attempt);
+    Outdated all = old.outdated.plus(tried, Stream.concat(ofFindings, alike).toList());
     List<String> nodes = layout.targets().stream().map(Service::node).toList();
     Set<String> selectors =
         new HashSet<>(List.of(Move.SAME, Move.OTHERS, "leader", "follower", "all"));

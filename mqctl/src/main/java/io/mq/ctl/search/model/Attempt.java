@@ -5,6 +5,7 @@ import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.search.model.KnownPoint.Origin;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -21,6 +22,9 @@ public record Attempt(
 
   /** Ends the key of a second form. */
   public static final String SECOND = "|2";
+
+  private static final Pattern KEY_AT_POINT =
+      Pattern.compile("^[^: ]*:(?<point>.*?)([|]start|[|]long)?[|](?<outage>[a-z-]+)([|].*)?$");
 
   /**
    * The kinds of work, which share the time by their weights. Otherwise the many points of a
@@ -117,6 +121,11 @@ public record Attempt(
   /** Returns the key of an attempt without the mark of a second form. */
   public static String firstKey(String key) {
     return key.endsWith(SECOND) ? firstKey(key.substring(0, key.length() - SECOND.length())) : key;
+  }
+
+  /** Returns the {@link #place} of an attempt of which only the key is known. */
+  public static String placeOf(String key) {
+    return KEY_AT_POINT.matcher(firstKey(key)).replaceFirst("${outage} before ${point}");
   }
 
   /** Returns true if it has an outage after which a node must catch up. */

@@ -2,6 +2,7 @@ package io.mq.ctl.search.model;
 
 import io.mq.ctl.os.point.Point;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +31,8 @@ public record KnownPoint(
 
   private static final long MUCH_BYTES = 256 << 10;
 
+  private static final Pattern RECEIVER = Pattern.compile(" to n[0-9]+(?=$| [|] )");
+
   /** What brings a point about. */
   public enum Origin {
     WORK,
@@ -57,6 +60,14 @@ public record KnownPoint(
     public boolean isOfStart() {
       return this == STARTING || this == RECOVERING;
     }
+  }
+
+  /**
+   * Returns the name of a point, or a pattern of them, as a search has it. The nodes of a cluster
+   * file may run one program, so it does not matter which of them receives.
+   */
+  public static String general(String point) {
+    return RECEIVER.matcher(point).replaceAll(" to n*");
   }
 
   /** A recovery does what a start does and more, so those two share their points. */

@@ -2,6 +2,7 @@ package io.mq.ctl.search.model;
 
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -19,7 +20,7 @@ public record Outdated(Map<String, Long> ranks) {
   private static final long FAILED = -1;
   private static final long NEVER_TRIED = 0;
 
-  /** Beyond so many, the oldest count as never tried. */
+  /** Beyond so many, the oldest count as never tried. Failures are the last to go. */
   private static final int MAX_KEYS = 50_000;
 
   /** Returns when an attempt is due: former failures first, then new ones, then the oldest. */
@@ -43,12 +44,19 @@ public record Outdated(Map<String, Long> ranks) {
     Map<String, Long> all = new TreeMap<>(ranks);
     tried.forEach(key -> all.put(key, latest));
     all.keySet().stream()
-        .sorted(Comparator.<String, Long>comparing(all::get).reversed())
+        .sorted(
+            Comparator.comparing((String key) -> all.get(key) != FAILED)
+                .thenComparing(all::get, Comparator.reverseOrder()))
         .skip(MAX_KEYS)
         .toList()
         .forEach(all::remove);
     failed.forEach(key -> all.put(key, FAILED));
     return new Outdated(all);
+  }
+
+  /** Returns the keys of the attempts that had a finding before a change. */
+  public List<String> failed() {
+    return ranks.keySet().stream().filter(this::hasFailed).sorted().toList();
   }
 
   /** Returns true if a fault at a point has failed, and has not been tried since. */

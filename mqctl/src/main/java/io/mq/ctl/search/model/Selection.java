@@ -113,6 +113,14 @@ public record Selection(List<String> only, List<String> skip) {
     return places(only).stream().anyMatch(place -> place.pattern().matches(point.name()));
   }
 
+  /** Returns the patterns of {@code --only} that match none of some points. */
+  public List<String> unmatched(List<Point> points) {
+    return only.stream()
+        .filter(word -> !places(List.of(word)).isEmpty())
+        .filter(word -> points.stream().map(Point::name).noneMatch(place(word).pattern()::matches))
+        .toList();
+  }
+
   /** Returns true if {@code --only} asks for calls on files, or for errors of them. */
   public boolean namesFiles() {
     return places(only).stream().anyMatch(place -> place.pattern().kind() == Point.Kind.FILE)
@@ -221,8 +229,8 @@ public record Selection(List<String> only, List<String> skip) {
   private static Place place(String word) {
     String[] parts = word.split(BEFORE, 2);
     return parts.length == 2 && FAULTS.contains(parts[0])
-        ? new Place(parts[0], new PointPattern(parts[1]))
-        : new Place("", new PointPattern(word));
+        ? new Place(parts[0], new PointPattern(KnownPoint.general(parts[1])))
+        : new Place("", new PointPattern(KnownPoint.general(word)));
   }
 
   /**

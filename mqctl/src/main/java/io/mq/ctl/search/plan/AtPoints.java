@@ -70,17 +70,20 @@ record AtPoints(Knowledge known, Plan plan) {
         boolean isLead =
             point.origin() == Origin.WORK
                 && leads.stream().anyMatch(it -> leadsTo(it, point, outage));
-        List<String> victims =
-            chosen(point, outage, isLead).stream()
-                .filter(node -> plan.mayUse(node, outage))
-                .toList();
+        List<String> victims = usable(chosen(point, outage, isLead), outage);
         boolean isWanted =
             isLead || plan.samples().wants(point, outage) || wantsManyResets(point, outage);
         List<FaultVariant> wanted = isWanted ? plan.samples().variants(point, outage) : List.of();
         for (FaultVariant variant : FaultVariant.of(outage)) {
           Slot slot = new Slot(point, outage, variant, victims, isLead);
-          if (!victims.isEmpty()
-              && (wanted.contains(variant) || known.outdated.hasFailed(slot.key()))) {
+          if (known.outdated.hasFailed(slot.key())) {
+            // The user has met this failure, so it runs again even on the files of a dependency.
+            List<String> all = usable(selected(point, outage), outage);
+            slot = new Slot(point, outage, variant, victims.isEmpty() ? all : victims, isLead);
+          } else if (!wanted.contains(variant)) {
+            continue;
+          }
+          if (!slot.victims().isEmpty()) {
             slots.add(slot);
           }
         }
@@ -134,7 +137,7 @@ record AtPoints(Knowledge known, Plan plan) {
         known.layout.hasTests() && outage.has(Open.RESET) && point.point().verb().equals("reply");
     return (losesReply || lead.outage().aimed().contains(outage))
         && point.nodes().contains(lead.node())
-        && PointCatalog.general(lead.point()).equals(point.point().name());
+        && KnownPoint.general(lead.point()).equals(point.point().name());
   }
 
   /** Returns the outages to try at a point. */
@@ -158,13 +161,22 @@ record AtPoints(Knowledge known, Plan plan) {
 
   /** Returns the nodes on which an outage is wanted at a point, even if they cannot stand it. */
   List<String> chosen(KnownPoint point, Outage outage, boolean isLead) {
-    return nodes(point).stream()
+    return selected(point, outage).stream()
         .filter(node -> !isSpared(point, node) || (isLead && !outage.needsDisk()))
+        .toList();
+  }
+
+  private List<String> selected(KnownPoint point, Outage outage) {
+    return nodes(point).stream()
         .map(known.layout::service)
         .filter(service -> service.fits().contains(outage))
         .filter(service -> known.options.selection().includes(service, outage, point.point()))
         .map(Service::node)
         .toList();
+  }
+
+  private List<String> usable(List<String> nodes, Outage outage) {
+    return nodes.stream().filter(node -> plan.mayUse(node, outage)).toList();
   }
 
   /**
@@ -197,8 +209,7 @@ record AtPoints(Knowledge known, Plan plan) {
     }
     // Damage to files shows only at the next start.
     Stream.of(Outage.plainest(Returns.WITH_ONLY_SYNCED), Outage.plainest(Open.CLOSED))
-        .filter(_ -> point.isOfFile() || !known.isOfApplication())
-        .filter(_ -> slot.victims().stream().anyMatch(this::hasPlannedFiles))
+        .filter(_ -> checksFiles(slot))
         .filter(check -> slot.victims().stream().allMatch(node -> plan.mayUse(node, check)))
         .findFirst()
         .ifPresent(
@@ -216,6 +227,14 @@ record AtPoints(Knowledge known, Plan plan) {
         List.copyOf(moves),
         hitsAll || point.selector().equals(Move.OTHERS) ? known.targets() : nodes(point),
         isSecond ? slot.key() : "");
+  }
+
+  /** A trial that a deep search has seen fail may have needed that start, also on a dependency. */
+  private boolean checksFiles(Slot slot) {
+    boolean isOfFile = slot.point().isOfFile();
+    return (isOfFile && known.outdated.hasFailed(slot.key()))
+        || ((isOfFile || !known.isOfApplication())
+            && slot.victims().stream().anyMatch(this::hasPlannedFiles));
   }
 
   private boolean hasPlannedFiles(String node) {

@@ -29,7 +29,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The points that the runs of a search have reached, and the way to each. Bounded. */
@@ -49,8 +48,6 @@ public final class PointCatalog {
 
   /** Occurrences that follow each other so closely belong to one step. */
   private static final long BURST_MILLIS = 100;
-
-  private static final Pattern RECEIVER = Pattern.compile(" to n[0-9]+$");
 
   /**
    * The saved form.
@@ -350,13 +347,6 @@ public final class PointCatalog {
         && (!old.hasWay() || isOfStart);
   }
 
-  /**
-   * The nodes of a cluster file may run one program, so it does not matter which of them receives.
-   */
-  static String general(String point) {
-    return RECEIVER.matcher(point).replaceFirst(" to n*");
-  }
-
   private KnownPoint atWork(PointReached reached, long waitMillis) {
     return known(reached, Origin.WORK, List.of(), "", waitMillis, Occasion.WORK);
   }
@@ -373,7 +363,7 @@ public final class PointCatalog {
 
     return new KnownPoint(
         service.isContainer() ? service.group() : "",
-        point.renamed(general(point.name())),
+        point.renamed(KnownPoint.general(point.name())),
         List.of(reached.node()),
         reached.count(),
         origin,

@@ -12,6 +12,7 @@ import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Selection;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -44,12 +45,27 @@ record Sequences(Knowledge known, Plan plan) {
     fallingBehind(replicas).ifPresent(attempts::add);
     // An application has its long outages in the table. Only replicas have more to catch up on.
     Selection selection = known.options.selection();
-    if ((selection.isOfAllPoints() || (selection.isOfWholeServices() && known.baseline.hasRoles()))
-        && (!known.layout.hasTests() || known.options.isDeep() || !replicas.isEmpty())) {
-      sequences(longOutages(replicas))
+    if (selection.isOfAllPoints() || (selection.isOfWholeServices() && known.baseline.hasRoles())) {
+      List<Move> outages = longOutages(replicas);
+      boolean wantsAll = !known.layout.hasTests() || known.options.isDeep() || !replicas.isEmpty();
+      Stream.concat(wantsAll ? sequences(outages).stream() : Stream.empty(), failed(outages))
           .forEach(moves -> attempts.add(attempt(Share.SEQUENCES, moves, known.targets())));
     }
     return attempts;
+  }
+
+  /**
+   * Returns the sequences of some outages that failed before a change. A deep search or another
+   * release may have tried others than this one would, and their keys name their moves.
+   */
+  private Stream<List<Move>> failed(List<Move> outages) {
+    Map<String, Move> byKey = new HashMap<>();
+    outages.forEach(
+        it -> byKey.put(Attempt.sequence(Share.SEQUENCES, List.of(it), name -> name), it));
+    return known.outdated.failed().stream()
+        .map(key -> List.of(key.replace(", ", ",long ").split(",", -1)))
+        .filter(byKey.keySet()::containsAll)
+        .map(keys -> keys.stream().map(byKey::get).toList());
   }
 
   /** Returns true if some moves take long, because they keep a node away. */

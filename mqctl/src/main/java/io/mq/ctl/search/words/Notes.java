@@ -1,14 +1,11 @@
 package io.mq.ctl.search.words;
 
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
-import io.mq.ctl.search.judge.Ledger;
 import io.mq.ctl.search.loop.Progress;
-import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Service;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** Sentences about the user's tests: what they miss, and how they were run and judged. */
 final class Notes {
@@ -39,7 +36,7 @@ final class Notes {
 
   static List<String> all(Progress progress) {
     List<String> notes = new ArrayList<>(blindSpots(progress));
-    List<String> gone = notSeenAgain(progress);
+    List<String> gone = progress.pace().isEmpty() ? List.of() : progress.notSeenAgain();
     if (!gone.isEmpty()) {
       notes.add(
           "An earlier finding did not show again in "
@@ -90,6 +87,14 @@ final class Notes {
 
   private static List<String> ofPoints(Progress progress) {
     List<String> notes = new ArrayList<>();
+    if (progress.isFinished()
+        && progress.pace().isPresent()
+        && !progress.unknownPoints().isEmpty()) {
+      notes.add(
+          "These values of --only match no request or file operation that the search has seen: "
+              + Words.some(progress.unknownPoints())
+              + ".");
+    }
     if (!progress.spared().isEmpty()) {
       notes.add(
           "The file operations of dependencies (%s) are tried only to follow up a failure; --deep tries them all."
@@ -114,23 +119,5 @@ final class Notes {
           "The trials at points needed " + String.join(", ", unasked) + ", which are not judged.");
     }
     return notes;
-  }
-
-  /** Returns the trials that had a finding before the last change, and have had none since. */
-  private static List<String> notSeenAgain(Progress progress) {
-    List<String> gone =
-        progress.failedBeforeChange().stream()
-            .filter(it -> progress.tally(it.key()).filter(Notes::isUneventful).isPresent())
-            .map(Attempt::place)
-            .distinct()
-            .collect(Collectors.toCollection(ArrayList::new));
-    progress.formerFailures().forEach(it -> gone.remove(it.place()));
-    progress.allFindings().forEach(it -> gone.remove(it.subject().place()));
-    return gone;
-  }
-
-  /** A fix often removes the very call at which a fault had shown its bug, so a miss counts too. */
-  private static boolean isUneventful(Ledger.Tally tally) {
-    return tally.state() == Ledger.State.PASSED || tally.state() == Ledger.State.MISSED;
   }
 }

@@ -44,6 +44,15 @@ record Verdicts(Summary summary, Progress progress, Options options) {
                       progress.formerFailures().stream().map(Attempt::place).distinct().toList())
                   + "."));
     }
+    if (summary.pace.isPresent() && !progress.unplannedFailures().isEmpty()) {
+      entries.add(
+          Finding.of(
+              "NOT_RETRIED",
+              Status.UNDECIDED,
+              "These failed before the last change, and are not among the trials of this search: "
+                  + Words.some(progress.unplannedFailures())
+                  + ". If the change or the options rule them out, give --fresh."));
+    }
     summary.triage.findings.stream().filter(it -> it.accepted().isEmpty()).forEach(entries::add);
     if (!areNotAimedAccepted() && progress.findings().stream().noneMatch(Suspicion::isProven)) {
       summary.coverage.flatMap(Coverage::notAimed).ifPresent(it -> entries.add(untested(it)));
@@ -106,9 +115,15 @@ record Verdicts(Summary summary, Progress progress, Options options) {
       return untested(summary.blindSpots.getFirst());
     }
     if (back == 0 && (summary.coverage.isPresent() || !storms.isEmpty())) {
-      return storms.hasReachedAny() || summary.coverage.filter(Coverage::hasTried).isPresent()
-          ? ok(points + accepted)
-          : untested(points + accepted);
+      if (storms.hasReachedAny() || progress.hasTriedChosenPoint()) {
+        return ok(points + accepted);
+      }
+      // An earlier call may have tried other points, which say nothing about those of this one.
+      boolean hasTriedOthers = summary.coverage.filter(Coverage::hasTried).isPresent();
+      return untested(
+          (hasTriedOthers ? "No fault has struck at what --only and --skip select. " : "")
+              + points
+              + accepted);
     }
     if (back == 0) {
       return untested(
