@@ -77,6 +77,17 @@ public record Facts(
     return history.history().operations();
   }
 
+  /** Returns the runs of the user's tests, except those that were cancelled. */
+  public List<Operation> endedTests() {
+    return operations().stream()
+        .filter(it -> TestsWorkload.TEST.is(it) && !TestEnd.CANCELLED.has(it))
+        .toList();
+  }
+
+  Map<String, String> options() {
+    return history.history().header().options();
+  }
+
   /** Returns the breaches that the run has recorded, except for those that its states show. */
   List<Breach> otherBreaches() {
     List<Breach.Kind> shown =
@@ -109,12 +120,8 @@ public record Facts(
       return ready;
     }
     long healed = evidence.last(Recovery.Healed.class).orElseThrow().time();
-    List<Operation> tests =
-        operations().stream()
-            .filter(it -> TestsWorkload.TEST.is(it) && TestEnd.of(it) != TestEnd.CANCELLED)
-            .toList();
     Map<Boolean, List<Operation>> byPass =
-        tests.stream().collect(Collectors.partitioningBy(it -> TestEnd.of(it) == TestEnd.PASSED));
+        endedTests().stream().collect(Collectors.partitioningBy(TestEnd.PASSED::has));
     long failing =
         byPass.get(false).stream().mapToLong(Operation::endNanos).reduce(healed, Math::max);
     return byPass.get(true).stream()
@@ -202,7 +209,7 @@ public record Facts(
 
   /** Returns the time for coming back as the user wrote it, if the run has such a limit. */
   Optional<String> limit() {
-    return Optional.ofNullable(history.history().header().options().get(TestsWorkload.BACK_WITHIN));
+    return Optional.ofNullable(options().get(TestsWorkload.BACK_WITHIN));
   }
 
   /** Returns when a failure was certain, so that no later fault can have a part in it. */

@@ -5,7 +5,6 @@ import io.mq.ctl.chaos.events.LogEvents;
 import io.mq.ctl.chaos.events.LogEvents.NewError;
 import io.mq.ctl.chaos.events.LogLine.Severity;
 import io.mq.ctl.checker.workload.TestEnd;
-import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.shared.history.Operation;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -54,11 +53,7 @@ public final class ServiceErrors {
             .orElse(Long.MAX_VALUE);
     long passedNanos =
         facts.operations().stream()
-            .filter(
-                it ->
-                    TestsWorkload.TEST.is(it)
-                        && TestEnd.of(it) == TestEnd.PASSED
-                        && it.endNanos() < failedNanos)
+            .filter(it -> TestEnd.PASSED.has(it) && it.endNanos() < failedNanos)
             .mapToLong(Operation::endNanos)
             .max()
             .orElse(0);

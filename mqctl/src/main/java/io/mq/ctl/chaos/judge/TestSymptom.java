@@ -25,7 +25,7 @@ public final class TestSymptom {
           // Such a test may have begun to fail long before its last run.
           case KEEPS_FAILING, NOT_BACK ->
               facts.operations().stream()
-                  .filter(it -> TestsWorkload.TEST.is(it) && TestEnd.of(it) == TestEnd.PASSED)
+                  .filter(TestEnd.PASSED::has)
                   .mapToLong(Operation::endNanos)
                   .reduce(facts.clearedNanos(), Math::max);
           default -> test.endNanos();
@@ -42,8 +42,7 @@ public final class TestSymptom {
     if (end == TestEnd.HUNG) {
       return Kind.HANG;
     }
-    boolean isFragile =
-        facts.history().history().header().options().containsKey(TestsWorkload.FRAGILE);
+    boolean isFragile = facts.options().containsKey(TestsWorkload.FRAGILE);
     if (facts.limit().isEmpty() || (end == TestEnd.FAILED && isFragile)) {
       return Kind.TEST_FAILS;
     }

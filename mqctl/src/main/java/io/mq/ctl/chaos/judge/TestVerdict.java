@@ -63,7 +63,7 @@ public final class TestVerdict {
    * convicts only if {@code --fragile} says which cases to believe.
    */
   static Stream<Doubt> unexplainedFailure(Facts facts) {
-    Map<String, String> options = facts.history().history().header().options();
+    Map<String, String> options = facts.options();
     if (!options.containsKey(TestsWorkload.BACK_WITHIN)
         || options.containsKey(TestsWorkload.FRAGILE)) {
       return Stream.empty();
@@ -122,7 +122,7 @@ public final class TestVerdict {
   public static boolean mayBeOutage(RunVerdict verdict) {
     return verdict.failure().orElse(null) instanceof Failure.OfTest failure
         && verdict.occasion() != Occasion.Plain.NO_FAULT
-        && !verdict.history().history().header().options().containsKey(TestsWorkload.FRAGILE)
+        && !verdict.facts().options().containsKey(TestsWorkload.FRAGILE)
         && failure.violation().operations().stream()
             .allMatch(test -> Phase.DURING.has(test) && TestEnd.of(test) == TestEnd.FAILED);
   }

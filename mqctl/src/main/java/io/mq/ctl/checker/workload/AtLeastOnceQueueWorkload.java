@@ -18,31 +18,19 @@ import java.util.random.RandomGenerator;
  * A queue that may deliver a message several times and in any order, but must deliver it before a
  * final read finds the queue empty. Until the end, its clients are those of {@link QueueWorkload}.
  */
-final class AtLeastOnceQueueWorkload implements Workload {
+final class AtLeastOnceQueueWorkload extends Workload {
 
   private static final Call FINAL_READ = FinalReads.of(QueueWorkload.DEQUEUE);
 
   private static final long PAUSE_MILLIS = 50;
 
-  @Override
-  public String name() {
-    return "at-least-once-queue";
-  }
-
-  @Override
-  public List<Call> calls() {
-    return List.of(
-        QueueWorkload.CREATE_TOPIC, QueueWorkload.ENQUEUE, QueueWorkload.DEQUEUE, FINAL_READ);
-  }
-
-  @Override
-  public String promise() {
-    return "no message lost";
-  }
-
-  @Override
-  public boolean isOfQueues() {
-    return true;
+  AtLeastOnceQueueWorkload() {
+    super(
+        "at-least-once-queue",
+        "no message lost",
+        List.of(
+            QueueWorkload.CREATE_TOPIC, QueueWorkload.ENQUEUE, QueueWorkload.DEQUEUE, FINAL_READ),
+        Feature.QUEUES);
   }
 
   @Override
@@ -58,7 +46,7 @@ final class AtLeastOnceQueueWorkload implements Workload {
   @Override
   public void check(History history, Findings findings) {
     boolean getsAcknowledge = history.header().options().containsKey(Options.GETS_ACKNOWLEDGE);
-    Workload.byKey(history)
+    byKey(history)
         .forEach(
             (key, operations) -> {
               if (!operations.stream().allMatch(QueueWorkload.CREATE_TOPIC::is)) {
@@ -95,7 +83,7 @@ final class AtLeastOnceQueueWorkload implements Workload {
                         + " taken by a get of unknown outcome"));
   }
 
-  private static final class Clients implements Generator {
+  private static final class Clients extends Generator {
 
     private final Generator queues;
 
@@ -105,12 +93,8 @@ final class AtLeastOnceQueueWorkload implements Workload {
     private final Map<String, Set<Object>> got = new ConcurrentHashMap<>();
 
     Clients(Generator queues) {
+      super(queues.keys);
       this.queues = queues;
-    }
-
-    @Override
-    public List<String> keys() {
-      return queues.keys();
     }
 
     @Override
@@ -162,7 +146,7 @@ final class AtLeastOnceQueueWorkload implements Workload {
       Session client = watched(clients.apply(0));
       long idleNanos = TimeUnit.MILLISECONDS.toNanos(idleMillis);
       long progressNanos = System.nanoTime();
-      Set<String> open = new HashSet<>(keys());
+      Set<String> open = new HashSet<>(keys);
       int messages = 0;
       while (!open.isEmpty()) {
         long idle = System.nanoTime() - progressNanos;

@@ -19,7 +19,7 @@ import java.util.stream.LongStream;
  * Clients transfer money between accounts and read all balances at once. Every read must show the
  * same total. This is the bank test of Jepsen, with its numbers.
  */
-final class BankWorkload implements Workload {
+final class BankWorkload extends Workload {
 
   /** Creates the accounts 0, 1 and so on with these balances, unless they exist. */
   static final Call OPEN =
@@ -40,19 +40,8 @@ final class BankWorkload implements Workload {
   private static final long TOTAL = 100;
   private static final int MAX_TRANSFER = 5;
 
-  @Override
-  public String name() {
-    return "bank";
-  }
-
-  @Override
-  public List<Call> calls() {
-    return List.of(OPEN, TRANSFER, READ, FINAL_READ);
-  }
-
-  @Override
-  public String promise() {
-    return "all totals right";
+  BankWorkload() {
+    super("bank", "all totals right", List.of(OPEN, TRANSFER, READ, FINAL_READ));
   }
 
   private static String describeTransfer(Operation transfer) {
@@ -73,7 +62,7 @@ final class BankWorkload implements Workload {
 
   @Override
   public void check(History history, Findings findings) {
-    Workload.byKey(history)
+    byKey(history)
         .forEach(
             (bank, operations) ->
                 new BankChecker(bank, operations, history.header().options(), findings).check());
@@ -85,11 +74,7 @@ final class BankWorkload implements Workload {
     List<Long> balances =
         LongStream.range(0, ACCOUNTS).map(i -> (TOTAL + i) / ACCOUNTS).boxed().toList();
     AtomicBoolean isOpen = new AtomicBoolean();
-    return new Generator() {
-      @Override
-      public List<String> keys() {
-        return List.of(key);
-      }
+    return new Generator(List.of(key)) {
 
       @Override
       public void operate(Session client, RandomGenerator random) {
@@ -122,7 +107,7 @@ final class BankWorkload implements Workload {
       public Optional<FinalState> finalState() {
         return Optional.of(
             FinalState.ofKeys(
-                keys(),
+                keys,
                 FINAL_READ,
                 READ,
                 (_, found) -> Optional.ofNullable(found).filter(BankWorkload::hasTotal)));
@@ -131,7 +116,7 @@ final class BankWorkload implements Workload {
       @Override
       public Drained drain(IntFunction<Session> clients, long idleMillis)
           throws InterruptedException {
-        return FinalReads.now(FINAL_READ, keys(), setup.nodes(), clients, idleMillis);
+        return FinalReads.now(FINAL_READ, keys, setup.nodes(), clients, idleMillis);
       }
     };
   }

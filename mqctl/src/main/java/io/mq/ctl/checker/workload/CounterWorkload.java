@@ -17,10 +17,7 @@ import java.util.random.RandomGenerator;
  * acknowledged additions and any of those whose outcome is unknown. Other reads may lag behind, but
  * must be the sum of some of the additions.
  */
-final class CounterWorkload implements Workload {
-
-  static final Workload G_COUNTER = new CounterWorkload("g-counter", 0);
-  static final Workload PN_COUNTER = new CounterWorkload("pn-counter", -5);
+final class CounterWorkload extends Workload {
 
   /** As in Maelstrom, so that a counter of 32 bits suffices. */
   private static final int MAX_DELTA = 4;
@@ -32,43 +29,21 @@ final class CounterWorkload implements Workload {
   static final Call READ = Call.named("read").returning("value", Shape.WHOLE_NUMBER);
   static final Call FINAL_READ = FinalReads.of(READ);
 
-  private final String name;
+  static final Workload G_COUNTER = new CounterWorkload("g-counter", 0);
+  static final Workload PN_COUNTER = new CounterWorkload("pn-counter", -5);
+
   private final int minDelta;
 
   private CounterWorkload(String name, int minDelta) {
-    this.name = name;
+    super(name, "all sums right", List.of(ADD, READ, FINAL_READ), Feature.BEGINS_EMPTY);
     this.minDelta = minDelta;
   }
 
   @Override
-  public String name() {
-    return name;
-  }
-
-  @Override
-  public List<Call> calls() {
-    return List.of(ADD, READ, FINAL_READ);
-  }
-
-  @Override
-  public String promise() {
-    return "all sums right";
-  }
-
-  @Override
-  public boolean beginsEmpty() {
-    return true;
-  }
-
-  @Override
   public Generator generator(Setup setup) {
-    String key = setup.prefix() + name;
+    String key = setup.prefix() + name();
     Sums sums = new Sums();
-    return new Generator() {
-      @Override
-      public List<String> keys() {
-        return List.of(key);
-      }
+    return new Generator(List.of(key)) {
 
       @Override
       public void operate(Session client, RandomGenerator random) {
@@ -94,13 +69,13 @@ final class CounterWorkload implements Workload {
       public Optional<FinalState> finalState() {
         return Optional.of(
             FinalState.ofKeys(
-                keys(), FINAL_READ, READ, (_, sum) -> Optional.ofNullable(sum).filter(sums::has)));
+                keys, FINAL_READ, READ, (_, sum) -> Optional.ofNullable(sum).filter(sums::has)));
       }
 
       @Override
       public Drained drain(IntFunction<Session> clients, long idleMillis)
           throws InterruptedException {
-        return FinalReads.now(FINAL_READ, keys(), setup.nodes(), clients, idleMillis);
+        return FinalReads.now(FINAL_READ, keys, setup.nodes(), clients, idleMillis);
       }
     };
   }
@@ -134,7 +109,7 @@ final class CounterWorkload implements Workload {
 
   @Override
   public void check(History history, Findings findings) {
-    Workload.byKey(history)
+    byKey(history)
         .forEach(
             (key, operations) ->
                 CounterChecker.check(key, operations, history.header().options(), findings));

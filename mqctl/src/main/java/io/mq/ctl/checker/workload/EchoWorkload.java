@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Clients send texts. Each must come back unchanged. */
-final class EchoWorkload implements Workload {
+final class EchoWorkload extends Workload {
 
   private static final Call ECHO =
       Call.named("echo")
@@ -23,19 +23,8 @@ final class EchoWorkload implements Workload {
   private static final Violation.Kind WRONG_ECHO =
       new Violation.Kind("WRONG_ECHO", "an echo was not what the client had sent");
 
-  @Override
-  public String name() {
-    return "echo";
-  }
-
-  @Override
-  public List<Call> calls() {
-    return List.of(ECHO);
-  }
-
-  @Override
-  public String promise() {
-    return "all echoes right";
+  EchoWorkload() {
+    super("echo", "all echoes right", List.of(ECHO));
   }
 
   @Override

@@ -9,7 +9,14 @@ import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 
 /** Performs the operations of one run. Thread-safe. */
-public interface Generator {
+public abstract class Generator {
+
+  /** The keys that the clients use. */
+  public final List<String> keys;
+
+  Generator(List<String> keys) {
+    this.keys = keys;
+  }
 
   /**
    * Creates what the clients need.
@@ -17,46 +24,46 @@ public interface Generator {
    * @return true if that has shown that the system serves; else the run waits for {@link #isServed}
    * @throws ClusterException if that fails
    */
-  default boolean prepare(Session client) throws InterruptedException {
+  public boolean prepare(Session client) throws InterruptedException {
     return false;
   }
 
   /** Performs the next operation of a client. */
-  void operate(Session client, RandomGenerator random);
+  public abstract void operate(Session client, RandomGenerator random);
 
   /** The same after the faults. It avoids what they may rightly have left blocked. */
-  default void operateAfterFaults(Session client, RandomGenerator random) {
+  public void operateAfterFaults(Session client, RandomGenerator random) {
     operate(client, random);
   }
 
   /** Performs a write, or any operation if the workload does not tell them apart. */
-  default void write(Session client, RandomGenerator random) {
+  public void write(Session client, RandomGenerator random) {
     operate(client, random);
   }
 
   /** The same for a read, which a leader without a majority might answer by itself. */
-  default void read(Session client, RandomGenerator random) {
+  public void read(Session client, RandomGenerator random) {
     operate(client, random);
   }
 
   /** Reads what was written last, or performs any read if the workload does not know that. */
-  default void readLatest(Session client, RandomGenerator random) {
+  public void readLatest(Session client, RandomGenerator random) {
     read(client, random);
   }
 
   /** Reads one key. Only a workload whose checker reports stale reads needs to do that. */
-  default Operation.Outcome readKey(Session client, String key) {
+  public Operation.Outcome readKey(Session client, String key) {
     return Operation.Outcome.UNKNOWN;
   }
 
   /** Performs the next operation of a client that takes nothing. */
-  default void look(Session reader) {}
+  public void look(Session reader) {}
 
   /** Returns true if the system has just acknowledged a change and returned data. */
-  boolean isServed(Session client);
+  public abstract boolean isServed(Session client);
 
   /** Returns what the nodes must converge to before {@link #drain}, if they may lag behind. */
-  default Optional<FinalState> finalState() {
+  public Optional<FinalState> finalState() {
     return Optional.empty();
   }
 
@@ -66,7 +73,7 @@ public interface Generator {
    * @param clients connects a client to the node with that index
    * @param idleMillis after which to give up if no operation succeeds
    */
-  default Drained drain(IntFunction<Session> clients, long idleMillis) throws InterruptedException {
+  public Drained drain(IntFunction<Session> clients, long idleMillis) throws InterruptedException {
     return Drained.COMPLETE;
   }
 
@@ -75,7 +82,7 @@ public interface Generator {
    *
    * @param problem why something could not be read; empty if all was
    */
-  record Drained(int messages, String problem) {
+  public record Drained(int messages, String problem) {
 
     public static final Drained COMPLETE = new Drained(0, "");
 
@@ -84,12 +91,9 @@ public interface Generator {
     }
   }
 
-  /** Returns the keys that the clients use. */
-  List<String> keys();
-
   /** Returns a generator whose clients repeat one operation on one key. */
-  static Generator repeating(String key, Function<Session, Reply> operation) {
-    return new Generator() {
+  public static Generator repeating(String key, Function<Session, Reply> operation) {
+    return new Generator(List.of(key)) {
       @Override
       public void operate(Session client, RandomGenerator random) {
         var _ = operation.apply(client);
@@ -98,11 +102,6 @@ public interface Generator {
       @Override
       public boolean isServed(Session client) {
         return operation.apply(client).isOk();
-      }
-
-      @Override
-      public List<String> keys() {
-        return List.of(key);
       }
     };
   }

@@ -23,7 +23,7 @@ import java.util.random.RandomGenerator;
  * certainly holds it from the response to its acquire until it calls release. These intervals
  * overlap if and only if no order of the operations is valid.
  */
-final class LockWorkload implements Workload {
+final class LockWorkload extends Workload {
 
   private static final int MAX_HOLD_MILLIS = 20;
 
@@ -36,30 +36,14 @@ final class LockWorkload implements Workload {
     return Call.named(f).with(Trait.KEYED, Trait.MAY_BE_REFUSED).saying(o -> f + " " + o.topic());
   }
 
-  @Override
-  public String name() {
-    return "lock";
-  }
-
-  @Override
-  public List<Call> calls() {
-    return List.of(ACQUIRE, RELEASE);
-  }
-
-  @Override
-  public String promise() {
-    return "no lock held twice";
+  LockWorkload() {
+    super("lock", "no lock held twice", List.of(ACQUIRE, RELEASE), Feature.COMPLETE_PROOFS);
   }
 
   @Override
   public Generator generator(Setup setup) {
-    List<String> keys = setup.numberedKeys();
-    AtomicLong lastLock = new AtomicLong(keys.size());
-    return new Generator() {
-      @Override
-      public List<String> keys() {
-        return keys;
-      }
+    AtomicLong lastLock = new AtomicLong(setup.keys());
+    return new Generator(setup.numberedKeys()) {
 
       @Override
       public void operate(Session client, RandomGenerator random) {
@@ -94,16 +78,11 @@ final class LockWorkload implements Workload {
   }
 
   @Override
-  public boolean hasCompleteProofs() {
-    return true;
-  }
-
-  @Override
   public void check(History history, Findings findings) {
     if (history.header().options().containsKey(Options.JEPSEN)) {
-      Workload.byKey(history).forEach((key, all) -> MutexChecker.check(key, all, findings));
+      byKey(history).forEach((key, all) -> MutexChecker.check(key, all, findings));
     } else {
-      Workload.byKey(history).forEach((key, all) -> check(key, all, findings));
+      byKey(history).forEach((key, all) -> check(key, all, findings));
     }
   }
 

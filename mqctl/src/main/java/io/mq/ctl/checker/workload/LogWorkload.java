@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
  * Maelstrom's workload {@code kafka}: clients append messages to logs, poll them from an offset,
  * and commit how far they have come. {@link LogChecker} says what must hold.
  */
-final class LogWorkload implements Workload {
+final class LogWorkload extends Workload {
 
   static final Call SEND =
       Call.named("send")
@@ -53,6 +53,10 @@ final class LogWorkload implements Workload {
   private final Map<String, String> options;
 
   LogWorkload(Map<String, String> options) {
+    super(
+        "kafka",
+        "no message lost, all offsets consistent",
+        List.of(SEND, POLL, FINAL_POLL, COMMIT, LIST));
     this.options = options;
   }
 
@@ -69,21 +73,6 @@ final class LogWorkload implements Workload {
   }
 
   @Override
-  public String name() {
-    return "kafka";
-  }
-
-  @Override
-  public List<Call> calls() {
-    return List.of(SEND, POLL, FINAL_POLL, COMMIT, LIST);
-  }
-
-  @Override
-  public String promise() {
-    return "no message lost, all offsets consistent";
-  }
-
-  @Override
   public void check(History history, Findings findings) {
     LogChecker.check(history.operations(), findings);
   }
@@ -94,11 +83,11 @@ final class LogWorkload implements Workload {
     return new Clients(setup, new KeyPool(setup.keys(), maxWrites));
   }
 
-  private static final class Clients implements Generator {
+  private static final class Clients extends Generator {
 
     private final Setup setup;
     private final String group;
-    private final KeyPool keys;
+    private final KeyPool pool;
     private final AtomicLong messages = new AtomicLong();
 
     /** By client and log, the offset of its next poll. */
@@ -107,21 +96,17 @@ final class LogWorkload implements Workload {
     /** By log, the highest offset that was acknowledged. */
     private final Map<String, Long> ends = new ConcurrentHashMap<>();
 
-    Clients(Setup setup, KeyPool keys) {
+    Clients(Setup setup, KeyPool pool) {
+      super(List.of(setup.prefix() + "kafka"));
       this.setup = setup;
-      this.group = setup.prefix() + "kafka";
-      this.keys = keys;
-    }
-
-    @Override
-    public List<String> keys() {
-      return List.of(group);
+      this.group = keys.getFirst();
+      this.pool = pool;
     }
 
     @Override
     public void operate(Session client, RandomGenerator random) {
       if (random.nextBoolean()) {
-        send(client, random.nextInt(keys.size()));
+        send(client, random.nextInt(pool.size()));
       } else if (!positions.containsKey(client) || random.nextInt(POLLS_PER_START) == 0) {
         start(client);
       } else {
@@ -134,7 +119,7 @@ final class LogWorkload implements Workload {
     }
 
     private boolean send(Session client, int place) {
-      String log = setup.prefix() + keys.toWrite(place);
+      String log = setup.prefix() + pool.toWrite(place);
       Reply reply = client.perform(SEND, group, List.of(log, messages.incrementAndGet()));
       if (reply.value() instanceof Long offset) {
         ends.merge(log, offset, Math::max);
@@ -147,7 +132,7 @@ final class LogWorkload implements Workload {
      */
     private void start(Session client) {
       List<String> logs =
-          IntStream.range(0, keys.size()).mapToObj(i -> setup.prefix() + keys.toRead(i)).toList();
+          IntStream.range(0, pool.size()).mapToObj(i -> setup.prefix() + pool.toRead(i)).toList();
       Reply reply = client.perform(LIST, group, logs);
       if (reply.isOk()) {
         Map<String, Long> old = positions.getOrDefault(client, Map.of());
@@ -181,7 +166,7 @@ final class LogWorkload implements Workload {
     @Override
     public boolean isServed(Session client) {
       return send(client, 0)
-          && client.perform(POLL, group, Map.of(setup.prefix() + keys.toRead(0), 0L)).isOk();
+          && client.perform(POLL, group, Map.of(setup.prefix() + pool.toRead(0), 0L)).isOk();
     }
 
     /**

@@ -25,16 +25,16 @@ import java.util.random.RandomGenerator;
  * Clients put unique messages into topics and get any. Each topic must be a linearizable FIFO
  * queue.
  */
-public final class QueueWorkload implements Workload {
+public final class QueueWorkload extends Workload {
+
+  static final Call CREATE_TOPIC = Call.named("create-topic");
+  static final Call ENQUEUE = Call.named("enqueue").taking("value");
+  static final Call DEQUEUE = Call.named("dequeue").returning("value", Shape.ANY);
 
   public static final QueueWorkload QUEUE = new QueueWorkload("queue");
 
   /** The same through an AWS SDK. */
   public static final QueueWorkload SQS = new QueueWorkload("sqs");
-
-  static final Call CREATE_TOPIC = Call.named("create-topic");
-  static final Call ENQUEUE = Call.named("enqueue").taking("value");
-  static final Call DEQUEUE = Call.named("dequeue").returning("value", Shape.ANY);
 
   private static final int PUT_PERCENT = 50;
 
@@ -52,48 +52,24 @@ public final class QueueWorkload implements Workload {
   /** Gets without a message after which a topic counts as empty if the answers do not tell. */
   private static final int LAST_GETS = 3;
 
-  private final String name;
-
   private QueueWorkload(String name) {
-    this.name = name;
-  }
-
-  @Override
-  public String name() {
-    return name;
-  }
-
-  @Override
-  public List<Call> calls() {
-    return List.of(CREATE_TOPIC, ENQUEUE, DEQUEUE);
-  }
-
-  @Override
-  public String promise() {
-    return "all linearizable";
+    super(
+        name,
+        "all linearizable",
+        List.of(CREATE_TOPIC, ENQUEUE, DEQUEUE),
+        Feature.QUEUES,
+        Feature.COMPLETE_PROOFS);
   }
 
   @Override
   public String nameInHistory() {
-    return QUEUE.name;
-  }
-
-  @Override
-  public boolean isOfQueues() {
-    return true;
-  }
-
-  @Override
-  public boolean hasCompleteProofs() {
-    return true;
+    return QUEUE.name();
   }
 
   @Override
   public void check(History history, Findings findings) {
     history.operations().stream()
-        .filter(
-            operation ->
-                !CREATE_TOPIC.is(operation) && !ENQUEUE.is(operation) && !DEQUEUE.is(operation))
+        .filter(it -> !CREATE_TOPIC.is(it) && !ENQUEUE.is(it) && !DEQUEUE.is(it))
         .findFirst()
         .ifPresentOrElse(
             other -> findings.undecided("a queue has no operation " + other.f()),
@@ -110,26 +86,21 @@ public final class QueueWorkload implements Workload {
     return new Clients(prefix, topics, goneMillis);
   }
 
-  private static final class Clients implements Generator {
+  private static final class Clients extends Generator {
 
     private final String prefix;
     private final int size;
     private final long goneNanos;
     private final long pauseMillis;
-    private final List<String> topics = new CopyOnWriteArrayList<>();
     private final AtomicLong backlog = new AtomicLong();
     private final Map<String, Long> refusedSince = new ConcurrentHashMap<>();
 
     Clients(String prefix, int topics, long goneMillis) {
+      super(new CopyOnWriteArrayList<>()); // The topics, once they are created.
       this.prefix = prefix;
       this.size = topics;
       this.goneNanos = TimeUnit.MILLISECONDS.toNanos(goneMillis);
       this.pauseMillis = Math.max(1, goneMillis / 100);
-    }
-
-    @Override
-    public List<String> keys() {
-      return topics;
     }
 
     @Override
@@ -148,34 +119,34 @@ public final class QueueWorkload implements Workload {
           topic = prefix + "q" + i + "-" + retry;
           reply = client.perform(CREATE_TOPIC, topic, null);
         }
-        topics.add(topic);
+        keys.add(topic);
       }
       return true;
     }
 
     @Override
     public void operate(Session client, RandomGenerator random) {
-      int number = random.nextInt(topics.size());
-      boolean last = topics.size() > 1 && number == topics.size() - 1;
+      int number = random.nextInt(keys.size());
+      boolean last = keys.size() > 1 && number == keys.size() - 1;
       boolean puts = random.nextInt(100) < (last ? LAST_TOPIC_PUT_PERCENT : PUT_PERCENT);
       if (puts && backlog.get() < MAX_BACKLOG) {
         String message = client.uniqueValue();
-        if (client.perform(ENQUEUE, topics.get(number), message).isOk()) {
+        if (client.perform(ENQUEUE, keys.get(number), message).isOk()) {
           backlog.incrementAndGet();
         }
-      } else if (client.perform(DEQUEUE, topics.get(number), null).value() != null) {
+      } else if (client.perform(DEQUEUE, keys.get(number), null).value() != null) {
         backlog.decrementAndGet();
       }
     }
 
     @Override
     public void look(Session reader) {
-      reader.perform(DEQUEUE, topics.getLast(), null);
+      reader.perform(DEQUEUE, keys.getLast(), null);
     }
 
     @Override
     public boolean isServed(Session client) {
-      String topic = topics.getFirst();
+      String topic = keys.getFirst();
       return put(client, topic, client.uniqueValue()).isOk()
           && client.perform(DEQUEUE, topic, null).value() != null;
     }
@@ -203,7 +174,7 @@ public final class QueueWorkload implements Workload {
     public Drained drain(IntFunction<Session> clients, long idleMillis)
         throws InterruptedException {
       List<Callable<Drained>> tasks = new ArrayList<>();
-      for (String topic : topics) {
+      for (String topic : keys) {
         Session client = clients.apply(tasks.size());
         tasks.add(() -> drain(client, topic, TimeUnit.MILLISECONDS.toNanos(idleMillis)));
       }

@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /** Clients read, write and compare-and-set keys. Each key must be a linearizable register. */
-final class RegisterWorkload implements Workload {
+final class RegisterWorkload extends Workload {
 
   private static final Call READ =
       keyed("read").returning("value", Shape.STORED).with(Trait.MAY_FIND_NOTHING);
@@ -26,24 +26,8 @@ final class RegisterWorkload implements Workload {
     return Call.named(f).with(Trait.KEYED, Trait.MAY_BE_REFUSED);
   }
 
-  @Override
-  public String name() {
-    return "lin-kv";
-  }
-
-  @Override
-  public List<Call> calls() {
-    return List.of(READ, WRITE, CAS);
-  }
-
-  @Override
-  public String promise() {
-    return "all linearizable";
-  }
-
-  @Override
-  public boolean hasCompleteProofs() {
-    return true;
+  RegisterWorkload() {
+    super("lin-kv", "all linearizable", List.of(READ, WRITE, CAS), Feature.COMPLETE_PROOFS);
   }
 
   @Override
@@ -57,9 +41,8 @@ final class RegisterWorkload implements Workload {
   }
 
   /** Writes each value only once, so that a read shows which write it saw. */
-  private static final class Clients implements Generator {
+  private static final class Clients extends Generator {
 
-    private final List<String> keys;
     private final int nodes;
     private final AtomicLong values = new AtomicLong();
 
@@ -70,15 +53,10 @@ final class RegisterWorkload implements Workload {
     private volatile String lastWritten;
 
     Clients(Setup setup) {
-      keys = setup.numberedKeys();
+      super(setup.numberedKeys());
       nodes = setup.nodes();
       once = new WriteOnceKeys(setup);
       lastWritten = keys.getFirst();
-    }
-
-    @Override
-    public List<String> keys() {
-      return keys;
     }
 
     @Override

@@ -28,12 +28,16 @@ import java.util.stream.IntStream;
  * broadcast is the same with other messages. In {@code set-full}, every read counts; see {@link
  * SetTimelines}.
  */
-final class SetWorkload implements Workload {
+final class SetWorkload extends Workload {
 
-  static final Workload G_SET =
-      new SetWorkload("g-set", "add", "element", "value", Optional.empty());
-  static final Workload SET_FULL =
-      new SetWorkload("set-full", "add", "element", "value", Optional.empty());
+  private static final Call ADD =
+      Call.named("add")
+          .taking("element")
+          .saying(o -> "add " + show(o.argument()) + " to " + o.topic());
+  private static final Call READ = Call.named("read").returning("value", Shape.LIST);
+
+  static final Workload G_SET = new SetWorkload("g-set", ADD, READ, Optional.empty());
+  static final Workload SET_FULL = new SetWorkload("set-full", ADD, READ, Optional.empty());
   static final Workload BROADCAST = broadcast(Topology.GRID);
 
   private static final Call TOPOLOGY = Call.named("topology").taking("topology");
@@ -47,31 +51,29 @@ final class SetWorkload implements Workload {
   /** Hashed over three shards, these leave one of them out in less than 1% of the runs. */
   private static final int DEFAULT_SETS = 16;
 
-  private final String name;
   private final Call add;
   private final Call read;
   private final Call finalRead;
   private final Optional<Topology> topology;
 
-  private SetWorkload(
-      String name,
-      String addType,
-      String elementField,
-      String resultField,
-      Optional<Topology> topology) {
+  private SetWorkload(String name, Call add, Call read, Optional<Topology> topology) {
+    super(
+        name,
+        "no element lost",
+        List.of(add, read, FinalReads.of(read).with(Call.Trait.MAY_FIND_NOTHING)),
+        Feature.BEGINS_EMPTY);
+    this.add = add;
+    this.read = read;
+    this.finalRead = calls.getLast();
     this.topology = topology;
-    this.name = name;
-    this.add =
-        Call.named("add")
-            .sentAs(addType)
-            .taking(elementField)
-            .saying(o -> "add " + show(o.argument()) + " to " + o.topic());
-    this.read = Call.named("read").returning(resultField, Shape.LIST);
-    this.finalRead = FinalReads.of(read).with(Call.Trait.MAY_FIND_NOTHING);
   }
 
   private static Workload broadcast(Topology topology) {
-    return new SetWorkload("broadcast", "broadcast", "message", "messages", Optional.of(topology));
+    return new SetWorkload(
+        "broadcast",
+        ADD.sentAs("broadcast").taking("message"),
+        READ.returning("messages", Shape.LIST),
+        Optional.of(topology));
   }
 
   @Override
@@ -81,29 +83,14 @@ final class SetWorkload implements Workload {
   }
 
   @Override
-  public String name() {
-    return name;
-  }
-
-  @Override
   public int defaultKeys() {
-    return topology.isPresent() ? Workload.super.defaultKeys() : DEFAULT_SETS;
-  }
-
-  @Override
-  public List<Call> calls() {
-    return List.of(add, read, finalRead);
-  }
-
-  @Override
-  public String promise() {
-    return "no element lost";
+    return topology.isPresent() ? super.defaultKeys() : DEFAULT_SETS;
   }
 
   @Override
   public List<Request> introduction(List<String> nodes) {
     return topology.stream()
-        .map(each -> new Request(TOPOLOGY, name, each.neighbors(nodes)))
+        .map(each -> new Request(TOPOLOGY, name(), each.neighbors(nodes)))
         .toList();
   }
 
@@ -149,7 +136,7 @@ final class SetWorkload implements Workload {
 
   /** Returns the operations of each set. One in which nothing succeeded has nothing to lose. */
   private static Map<String, List<Operation>> sets(History history) {
-    Map<String, List<Operation>> sets = Workload.byKey(history);
+    Map<String, List<Operation>> sets = byKey(history);
     // Jepsen's independent keys are checked one by one, whatever the client does with them.
     if (sets.size() > 1
         && !history.header().options().containsKey(Options.JEPSEN)
@@ -187,16 +174,11 @@ final class SetWorkload implements Workload {
   /** Clients tell a set from a register by the end of its key, so all keys end in g-set. */
   private List<String> keys(Setup setup) {
     if (topology.isPresent() || !setup.hasSeveralSets()) {
-      return List.of(setup.prefix() + name);
+      return List.of(setup.prefix() + name());
     }
     return IntStream.rangeClosed(1, setup.keys())
         .mapToObj(i -> setup.prefix() + (i == 1 ? "" : "s" + i + "-") + G_SET.name())
         .toList();
-  }
-
-  @Override
-  public boolean beginsEmpty() {
-    return true;
   }
 
   @Override
@@ -205,9 +187,8 @@ final class SetWorkload implements Workload {
   }
 
   /** Reads only sets that are known to exist, because some systems fail a read of any other. */
-  private final class Clients implements Generator {
+  private final class Clients extends Generator {
 
-    private final List<String> keys;
     private final int nodes;
 
     /** By set, the elements that were acknowledged or read. */
@@ -217,13 +198,8 @@ final class SetWorkload implements Workload {
     private final AtomicLong elementsRead = new AtomicLong();
 
     Clients(List<String> keys, int nodes) {
-      this.keys = keys;
+      super(keys);
       this.nodes = nodes;
-    }
-
-    @Override
-    public List<String> keys() {
-      return keys;
     }
 
     @Override

@@ -64,6 +64,11 @@ public enum TestEnd {
     };
   }
 
+  /** Returns true for a test of a history that ended this way. */
+  public boolean has(Operation test) {
+    return TestsWorkload.TEST.is(test) && of(test) == this;
+  }
+
   /** Returns true if the test did not pass, but is not known to have got a wrong answer. */
   public boolean isUnavailable() {
     return this == TOLERATED

@@ -7,7 +7,6 @@ import io.mq.shared.history.Operation;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.random.RandomGenerator;
 
 /**
  * The user's own commands and assertions. {@code chaos.drive.tests} runs and records them, and
@@ -20,7 +19,7 @@ import java.util.random.RandomGenerator;
  * held}, {@code failed} or {@code open}. The topic of a {@code doubt} says why the run cannot be
  * OK, and that of a {@code skip} names a command that did not run to its end.
  */
-public final class TestsWorkload implements Workload {
+public final class TestsWorkload extends Workload {
 
   public static final String NAME = "tests";
 
@@ -108,45 +107,14 @@ public final class TestsWorkload implements Workload {
     return history.header().options().containsKey(ONCE_AFTER);
   }
 
-  @Override
-  public String name() {
-    return NAME;
+  TestsWorkload() {
+    super(NAME, "no test failed", List.of(TEST, ASSERT, DOUBT, SKIP), Feature.COMPLETE_PROOFS);
   }
 
-  @Override
-  public List<Call> calls() {
-    return List.of(TEST, ASSERT, DOUBT, SKIP);
-  }
-
-  @Override
-  public String promise() {
-    return "no test failed";
-  }
-
-  /** Returns a generator without requests, because the commands make their own. */
+  /** Always throws: the commands make their own requests, and have a driver of their own. */
   @Override
   public Generator generator(Setup setup) {
-    return new Generator() {
-      @Override
-      public void operate(Session client, RandomGenerator random) {
-        throw new IllegalStateException("tests have no clients");
-      }
-
-      @Override
-      public boolean isServed(Session client) {
-        return true;
-      }
-
-      @Override
-      public List<String> keys() {
-        return List.of();
-      }
-    };
-  }
-
-  @Override
-  public boolean hasCompleteProofs() {
-    return true;
+    throw new IllegalStateException("tests have no clients");
   }
 
   @Override

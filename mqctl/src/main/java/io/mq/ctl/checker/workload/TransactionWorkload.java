@@ -27,13 +27,13 @@ import java.util.stream.LongStream;
  * Clients run transactions that read keys, and append to them or overwrite them. The history must
  * have no anomaly that the chosen isolation level forbids.
  */
-final class TransactionWorkload implements Workload {
-
-  static final Workload LIST_APPEND = new TransactionWorkload(Model.LIST, Map.of());
-  static final Workload RW_REGISTER = new TransactionWorkload(Model.REGISTER, Map.of());
+final class TransactionWorkload extends Workload {
 
   private static final Call TXN =
       Call.named("txn").taking("txn").returning("txn", Shape.LIST).with(Trait.MAY_BE_REFUSED);
+
+  static final Workload LIST_APPEND = new TransactionWorkload(Model.LIST, Map.of());
+  static final Workload RW_REGISTER = new TransactionWorkload(Model.REGISTER, Map.of());
 
   // The defaults of Maelstrom.
   private static final int MAX_LENGTH = 4;
@@ -54,6 +54,7 @@ final class TransactionWorkload implements Workload {
   private final Map<String, String> options;
 
   private TransactionWorkload(Model model, Map<String, String> options) {
+    super(model == Model.LIST ? "txn-list-append" : "txn-rw-register", "no anomaly", List.of(TXN));
     this.model = model;
     this.options = options;
   }
@@ -61,21 +62,6 @@ final class TransactionWorkload implements Workload {
   @Override
   public Workload with(Map<String, String> chosen) {
     return new TransactionWorkload(model, chosen);
-  }
-
-  @Override
-  public String name() {
-    return model == Model.LIST ? "txn-list-append" : "txn-rw-register";
-  }
-
-  @Override
-  public List<Call> calls() {
-    return List.of(TXN);
-  }
-
-  @Override
-  public String promise() {
-    return "no anomaly";
   }
 
   @Override
@@ -155,11 +141,11 @@ final class TransactionWorkload implements Workload {
   }
 
   /** Writes each value only once, so that a read shows which write it saw. */
-  private final class Clients implements Generator {
+  private final class Clients extends Generator {
 
     private final String table;
     private final int nodes;
-    private final KeyPool keys;
+    private final KeyPool pool;
     private final int maxLength = Options.number(options, Options.MAX_TXN_LENGTH, MAX_LENGTH);
     private final AtomicLong values = new AtomicLong();
 
@@ -171,25 +157,21 @@ final class TransactionWorkload implements Workload {
             .map(_ -> new WrittenKeys(model));
 
     Clients(Setup setup) {
-      this.table = setup.prefix() + name();
+      super(List.of(setup.prefix() + name()));
+      this.table = keys.getFirst();
       this.nodes = setup.nodes();
-      this.keys =
+      this.pool =
           new KeyPool(
               setup.keys(),
               Options.number(options, Options.MAX_WRITES_PER_KEY, MAX_WRITES_PER_KEY));
     }
 
     @Override
-    public List<String> keys() {
-      return List.of(table);
-    }
-
-    @Override
     public void operate(Session client, RandomGenerator random) {
       List<Object> steps = new ArrayList<>();
       for (int left = random.nextInt(maxLength) + 1; left > 0; left--) {
-        int place = random.nextInt(keys.size());
-        steps.add(random.nextBoolean() ? read(keys.toRead(place)) : write(keys.toWrite(place)));
+        int place = random.nextInt(pool.size());
+        steps.add(random.nextBoolean() ? read(pool.toRead(place)) : write(pool.toWrite(place)));
       }
       perform(client, steps);
     }
@@ -211,7 +193,7 @@ final class TransactionWorkload implements Workload {
 
     @Override
     public boolean isServed(Session client) {
-      long key = keys.toWrite(0);
+      long key = pool.toWrite(0);
       return perform(client, List.of(read(key), write(key))).isOk();
     }
 
@@ -220,7 +202,7 @@ final class TransactionWorkload implements Workload {
       return written.map(
           all ->
               new FinalState(
-                  LongStream.iterate(0, first -> first < keys.count(), first -> first + maxLength)
+                  LongStream.iterate(0, first -> first < pool.count(), first -> first + maxLength)
                       .mapToObj(first -> new Request(TXN, table, readsFrom(first)))
                       .toList(),
                   TXN,
@@ -230,7 +212,7 @@ final class TransactionWorkload implements Workload {
     }
 
     private List<Object> readsFrom(long first) {
-      return LongStream.range(first, Math.min(first + maxLength, keys.count()))
+      return LongStream.range(first, Math.min(first + maxLength, pool.count()))
           .mapToObj(this::read)
           .toList();
     }
@@ -243,7 +225,7 @@ final class TransactionWorkload implements Workload {
         throws InterruptedException {
       List<Session> readers = IntStream.range(0, nodes).mapToObj(clients).toList();
       List<Session> serving = new ArrayList<>(readers);
-      for (long first = 0; first < keys.count(); first += maxLength) {
+      for (long first = 0; first < pool.count(); first += maxLength) {
         List<Object> reads = readsFrom(first);
         long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(idleMillis);
         String error = readFromEach(serving, reads);

@@ -14,24 +14,13 @@ import java.util.List;
 import java.util.Map;
 
 /** Clients ask for ids, which may be any JSON values. No id may come twice. */
-final class UniqueIdWorkload implements Workload {
+final class UniqueIdWorkload extends Workload {
 
   private static final Call GENERATE =
       Call.named("generate").returning("id", Shape.ANY).saying(_ -> "generate an id");
 
-  @Override
-  public String name() {
-    return "unique-ids";
-  }
-
-  @Override
-  public List<Call> calls() {
-    return List.of(GENERATE);
-  }
-
-  @Override
-  public String promise() {
-    return "all ids unique";
+  UniqueIdWorkload() {
+    super("unique-ids", "all ids unique", List.of(GENERATE));
   }
 
   @Override
@@ -42,7 +31,7 @@ final class UniqueIdWorkload implements Workload {
 
   @Override
   public void check(History history, Findings findings) {
-    Workload.byKey(history).forEach((key, operations) -> check(key, operations, findings));
+    byKey(history).forEach((key, operations) -> check(key, operations, findings));
   }
 
   private static void check(String key, List<Operation> operations, Findings findings) {

@@ -71,10 +71,6 @@ public final class Workloads {
                         .formatted(String.join(", ", names()), name)));
   }
 
-  private static Optional<Workload> of(History history) {
-    return of(history.header());
-  }
-
   private static Optional<Workload> of(History.Header header) {
     return known().filter(each -> each.name().equals(header.workload())).findFirst();
   }
@@ -86,12 +82,16 @@ public final class Workloads {
 
   /** Returns a line about one operation of a history, in the words of its workload. */
   public static String describe(History history, Operation operation) {
-    return of(history).map(workload -> workload.describe(operation)).orElseGet(operation::describe);
+    return of(history.header())
+        .map(workload -> workload.describe(operation))
+        .orElseGet(operation::describe);
   }
 
   /** Returns the words of its workload for what an operation asked for and got. */
   public static Operation.Phrase phrase(History history, Operation operation) {
-    return of(history).map(workload -> workload.phrase(operation)).orElseGet(operation::phrase);
+    return of(history.header())
+        .map(workload -> workload.phrase(operation))
+        .orElseGet(operation::phrase);
   }
 
   /** Checks a history. The verdict is undecided if its workload is unknown. */
@@ -107,7 +107,7 @@ public final class Workloads {
 
   private static CheckReport checkStrictly(History history, CheckSettings settings) {
     Findings findings = new Findings(settings);
-    Optional<Workload> workload = of(history);
+    Optional<Workload> workload = of(history.header());
     Optional<String> problem =
         workload.isEmpty()
             ? Optional.of("cannot check the workload " + history.header().workload())
@@ -117,16 +117,16 @@ public final class Workloads {
       return findings.report(history.operations(), "");
     }
     workload.get().check(history, findings);
-    if (!workload.get().hasCompleteProofs()) {
+    if (!workload.get().has(Workload.Feature.COMPLETE_PROOFS)) {
       findings.revise(new Witnesses(workload.get(), history, settings)::addTo);
     }
     workload.get().checkAvailability(history, findings);
-    return findings.report(history.operations(), workload.get().promise());
+    return findings.report(history.operations(), workload.get().promise);
   }
 
   /** Finds a misspelled operation. In format 1, all workloads shared one list of operations. */
   private static Optional<String> foreignOperation(History history, Workload workload) {
-    List<String> known = workload.calls().stream().map(Call::f).toList();
+    List<String> known = workload.calls.stream().map(Call::f).toList();
     return history.operations().stream()
         .map(Operation::f)
         .filter(f -> history.header().version() > 1 && !known.contains(f))

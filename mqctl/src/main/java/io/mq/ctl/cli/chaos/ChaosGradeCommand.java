@@ -9,6 +9,7 @@ import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.chaos.words.report.JunitFile.Case;
 import io.mq.ctl.chaos.words.report.JunitFile.Outcome;
 import io.mq.ctl.chaos.words.report.Report;
+import io.mq.ctl.checker.workload.Workload.Feature;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ShutdownGuard;
@@ -380,7 +381,7 @@ final class ChaosGradeCommand extends BaseCommand {
     choices.faults = Optional.of(level.faults);
     choices.intervalMillis = Optional.of(level.intervalSeconds * 1_000L);
     choices.durationMillis = Optional.of(level.seconds * 1_000L);
-    choices.patience = Optional.of(PATIENCE).filter(_ -> choices.workload().isOfQueues());
+    choices.patience = Optional.of(PATIENCE).filter(_ -> choices.workload().has(Feature.QUEUES));
     String name = program.path().getFileName().toString().replaceFirst("[.][^.]*$", "");
     return choices.trial(runs, name + "-" + level);
   }

@@ -15,6 +15,7 @@ import io.mq.ctl.chaos.faults.FaultNames;
 import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.checker.workload.Workload;
+import io.mq.ctl.checker.workload.Workload.Feature;
 import io.mq.ctl.cli.base.CurrentCluster;
 import io.mq.ctl.cli.base.Destructive;
 import io.mq.ctl.cli.base.ExitCode;
@@ -234,7 +235,7 @@ final class ChaosRunCommand extends JudgingCommand implements Destructive {
               + name
               + "\".");
     }
-    if (maelstrom != null && (files.source().isPresent() || chosen.isOfQueues())) {
+    if (maelstrom != null && (files.source().isPresent() || chosen.has(Feature.QUEUES))) {
       throw ClusterException.usage(
           "--maelstrom needs a --workload other than queue and sqs, and no -f.");
     }

@@ -129,31 +129,29 @@ final class TestOptions {
     addTime(given, TestPlan.AWAIT_SETUP, awaitSetup);
     addTime(given, TestsWorkload.ONCE_AFTER, onceAfter);
     if (tolerate != null) {
-      try {
-        Predicate<String> excuses = Pattern.compile(tolerate).asPredicate();
-        if (excuses.test("") || UNRELATED.stream().allMatch(excuses)) {
-          throw ClusterException.usage(
-              "--tolerate \"%s\" would excuse every failure; name the error, such as ConnectionError."
-                  .formatted(tolerate));
-        }
-      } catch (PatternSyntaxException e) {
+      Predicate<String> excuses = pattern("--tolerate", tolerate).asPredicate();
+      if (excuses.test("") || UNRELATED.stream().allMatch(excuses)) {
         throw ClusterException.usage(
-            "--tolerate must be a regular expression; got \"%s\": %s."
-                .formatted(tolerate, e.getDescription()));
+            "--tolerate \"%s\" would excuse every failure; name the error, such as ConnectionError."
+                .formatted(tolerate));
       }
       given.add(new WorkloadPlan.Option(TestsWorkload.TOLERATE, tolerate));
     }
     if (fragile != null) {
-      try {
-        given.add(
-            new WorkloadPlan.Option(TestsWorkload.FRAGILE, Pattern.compile(fragile).pattern()));
-      } catch (PatternSyntaxException e) {
-        throw ClusterException.usage(
-            "--fragile must be a regular expression; got \"%s\": %s."
-                .formatted(fragile, e.getDescription()));
-      }
+      given.add(
+          new WorkloadPlan.Option(TestsWorkload.FRAGILE, pattern("--fragile", fragile).pattern()));
     }
     return given;
+  }
+
+  private static Pattern pattern(String option, String regex) {
+    try {
+      return Pattern.compile(regex);
+    } catch (PatternSyntaxException e) {
+      throw ClusterException.usage(
+          "%s must be a regular expression; got \"%s\": %s."
+              .formatted(option, regex, e.getDescription()));
+    }
   }
 
   private static void addTime(List<WorkloadPlan.Option> given, String name, TimeSpan time) {

@@ -116,7 +116,7 @@ public final class Reading {
 
   /** Returns true if the system works at the end, so that it can serve another trial. */
   boolean isWell() {
-    return (tests.isEmpty() || hasPassed(tests.getLast()))
+    return (tests.isEmpty() || TestEnd.PASSED.has(tests.getLast()))
         && verdict.status() != Status.VIOLATION
         && facts.recovery().filter(Recovery::succeeded).isPresent()
         && facts.evidence().last(Course.OwnFailure.class).isEmpty()
@@ -175,9 +175,7 @@ public final class Reading {
         facts.operations().stream()
             .filter(
                 it ->
-                    tests.isEmpty()
-                        ? it.outcome() == Operation.Outcome.OK
-                        : TestsWorkload.TEST.is(it) && hasPassed(it))
+                    tests.isEmpty() ? it.outcome() == Operation.Outcome.OK : TestEnd.PASSED.has(it))
             .toList();
     return facts.evidence().all(DiskEvents.LastCalls.class).stream()
         .filter(end -> end.trail().isOfEnd())
@@ -266,15 +264,11 @@ public final class Reading {
         .filter(test -> !Phase.BEFORE.has(test) && TestEnd.of(test) != TestEnd.CANCELLED);
   }
 
-  private static boolean hasPassed(Operation test) {
-    return TestEnd.of(test) == TestEnd.PASSED;
-  }
-
   /** Returns the median time of the tests that passed; 0 for a built-in workload. */
   long usualMillis() {
     List<Long> millis =
         tests.stream()
-            .filter(Reading::hasPassed)
+            .filter(TestEnd.PASSED::has)
             .map(test -> Math.max(1, millis(test.endNanos() - test.callNanos())))
             .sorted()
             .toList();
@@ -429,7 +423,7 @@ public final class Reading {
     boolean isUsual =
         pace.filter(it -> it.outlastsOutage() && tookMillis < it.usualMillis() * 5 / 4).isPresent();
     Operation before = tests.get(Math.max(0, tests.size() - 2));
-    boolean wasBack = hasPassed(before) && before.endNanos() > facts.clearedNanos();
+    boolean wasBack = TestEnd.PASSED.has(before) && before.endNanos() > facts.clearedNanos();
     return wasBack && (isUsual || Phase.AFTER.has(before)) ? before : last;
   }
 
@@ -445,7 +439,7 @@ public final class Reading {
     }
     return tests.isEmpty()
         ? facts.operations().stream().filter(each -> each.outcome() != Operation.Outcome.OK).count()
-        : afterSetup().filter(test -> !hasPassed(test)).count();
+        : afterSetup().filter(test -> !TestEnd.PASSED.has(test)).count();
   }
 
   private Outcome outcome(Outcome.Kind kind, String text, String reason, long backMillis)

@@ -10,7 +10,6 @@ import io.mq.ctl.chaos.store.TimedLogs;
 import io.mq.ctl.chaos.words.RaftText;
 import io.mq.ctl.chaos.words.Wording;
 import io.mq.ctl.checker.workload.TestEnd;
-import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.NodeError;
 import io.mq.ctl.search.model.Observed;
@@ -171,9 +170,7 @@ public record SideEvidence(RunFolder run, Facts facts, List<Move> moves) {
     // A slow suite may just not have got to its end.
     boolean hasFailedSince =
         !facts.isOfTests()
-            || facts.operations().stream()
-                .filter(it -> TestsWorkload.TEST.is(it) && TestEnd.of(it) != TestEnd.CANCELLED)
-                .anyMatch(it -> it.endNanos() > sinceNanos);
+            || facts.endedTests().stream().anyMatch(it -> it.endNanos() > sinceNanos);
     if (endNanos - sinceNanos < LONG_SILENCE_NANOS || !hasFailedSince) {
       return Optional.empty();
     }
@@ -185,7 +182,7 @@ public record SideEvidence(RunFolder run, Facts facts, List<Move> moves) {
 
   private boolean hasSucceeded(Operation operation) {
     return facts.isOfTests()
-        ? TestsWorkload.TEST.is(operation) && TestEnd.of(operation) == TestEnd.PASSED
+        ? TestEnd.PASSED.has(operation)
         : operation.outcome() == Operation.Outcome.OK;
   }
 }

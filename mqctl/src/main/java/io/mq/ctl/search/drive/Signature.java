@@ -53,10 +53,7 @@ final class Signature {
     this.verdict = verdict;
     this.facts = verdict.facts();
     this.layout = layout;
-    ended =
-        facts.operations().stream()
-            .filter(it -> TestsWorkload.TEST.is(it) && TestEnd.of(it) != TestEnd.CANCELLED)
-            .toList();
+    ended = facts.endedTests();
   }
 
   /** Returns the lines of a violation, or the wrong answers in a run that is none. */

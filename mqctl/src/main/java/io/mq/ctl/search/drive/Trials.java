@@ -16,6 +16,7 @@ import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.judge.FaultTrail;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.checker.workload.TestsWorkload;
+import io.mq.ctl.checker.workload.Workload.Feature;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Pace;
@@ -87,7 +88,8 @@ public final class Trials {
     this.launcher = launcher;
     this.choices = choices;
     this.grid = grid;
-    this.beginsEmpty = choices.trial(folder, "search").driver().workload().workload().beginsEmpty();
+    this.beginsEmpty =
+        choices.trial(folder, "search").driver().workload().workload().has(Feature.BEGINS_EMPTY);
     this.folder = folder;
     this.details = details;
   }

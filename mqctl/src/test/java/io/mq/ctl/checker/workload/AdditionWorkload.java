@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A workload that the engine has never heard of: nodes add two numbers. */
-public final class AdditionWorkload implements Workload {
+public final class AdditionWorkload extends Workload {
 
   private static final Call PLUS =
       Call.named("plus")
@@ -25,19 +25,8 @@ public final class AdditionWorkload implements Workload {
     return Workloads.register(new AdditionWorkload());
   }
 
-  @Override
-  public String name() {
-    return "addition";
-  }
-
-  @Override
-  public List<Call> calls() {
-    return List.of(PLUS);
-  }
-
-  @Override
-  public String promise() {
-    return "all sums right";
+  private AdditionWorkload() {
+    super("addition", "all sums right", List.of(PLUS));
   }
 
   @Override

@@ -137,8 +137,7 @@ class HistoryFileTest {
     List<String> values = format == 1 ? VALUES.subList(0, 8) : VALUES;
     List<String> lines = new ArrayList<>(List.of(header(format, workload.nameInHistory())));
     for (int op = random.nextInt(8); op > 0; op--) {
-      String f =
-          any(random, (random.nextInt(30) == 0 ? anyWorkload(random) : workload).calls()).f();
+      String f = any(random, (random.nextInt(30) == 0 ? anyWorkload(random) : workload).calls).f();
       boolean needsPair = f.equals("cas") && format == 2 && random.nextInt(10) > 0;
       lines.add(
           event(

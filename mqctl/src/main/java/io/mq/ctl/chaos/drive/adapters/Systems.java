@@ -11,6 +11,7 @@ import io.mq.ctl.chaos.drive.system.SystemUnderTest.Traits;
 import io.mq.ctl.checker.workload.QueueWorkload;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.Workload;
+import io.mq.ctl.checker.workload.Workload.Feature;
 import io.mq.ctl.checker.workload.Workloads;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.config.OtherProgram;
@@ -35,7 +36,7 @@ public final class Systems {
 
   private static Traits traits(int nodes, NodeKind kind, Workload workload) {
     boolean isSqs = workload.equals(QueueWorkload.SQS);
-    boolean fitsQueues = workload.isOfQueues() || workload.name().equals(TestsWorkload.NAME);
+    boolean fitsQueues = workload.has(Feature.QUEUES) || workload.name().equals(TestsWorkload.NAME);
     return switch (kind) {
       case NodeKind.WithClient other -> ClusterSystem.traitsOf(nodes, other.program());
       case NodeKind.Rrmq other when fitsQueues && !isSqs ->

@@ -241,7 +241,7 @@ public final class WorkloadDriver implements Driver {
   }
 
   private void deleteKeys() {
-    List<String> keys = generator.keys();
+    List<String> keys = generator.keys;
     String failure = "Could not delete " + String.join(", ", keys);
     system.delete(keys).ifPresent(problem -> run.log().accept(failure + ": " + problem + "."));
   }

@@ -85,7 +85,7 @@ record DeadConnectionCheck(Trial trial, Site site, RunFolder folder, RunVerdict 
 
   private OptionalLong usualMillis() {
     return verdict.history().history().operations().stream()
-        .filter(it -> TestsWorkload.TEST.is(it) && TestEnd.of(it) == TestEnd.PASSED)
+        .filter(TestEnd.PASSED::has)
         .mapToLong(it -> TimeUnit.NANOSECONDS.toMillis(it.endNanos() - it.callNanos()))
         .max();
   }

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** Where test commands run: on this machine, in a sandbox or in a container. Thread-safe. */
 public interface TestHost {
@@ -20,54 +19,42 @@ public interface TestHost {
   List<String> commandLine(List<String> command);
 
   /** Rejects a folder of this machine in which commands cannot run, because the host lacks it. */
-  default void requireFolder(Path directory) {}
+  void requireFolder(Path directory);
 
   /** Returns the variables in which commands find the current nodes. */
   Map<String, String> variables();
 
   /** Does the same for a client that runs one command at a time, just before it starts one. */
-  default Map<String, String> variables(String client) {
-    return variables();
-  }
+  Map<String, String> variables(String client);
 
   /**
    * Returns what the network has seen of a client since a time, in milliseconds since the epoch.
    */
-  default Traffic traffic(String client, long sinceMillis) {
-    return Traffic.UNKNOWN;
-  }
+  Traffic traffic(String client, long sinceMillis);
 
   /**
    * Returns true if a command is connected to a node just now, on a way that {@link #traffic}
    * misses.
    */
-  default boolean isConnected(long pid) {
-    return false;
-  }
+  boolean isConnected(long pid);
 
   /** Sends a GET request of the tests again, given its hash. */
-  default KeptRequests.Reply repeat(String node, int request) {
-    return KeptRequests.Reply.NONE;
-  }
+  KeptRequests.Reply repeat(String node, int request);
 
   /**
    * Resets the connections of the tests after so many further requests, where mqctl carries them. A
    * negative number ends that.
    */
-  default void cutAfter(int requests) throws IOException {}
+  void cutAfter(int requests) throws IOException;
 
   /** Returns true if {@link #traffic} cannot tell the clients apart. */
-  default boolean mixesClients() {
-    return false;
-  }
+  boolean mixesClients();
 
   /**
    * Returns what each command has done here without faults. The caller adds to it. A host that
    * serves several runs keeps it, since a later one may not begin with a pass of its own.
    */
-  default Map<String, Baseline> baselines() {
-    return new ConcurrentHashMap<>();
-  }
+  Map<String, Baseline> baselines();
 
   /** Returns a private folder that commands see at the same path as mqctl. */
   Path folder();

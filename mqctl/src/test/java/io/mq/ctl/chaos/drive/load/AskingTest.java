@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class AskingTest {
 
   private static Generator workload(String name) {
-    return Workloads.named(name).generator(new Workload.Setup("", 2, 1));
+    return Workloads.named(name).generator(new Workload.Setup("", 2, 1, false));
   }
 
   private static Load load(Generator workload, Predicate<Request> serves) {

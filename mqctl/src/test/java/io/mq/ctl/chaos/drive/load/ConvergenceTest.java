@@ -161,7 +161,7 @@ class ConvergenceTest {
       Workload workload = Workloads.named(name).with(options);
       options.putAll(workload.impliedOptions());
       builder = new HistoryBuilder(History.Header.of(name, 1).with(options));
-      generator = workload.generator(new Workload.Setup("", 1, 2));
+      generator = workload.generator(new Workload.Setup("", 1, 2, false));
       Load load =
           new Load(
               WorkloadPlan.DEFAULT,

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Real commands, without a cluster. */
 @Tag("e2e")
 @Timeout(180)
-class TestRunTest implements TestHost {
+class TestRunTest extends PlainHost {
 
   @TempDir Path folder;
 

@@ -7,8 +7,6 @@ import java.util.random.RandomGenerator;
 /** The time that messages of Maelstrom nodes take without any fault. Those of clients take none. */
 public record Latency(long meanMillis, Distribution distribution) {
 
-  public static final Latency NONE = new Latency(0, Distribution.CONSTANT);
-
   /** The option of a run with the mean, such as {@code 100ms}. */
   public static final String MEAN = "latency";
 

@@ -45,7 +45,7 @@ class MaelstromNetworkTest {
         new MaelstromNetwork(
             List.of(N0, N1),
             1,
-            Latency.NONE,
+            new Latency(0, Latency.Distribution.CONSTANT),
             folder.resolve("messages.jsonl"),
             (_, node, message) -> delivered.add(node + " " + type(message)),
             (node, role) -> roles.add(node + " " + role.name() + " " + role.term()));
