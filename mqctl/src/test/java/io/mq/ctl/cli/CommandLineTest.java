@@ -158,7 +158,7 @@ class CommandLineTest extends CommandLineFixture {
     assertTrue(help.startsWith("Usage: mqctl fault add delay [OPTIONS] --delay=TIME\n"), help);
     assertTrue(help.contains("  --jitter=TIME  "), help);
     assertFalse(help.contains("--no-color"), help);
-    assertTrue(help.contains("see mqctl --help\n"), help);
+    assertTrue(help.contains("see mqctl help --all\n"), help);
   }
 
   @Test

@@ -13,20 +13,16 @@ final class Everyday {
   static final List<Group> COMMANDS =
       List.of(
           new Group(
-              "Run a cluster",
-              List.of("cluster up", "kill-leader", "repl", "run", "demo", "cluster down")),
-          new Group("Watch it", List.of("status", "explain", "entries", "logs", "watch", "ui")),
-          new Group("Use its queues", List.of("topic", "put", "get")),
+              "Run a cluster", List.of("cluster up", "kill-leader", "run", "demo", "cluster down")),
           new Group(
-              "Break it",
-              List.of(
-                  "kill", "start", "pause", "resume", "block", "partition", "fault add", "heal")),
+              "Watch it, and use its queues",
+              List.of("status", "explain", "logs", "watch", "topic", "put", "get")),
+          new Group("Break it", List.of("kill", "start", "partition", "fault add", "heal")),
           new Group("Test a system", List.of("chaos search", "chaos run", "chaos crash")));
 
   /** The options by command. Other commands have so few that they show all. */
   static final Map<String, String> OPTIONS =
       Map.of(
-          "mqctl", "--cluster --output --quiet --verbose --help",
           "mqctl cluster up", "--nodes --file --tls --users --dry-run",
           "mqctl chaos run",
               "--nodes --file --faults --schedule --duration --interval --seed --workload --junit",

@@ -70,6 +70,6 @@ public final class HelpCommand extends BaseCommand {
       out().println();
     }
     out().println("To inject them under load: mqctl chaos run --faults kill,delay");
-    out().println("To inject them by hand: see mqctl --help, and mqctl fault add --help");
+    out().println("To inject them by hand: see mqctl help --all, and mqctl help fault add");
   }
 }

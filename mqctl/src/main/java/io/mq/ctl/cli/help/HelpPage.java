@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * The help of a command: brief for {@code --help}, and whole for {@code help --all} and the manual
- * page. It describes the global options only for {@code mqctl} itself.
+ * page. It describes the global options only in the whole help of {@code mqctl} itself.
  */
 public final class HelpPage extends Help {
 
@@ -28,7 +28,7 @@ public final class HelpPage extends Help {
       """;
 
   /** Headings in the list of all commands, by the command that follows each. */
-  static final Map<String, String> HEADINGS =
+  private static final Map<String, String> HEADINGS =
       Map.of(
           "cluster", "Run a cluster",
           "topic", "Use its queues",
@@ -119,11 +119,14 @@ public final class HelpPage extends Help {
 
   @Override
   public String optionListHeading(Object... params) {
-    return ownOptions().isEmpty() ? "" : super.optionListHeading(params);
+    return isFrontPage() || ownOptions().isEmpty() ? "" : super.optionListHeading(params);
   }
 
   @Override
   public String optionList() {
+    if (isFrontPage()) {
+      return "";
+    }
     List<OptionSpec> visible = ownOptions().stream().filter(option -> !option.hidden()).toList();
     List<OptionSpec> shown = isBrief ? Everyday.among(visible, commandSpec()) : visible;
     String list = optionListExcludingGroups(shown);
@@ -134,7 +137,7 @@ public final class HelpPage extends Help {
     int more = visible.size() - shown.size();
     return list
         + (more == 0 ? "" : "%n%d more options: see mqctl help --all %s".formatted(more, path))
-        + "%nGlobal options such as --cluster and --output: see mqctl --help%n".formatted();
+        + "%nGlobal options such as --cluster and --output: see mqctl help --all%n".formatted();
   }
 
   @Override

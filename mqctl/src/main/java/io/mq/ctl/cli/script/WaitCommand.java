@@ -10,9 +10,10 @@ import io.mq.ctl.support.Threads;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code mqctl wait}. */
+/** {@code mqctl wait}. Hidden, because {@code when} is the one command for waiting that we teach. */
 @Command(
     name = "wait",
+    hidden = true,
     description = "Wait for a leader that has committed in its term",
     footer = {"  mqctl wait leader", "  mqctl wait leader 30s"})
 public final class WaitCommand extends BaseCommand {

@@ -40,6 +40,7 @@ import picocli.CommandLine.Parameters;
       "undecided, as when it is about a node that does not answer."
     },
     footer = {
+      "  mqctl when leader --timeout 30s",
       "  mqctl when 'leader(n3) and lag(n2) > 50' partition 'n3 | rest'",
       "  mqctl when 'after elections(3)' heal",
       "  mqctl when 'agree and not has(n1, kiwis)' --timeout 10s"

@@ -54,6 +54,14 @@ class HelpPageTest {
   }
 
   @Test
+  void the_front_page_fits_40_lines_of_80_columns() {
+    String help = mqctl("--help");
+
+    assertTrue(help.lines().count() <= 40, help);
+    assertTrue(help.lines().allMatch(line -> line.length() <= 80), help);
+  }
+
+  @Test
   void every_help_fits_55_lines_and_says_how_to_see_what_it_leaves_out() {
     for (CommandSpec command : below(tree.model()).toList()) {
       String path = command.qualifiedName().substring("mqctl".length());
@@ -74,6 +82,7 @@ class HelpPageTest {
 
     assertTrue(help.contains("\n  cluster up  ") && help.contains("\n  chaos shrink  "), help);
     assertFalse(help.contains("sidecar") || help.contains("cluster status"), help);
+    assertTrue(help.contains("\n  when  ") && !help.contains("\n  wait  "), help);
   }
 
   @Test

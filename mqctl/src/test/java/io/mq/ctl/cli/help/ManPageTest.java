@@ -24,7 +24,7 @@ class ManPageTest {
   private static final CommandSpec MODEL = model();
   private static final String PAGE = ManPage.of(model(), "mqctl 1");
 
-  static CommandSpec model() {
+  private static CommandSpec model() {
     PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
     return new CommandTree(
             new Context(Map.of(), InputStream.nullInputStream(), nowhere, nowhere, Terminals.NONE))
