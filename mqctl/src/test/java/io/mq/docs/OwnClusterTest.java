@@ -21,6 +21,9 @@ class OwnClusterTest {
 
   private static final Path ROOT = Path.of("..");
 
+  /** Its tour uses the reader's current cluster, and so must take nothing from it. */
+  private static final Path README = ROOT.resolve("README.md");
+
   private static final String NAME = "(?!default\\b|shop\\b)[a-z][\\w-]*";
 
   @Test
@@ -51,13 +54,24 @@ class OwnClusterTest {
         String code = block.group(1);
         boolean isSelected =
             !find("(?s)export MQ_CLUSTER=" + NAME + "\n.*cluster up", code).isEmpty();
-        if (!isSelected) {
+        if (!isSelected && !page.equals(README)) {
           unnamedFromTheStart(code).forEach(line -> wrong.add(page + ": " + line));
         }
       }
     }
 
     assertEquals(List.of(), wrong);
+  }
+
+  @Test
+  void the_readme_starts_one_cluster_and_ends_by_stopping_it_with_its_data() throws IOException {
+    List<String> commands =
+        find("(?m)^(?:\\$ |mqctl/bin/)?(?:mqctl )?(cluster [^#\n]*)", Files.readString(README))
+            .stream()
+            .map(command -> command.group(1).strip())
+            .toList();
+
+    assertEquals(List.of("cluster up -n 5", "cluster down"), commands);
   }
 
   private static List<String> unnamedFromTheStart(String code) {

@@ -7,63 +7,60 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.Waits;
 import io.mq.ctl.e2e.ManualReader;
+import io.mq.ctl.e2e.TerminalReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Does what the README's tour says and sees what it shows. Numbers, node names and the order of
- * lines may differ from one run to the next; nothing else may.
+ * Does what the README's tour says in a terminal of 80 columns, and sees what it shows. Numbers,
+ * node names and the order of lines may differ from one run to the next; nothing else may.
  */
 class ReadmeTourIT {
 
-  /** One command of the tour, the lines typed into it, and what it prints. */
+  /** One command of the tour, the lines typed into it, and the screen that it leaves. */
   private record Step(String command, List<String> typed, List<String> shown) {}
 
-  private static final String PROMPT = "mqctl readme-tour (n3, t2)> ";
+  private static final String PROMPT = "mqctl default (n2, t2)> ";
+  private static final Pattern ADDRESS = Pattern.compile("http://127\\.0\\.0\\.1:\\d+");
+
+  /** What a command says before its result, if a busy machine makes it wait for a second. */
+  private static final Pattern WAIT_NOTICE =
+      Pattern.compile("(?ms)^Waiting for .*?(?=^Killed |^Created )");
 
   @TempDir private Path folder;
 
-  private ManualReader reader;
-
-  @BeforeEach
-  void the_reader_has_clusters_already() throws IOException {
-    reader = new ManualReader();
-  }
-
-  @AfterEach
-  void the_readers_clusters_are_whole() throws IOException {
-    try (ManualReader _ = reader) {
-      reader.assertNothingChanged();
+  @Test
+  void every_command_of_the_tour_prints_what_the_readme_shows() throws Exception {
+    try (TerminalReader reader = new TerminalReader()) {
+      takeTheTour(reader);
     }
   }
 
   @Test
-  void every_command_of_the_tour_prints_what_the_readme_shows() throws Exception {
-    List<Step> tour = steps();
-    RequiredProgram.find("curl");
-    assertTrue(tour.size() >= 3, "the tour was not found in the README: " + tour.size());
-    reader.type(blocks("README.md", "sh").getFirst().lines().findFirst().orElseThrow());
-    for (Step step : tour) {
-      String command = step.command();
-      if (command.startsWith("mqctl entries")) {
-        // The columns depend on which node led, and the older entries on the elections so far.
-        Waits.waitFor("the entries of the README")
-            .untilAsserted(() -> assertEquals(lastCells(step.shown()), lastCells(run(step))));
-      } else if (command.equals("mqctl explain")) {
-        // It only looks, and a busy machine may be holding another election.
-        Waits.waitFor("the explanation of the README")
-            .untilAsserted(() -> assertEquals(normal(step.shown()), normal(run(step))));
-      } else {
-        assertEquals(normal(step.shown()), normal(run(step)), command);
+  @Tag("e2e")
+  void a_reader_who_has_clusters_already_loses_no_message() throws Exception {
+    try (TerminalReader reader = new TerminalReader()) {
+      List<String> clusters = List.of("shop", "default");
+      for (String name : clusters) {
+        reader.run("cluster up --name " + name + (name.equals("shop") ? " -n 1" : " -n 5"));
+        reader.run("topic create orders --cluster " + name);
+        reader.run("put orders mine --cluster " + name);
+      }
+      reader.run("cluster down shop");
+
+      takeTheTour(reader);
+
+      for (String name : clusters) {
+        reader.run("cluster up --name " + name);
+        assertEquals("mine", reader.run("get orders -n 9 --cluster " + name));
       }
     }
   }
@@ -71,9 +68,12 @@ class ReadmeTourIT {
   @Test
   @Tag("e2e")
   void the_message_of_the_tutorials_first_chapter_survives() throws Exception {
-    String printed = reader.paste(blocks("docs/start/tutorial.md", "sh").getFirst());
+    try (ManualReader reader = new ManualReader()) {
+      String printed = reader.paste(blocks("docs/start/tutorial.md", "sh").getFirst());
 
-    assertTrue(printed.lines().anyMatch("first order"::equals), printed);
+      assertTrue(printed.lines().anyMatch("first order"::equals), printed);
+      reader.assertNothingChanged();
+    }
   }
 
   @Test
@@ -81,51 +81,81 @@ class ReadmeTourIT {
   void the_scripts_in_the_manual_pass() throws Exception {
     List<String> scripts = blocks("docs/start/scripts.md", "mq");
     assertEquals(3, scripts.size());
-    for (String script : scripts) {
-      reader.type("mqctl run '" + Files.writeString(folder.resolve("script.mq"), script) + "'");
+    try (ManualReader reader = new ManualReader()) {
+      for (String script : scripts) {
+        reader.type("mqctl run '" + Files.writeString(folder.resolve("script.mq"), script) + "'");
+      }
+      reader.assertNothingChanged();
     }
   }
 
-  private static List<Step> steps() throws IOException {
+  private void takeTheTour(TerminalReader reader) throws Exception {
+    RequiredProgram.find("curl");
+    String clusterUp = blocks("README.md", "sh").getFirst().lines().findFirst().orElseThrow();
+    Matcher address = ADDRESS.matcher(String.join("\n", reader.type(clusterUp, List.of())));
+    assertTrue(address.find(), "cluster up prints no address");
+
+    List<String> screens = blocks("README.md", "console");
+    assertEquals(3, screens.size());
+    follow(reader, screens.get(0));
+    follow(reader, screens.get(1));
+    runTheScript(reader);
+    // The port in the README may belong to another cluster on this machine.
+    follow(reader, ADDRESS.matcher(screens.get(2)).replaceAll(address.group()));
+  }
+
+  private void runTheScript(TerminalReader reader) throws Exception {
+    Path script =
+        Files.writeString(folder.resolve("failover.mq"), blocks("README.md", "mq").getFirst());
+
+    String verdict = reader.type("mqctl run '" + script + "'", List.of()).getLast();
+
+    String quoted = "ends with `" + verdict.replaceAll("\\.$", "") + "`";
+    assertTrue(Files.readString(Path.of("../README.md")).contains(quoted), verdict);
+  }
+
+  private static void follow(TerminalReader reader, String screen) throws Exception {
+    for (Step step : steps(screen)) {
+      if (step.command().equals("mqctl status")) {
+        // It only looks, and the election may not be over yet.
+        Waits.waitFor("the status of the README").untilAsserted(() -> check(reader, step));
+      } else {
+        check(reader, step);
+      }
+    }
+  }
+
+  private static void check(TerminalReader reader, Step step)
+      throws IOException, InterruptedException {
+    String screen = String.join("\n", reader.type(step.command(), step.typed()));
+    assertEquals(
+        normal(step.shown()),
+        normal(WAIT_NOTICE.matcher(screen).replaceAll("").lines().toList()),
+        step.command());
+  }
+
+  private static List<Step> steps(String screen) {
     List<Step> steps = new ArrayList<>();
-    for (String line : String.join("", blocks("README.md", "console")).lines().toList()) {
+    for (String line : screen.replace("\\\n", "").lines().toList()) {
       if (line.startsWith("$ ")) {
         steps.add(new Step(line.substring(2), new ArrayList<>(), new ArrayList<>()));
-      } else if (line.startsWith(PROMPT)) {
-        steps.getLast().typed().add(line.substring(PROMPT.length()));
       } else {
         steps.getLast().shown().add(line);
+        if (line.startsWith(PROMPT)) {
+          steps.getLast().typed().add(line.substring(PROMPT.length()));
+        }
       }
     }
     return steps;
-  }
-
-  private List<String> run(Step step) throws Exception {
-    // Off a terminal, the shell has to be asked for by name.
-    String line =
-        step.command().equals("mqctl")
-            ? "mqctl repl < '" + Files.write(folder.resolve("typed"), step.typed()) + "'"
-            : step.command();
-    return reader.type(line).lines().toList();
-  }
-
-  /** A leader that is killed very early leaves the entry of the format to its successor. */
-  private static String lastCells(List<String> table) {
-    return normal(
-        table.reversed().stream()
-            .limit(4)
-            .flatMap(row -> Stream.of(row.replace("format", "no-op").split("  +")))
-            .toList());
   }
 
   private static String normal(List<String> lines) {
     return String.join(
         "\n",
         lines.stream()
+            // A busy machine may be holding another election.
+            .map(line -> line.replace("(no leader)>", "(n1, t1)>"))
             .map(line -> line.replaceAll("\\bn[1-9]\\b", "nX").replaceAll("[0-9]+", "#"))
-            .map(line -> line.replaceAll("\\S*/mqctl/clusters/", ""))
-            // Whether a blocked link has traffic depends on which node leads.
-            .map(line -> line.replaceAll("(nX <-> nX blocked).*", "$1"))
             .map(line -> line.replaceAll(" +", " ").strip())
             .filter(line -> !line.isEmpty())
             .sorted()

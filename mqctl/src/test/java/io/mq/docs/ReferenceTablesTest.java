@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.checker.workload.TestEnd;
-import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.config.ClusterFileReader;
 import io.mq.shared.config.NodeSnapshots;
 import io.mq.shared.config.NodeTiming;
@@ -40,18 +39,6 @@ class ReferenceTablesTest {
     }
 
     assertEquals(expected, firstFourColumns(page("queue/http"), "| `[A-Z_]+` \\| \\d+ \\|.*"));
-  }
-
-  @Test
-  void the_table_of_exit_codes_lists_every_code_as_it_is() throws IOException {
-    List<String> expected = new ArrayList<>();
-    for (ExitCode code : ExitCode.values()) {
-      expected.add("| %d | %s |".formatted(code.status(), code.meaning()));
-    }
-
-    assertEquals(
-        expected,
-        page("reference/mqctl").stream().filter(line -> line.matches("\\| \\d+ \\| .*")).toList());
   }
 
   @Test

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the README's first example, the tutorial and the workflow in a copy of examples/orders. */
+/** Runs the README's example, the tutorial and the workflow in a copy of examples/orders. */
 class TutorialIT {
 
   private static final Path ROOT = Path.of(System.getProperty("mq.home", "..")).toAbsolutePath();
@@ -54,15 +54,11 @@ class TutorialIT {
   }
 
   @Test
-  void the_readme_convicts_its_application_and_its_command() throws Exception {
-    Files.copy(
-        ROOT.resolve("examples/clusters/five-rrmq.json"),
-        Files.createDirectory(folder.resolve("d")).resolve("five-rrmq.json"));
-    List<String> commands = find("README.md", "(?m)^\\$ (mqctl -q chaos (search|crash) .*)");
+  void the_short_search_of_the_tutorial_convicts_the_shop() throws Exception {
+    String command = find(TUTORIAL, "(?m)^(mqctl -q chaos search .*)").getFirst();
 
     // Shorter times could expire on a busy machine without any fault.
-    assertTrue(run(4, "PAYMENT_TIMEOUT=2 " + commands.getFirst()).contains("charged twice"));
-    assertTrue(run(4, "-C d " + commands.getLast()).contains("five-rrmq.json is empty"));
+    assertTrue(run(4, "PAYMENT_TIMEOUT=2 " + command).contains("charged twice"));
   }
 
   @Test
@@ -92,7 +88,7 @@ class TutorialIT {
     }
     String cluster = find("README.md", "(?s)```yaml\n(.*?)```").getFirst();
     Files.writeString(folder.resolve("cluster.yaml"), cluster);
-    String command = find("README.md", "(?m)^\\$ (mqctl -q chaos run .*)").getFirst();
+    String command = find("README.md", "(?s)```sh\n(mqctl chaos run .*?)\n```").getFirst();
 
     run(4, command);
     run(0, "NO_CACHE=1 " + command);

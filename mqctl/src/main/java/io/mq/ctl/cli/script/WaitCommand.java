@@ -10,7 +10,9 @@ import io.mq.ctl.support.Threads;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code mqctl wait}. Hidden, because {@code when} is the one command for waiting that we teach. */
+/**
+ * {@code mqctl wait}. Hidden, because {@code when} is the one command for waiting that we teach.
+ */
 @Command(
     name = "wait",
     hidden = true,
