@@ -163,11 +163,23 @@ class SqsIT {
   @Test
   void chaos_runs_judge_the_cluster_through_an_sdk(@TempDir Path runs) throws Exception {
     RequiredProgram.requirePythonModule("boto3");
+    // Each kill waits until the cluster serves. At fixed times, kills can keep the nodes of a busy
+    // machine restarting for the whole run, which then has too few operations for a verdict.
+    Path schedule =
+        Files.writeString(
+            runs.resolve("schedule.yaml"),
+            """
+            duration: 5m
+            linger: 3s
+            faults:
+              - {after: 3s, kind: kill, nodes: leader, for: 1s}
+              - {after: 3s, kind: kill, nodes: majority, for: 1s}
+              - {after: 3s, kind: kill, nodes: follower, for: 1s}
+            """);
     Tool.Ended run =
         mqctl.run(
-            "chaos run --workload sqs --faults kill --interval 3s --duration 10s --minimum 20"
-                + " --runs "
-                + runs);
+            "chaos run --workload sqs -c 3 --minimum 20 --schedule %s --runs %s"
+                .formatted(schedule, runs));
 
     LiveRun.ok(run, runs).hasSeen(FaultOutcome.class, it -> it.problem().isEmpty());
     assertTrue(run.out().contains("all linearizable"), "no checker has judged it: " + run);
