@@ -219,10 +219,16 @@ final class Storm {
     steps.end(first);
     steps.end(kill);
     NodeId third = steps.successor(without(List.of(rival)));
-    var _ =
-        steps.within(
-            applied < 0 ? random.nextLong(2 * delay, 8 * delay) : 20 * delay,
-            () -> steps.applied(third) > applied);
+    if (applied < 0) {
+      steps.sleep(random.nextLong(2 * delay, 8 * delay));
+    } else {
+      // A leader may resend its whole log to a restarted voter first, one batch per round trip.
+      long caughtUp;
+      do {
+        caughtUp = steps.applied(voters.getFirst());
+      } while (!steps.within(20 * delay, () -> steps.applied(third) > applied)
+          && steps.applied(voters.getFirst()) > caughtUp);
+    }
     steps.begin("kill", without(List.of(third, rival)));
     Item last = cut(List.of(third));
     steps.endAllBut(last);
