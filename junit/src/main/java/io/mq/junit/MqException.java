@@ -3,8 +3,6 @@ package io.mq.junit;
 /** mqctl is missing, or could not do what a test asked for. The message says what to do. */
 public final class MqException extends RuntimeException {
 
-  private static final long serialVersionUID = 1L;
-
   MqException(String message) {
     super(message);
   }

@@ -7,8 +7,6 @@ package io.mq.junit;
  */
 public final class Refused extends Exception {
 
-  private static final long serialVersionUID = 1L;
-
   /** Creates a refusal. The reason appears in the history and the report. */
   public Refused(String reason) {
     super(reason);

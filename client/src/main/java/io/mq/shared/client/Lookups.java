@@ -25,7 +25,6 @@ final class Lookups implements Dns {
 
   /** The name server has not answered yet. */
   static final class LateException extends UnknownHostException {
-    private static final long serialVersionUID = 1L;
 
     LateException(String host) {
       super("the name " + host + " was not resolved in time");

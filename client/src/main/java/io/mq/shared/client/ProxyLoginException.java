@@ -4,7 +4,6 @@ import java.io.IOException;
 
 /** A proxy has answered 407, and so has not passed the request on. */
 final class ProxyLoginException extends IOException {
-  private static final long serialVersionUID = 1L;
 
   static final int STATUS = 407;
 

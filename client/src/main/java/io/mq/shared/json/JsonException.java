@@ -4,7 +4,6 @@ import java.io.IOException;
 
 /** Invalid JSON, or a field that is missing or has the wrong type. */
 public final class JsonException extends IOException {
-  private static final long serialVersionUID = 1L;
 
   /** Why a text was refused. */
   public enum Kind {

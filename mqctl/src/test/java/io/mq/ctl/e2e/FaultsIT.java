@@ -156,7 +156,7 @@ class FaultsIT {
 
   private static FaultSpec disk(Effect effect) {
     return new FaultSpec(
-        effect, Direction.BOTH, new TreeSet<>(), new TreeSet<>(), OptionalLong.empty(), 60_000);
+        effect, Direction.BOTH, new TreeSet<>(), new TreeSet<>(), 0, OptionalLong.empty(), 60_000);
   }
 
   private static void awaitNoFault(RealCluster cluster) throws InterruptedException {

@@ -12,7 +12,6 @@ import io.mq.shared.check.Verdict;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryBuilder;
 import io.mq.shared.history.HistoryRecorder;
-import io.mq.shared.history.Operation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +30,7 @@ import org.junit.jupiter.api.parallel.Execution;
 @Timeout(600)
 class ProgramsIT {
 
-  private final HistoryBuilder history = new HistoryBuilder(History.Header.ofSeed(1));
+  private final HistoryBuilder history = new HistoryBuilder(History.Header.of("queue", 1));
   private final HistoryRecorder recorder = new HistoryRecorder(history);
   private Tool mqctl;
 
@@ -50,13 +49,13 @@ class ProgramsIT {
   }
 
   private void put(String message) throws Exception {
-    long op = recorder.invoke(System.nanoTime(), "c", Operation.Kind.ENQUEUE, "t", message);
+    long op = recorder.invoke(System.nanoTime(), "c", "enqueue", "t", message);
     mqctl.run("put t " + message).done();
     recorder.ok(System.nanoTime(), op, null, null, 201);
   }
 
   private String get(String node) throws Exception {
-    long op = recorder.invoke(System.nanoTime(), "c", Operation.Kind.DEQUEUE, "t", null);
+    long op = recorder.invoke(System.nanoTime(), "c", "dequeue", "t", null);
     String message = mqctl.run("get t --node " + node).done();
     recorder.ok(System.nanoTime(), op, message, node, 200);
     return message;
@@ -105,7 +104,7 @@ class ProgramsIT {
     mqctl.run("wait leader").done();
     assertEquals(List.of(), faults());
 
-    Verdict verdict = new QueueChecker().check(history.build()).verdict();
+    Verdict verdict = new QueueChecker().check(history.build().operations()).verdict();
     assertInstanceOf(Verdict.Violated.class, verdict);
     assertTrue(verdict.line().contains("DUPLICATE"), verdict.line());
 

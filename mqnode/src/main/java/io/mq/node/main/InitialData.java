@@ -49,8 +49,8 @@ final class InitialData {
     return DataDirectory.create(disk, setup(identity, members, Bootstrap.NEW), new SecureRandom());
   }
 
-  private static DataDirectory.Setup setup(
-      Identity identity, Configuration members, Bootstrap bootstrap) {
+  /** Describes a new directory, with the members in the configuration file. */
+  static DataDirectory.Setup setup(Identity identity, Configuration members, Bootstrap bootstrap) {
     return new DataDirectory.Setup(
         identity, members, bootstrap, LogSettings.DEFAULT, AdmissionRules.SOUND);
   }
@@ -120,34 +120,17 @@ final class InitialData {
   /**
    * Restores a backup as the first snapshot, unless the node has data.
    *
-   * @param members the members in the configuration file
    * @param maxQueueBytes memory limit of the queues
+   * @param mustBeOpen refuse a backup unless its cluster served anyone, as this node will
    * @return a summary of the backup, or empty if the node has data
    * @throws StartFailedException if the backup or the directory cannot be used
    */
   static Optional<BackupSummary> restore(
-      Path directory, Identity identity, Configuration members, Path file, long maxQueueBytes)
-      throws StartFailedException {
-    return restore(directory, identity, members, file, maxQueueBytes, Bootstrap.NEW, false);
-  }
-
-  /**
-   * Restores a backup into a directory that may replace a lost one.
-   *
-   * @param mustBeOpen refuse a backup unless its cluster served anyone, as this node will
-   */
-  static Optional<BackupSummary> restore(
-      Path directory,
-      Identity identity,
-      Configuration members,
-      Path file,
-      long maxQueueBytes,
-      Bootstrap bootstrap,
-      boolean mustBeOpen)
+      Path directory, DataDirectory.Setup setup, Path file, long maxQueueBytes, boolean mustBeOpen)
       throws StartFailedException {
     BackupFile backup = new BackupFile(file, maxQueueBytes, mustBeOpen);
     try (FileDisk disk = FileDisk.open(directory)) {
-      DataDirectory.restore(disk, setup(identity, members, bootstrap), backup, new SecureRandom());
+      DataDirectory.restore(disk, setup, backup, new SecureRandom());
       return backup.summary;
     } catch (UnusableException e) {
       throw new StartFailedException(e.getMessage(), e);

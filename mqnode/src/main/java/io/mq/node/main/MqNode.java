@@ -103,7 +103,7 @@ public final class MqNode implements Callable<Integer> {
   /** Returns the command that a first argument names, or null if it is a configuration file. */
   private static CommandLine subcommand(String name) {
     return switch (name) {
-      case "simulate" -> new CommandLine(new SimulateCommand());
+      case "simulate" -> SimulateCommand.commandLine();
       case "inspect" -> InspectCommand.commandLine();
       case "backup" -> tool(new BackupCommand());
       case "convert" -> tool(new ConvertCommand());
@@ -307,11 +307,9 @@ public final class MqNode implements Callable<Integer> {
     Identity identity = new Identity(config.clusterId(), config.self());
     InitialData.restore(
             options.data(),
-            identity,
-            Node.members(config, false),
+            InitialData.setup(identity, Node.members(config, false), options.bootstrap()),
             backup,
             memory.queueBytes() + memory.uncommittedBytes(),
-            options.bootstrap(),
             options.isOpen() && !options.mayBeOpen())
         .ifPresent(
             restored ->

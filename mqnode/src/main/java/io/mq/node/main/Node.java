@@ -175,9 +175,8 @@ final class Node {
             memory.transferBytes(),
             book::clientUrl,
             forwarder,
-            monitor.beside(
-                (replica, polling, known) ->
-                    besideAdmin(sqs.routes(replica, polling, known), book)),
+            (replica, polling, known) -> otherRoutes(sqs.routes(replica, polling, known), book),
+            monitor.observer(),
             log);
     connections.serveForwarded(
         clientApi.server(), config.timing().electionMaxMillis(), this::silentMillis);
@@ -230,10 +229,10 @@ final class Node {
         log);
   }
 
-  private List<Route> besideAdmin(List<Route> others, AddressBook book) {
+  private List<Route> otherRoutes(List<Route> ofSqs, AddressBook book) {
     Route redirect =
         AdminApi.redirect(() -> book.peerUrl(config.self()).orElse(config.selfAddress().peerUrl()));
-    return Stream.concat(others.stream(), Stream.of(redirect)).toList();
+    return Stream.of(monitor.routes(), ofSqs, List.of(redirect)).flatMap(List::stream).toList();
   }
 
   private PeerIdentity identity(Options options) {

@@ -3,9 +3,6 @@ package io.mq.node.main;
 import io.mq.node.replica.ReplicaEvent;
 import io.mq.node.replica.identity.DataDirectory;
 import io.mq.node.server.api.ClientApi;
-import io.mq.node.server.api.LongPolling;
-import io.mq.node.server.api.ReplicaClient;
-import io.mq.node.server.auth.Authenticator;
 import io.mq.node.server.http.HttpServer;
 import io.mq.node.server.http.Limits;
 import io.mq.node.server.http.ListeningPort;
@@ -33,7 +30,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Connects the metrics and probes to the parts of a node, and runs their own port. */
 final class NodeMonitor implements AutoCloseable {
@@ -103,20 +99,14 @@ final class NodeMonitor implements AutoCloseable {
     }
   }
 
-  /** Returns the other APIs of the client port with the monitor among them. */
-  ClientApi.OtherApis beside(ClientApi.OtherApis others) {
-    return new ClientApi.OtherApis() {
-      @Override
-      public List<Route> routes(ReplicaClient replica, LongPolling polling, Authenticator users) {
-        return Stream.concat(routes.stream(), others.routes(replica, polling, users).stream())
-            .toList();
-      }
+  /** Returns the routes of the monitor, for the client port. */
+  List<Route> routes() {
+    return routes;
+  }
 
-      @Override
-      public RequestObserver observer() {
-        return instruments.isPresent() ? instruments.get() : RequestObserver.NONE;
-      }
-    };
+  /** Returns who is told about the responses of the client port. */
+  RequestObserver observer() {
+    return instruments.isPresent() ? instruments.get() : RequestObserver.NONE;
   }
 
   /** Starts to watch the client port, and to serve the monitor's own port if there is one. */

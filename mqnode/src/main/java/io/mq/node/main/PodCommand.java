@@ -1,5 +1,6 @@
 package io.mq.node.main;
 
+import io.mq.node.replica.identity.Bootstrap;
 import io.mq.node.server.admin.AdminToken;
 import io.mq.node.server.auth.NodeSecrets;
 import io.mq.node.server.http.HttpServer;
@@ -272,7 +273,11 @@ final class PodCommand implements Callable<Integer> {
       MemoryBudget memory = MemoryBudget.of(config);
       long maxBytes = memory.queueBytes() + memory.uncommittedBytes();
       InitialData.restore(
-              volume.data(), identity, Node.members(config, joins), backup.get(), maxBytes)
+              volume.data(),
+              InitialData.setup(identity, Node.members(config, joins), Bootstrap.NEW),
+              backup.get(),
+              maxBytes,
+              false)
           .ifPresent(restored -> log("restored the backup of " + restored.createdAt()));
     }
     try (FileDisk disk = FileDisk.open(volume.data())) {

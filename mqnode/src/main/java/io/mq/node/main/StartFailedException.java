@@ -2,7 +2,6 @@ package io.mq.node.main;
 
 /** A node cannot start. The message is shown to the user. */
 final class StartFailedException extends Exception {
-  private static final long serialVersionUID = 1L;
 
   StartFailedException(String message) {
     super(message);

@@ -10,8 +10,21 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/** An immutable snapshot of a {@link QueueState}, safe to read from other threads. */
-public final class FrozenState {
+/**
+ * An immutable snapshot of a {@link QueueState}, safe to read from other threads.
+ *
+ * @param format the {@link QueueState#format} of that moment
+ * @param stateHash the {@link QueueState#stateHash} of that moment
+ */
+public record FrozenState(
+    int format,
+    ClusterIdentity identity,
+    long timeMillis,
+    long stateHash,
+    List<TopicQueue.Snapshot> topics,
+    List<Sessions.Snapshot> sessions,
+    RecentIds.Snapshot retriablePuts,
+    DeletedTopics.Snapshot deleted) {
 
   /**
    * Receives bytes in pieces.
@@ -23,39 +36,6 @@ public final class FrozenState {
 
     /** Takes the next piece, which the writer does not use again. */
     void accept(ByteBuffer piece) throws E;
-  }
-
-  private final int format;
-  private final ClusterIdentity identity;
-  private final long timeMillis;
-  private final long stateHash;
-  private final List<TopicQueue.Snapshot> topics;
-  private final List<Sessions.Snapshot> sessions;
-  private final RecentIds.Snapshot retriablePuts;
-  private final DeletedTopics.Snapshot deleted;
-
-  FrozenState(
-      int format,
-      ClusterIdentity identity,
-      long timeMillis,
-      long stateHash,
-      List<TopicQueue.Snapshot> topics,
-      List<Sessions.Snapshot> sessions,
-      RecentIds.Snapshot retriablePuts,
-      DeletedTopics.Snapshot deleted) {
-    this.format = format;
-    this.identity = identity;
-    this.timeMillis = timeMillis;
-    this.stateHash = stateHash;
-    this.topics = topics;
-    this.sessions = sessions;
-    this.retriablePuts = retriablePuts;
-    this.deleted = deleted;
-  }
-
-  /** Returns the {@link QueueState#stateHash} of that moment. */
-  public long stateHash() {
-    return stateHash;
   }
 
   /** Writes the state in pieces of 64 KiB; {@link QueueState#restore} reads it back. */
@@ -154,34 +134,5 @@ public final class FrozenState {
     StoredMessage stored = bodies.read(message.body());
     backup.message(
         SavedMessage.of(message, sinceMillis, dueMillis, stored), stored.message().body().bytes());
-  }
-
-  ClusterIdentity identity() {
-    return identity;
-  }
-
-  /** Returns the {@link QueueState#format} of that moment. */
-  public int format() {
-    return format;
-  }
-
-  long timeMillis() {
-    return timeMillis;
-  }
-
-  List<TopicQueue.Snapshot> topics() {
-    return topics;
-  }
-
-  List<Sessions.Snapshot> sessions() {
-    return sessions;
-  }
-
-  RecentIds.Snapshot retriablePuts() {
-    return retriablePuts;
-  }
-
-  DeletedTopics.Snapshot deleted() {
-    return deleted;
   }
 }

@@ -12,6 +12,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -238,7 +239,7 @@ final class GroupedQueues implements ReadyMessages {
   }
 
   @Override
-  public void forEach(int max, Predicate<QueuedMessage> test, MessageQueue.Visitor visitor) {
+  public void forEach(int max, Predicate<QueuedMessage> test, Consumer<QueuedMessage> visitor) {
     for (TreeMap<Long, Group> byFirstId : List.of(ready, readyBinary, held)) {
       // The first message of each group comes before all messages of the later groups.
       int left = max;

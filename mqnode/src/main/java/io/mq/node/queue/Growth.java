@@ -21,13 +21,7 @@ import java.util.function.Function;
  * puts and leases assume the worst about what a topic holds: every group is new, no message is a
  * duplicate, and there are enough messages to lease.
  */
-final class Growth {
-
-  private final Topics topics;
-
-  Growth(Topics topics) {
-    this.topics = topics;
-  }
+record Growth(Topics topics) {
 
   /** See {@link QueueState#maxGrowthBytes}. */
   long of(Command command, Function<String, Collection<TopicSettings>> pending) {

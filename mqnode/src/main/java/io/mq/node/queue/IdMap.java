@@ -103,17 +103,6 @@ final class IdMap<V> {
     return NONE;
   }
 
-  /** Visits the first {@code max} values in the order of their ids. */
-  <E extends Exception> void forEach(long max, Visitor<V, E> visitor) throws E {
-    long left = max;
-    for (Map.Entry<Long, Chunk> entry : chunks.entrySet()) {
-      if (left <= 0) {
-        return;
-      }
-      left = visit(entry.getKey() * CHUNK_IDS, entry.getValue().values, left, visitor);
-    }
-  }
-
   /** Takes a snapshot. */
   Snapshot<V> snapshot() {
     List<Object[]> values = new ArrayList<>(chunks.size());
@@ -127,39 +116,20 @@ final class IdMap<V> {
   }
 
   /** An immutable snapshot, safe to read from other threads. */
-  static final class Snapshot<V> {
-    private final long[] firstIds;
-    private final List<Object[]> chunks;
-    private final int size;
-
-    private Snapshot(long[] firstIds, List<Object[]> chunks, int size) {
-      this.firstIds = firstIds;
-      this.chunks = chunks;
-      this.size = size;
-    }
-
-    int size() {
-      return size;
-    }
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  record Snapshot<V>(long[] firstIds, List<Object[]> chunks, int size) {
 
     /** Visits all values in the order of their ids. */
     <E extends Exception> void forEach(Visitor<V, E> visitor) throws E {
       for (int i = 0; i < firstIds.length; i++) {
-        visit(firstIds[i], chunks.get(i), CHUNK_IDS, visitor);
+        Object[] values = chunks.get(i);
+        for (int slot = 0; slot < values.length; slot++) {
+          if (values[slot] != null) {
+            visitor.accept(firstIds[i] + slot, valueAt(values, slot));
+          }
+        }
       }
     }
-  }
-
-  private static <V, E extends Exception> long visit(
-      long firstId, Object[] values, long max, Visitor<V, E> visitor) throws E {
-    long left = max;
-    for (int slot = 0; slot < values.length && left > 0; slot++) {
-      if (values[slot] != null) {
-        visitor.accept(firstId + slot, valueAt(values, slot));
-        left--;
-      }
-    }
-    return left;
   }
 
   private static Object[] writable(Chunk chunk) {

@@ -250,35 +250,17 @@ final class MessageChunks {
     }
   }
 
-  /** An immutable snapshot, safe to read from other threads. */
-  static final class Snapshot {
-
-    private final QueuedMessage first;
-    private final long size;
-    private final List<byte[]> chunks;
-    private final int[] used;
-    private final int offset;
-
-    private Snapshot(QueuedMessage first, long size, List<byte[]> chunks, int[] used, int offset) {
-      this.first = first;
-      this.size = size;
-      this.chunks = chunks;
-      this.used = used;
-      this.offset = offset;
-    }
+  /**
+   * An immutable snapshot, safe to read from other threads.
+   *
+   * @param first the first message. There must be one
+   */
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  record Snapshot(QueuedMessage first, long size, List<byte[]> chunks, int[] used, int offset) {
 
     /** Creates a snapshot from what {@link #first}, {@link #size} and {@link #encoded} returned. */
     Snapshot(QueuedMessage first, long size, List<byte[]> encoded) {
       this(first, size, encoded, encoded.stream().mapToInt(chunk -> chunk.length).toArray(), 0);
-    }
-
-    /** Returns the first message. There must be one. */
-    QueuedMessage first() {
-      return first;
-    }
-
-    long size() {
-      return size;
     }
 
     /** Returns the other messages, encoded. */

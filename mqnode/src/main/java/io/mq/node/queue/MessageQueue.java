@@ -3,6 +3,7 @@ package io.mq.node.queue;
 import io.mq.node.queue.command.Receipt;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -11,12 +12,6 @@ import java.util.function.Predicate;
  * take little memory; others were on lease, delayed, or come from another topic.
  */
 final class MessageQueue {
-
-  /** Receives messages. */
-  @FunctionalInterface
-  interface Visitor {
-    void accept(QueuedMessage message);
-  }
 
   /** An immutable snapshot, safe to read from other threads. */
   record Snapshot(MessageChunks.Snapshot fresh, IdMap.Snapshot<QueuedMessage> added) {}
@@ -93,7 +88,7 @@ final class MessageQueue {
     return removed;
   }
 
-  void forEach(int max, Predicate<QueuedMessage> test, Visitor visitor) {
+  void forEach(int max, Predicate<QueuedMessage> test, Consumer<QueuedMessage> visitor) {
     int left = max;
     for (long id = added.firstId(); id != IdMap.NONE && left > 0; id = added.nextId(id + 1)) {
       QueuedMessage message = added.get(id);

@@ -69,7 +69,6 @@ public class QueueState {
 
   /** The bytes of a state cannot be read. */
   public static class DamagedException extends Exception {
-    private static final long serialVersionUID = 1;
 
     DamagedException(String message) {
       super(message);
@@ -78,7 +77,6 @@ public class QueueState {
 
   /** The state is intact, but has a newer format than this version of mq supports. */
   public static final class NewerFormatException extends DamagedException {
-    private static final long serialVersionUID = 1;
 
     NewerFormatException(int format) {
       super("the queues have format " + format);

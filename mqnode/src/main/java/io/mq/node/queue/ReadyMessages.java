@@ -4,6 +4,7 @@ import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.Receipt;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** The messages of a topic that are neither on lease nor delayed. */
@@ -88,7 +89,7 @@ sealed interface ReadyMessages permits SplitQueue, GroupedQueues {
   int removeAdded(int max, Predicate<QueuedMessage> accepts);
 
   /** Visits messages that pass a test. The first {@code max} are among them. */
-  void forEach(int max, Predicate<QueuedMessage> test, MessageQueue.Visitor visitor);
+  void forEach(int max, Predicate<QueuedMessage> test, Consumer<QueuedMessage> visitor);
 
   /** Takes a snapshot: one for each group that has messages. */
   List<MessageQueue.Snapshot> snapshot();

@@ -49,20 +49,8 @@ final class RecentIds {
   }
 
   /** An immutable snapshot, safe to read from other threads. */
-  static final class Snapshot {
-    private final long[][] chunks;
-    private final int head;
-    private final int size;
-
-    private Snapshot(long[][] chunks, int head, int size) {
-      this.chunks = chunks;
-      this.head = head;
-      this.size = size;
-    }
-
-    int size() {
-      return size;
-    }
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  record Snapshot(long[][] chunks, int head, int size) {
 
     /** Returns an id by its age: 0 for the oldest. */
     Recent get(int index) {

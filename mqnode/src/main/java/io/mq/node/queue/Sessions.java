@@ -284,9 +284,7 @@ final class Sessions {
           case Command.Put put -> (put.messages().size() + 1L) * DUPLICATE_BYTES;
           case Command.Get get -> get.max() * (long) MESSAGE_BYTES;
           case Command.Lease lease -> lease.max() * (long) MESSAGE_BYTES;
-          case Command.Acknowledge(_, List<Receipt> all) -> all.size() * (long) RECEIPT_BYTES;
-          case Command.Return(_, List<Receipt> all) -> all.size() * (long) RECEIPT_BYTES;
-          case Command.Extend(_, List<Receipt> all, _, _) -> all.size() * (long) RECEIPT_BYTES;
+          case Command.ReceiptCommand settle -> settle.receipts().size() * (long) RECEIPT_BYTES;
           case Command.CreateTopic _,
               Command.ChangeSettings _,
               Command.DeleteTopic _,

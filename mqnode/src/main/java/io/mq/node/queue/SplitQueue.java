@@ -5,6 +5,7 @@ import io.mq.node.queue.command.Receipt;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -147,7 +148,7 @@ final class SplitQueue implements ReadyMessages {
   }
 
   @Override
-  public void forEach(int max, Predicate<QueuedMessage> test, MessageQueue.Visitor visitor) {
+  public void forEach(int max, Predicate<QueuedMessage> test, Consumer<QueuedMessage> visitor) {
     text.forEach(max, test, visitor);
     if (binary != null) {
       binary.forEach(max, test, visitor);

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Messages that are ready again at a log time: those on lease, or those that are delayed. */
@@ -143,7 +144,7 @@ final class TimedMessages {
   }
 
   /** Visits the messages that are ready at a log time and pass a test. */
-  void forEachDue(long timeMillis, Predicate<QueuedMessage> test, MessageQueue.Visitor visitor) {
+  void forEachDue(long timeMillis, Predicate<QueuedMessage> test, Consumer<QueuedMessage> visitor) {
     for (IndexEntry due : byTime.headSet(new IndexEntry(timeMillis, Long.MAX_VALUE), true)) {
       QueuedMessage message = byId.get(due.messageId()).message();
       if (test.test(message)) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -329,7 +330,7 @@ final class TopicMessages {
    * them.
    */
   void forEachReady(
-      int max, long timeMillis, Predicate<QueuedMessage> test, MessageQueue.Visitor visitor) {
+      int max, long timeMillis, Predicate<QueuedMessage> test, Consumer<QueuedMessage> visitor) {
     ready.forEach(max, test, visitor);
     leased.forEachDue(timeMillis, test, visitor);
     delayed.forEachDue(timeMillis, test, visitor);

@@ -7,13 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The follower's side of log replication (Raft §5.3). */
-final class AppendHandler {
-
-  private final ReplicaState state;
-
-  AppendHandler(ReplicaState state) {
-    this.state = state;
-  }
+record AppendHandler(ReplicaState state) {
 
   /**
    * Rejects a request of an earlier term, so that the sender learns the later one. The reply has

@@ -14,17 +14,7 @@ import java.util.TreeSet;
  * Membership changes by joint consensus (Raft §6): the leader appends the joint configuration and,
  * once that is committed, the final one.
  */
-final class Membership {
-
-  private final ReplicaState state;
-  private final Replication replication;
-  private final Election election;
-
-  Membership(ReplicaState state, Replication replication, Election election) {
-    this.state = state;
-    this.replication = replication;
-    this.election = election;
-  }
+record Membership(ReplicaState state, Replication replication, Election election) {
 
   /** Starts a change, or answers why it cannot. */
   void change(Role.Leader leader, Input.ChangeMembership change) {

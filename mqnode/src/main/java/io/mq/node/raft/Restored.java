@@ -29,9 +29,4 @@ public record Restored(
   public Restored damaged(long repairId) {
     return new Restored(hardState, snapshot, entries, OptionalLong.of(repairId));
   }
-
-  /** Returns the state of a node that has never run. */
-  public static Restored fresh(Configuration initial) {
-    return new Restored(HardState.INITIAL, SnapshotPoint.initial(initial), List.of());
-  }
 }

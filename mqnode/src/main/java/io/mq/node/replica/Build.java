@@ -12,7 +12,6 @@ public class Build {
 
   /** A node has met a command that its version does not support, and must stop. */
   public static final class TooOldException extends IllegalStateException {
-    private static final long serialVersionUID = 1;
 
     TooOldException(String message) {
       super(message);

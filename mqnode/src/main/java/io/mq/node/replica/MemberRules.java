@@ -28,7 +28,6 @@ final class MemberRules {
 
   /** Thrown if a change is rejected. */
   static final class RefusedException extends Exception {
-    private static final long serialVersionUID = 1L;
 
     private final ErrorCode code;
 

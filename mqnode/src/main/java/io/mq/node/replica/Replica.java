@@ -261,11 +261,6 @@ public final class Replica {
     return admission.maxLogBytes(queues, snapshot, waiting.size());
   }
 
-  /** Runs a command. Calls {@code client} exactly once. */
-  public void execute(Command command, Consumer<Answer> client) {
-    execute(command, AnswerMemory.UNLIMITED, client);
-  }
-
   /** See {@link ReplicaPort#execute(Command, AnswerMemory)}. */
   public void execute(Command command, AnswerMemory memory, Consumer<Answer> client) {
     if (!routing.admit(() -> execute(command, memory, client), client)) {

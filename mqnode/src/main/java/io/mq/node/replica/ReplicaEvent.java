@@ -22,6 +22,71 @@ public sealed interface ReplicaEvent {
   /** Returns a short description for logs and traces. */
   String describe();
 
+  /** An event between this node and its peers. */
+  sealed interface OfPeers extends ReplicaEvent {
+    @Override
+    default String describe() {
+      return switch (this) {
+        case ElectionStep(ElectionNote note) -> note.describe();
+        case FollowerLinkChanged(NodeId follower, boolean isUp) ->
+            (isUp ? "is connected again to " : "lost the connection to ") + "follower " + follower;
+        case EntriesDropped(LogIndex first, LogIndex last) ->
+            first.equals(last)
+                ? "drops its uncommitted entry " + first.value()
+                : "drops its uncommitted entries " + first.value() + " to " + last.value();
+        case Decided(Decision decision) -> decision.describe();
+        case Diverged(Divergence divergence) -> "DIVERGED: " + divergence.text();
+        case Confirmed() -> "a majority has the same queues as this node; serving again";
+        case MessageUnreadable(NodeId from, String why) ->
+            "unreadable message from " + from + ": " + why;
+      };
+    }
+  }
+
+  /** An event about damage or space on this node's disk. */
+  sealed interface OfDisk extends ReplicaEvent {
+    @Override
+    default String describe() {
+      return switch (this) {
+        case Repaired(Term term, LogIndex index) ->
+            "repaired in " + term + " up to " + index + "; back in the quorum";
+        case RepairStalled() ->
+            "under repair, but there is no leader: an election needs a majority of nodes with"
+                + " undamaged disks; start the other nodes, or start a new cluster from a backup"
+                + " (mqctl cluster up --from)";
+        case DiskSpaceChanged(boolean hasRoom) ->
+            hasRoom
+                ? "the disk has room again"
+                : "the disk is nearly full: new messages are refused until there is room";
+        case FileDamaged(Damage damage) -> "DAMAGED: " + damage.describe();
+        case FileRepaired(String file) -> "replaced the damaged file " + file;
+        case HandingOver(NodeId to, boolean isDamaged) ->
+            "handing over to "
+                + to
+                + ", because this disk "
+                + (isDamaged ? "has shown damage" : "is nearly full");
+      };
+    }
+  }
+
+  /** An event about a snapshot. */
+  sealed interface OfSnapshot extends ReplicaEvent {
+    @Override
+    default String describe() {
+      return switch (this) {
+        case SnapshotTaken(LogIndex index) -> "snapshot up to " + index;
+        case SnapshotNotTaken() -> "not enough disk space for a snapshot; will retry";
+        case SnapshotSending(NodeId to) -> "sending the snapshot to " + to;
+        case SnapshotSent(NodeId to, LogIndex index, boolean complete) ->
+            "snapshot up to " + index + " to " + to + (complete ? " sent" : " given up");
+        case SnapshotUnusable(NodeId from, String what) ->
+            "the snapshot from " + from + " cannot be used: " + what;
+        case SnapshotInstalled(NodeId from, SnapshotPoint point) ->
+            "installed snapshot " + point.describe() + " from " + from;
+      };
+    }
+  }
+
   /**
    * The role, the term or the known leader changed.
    *
@@ -37,46 +102,19 @@ public sealed interface ReplicaEvent {
   }
 
   /** This node has taken a step in an election. */
-  record ElectionStep(ElectionNote note) implements ReplicaEvent {
-    @Override
-    public String describe() {
-      return note.describe();
-    }
-  }
+  record ElectionStep(ElectionNote note) implements OfPeers {}
 
   /** This leader has lost its connection to a follower, or has it again. */
-  record FollowerLinkChanged(NodeId follower, boolean isUp) implements ReplicaEvent {
-    @Override
-    public String describe() {
-      return (isUp ? "is connected again to " : "lost the connection to ") + "follower " + follower;
-    }
-  }
+  record FollowerLinkChanged(NodeId follower, boolean isUp) implements OfPeers {}
 
   /** This node has dropped the end of its log, because the leader's log differs from it. */
-  record EntriesDropped(LogIndex first, LogIndex last) implements ReplicaEvent {
-    @Override
-    public String describe() {
-      return first.equals(last)
-          ? "drops its uncommitted entry " + first.value()
-          : "drops its uncommitted entries " + first.value() + " to " + last.value();
-    }
-  }
+  record EntriesDropped(LogIndex first, LogIndex last) implements OfPeers {}
 
   /** A leader has restored the data that this node had lost. The node can vote again. */
-  record Repaired(Term term, LogIndex index) implements ReplicaEvent {
-    @Override
-    public String describe() {
-      return "repaired in " + term + " up to " + index + "; back in the quorum";
-    }
-  }
+  record Repaired(Term term, LogIndex index) implements OfDisk {}
 
   /** A decision on this node's right to count. The observer hands it to the admission at once. */
-  record Decided(Decision decision) implements ReplicaEvent {
-    @Override
-    public String describe() {
-      return decision.describe();
-    }
-  }
+  record Decided(Decision decision) implements OfPeers {}
 
   /**
    * This node's storage is new, and there is no leader.
@@ -100,40 +138,16 @@ public sealed interface ReplicaEvent {
   }
 
   /** This node's queues differ from those of other nodes, and it does not serve. */
-  record Diverged(Divergence divergence) implements ReplicaEvent {
-    @Override
-    public String describe() {
-      return "DIVERGED: " + divergence.text();
-    }
-  }
+  record Diverged(Divergence divergence) implements OfPeers {}
 
   /** A quorum has confirmed this node's queues, which were in dispute. */
-  record Confirmed() implements ReplicaEvent {
-    @Override
-    public String describe() {
-      return "a majority has the same queues as this node; serving again";
-    }
-  }
+  record Confirmed() implements OfPeers {}
 
   /** This node is under repair, but there is no leader to repair it. */
-  record RepairStalled() implements ReplicaEvent {
-    @Override
-    public String describe() {
-      return "under repair, but there is no leader: an election needs a majority of nodes with"
-          + " undamaged disks; start the other nodes, or start a new cluster from a backup (mqctl"
-          + " cluster up --from)";
-    }
-  }
+  record RepairStalled() implements OfDisk {}
 
   /** The disk became too full for new messages, or has space again. */
-  record DiskSpaceChanged(boolean hasRoom) implements ReplicaEvent {
-    @Override
-    public String describe() {
-      return hasRoom
-          ? "the disk has room again"
-          : "the disk is nearly full: new messages are refused until there is room";
-    }
-  }
+  record DiskSpaceChanged(boolean hasRoom) implements OfDisk {}
 
   /** The queues reached their memory limit, or have room again. */
   record QueueMemoryChanged(boolean full, long memoryBytes) implements ReplicaEvent {
@@ -147,31 +161,13 @@ public sealed interface ReplicaEvent {
   }
 
   /** Damage was found in a file. */
-  record FileDamaged(Damage damage) implements ReplicaEvent {
-    @Override
-    public String describe() {
-      return "DAMAGED: " + damage.describe();
-    }
-  }
+  record FileDamaged(Damage damage) implements OfDisk {}
 
   /** A damaged file was written again, or is no longer needed. */
-  record FileRepaired(String file) implements ReplicaEvent {
-    @Override
-    public String describe() {
-      return "replaced the damaged file " + file;
-    }
-  }
+  record FileRepaired(String file) implements OfDisk {}
 
   /** This leader transfers leadership because its disk is damaged, or else nearly full. */
-  record HandingOver(NodeId to, boolean isDamaged) implements ReplicaEvent {
-    @Override
-    public String describe() {
-      return "handing over to "
-          + to
-          + ", because this disk "
-          + (isDamaged ? "has shown damage" : "is nearly full");
-    }
-  }
+  record HandingOver(NodeId to, boolean isDamaged) implements OfDisk {}
 
   /**
    * The cluster's configuration changed or was committed. Also reported once at startup.
@@ -212,58 +208,23 @@ public sealed interface ReplicaEvent {
   }
 
   /** A message from a peer could not be decoded and was dropped. */
-  record MessageUnreadable(NodeId from, String why) implements ReplicaEvent {
-    @Override
-    public String describe() {
-      return "unreadable message from " + from + ": " + why;
-    }
-  }
+  record MessageUnreadable(NodeId from, String why) implements OfPeers {}
 
   /** A snapshot up to {@code index} was taken. */
-  record SnapshotTaken(LogIndex index) implements ReplicaEvent {
-    @Override
-    public String describe() {
-      return "snapshot up to " + index;
-    }
-  }
+  record SnapshotTaken(LogIndex index) implements OfSnapshot {}
 
   /** The disk had no space for a snapshot. The replica will retry. */
-  record SnapshotNotTaken() implements ReplicaEvent {
-    @Override
-    public String describe() {
-      return "not enough disk space for a snapshot; will retry";
-    }
-  }
+  record SnapshotNotTaken() implements OfSnapshot {}
 
   /** A follower needs entries that were compacted, so the leader sends a snapshot. */
-  record SnapshotSending(NodeId to) implements ReplicaEvent {
-    @Override
-    public String describe() {
-      return "sending the snapshot to " + to;
-    }
-  }
+  record SnapshotSending(NodeId to) implements OfSnapshot {}
 
   /** A snapshot was sent completely, or sending it was aborted. */
-  record SnapshotSent(NodeId to, LogIndex index, boolean complete) implements ReplicaEvent {
-    @Override
-    public String describe() {
-      return "snapshot up to " + index + " to " + to + (complete ? " sent" : " given up");
-    }
-  }
+  record SnapshotSent(NodeId to, LogIndex index, boolean complete) implements OfSnapshot {}
 
   /** A snapshot from the leader was unreadable and was dropped. The leader will send it again. */
-  record SnapshotUnusable(NodeId from, String what) implements ReplicaEvent {
-    @Override
-    public String describe() {
-      return "the snapshot from " + from + " cannot be used: " + what;
-    }
-  }
+  record SnapshotUnusable(NodeId from, String what) implements OfSnapshot {}
 
   /** A snapshot from the leader replaced the state. */
-  record SnapshotInstalled(NodeId from, SnapshotPoint point) implements ReplicaEvent {
-    @Override
-    public String describe() {
-      return "installed snapshot " + point.describe() + " from " + from;
-    }
-  }
+  record SnapshotInstalled(NodeId from, SnapshotPoint point) implements OfSnapshot {}
 }

@@ -39,8 +39,10 @@ import java.util.random.RandomGenerator;
  *
  * <p>In the first state n1 has just been elected and no messages are in flight. States that differ
  * only in the age of their timers count as the same.
+ *
+ * @param assembly has the rules of the cores
  */
-public final class Explorer {
+public record Explorer(Assembly assembly) {
 
   /**
    * The outcome of an exploration.
@@ -77,13 +79,6 @@ public final class Explorer {
   }
 
   private static final RaftSettings SETTINGS = RaftSettings.DEFAULT;
-
-  private final Assembly assembly;
-
-  /** Creates an explorer of cores with the rules of {@code assembly}. */
-  public Explorer(Assembly assembly) {
-    this.assembly = assembly;
-  }
 
   /** Visits all states within {@code maxDepth} steps. Stops early after {@code maxStates}. */
   public Report explore(int maxDepth, long maxStates) {

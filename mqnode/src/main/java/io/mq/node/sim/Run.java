@@ -63,15 +63,10 @@ public record Run(SimOptions options, Optional<BrokenRule> broken) {
         return number;
       }
     } catch (NumberFormatException e) {
-      throw outOfRange(name, value, min, max);
+      // Reported below.
     }
-    throw outOfRange(name, value, min, max);
-  }
-
-  private static IllegalArgumentException outOfRange(
-      String name, String value, long min, long max) {
     String range = max == Long.MAX_VALUE ? min + " or more" : min + " to " + max;
-    return new IllegalArgumentException(name + " must be " + range + "; got '" + value + "'");
+    throw new IllegalArgumentException(name + " must be " + range + "; got '" + value + "'");
   }
 
   private static List<FaultKind> kinds(String value) {

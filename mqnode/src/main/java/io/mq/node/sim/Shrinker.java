@@ -9,20 +9,15 @@ import java.util.function.Function;
 /**
  * Simplifies a failing run: removes kinds of faults and shortens it while it still violates the
  * same invariant.
+ *
+ * @param run repeats a run
  */
-public final class Shrinker {
+public record Shrinker(Function<SimOptions, Simulation.Result> run) {
 
   private static final long SHORTEST_NANOS = Scheduler.SECONDS;
 
   /** The command line takes durations in ticks. */
   private static final long TICK_NANOS = 10 * Scheduler.MILLIS;
-
-  private final Function<SimOptions, Simulation.Result> run;
-
-  /** Creates a shrinker that repeats runs with {@code run}. */
-  public Shrinker(Function<SimOptions, Simulation.Result> run) {
-    this.run = run;
-  }
 
   /** Returns the simplest run found that violates the same invariant. */
   public Simulation.Result shrink(Simulation.Result failed) {

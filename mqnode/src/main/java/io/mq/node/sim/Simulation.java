@@ -70,11 +70,6 @@ public final class Simulation {
     this.injector = new FaultInjector(sim);
   }
 
-  /** Runs a simulation to its end or to the first violation. */
-  public static Result run(SimOptions options) {
-    return run(options, Assembly.SOUND);
-  }
-
   /** Runs a simulation with replaced parts. */
   public static Result run(SimOptions options, Assembly assembly) {
     return new Simulation(options, assembly, Optional.empty(), false).run();

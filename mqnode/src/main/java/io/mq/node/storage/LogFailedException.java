@@ -9,8 +9,6 @@ import java.io.IOException;
  */
 public final class LogFailedException extends IOException {
 
-  private static final long serialVersionUID = 1L;
-
   /** Creates the exception with the first failure as its cause. */
   public LogFailedException(IOException first) {
     super(

@@ -53,19 +53,12 @@ public final class LogReader {
 
   /** Receives every record and damage as it is read. */
   public interface Listener {
-    void record(String file, int offset, LogRecord record);
+    default void record(String file, int offset, LogRecord record) {}
 
-    void damage(Damage damage);
+    default void damage(Damage damage) {}
   }
 
-  public static final Listener NO_LISTENER =
-      new Listener() {
-        @Override
-        public void record(String file, int offset, LogRecord record) {}
-
-        @Override
-        public void damage(Damage damage) {}
-      };
+  public static final Listener NO_LISTENER = new Listener() {};
 
   private static final Identity UNKNOWN = new Identity("unknown", new NodeId(1));
 

@@ -8,8 +8,6 @@ import java.io.IOException;
  */
 public final class LogRefusedException extends IOException {
 
-  private static final long serialVersionUID = 1L;
-
   /** Why a directory is refused. */
   public enum Reason {
     /** It belongs to another cluster. */

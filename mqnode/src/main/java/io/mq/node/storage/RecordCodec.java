@@ -69,10 +69,9 @@ public final class RecordCodec {
         yield Frame.seal(frame);
       }
       case LogRecord.Mark mark -> {
-        ByteBuffer frame = Frame.allocate(SNAPSHOT_MARK, 1 + markBytes(mark.mark()));
-        frame.put((byte) (mark.keepsSuffix() ? 1 : 0));
-        putMark(frame, mark.mark());
-        yield Frame.seal(frame);
+        ByteBuffer point = mark.mark().encode();
+        ByteBuffer frame = Frame.allocate(SNAPSHOT_MARK, 1 + point.remaining());
+        yield Frame.seal(frame.put((byte) (mark.keepsSuffix() ? 1 : 0)).put(point));
       }
       case LogRecord.Batch batch -> {
         ByteBuffer frame = Frame.allocate(BATCH, FENCE_PAYLOAD_BYTES);
@@ -97,13 +96,13 @@ public final class RecordCodec {
   private static ByteBuffer encodeHeader(LogRecord.Header header) {
     byte[] cluster = header.identity().clusterId().getBytes(StandardCharsets.UTF_8);
     int fixed = 8 + 4 + 8 + 4 + 2 + cluster.length + 8 + 8 + 8 + 12;
-    ByteBuffer frame = Frame.allocate(SEGMENT_HEADER, fixed + markBytes(header.mark()));
+    ByteBuffer mark = header.mark().encode();
+    ByteBuffer frame = Frame.allocate(SEGMENT_HEADER, fixed + mark.remaining());
     putOwner(frame, header.salt(), header.identity(), cluster);
     frame.putLong(header.segment()).putLong(header.previousBatch());
     frame.putLong(header.last().value());
     putHardState(frame, header.hardState());
-    putMark(frame, header.mark());
-    return Frame.seal(frame);
+    return Frame.seal(frame.put(mark));
   }
 
   /**
@@ -126,7 +125,7 @@ public final class RecordCodec {
             case HARD_STATE -> new LogRecord.State(getHardState(payload));
             case SNAPSHOT_MARK -> {
               boolean keeps = payload.get() == 1;
-              yield new LogRecord.Mark(getMark(payload), keeps);
+              yield new LogRecord.Mark(SnapshotPoint.decode(payload), keeps);
             }
             case BATCH ->
                 new LogRecord.Batch(
@@ -142,7 +141,7 @@ public final class RecordCodec {
                   payload.getLong(),
                   new LogIndex(payload.getLong()),
                   getHardState(payload),
-                  getMark(payload));
+                  SnapshotPoint.decode(payload));
             }
             case OWNER -> getOwner(payload);
             default -> throw new IllegalArgumentException("unknown type");
@@ -227,21 +226,5 @@ public final class RecordCodec {
     Term term = new Term(from.getLong());
     int vote = from.getInt();
     return new HardState(term, vote == 0 ? Optional.empty() : Optional.of(new NodeId(vote)));
-  }
-
-  public static int markBytes(SnapshotPoint mark) {
-    return 8 + 8 + 8 + mark.configuration().encode().remaining();
-  }
-
-  public static void putMark(ByteBuffer to, SnapshotPoint mark) {
-    to.putLong(mark.index().value()).putLong(mark.term().value());
-    to.putLong(mark.timeMillis()).put(mark.configuration().encode());
-  }
-
-  public static SnapshotPoint getMark(ByteBuffer from) {
-    LogIndex index = new LogIndex(from.getLong());
-    Term term = new Term(from.getLong());
-    long timeMillis = from.getLong();
-    return new SnapshotPoint(index, term, timeMillis, Configuration.decode(from));
   }
 }

@@ -170,7 +170,7 @@ public final class CrashedNode implements AutoCloseable {
             });
     await(loop.found());
     await(loop.startElection());
-    whenLeading(() -> loop.execute(new Command.CreateTopic(TOPIC)));
+    whenLeading(() -> loop.execute(new Command.CreateTopic(TOPIC), AnswerMemory.UNLIMITED));
     Result peeked =
         whenLeading(() -> loop.query(new Query.Peek(TOPIC, 100), AnswerMemory.UNLIMITED));
     List<Body> bodies = new ArrayList<>();
@@ -191,7 +191,8 @@ public final class CrashedNode implements AutoCloseable {
   }
 
   private void put(int index) {
-    Answer answer = await(loop.execute(Command.Put.of(TOPIC, List.of(body(index)))));
+    Answer answer =
+        await(loop.execute(Command.Put.of(TOPIC, List.of(body(index))), AnswerMemory.UNLIMITED));
     if (!(answer instanceof Answer.Done(Result.Appended _, _))) {
       throw new IllegalStateException("a put got " + answer);
     }

@@ -115,10 +115,13 @@ final class FoundingTest {
     backUp(cluster.data(2), cluster.data(3));
     InitialData.restore(
         cluster.data(1),
-        new Identity("test", new NodeId(1)),
-        Node.members(cluster.options(1).config(), false),
+        InitialData.setup(
+            new Identity("test", new NodeId(1)),
+            Node.members(cluster.options(1).config(), false),
+            Bootstrap.NEW),
         folder.resolve("saved"),
-        Long.MAX_VALUE);
+        Long.MAX_VALUE,
+        false);
 
     cluster.start(2);
     cluster.start(3);

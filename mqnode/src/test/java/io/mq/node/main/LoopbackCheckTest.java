@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class LoopbackCheckTest {
@@ -48,7 +50,12 @@ final class LoopbackCheckTest {
             "queue",
             NodeTiming.DEFAULT,
             NodeLimits.DEFAULT,
-            NodeSnapshots.DEFAULT);
+            NodeSnapshots.DEFAULT,
+            Set.of(),
+            OptionalInt.empty(),
+            Optional.empty(),
+            false,
+            false);
     return LoopbackCheck.warning(
         config,
         name ->

@@ -25,7 +25,7 @@ class MemoryBudgetTest {
 
   @Test
   void a_large_heap_allows_the_configured_snapshots() {
-    NodeSnapshots asked = new NodeSnapshots(1 << 20, 700);
+    NodeSnapshots asked = new NodeSnapshots(1 << 20, 700, NodeSnapshots.DEFAULT.segmentBytes());
 
     assertEquals(asked, MemoryBudget.of(1L << 30, NodeLimits.DEFAULT, asked).snapshots());
   }
@@ -35,7 +35,10 @@ class MemoryBudgetTest {
     NodeSnapshots snapshots =
         MemoryBudget.of(96 << 20, NodeLimits.DEFAULT, NodeSnapshots.DEFAULT).snapshots();
 
-    assertEquals(new NodeSnapshots(3 << 20, NodeSnapshots.DEFAULT.everyEntries()), snapshots);
+    assertEquals(
+        new NodeSnapshots(
+            3 << 20, NodeSnapshots.DEFAULT.everyEntries(), NodeSnapshots.DEFAULT.segmentBytes()),
+        snapshots);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.mq.node.main;
 
+import io.mq.node.queue.command.AheadLeases;
 import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Command.Get;
@@ -7,6 +8,7 @@ import io.mq.node.queue.command.Command.InSession;
 import io.mq.node.queue.command.Command.Put;
 import io.mq.node.queue.command.Command.TopicCommand;
 import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.MessageTimes;
 import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result;
@@ -25,6 +27,7 @@ import io.mq.node.replica.identity.Greeting;
 import io.mq.node.replica.link.Links;
 import io.mq.node.replica.snapshot.Backup;
 import io.mq.node.replica.snapshot.LogExcerpt;
+import io.mq.node.server.loop.PlainReplicaPort;
 import io.mq.node.server.loop.ReplicaPort;
 import io.mq.node.storage.WriteAheadLog;
 import io.mq.shared.id.LogIndex;
@@ -156,7 +159,7 @@ final class NodeMutants {
         : answer;
   }
 
-  static class Wrapped implements ReplicaPort {
+  static class Wrapped implements PlainReplicaPort {
     final ReplicaPort port;
 
     Wrapped(ReplicaPort port) {
@@ -165,7 +168,7 @@ final class NodeMutants {
 
     @Override
     public CompletableFuture<Answer> execute(Command command) {
-      return port.execute(command);
+      return port.execute(command, AnswerMemory.UNLIMITED);
     }
 
     @Override
@@ -226,7 +229,7 @@ final class NodeMutants {
 
     @Override
     public CompletableFuture<Answer> execute(Command sound) {
-      return port.execute(command.apply(sound)).thenApply(answer);
+      return port.execute(command.apply(sound), AnswerMemory.UNLIMITED).thenApply(answer);
     }
   }
 
@@ -271,7 +274,7 @@ final class NodeMutants {
 
     @Override
     public CompletableFuture<Answer> execute(Command command) {
-      CompletableFuture<Answer> sound = port.execute(command);
+      CompletableFuture<Answer> sound = port.execute(command, AnswerMemory.UNLIMITED);
       boolean leads = status().raft().role() == io.mq.node.raft.RaftStatus.RoleName.LEADER;
       return leads && innermost(command) instanceof Put
           ? CompletableFuture.completedFuture(new Answer.Done(new Result.Appended(1, 1)))
@@ -288,7 +291,7 @@ final class NodeMutants {
 
     @Override
     public CompletableFuture<Answer> execute(Command command) {
-      return port.execute(command)
+      return port.execute(command, AnswerMemory.UNLIMITED)
           .thenApply(
               answer ->
                   answer instanceof Answer.Failed && innermost(command) instanceof Get
@@ -307,7 +310,7 @@ final class NodeMutants {
 
     @Override
     public CompletableFuture<Answer> execute(Command command) {
-      return port.execute(command)
+      return port.execute(command, AnswerMemory.UNLIMITED)
           .thenApply(
               answer ->
                   answer instanceof Answer.Done(Result.Refused(Refusal reason), _)
@@ -330,7 +333,7 @@ final class NodeMutants {
       return command instanceof Command.Acknowledge(_, List<Receipt> receipts)
           ? CompletableFuture.completedFuture(
               new Answer.Done(new Result.ReceiptsChecked(receipts, List.of())))
-          : port.execute(command);
+          : port.execute(command, AnswerMemory.UNLIMITED);
     }
   }
 
@@ -338,7 +341,13 @@ final class NodeMutants {
     StoredMessage stored = new StoredMessage(Message.of(body), 0);
     return new Answer.Done(
         new Result.Messages(
-            List.of(new Result.Delivered(new Receipt(1, 1), stored, Optional.empty()))));
+            List.of(
+                new Result.Delivered(
+                    new Receipt(1, 1),
+                    stored,
+                    Optional.empty(),
+                    MessageTimes.NONE,
+                    AheadLeases.NONE))));
   }
 
   /** Takes two messages for each get and keeps the second in memory for the next. */
@@ -357,7 +366,7 @@ final class NodeMutants {
     @Override
     public CompletableFuture<Answer> execute(Command command) {
       if (!(innermost(command) instanceof Get(String topic, _, _))) {
-        return port.execute(command);
+        return port.execute(command, AnswerMemory.UNLIMITED);
       }
       ConcurrentLinkedQueue<Body> ours =
           kept.computeIfAbsent(topic, name -> new ConcurrentLinkedQueue<>());
@@ -365,7 +374,8 @@ final class NodeMutants {
       if (next != null) {
         return CompletableFuture.completedFuture(message(next));
       }
-      return port.execute(greedy(command)).thenApply(answer -> one(answer, ours));
+      return port.execute(greedy(command), AnswerMemory.UNLIMITED)
+          .thenApply(answer -> one(answer, ours));
     }
 
     private Answer one(Answer answer, ConcurrentLinkedQueue<Body> ours) {

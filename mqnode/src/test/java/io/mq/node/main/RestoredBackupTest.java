@@ -68,7 +68,8 @@ final class RestoredBackupTest {
   }
 
   private Optional<BackupSummary> restore(long maxQueueBytes) throws StartFailedException {
-    return InitialData.restore(data, N1, MEMBERS, backup, maxQueueBytes);
+    return InitialData.restore(
+        data, InitialData.setup(N1, MEMBERS, Bootstrap.NEW), backup, maxQueueBytes, false);
   }
 
   private LockedDirectory open() throws StartFailedException {
@@ -136,7 +137,8 @@ final class RestoredBackupTest {
   }
 
   private Optional<BackupSummary> restoreForAnyone() throws StartFailedException {
-    return InitialData.restore(data, N1, MEMBERS, backup, MUCH, Bootstrap.NEW, true);
+    return InitialData.restore(
+        data, InitialData.setup(N1, MEMBERS, Bootstrap.NEW), backup, MUCH, true);
   }
 
   @Test

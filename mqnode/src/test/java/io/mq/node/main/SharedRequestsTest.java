@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.node.main.ClusterWithUsers.Call;
 import io.mq.node.queue.command.Command;
 import io.mq.node.replica.Answer;
+import io.mq.node.replica.AnswerMemory;
 import io.mq.node.server.api.HttpCaller;
 import io.mq.node.server.loop.ReplicaPort;
 import io.mq.shared.client.ClientSettings;
@@ -229,9 +230,9 @@ final class SharedRequestsTest {
                     : 0) {
                   case 1 -> CompletableFuture.completedFuture(Answer.failed(ErrorCode.BUSY));
                   case 2 ->
-                      port.execute(command)
+                      port.execute(command, AnswerMemory.UNLIMITED)
                           .thenApply(_ -> Answer.failed(ErrorCode.OUTCOME_UNKNOWN));
-                  default -> port.execute(command);
+                  default -> port.execute(command, AnswerMemory.UNLIMITED);
                 };
               }
             });

@@ -37,7 +37,8 @@ final class SlowSnapshotTest {
    */
   private static final NodeTiming PATIENT = new NodeTiming(5, 50, 300_000, 600_000);
 
-  private static final NodeSnapshots OFTEN = new NodeSnapshots(1 << 30, 100);
+  private static final NodeSnapshots OFTEN =
+      new NodeSnapshots(1 << 30, 100, NodeSnapshots.DEFAULT.segmentBytes());
 
   @TempDir private Path folder;
 

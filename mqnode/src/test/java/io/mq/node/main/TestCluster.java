@@ -26,6 +26,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -152,7 +154,18 @@ final class TestCluster implements AutoCloseable {
 
   Node.Options options(int number, String clusterId, boolean mustExist) {
     NodeConfig config =
-        new NodeConfig(addresses, new NodeId(number), clusterId, timing, LIMITS, snapshots);
+        new NodeConfig(
+            addresses,
+            new NodeId(number),
+            clusterId,
+            timing,
+            LIMITS,
+            snapshots,
+            Set.of(),
+            OptionalInt.empty(),
+            Optional.empty(),
+            false,
+            false);
     return new Node.Options(
         config,
         data(number),

@@ -93,7 +93,7 @@ enum Backlog {
     long session = queues.openSession();
     return List.of(
         change(queues, "t", it -> it.with("delayMillis", 0)),
-        new Command.InSession(session, 1, put),
+        new Command.InSession(session, 1, 0, Long.MAX_VALUE, put),
         put,
         new Command.RetriablePut(put),
         new Command.Get("t", 10),

@@ -39,20 +39,6 @@ class IdMapTest {
   }
 
   @Test
-  void it_visits_no_more_than_asked_for() {
-    IdMap<String> map = new IdMap<>();
-    for (long id : new long[] {1, 255, 256, 9_000}) {
-      map.add(id, "v" + id);
-    }
-    TreeMap<Long, String> seen = new TreeMap<>();
-
-    map.forEach(3, seen::put);
-
-    assertEquals(3, seen.size());
-    assertEquals(256, seen.lastKey());
-  }
-
-  @Test
   void an_id_has_one_value() {
     IdMap<String> map = new IdMap<>();
     map.add(1, "a");

@@ -119,7 +119,8 @@ final class LikeSqsTest {
     queues.create("t");
     long session = queues.openSession();
     Command.InSession first =
-        new Command.InSession(session, 1, new Command.Put("t", List.of(Queues.plain("a"))));
+        new Command.InSession(
+            session, 1, 0, Long.MAX_VALUE, new Command.Put("t", List.of(Queues.plain("a"))));
     Result answer = queues.apply(first);
     queues.restart();
 
@@ -140,6 +141,8 @@ final class LikeSqsTest {
         new Command.InSession(
             queues.openSession(),
             1,
+            0,
+            Long.MAX_VALUE,
             new Command.ChangeSettings("t", TopicSettings.DEFAULT, delayed));
     queues.apply(first);
 
@@ -174,6 +177,8 @@ final class LikeSqsTest {
             new Command.InSession(
                 1,
                 1,
+                0,
+                Long.MAX_VALUE,
                 new Command.ChangeSettings(
                     "t",
                     TopicSettings.DEFAULT,

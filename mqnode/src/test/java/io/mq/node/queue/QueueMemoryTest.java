@@ -267,7 +267,7 @@ class QueueMemoryTest {
   }
 
   private static void inSession(Queues queues, Command.TopicCommand command) {
-    queues.apply(new Command.InSession(queues.openSession(), 1, command));
+    queues.apply(new Command.InSession(queues.openSession(), 1, 0, Long.MAX_VALUE, command));
   }
 
   private static void put(Queues queues, String topic, IntFunction<Message> message) {

@@ -382,7 +382,7 @@ class QueueStateTest {
   }
 
   private static Command inSession(long session, long sequence, TopicCommand command) {
-    return new Command.InSession(session, sequence, command);
+    return new Command.InSession(session, sequence, 0, Long.MAX_VALUE, command);
   }
 
   private void put(String... texts) {

@@ -136,7 +136,7 @@ final class RandomCommands {
     long confirmed = random.nextInt(4) == 0 ? sequence - 1L - random.nextInt(16) : 0;
     long maxAnswerBytes = random.nextInt(4) == 0 ? random.nextInt(10_000) : Long.MAX_VALUE;
     return new Command.InSession(
-        anySession(), sequence, confirmed, maxAnswerBytes, random.nextBoolean(), topicCommand());
+        anySession(), sequence, confirmed, maxAnswerBytes, random.nextBoolean(), 0, topicCommand());
   }
 
   /** Remembers what later commands may refer to. */

@@ -488,7 +488,8 @@ final class ReferenceQueues {
         delayed,
         topic.nextId,
         topic.bytes(),
-        topic.settings);
+        topic.settings,
+        0);
   }
 
   private Optional<ReferenceTopic> find(String name) {

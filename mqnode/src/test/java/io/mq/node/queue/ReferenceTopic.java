@@ -1,6 +1,8 @@
 package io.mq.node.queue;
 
+import io.mq.node.queue.command.AheadLeases;
 import io.mq.node.queue.command.DeadLetter;
+import io.mq.node.queue.command.MessageTimes;
 import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result.Delivered;
 import io.mq.node.queue.command.StoredMessage;
@@ -47,7 +49,8 @@ final class ReferenceTopic {
     }
 
     Delivered delivered(int attempt) {
-      return new Delivered(new Receipt(id, attempt), stored, deadLetter);
+      return new Delivered(
+          new Receipt(id, attempt), stored, deadLetter, MessageTimes.NONE, AheadLeases.NONE);
     }
   }
 

@@ -152,7 +152,11 @@ class RetriesTest {
     queues.put("t", plain("first"));
     Command put =
         new Command.InSession(
-            queues.openSession(), 1, new Command.Put("t", List.of(plain("second"))));
+            queues.openSession(),
+            1,
+            0,
+            Long.MAX_VALUE,
+            new Command.Put("t", List.of(plain("second"))));
 
     assertEquals(new Result.Refused(Refusal.TOPIC_FULL), queues.apply(put));
     assertEquals(List.of("first"), queues.texts(TAKE));
@@ -171,8 +175,10 @@ class RetriesTest {
 
     assertEquals(
         new Result.Refused(Refusal.SETTINGS_CHANGED),
-        queues.apply(new Command.InSession(session, 1, stale)));
-    assertEquals(new Result.TopicChanged(), queues.apply(new Command.InSession(session, 1, fresh)));
+        queues.apply(new Command.InSession(session, 1, 0, Long.MAX_VALUE, stale)));
+    assertEquals(
+        new Result.TopicChanged(),
+        queues.apply(new Command.InSession(session, 1, 0, Long.MAX_VALUE, fresh)));
   }
 
   @Test

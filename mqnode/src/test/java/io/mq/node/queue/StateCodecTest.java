@@ -58,7 +58,7 @@ class StateCodecTest {
     state.apply(new Command.CreateTopic("t"), 1, 0);
     state.apply(new Command.OpenSession(1_000), 2, 0);
     state.apply(Command.Put.of("t", List.of(Body.of("a"), Body.of("b"))), 3, 0);
-    Command take = new Command.InSession(2, 1, new Command.Get("t", 1));
+    Command take = new Command.InSession(2, 1, 0, Long.MAX_VALUE, new Command.Get("t", 1));
     Result first = state.apply(take, 4, 0);
 
     QueueState restored =

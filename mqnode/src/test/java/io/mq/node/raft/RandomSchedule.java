@@ -52,7 +52,10 @@ final class RandomSchedule implements TestCluster.Listener {
     List<NodeId> members = damageRate > 0 ? ids : ids.subList(0, random.nextInt(1, ids.size() + 1));
     for (NodeId id : ids) {
       List<NodeId> known = members.contains(id) ? members : List.of();
-      disks.put(id, Restored.fresh(Configuration.of(known)));
+      disks.put(
+          id,
+          new Restored(
+              HardState.INITIAL, SnapshotPoint.initial(Configuration.of(known)), List.of()));
     }
     RaftSettings settings = new RaftSettings(10, 2, 10, 20, 150, 400, 2000, 500);
     cluster = new TestCluster(disks, settings, id -> random.split(), rules, this);

@@ -158,7 +158,7 @@ class AdmissionTest {
     }
     for (int sequence = 1; sequence <= Command.InSession.WINDOW; sequence++) {
       for (long session : sessions) {
-        run(new Command.InSession(session, sequence, new Command.Purge("none")));
+        run(new Command.InSession(session, sequence, 0, Long.MAX_VALUE, new Command.Purge("none")));
       }
     }
 
@@ -222,7 +222,7 @@ class AdmissionTest {
   }
 
   private void submit(Command command) {
-    replica.execute(command, answers::add);
+    replica.execute(command, AnswerMemory.UNLIMITED, answers::add);
   }
 
   private void commit() {

@@ -135,12 +135,12 @@ class ReplicaTest {
     replica.persisted(forced);
     writtenEntries.clear();
     for (int i = 1; i <= 3; i++) {
-      replica.execute(new Command.CreateTopic("t" + i), answers::add);
+      replica.execute(new Command.CreateTopic("t" + i), AnswerMemory.UNLIMITED, answers::add);
     }
     replica.endBatch();
-    replica.execute(new Command.CreateTopic("t4"), answers::add);
+    replica.execute(new Command.CreateTopic("t4"), AnswerMemory.UNLIMITED, answers::add);
     replica.endBatch();
-    replica.execute(new Command.CreateTopic("t5"), answers::add);
+    replica.execute(new Command.CreateTopic("t5"), AnswerMemory.UNLIMITED, answers::add);
     replica.endBatch();
     assertEquals(List.of(3), writtenEntries);
 
@@ -187,7 +187,7 @@ class ReplicaTest {
   }
 
   private void put() {
-    replica.execute(new Command.CreateTopic("t"), answers::add);
+    replica.execute(new Command.CreateTopic("t"), AnswerMemory.UNLIMITED, answers::add);
     replica.endBatch();
   }
 

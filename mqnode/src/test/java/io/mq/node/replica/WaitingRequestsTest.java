@@ -270,7 +270,7 @@ class WaitingRequestsTest {
   @Test
   void given_a_session_then_an_empty_topic_is_remembered_only_as_the_final_answer() {
     long session = ((Result.SessionOpened) apply(new Command.OpenSession(10_000))).session();
-    Command request = new Command.InSession(session, 1, get(1));
+    Command request = new Command.InSession(session, 1, 0, Long.MAX_VALUE, get(1));
     await("a", request);
     put("x");
     apply(get(1));
@@ -288,7 +288,7 @@ class WaitingRequestsTest {
   @Test
   void given_a_repeated_request_then_it_takes_the_place_of_the_first() {
     long session = ((Result.SessionOpened) apply(new Command.OpenSession(10_000))).session();
-    Command request = new Command.InSession(session, 1, get(1));
+    Command request = new Command.InSession(session, 1, 0, Long.MAX_VALUE, get(1));
     await("first", request);
     await("other", get(1));
 
@@ -302,7 +302,7 @@ class WaitingRequestsTest {
   @Test
   void given_an_earlier_attempt_takes_effect_then_the_repeated_request_gets_its_answer() {
     long session = ((Result.SessionOpened) apply(new Command.OpenSession(10_000))).session();
-    Command request = new Command.InSession(session, 1, get(1));
+    Command request = new Command.InSession(session, 1, 0, Long.MAX_VALUE, get(1));
     await("again", request);
 
     apply(Command.Put.of("t", List.of(Body.of("x"))));

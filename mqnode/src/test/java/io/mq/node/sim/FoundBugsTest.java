@@ -3,6 +3,7 @@ package io.mq.node.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.mq.node.sim.engine.Scheduler;
+import io.mq.node.sim.machine.Assembly;
 import io.mq.node.sim.plan.Profile;
 import io.mq.node.sim.plan.SimOptions;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,7 +42,8 @@ class FoundBugsTest {
   void a_seed_that_found_a_bug_stays_clean(
       Profile profile, long seed, long seconds, String whatWasWrong) {
     Simulation.Result result =
-        Simulation.run(SimOptions.draw(seed, profile, 0, seconds * Scheduler.SECONDS));
+        Simulation.run(
+            SimOptions.draw(seed, profile, 0, seconds * Scheduler.SECONDS), Assembly.SOUND);
 
     assertEquals("", result.violation().map(Throwable::getMessage).orElse(""), whatWasWrong);
   }

@@ -1,6 +1,7 @@
 package io.mq.node.sim;
 
 import io.mq.node.queue.QueueState;
+import io.mq.node.queue.command.AheadLeases;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Command.Acknowledge;
 import io.mq.node.queue.command.Command.Extend;
@@ -11,11 +12,13 @@ import io.mq.node.queue.command.Command.Put;
 import io.mq.node.queue.command.Command.Return;
 import io.mq.node.queue.command.Command.TopicCommand;
 import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.MessageTimes;
 import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.TopicSettings;
 import io.mq.node.replica.Answer;
+import io.mq.node.replica.AnswerMemory;
 import io.mq.node.replica.Replica;
 import io.mq.node.sim.clients.JobWork;
 import io.mq.node.sim.machine.Assembly;
@@ -285,7 +288,7 @@ final class QueueMutants {
   private static final class ForgetsAnswers extends QueueState {
     private static Command renumbered(Command command, long sequence) {
       return command instanceof InSession in
-          ? new InSession(in.session(), sequence, in.command())
+          ? new InSession(in.session(), sequence, 0, Long.MAX_VALUE, in.command())
           : command;
     }
 
@@ -372,7 +375,12 @@ final class QueueMutants {
     }
 
     private static Result.Reference first(Result.Reference message) {
-      return new Result.Reference(new Receipt(message.receipt().messageId(), 1), message.body());
+      return new Result.Reference(
+          new Receipt(message.receipt().messageId(), 1),
+          message.body(),
+          Optional.empty(),
+          MessageTimes.NONE,
+          AheadLeases.NONE);
     }
   }
 
@@ -511,7 +519,7 @@ final class QueueMutants {
       super.tick(replica);
       ticks++;
       if (ticks % EVERY_TICKS == 0) {
-        replica.execute(new Command.OpenSession(1), ignored -> {});
+        replica.execute(new Command.OpenSession(1), AnswerMemory.UNLIMITED, ignored -> {});
       }
     }
   }

@@ -35,7 +35,7 @@ final class RequestMutants {
             "33: one number per request",
             command ->
                 command instanceof InSession wrapped
-                    ? new InSession(wrapped.session(), 1, wrapped.command())
+                    ? new InSession(wrapped.session(), 1, 0, Long.MAX_VALUE, wrapped.command())
                     : command),
         new Mutant(
             "has no quota of uncommitted entries",

@@ -54,7 +54,9 @@ class SimulationTest {
     Counters counters = new Counters();
     LongStream.rangeClosed(1, seeds)
         .parallel()
-        .mapToObj(seed -> Simulation.run(SimOptions.draw(seed, profile, 0, duration(seed))))
+        .mapToObj(
+            seed ->
+                Simulation.run(SimOptions.draw(seed, profile, 0, duration(seed)), Assembly.SOUND))
         .forEach(
             result -> {
               if (!result.isClean()) {
@@ -132,7 +134,8 @@ class SimulationTest {
 
     assertEquals(one, other);
     assertTrue(one.size() > 1_000, "only " + one.size() + " lines");
-    assertEquals(traced.step(), Simulation.run(options).step(), "tracing changes the run");
+    assertEquals(
+        traced.step(), Simulation.run(options, Assembly.SOUND).step(), "tracing changes the run");
   }
 
   @ParameterizedTest

@@ -87,7 +87,7 @@ public final class BackupReader {
     String createdAt = header.substring(0, header.length() - (isOpen ? OPEN.length() : 0));
     content.version(version);
     while (true) {
-      int length = readLine();
+      int length = readLine(0);
       String[] words = new String(line, 0, length, StandardCharsets.UTF_8).split(" ", 6);
       if (words[0].equals("end")) {
         end(words);
@@ -229,10 +229,6 @@ public final class BackupReader {
   }
 
   /** Reads a line into {@link #line} and returns its length without the line feed. */
-  private int readLine() throws IOException {
-    return readLine(0);
-  }
-
   private int readLine(int from) throws IOException {
     int length = from;
     for (byte read = next(); read != '\n'; read = next()) {

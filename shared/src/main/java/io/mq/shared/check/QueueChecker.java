@@ -2,7 +2,6 @@ package io.mq.shared.check;
 
 import io.mq.shared.check.Conditions.Condition;
 import io.mq.shared.check.LinearizationSearch.Result;
-import io.mq.shared.history.History;
 import io.mq.shared.history.Operation;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -34,11 +33,6 @@ public final class QueueChecker {
   /** Creates a checker with these limits. */
   public QueueChecker(CheckSettings settings) {
     this.settings = settings;
-  }
-
-  /** Checks a history. */
-  public CheckReport check(History history) {
-    return check(history.operations());
   }
 
   /** Checks operations, which must be in the order of their calls. */

@@ -8,13 +8,7 @@ public sealed interface Verdict {
    *
    * @param promise what was proven, such as {@code all linearizable}
    */
-  record Ok(int operations, String promise) implements Verdict {
-
-    /** Every topic or key is linearizable. */
-    public Ok(int operations) {
-      this(operations, "all linearizable");
-    }
-  }
+  record Ok(int operations, String promise) implements Verdict {}
 
   /** At least one promise was broken. This is the violation with the smallest evidence. */
   record Violated(Violation violation) implements Verdict {}

@@ -5,7 +5,6 @@ package io.mq.shared.config;
  * was expected, and the actual value.
  */
 public final class ConfigException extends Exception {
-  private static final long serialVersionUID = 1L;
 
   /** Takes the message. */
   public ConfigException(String message) {

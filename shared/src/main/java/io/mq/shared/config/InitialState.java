@@ -4,7 +4,6 @@ import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,16 +75,12 @@ public record InitialState(long term, List<Entry> log) {
   public Map<String, Object> fields() {
     List<Map<String, Object>> entries = new ArrayList<>();
     for (Entry entry : log) {
-      Map<String, Object> json = new LinkedHashMap<>();
-      json.put(TERM, entry.term());
+      Map<String, Object> json = Json.object(TERM, entry.term());
       entry.topic().ifPresent(topic -> json.put(entry.message().isPresent() ? PUT : CREATE, topic));
       entry.message().ifPresent(message -> json.put(MESSAGE, message));
       entries.add(json);
     }
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put(TERM, term);
-    json.put(LOG, entries);
-    return json;
+    return Json.object(TERM, term, LOG, entries);
   }
 
   /** Parses the output of {@link #write}. */

@@ -40,28 +40,6 @@ public record NodeConfig(
     hostNames = Set.copyOf(hostNames);
   }
 
-  /** A configuration without host names and shared port. */
-  public NodeConfig(
-      List<NodeAddress> addresses,
-      NodeId self,
-      String clusterId,
-      NodeTiming timing,
-      NodeLimits limits,
-      NodeSnapshots snapshots) {
-    this(
-        addresses,
-        self,
-        clusterId,
-        timing,
-        limits,
-        snapshots,
-        Set.of(),
-        OptionalInt.empty(),
-        Optional.empty(),
-        false,
-        false);
-  }
-
   /** Returns the host name or address at which the node listens. */
   public String listenIp() {
     return listen.orElse(selfAddress().ip());

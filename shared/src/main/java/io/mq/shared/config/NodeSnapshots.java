@@ -17,16 +17,12 @@ public record NodeSnapshots(int everyBytes, int everyEntries, int segmentBytes) 
   private static final int MAX_SEGMENT_BYTES = 16 << 20;
 
   /** Every 32 MiB or 250,000 entries. */
-  public static final NodeSnapshots DEFAULT = new NodeSnapshots(32 << 20, 250_000);
+  public static final NodeSnapshots DEFAULT =
+      new NodeSnapshots(32 << 20, 250_000, MAX_SEGMENT_BYTES);
 
   /** Takes a size of 0 for the default, since clusters of earlier releases have saved none. */
   public NodeSnapshots {
     segmentBytes = segmentBytes == 0 ? MAX_SEGMENT_BYTES : segmentBytes;
-  }
-
-  /** Creates limits with segments of the default size. */
-  public NodeSnapshots(int everyBytes, int everyEntries) {
-    this(everyBytes, everyEntries, MAX_SEGMENT_BYTES);
   }
 
   /** Returns the fields in configuration files. */

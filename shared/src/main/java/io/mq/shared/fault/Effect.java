@@ -101,16 +101,6 @@ public sealed interface Effect {
       checkRate(rate);
       FaultFields.checkRange("calls", calls, 0, 1_000_000);
     }
-
-    /** Fails some fsyncs, and drops their bytes at once. */
-    public FailForce(double rate, long calls) {
-      this(rate, calls, false);
-    }
-
-    /** Fails fsyncs for as long as it is active. */
-    public FailForce(double rate) {
-      this(rate, 0);
-    }
   }
 
   /**

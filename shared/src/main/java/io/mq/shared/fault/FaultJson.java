@@ -98,8 +98,7 @@ public final class FaultJson {
 
   /** Returns the fields of one fault. */
   public static Map<String, Object> json(FaultSpec spec) {
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put(EFFECT, spec.effect().type().toString());
+    Map<String, Object> json = Json.object(EFFECT, spec.effect().type().toString());
     json.putAll(spec.effect().parameters());
     if (spec.effect() instanceof NetworkEffect) {
       json.put(DIRECTION, spec.direction().toString());
@@ -164,10 +163,7 @@ public final class FaultJson {
 
   /** Writes the request that renews leases. */
   public static String renewal(Renewal renewal) {
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put(RENEW, renewal.ids());
-    json.put(LEASE, renewal.leaseMillis());
-    return Json.write(json);
+    return Json.write(Json.object(RENEW, renewal.ids(), LEASE, renewal.leaseMillis()));
   }
 
   /** Reads the output of {@link #renewal}. */
@@ -184,8 +180,7 @@ public final class FaultJson {
     List<Map<String, Object>> list = new ArrayList<>();
     Map<String, Object> evidence = new LinkedHashMap<>();
     for (FaultView view : views) {
-      Map<String, Object> json = new LinkedHashMap<>();
-      json.put(ID, view.id());
+      Map<String, Object> json = Json.object(ID, view.id());
       json.putAll(json(view.spec()));
       json.put(REMAINING, view.remainingMillis());
       list.add(json);

@@ -43,17 +43,6 @@ public record FaultSpec(
     messages = Collections.unmodifiableSortedSet(new TreeSet<>(messages));
   }
 
-  /** Creates a fault that is not limited to a port. */
-  public FaultSpec(
-      Effect effect,
-      Direction direction,
-      SortedSet<NodeId> peers,
-      SortedSet<MessageType> messages,
-      OptionalLong seed,
-      long leaseMillis) {
-    this(effect, direction, peers, messages, 0, seed, leaseMillis);
-  }
-
   /** Returns a fault of all messages between a node and its peers, in both directions. */
   public static FaultSpec network(NetworkEffect effect, long leaseMillis) {
     return new FaultSpec(
@@ -61,6 +50,7 @@ public record FaultSpec(
         Direction.BOTH,
         new TreeSet<>(),
         new TreeSet<>(),
+        0,
         OptionalLong.empty(),
         leaseMillis);
   }

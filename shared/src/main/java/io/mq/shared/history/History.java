@@ -40,16 +40,6 @@ public record History(
     public Header with(Map<String, String> others) {
       return new Header(version, workload, seed, clock, others);
     }
-
-    /** Creates the header of a run with queues. */
-    public static Header ofSeed(long seed) {
-      return of("queue", seed);
-    }
-
-    /** Creates the header of a run without a seed. */
-    public static Header unseeded() {
-      return new Header(VERSION, "queue", OptionalLong.empty(), "ns", Map.of());
-    }
   }
 
   /** Returns the first event of each fault that was active during the operation. */

@@ -5,8 +5,6 @@ import java.io.IOException;
 /** Thrown for an invalid history file. The message contains the file, the line and the problem. */
 public final class HistoryFormatException extends IOException {
 
-  private static final long serialVersionUID = 1;
-
   /** Creates an exception. */
   public HistoryFormatException(String message) {
     super(message);

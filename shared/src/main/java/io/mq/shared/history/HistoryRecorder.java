@@ -49,12 +49,6 @@ public final class HistoryRecorder {
     return event.op();
   }
 
-  /** Records the beginning of an operation of a queue or register. */
-  public long invoke(
-      long timeNanos, String process, Operation.Kind kind, String topic, Object value) {
-    return invoke(timeNanos, process, kind.toString(), topic, value);
-  }
-
   /**
    * Records that an operation took effect.
    *

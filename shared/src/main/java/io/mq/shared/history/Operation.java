@@ -103,38 +103,6 @@ public record Operation(
     UNKNOWN
   }
 
-  /** Creates an operation of a queue or register, which has a single {@link #value}. */
-  public Operation(
-      long op,
-      String process,
-      Kind kind,
-      String topic,
-      Object value,
-      Outcome outcome,
-      long callIndex,
-      long callNanos,
-      long returnIndex,
-      long returnNanos,
-      String node,
-      int status,
-      String error) {
-    this(
-        op,
-        process,
-        kind.toString(),
-        topic,
-        kind.mayHaveResult() ? null : value,
-        kind.mayHaveResult() ? value : null,
-        outcome,
-        callIndex,
-        callNanos,
-        returnIndex,
-        returnNanos,
-        node,
-        status,
-        error);
-  }
-
   /** Returns what the operation does to a queue or register. */
   public Kind kind() {
     return Kind.of(f);

@@ -26,7 +26,6 @@ public final class Yaml {
    * and what begins with a typographic quote.
    */
   private static final class Quoting extends StringQuotingChecker.Default {
-    private static final long serialVersionUID = 1L;
 
     private static final Pattern NO_TEXT =
         Pattern.compile(

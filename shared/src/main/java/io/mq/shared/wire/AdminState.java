@@ -150,11 +150,5 @@ public record AdminState(
       boolean outgoing,
       boolean incoming,
       Optional<String> problem,
-      Optional<String> refusal) {
-
-    /** Creates the state of a link without a known problem. */
-    public Link(String peer, boolean outgoing, boolean incoming) {
-      this(peer, outgoing, incoming, Optional.empty(), Optional.empty());
-    }
-  }
+      Optional<String> refusal) {}
 }

@@ -51,7 +51,7 @@ final class FaultJsonTest {
   void a_fault_is_written_with_all_its_parameters_even_if_they_have_their_defaults() {
     assertEquals(
         "{\"rate\":0.5,\"calls\":0,\"keepsBytes\":false}",
-        Json.write(new Effect.FailForce(0.5).parameters()));
+        Json.write(new Effect.FailForce(0.5, 0, false).parameters()));
     assertEquals("{\"calls\":0}", Json.write(new Effect.FullDisk().parameters()));
     assertEquals("{\"atFsync\":0}", Json.write(new Effect.TornTail().parameters()));
   }

@@ -38,13 +38,13 @@ class HistoryFormatTest {
 
   @Test
   void reads_what_it_writes() throws IOException {
-    HistoryBuilder inMemory = new HistoryBuilder(History.Header.ofSeed(7));
+    HistoryBuilder inMemory = new HistoryBuilder(History.Header.of("queue", 7));
     run(new HistoryRecorder(inMemory));
 
     History read = read(recorded());
 
     assertEquals(inMemory.build(), read);
-    assertEquals(History.Header.ofSeed(7), read.header());
+    assertEquals(History.Header.of("queue", 7), read.header());
     assertEquals(4, read.operations().size());
   }
 
@@ -142,21 +142,21 @@ class HistoryFormatTest {
 
   private static String recorded() throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    try (HistoryWriter writer = new HistoryWriter(out, History.Header.ofSeed(7))) {
+    try (HistoryWriter writer = new HistoryWriter(out, History.Header.of("queue", 7))) {
       run(new HistoryRecorder(writer));
     }
     return out.toString(StandardCharsets.UTF_8);
   }
 
   private static void run(HistoryRecorder recorder) {
-    long create = recorder.invoke(10, "c1", Operation.Kind.CREATE_TOPIC, "a", null);
+    long create = recorder.invoke(10, "c1", "create-topic", "a", null);
     recorder.ok(20, create, null, "n1", 201);
     long fault = recorder.beginFault(30, "isolate", "for 2s", "n1");
-    long put = recorder.invoke(40, "c1", Operation.Kind.ENQUEUE, "a", "m\n1");
-    long get = recorder.invoke(45, "c2", Operation.Kind.DEQUEUE, "a", null);
+    long put = recorder.invoke(40, "c1", "enqueue", "a", "m\n1");
+    long get = recorder.invoke(45, "c2", "dequeue", "a", null);
     recorder.info(50, put, null, 0, "timeout");
     recorder.endFault(60, fault, "isolate", "lifted", "n1");
     recorder.ok(70, get, "m\n1", "n2", 200);
-    recorder.invoke(80, "c2", Operation.Kind.DEQUEUE, "a", null);
+    recorder.invoke(80, "c2", "dequeue", "a", null);
   }
 }

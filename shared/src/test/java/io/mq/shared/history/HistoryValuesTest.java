@@ -71,7 +71,7 @@ class HistoryValuesTest {
   @Test
   void a_history_that_exceeds_the_memory_can_still_be_streamed() throws IOException {
     ByteArrayOutputStream file = new ByteArrayOutputStream();
-    try (HistoryWriter writer = new HistoryWriter(file, History.Header.ofSeed(1))) {
+    try (HistoryWriter writer = new HistoryWriter(file, History.Header.of("queue", 1))) {
       HistoryRecorder recorder = new HistoryRecorder(writer);
       for (int i = 0; i < 2_000; i++) {
         recorder.invoke(i, "c" + i, "enqueue", "q", "m".repeat(1_000));

@@ -121,6 +121,7 @@ public record FaultPlan(SortedMap<NodeId, List<FaultSpec>> specs) {
         direction,
         new TreeSet<>(peers),
         new TreeSet<>(options.messages()),
+        0,
         options.seed(),
         options.leaseMillis());
   }

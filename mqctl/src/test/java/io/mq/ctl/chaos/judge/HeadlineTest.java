@@ -9,7 +9,6 @@ import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryRecorder;
 import io.mq.shared.history.HistoryWriter;
-import io.mq.shared.history.Operation.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,11 +128,11 @@ class HeadlineTest {
   }
 
   private static void put(HistoryRecorder recorder, String topic, String message) {
-    recorder.ok(2, recorder.invoke(1, "c1", Kind.ENQUEUE, topic, message), null, "n1", 200);
+    recorder.ok(2, recorder.invoke(1, "c1", "enqueue", topic, message), null, "n1", 200);
   }
 
   private static void get(HistoryRecorder recorder, String topic, String message) {
-    recorder.ok(4, recorder.invoke(3, "c2", Kind.DEQUEUE, topic, null), message, "n2", 200);
+    recorder.ok(4, recorder.invoke(3, "c2", "dequeue", topic, null), message, "n2", 200);
   }
 
   private static void fault(HistoryRecorder recorder, String action, String nodes) {
@@ -146,8 +145,8 @@ class HeadlineTest {
         headline(
             recorder -> {
               put(recorder, "q1", "m1");
-              long first = recorder.invoke(3, "c2", Kind.DEQUEUE, "q1", null);
-              long second = recorder.invoke(3, "c3", Kind.DEQUEUE, "q1", null);
+              long first = recorder.invoke(3, "c2", "dequeue", "q1", null);
+              long second = recorder.invoke(3, "c3", "dequeue", "q1", null);
               recorder.ok(4, first, "m1", "n1", 200);
               recorder.ok(4, second, "m1", "n1", 200);
             });
@@ -172,7 +171,7 @@ class HeadlineTest {
     String headline =
         headline(
             recorder -> {
-              recorder.fail(2, recorder.invoke(1, "c1", Kind.ENQUEUE, "q1", "m1"), "n1", 400, "no");
+              recorder.fail(2, recorder.invoke(1, "c1", "enqueue", "q1", "m1"), "n1", 400, "no");
               get(recorder, "q1", "m1");
             });
 
@@ -184,12 +183,10 @@ class HeadlineTest {
     String headline =
         headline(
             recorder -> {
-              recorder.ok(
-                  2, recorder.invoke(1, "c1", Kind.CREATE_TOPIC, "q", null), null, "n1", 200);
+              recorder.ok(2, recorder.invoke(1, "c1", "create-topic", "q", null), null, "n1", 200);
               fault(recorder, "kill", "n1");
               fault(recorder, "kill", "n1");
-              recorder.ok(
-                  5, recorder.invoke(4, "c1", Kind.CREATE_TOPIC, "q", null), null, "n1", 200);
+              recorder.ok(5, recorder.invoke(4, "c1", "create-topic", "q", null), null, "n1", 200);
             });
 
     assertEquals("A topic was created twice. Before that, n1 was killed twice.", headline);

@@ -5,7 +5,6 @@ import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryReader;
 import io.mq.shared.history.HistoryRecorder;
 import io.mq.shared.history.HistoryWriter;
-import io.mq.shared.history.Operation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,22 +46,22 @@ public final class HistoryFiles {
   public static Path undecided(Path folder) throws IOException {
     Path file = folder.resolve("silent.jsonl");
     try (HistoryWriter writer = writer(file)) {
-      new HistoryRecorder(writer).invoke(MILLI, "c1", Operation.Kind.ENQUEUE, "orders", "m1");
+      new HistoryRecorder(writer).invoke(MILLI, "c1", "enqueue", "orders", "m1");
     }
     return file;
   }
 
   private static HistoryWriter writer(Path file) throws IOException {
-    return new HistoryWriter(Files.newOutputStream(file), History.Header.ofSeed(7));
+    return new HistoryWriter(Files.newOutputStream(file), History.Header.of("queue", 7));
   }
 
   private static void put(HistoryRecorder recorder, long milli, String value) {
-    long op = recorder.invoke(milli * MILLI, "c1", Operation.Kind.ENQUEUE, "orders", value);
+    long op = recorder.invoke(milli * MILLI, "c1", "enqueue", "orders", value);
     recorder.ok((milli + 1) * MILLI, op, null, "n1", 201);
   }
 
   private static void get(HistoryRecorder recorder, long milli, String value) {
-    long op = recorder.invoke(milli * MILLI, "c2", Operation.Kind.DEQUEUE, "orders", null);
+    long op = recorder.invoke(milli * MILLI, "c2", "dequeue", "orders", null);
     recorder.ok((milli + 1) * MILLI, op, value, "n2", value == null ? 404 : 200);
   }
 

@@ -21,7 +21,9 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -129,7 +131,10 @@ class TransactionCheckerTest {
   }
 
   private static List<Operation> simulate(Model model, Level level, Bug bug) {
-    HistoryBuilder builder = new HistoryBuilder(History.Header.unseeded());
+    HistoryBuilder builder =
+        new HistoryBuilder(
+            new History.Header(
+                History.Header.VERSION, "queue", OptionalLong.empty(), "ns", Map.of()));
     new SimulatedDatabase(model, level, bug, new Load(6, 3, 16, 1, 5), 1).run(5_000, builder);
     return builder.build().operations();
   }

@@ -49,7 +49,7 @@ final class CheckerBenchmark {
   private static void write(Path file, int operations) throws IOException {
     try (HistoryWriter writer =
         new HistoryWriter(
-            new BufferedOutputStream(Files.newOutputStream(file)), History.Header.ofSeed(1))) {
+            new BufferedOutputStream(Files.newOutputStream(file)), History.Header.of("queue", 1))) {
       SplittableRandom random = new SplittableRandom(1);
       new SimulatedClients(
               random, new HistoryRecorder(writer), new SimulatedObject.Queue(random), 32, 0.01)
@@ -61,7 +61,7 @@ final class CheckerBenchmark {
     long start = System.nanoTime();
     History history = HistoryReader.read(file);
     long read = System.nanoTime();
-    CheckReport report = new QueueChecker().check(history);
+    CheckReport report = new QueueChecker().check(history.operations());
     long checked = System.nanoTime();
     System.out.printf(
         "read %d ms, checked %d ms: %s%n%s%n",

@@ -30,7 +30,9 @@ class LargeHistoryTest {
   void history_of_a_correct_queue_is_ok() {
     for (int seed = 0; seed < 10; seed++) {
       List<Operation> history = simulate(seed, OPERATIONS, 0.01 * seed);
-      assertEquals(new Verdict.Ok(OPERATIONS), new QueueChecker().check(history).verdict());
+      assertEquals(
+          new Verdict.Ok(OPERATIONS, "all linearizable"),
+          new QueueChecker().check(history).verdict());
     }
   }
 
@@ -72,7 +74,8 @@ class LargeHistoryTest {
             .map(o -> o.value() == null ? o : returning(o, "v" + o.value().hashCode() % 50))
             .toList();
 
-    assertEquals(new Verdict.Ok(300), new QueueChecker().check(renamed).verdict());
+    assertEquals(
+        new Verdict.Ok(300, "all linearizable"), new QueueChecker().check(renamed).verdict());
   }
 
   @ParameterizedTest
@@ -83,7 +86,8 @@ class LargeHistoryTest {
     History history = simulate(random, "lin-kv", registers, OPERATIONS, 0.01, 20);
 
     assertEquals(
-        new Verdict.Ok(OPERATIONS), Workloads.check(history, CheckSettings.DEFAULT).verdict());
+        new Verdict.Ok(OPERATIONS, "all linearizable"),
+        Workloads.check(history, CheckSettings.DEFAULT).verdict());
   }
 
   @Test
@@ -157,12 +161,14 @@ class LargeHistoryTest {
   }
 
   private static Operation returning(Operation o, Object value) {
+    boolean isGet = o.kind() == Operation.Kind.DEQUEUE;
     return new Operation(
         o.op(),
         o.process(),
-        o.kind(),
+        o.f(),
         o.topic(),
-        value,
+        isGet ? null : value,
+        isGet ? value : null,
         o.outcome(),
         o.callIndex(),
         o.callNanos(),

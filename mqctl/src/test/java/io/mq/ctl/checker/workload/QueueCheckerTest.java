@@ -368,7 +368,8 @@ class QueueCheckerTest {
 
   private static void assertOk(String picture) {
     List<Operation> operations = Histories.draw(picture);
-    assertEquals(new Verdict.Ok(operations.size()), CHECKER.check(operations).verdict());
+    assertEquals(
+        new Verdict.Ok(operations.size(), "all linearizable"), CHECKER.check(operations).verdict());
   }
 
   private static void assertViolation(

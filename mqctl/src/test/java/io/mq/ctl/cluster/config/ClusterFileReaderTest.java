@@ -63,7 +63,9 @@ class ClusterFileReaderTest {
             Description.DEFAULT
                 .with(Fields.NAME, "demo")
                 .with(Fields.TIMING, new NodeTiming(10, 20, 300, 600))
-                .with(Fields.SNAPSHOTS, new NodeSnapshots(32 << 20, 1_000))
+                .with(
+                    Fields.SNAPSHOTS,
+                    new NodeSnapshots(32 << 20, 1_000, NodeSnapshots.DEFAULT.segmentBytes()))
                 .with(Fields.HEAP, "256m")
                 .with(Fields.JVM_OPTIONS, List.of("-XX:+UseSerialGC")),
             List.of(new Node("127.0.0.1", Optional.of(4001), Optional.of(5001)), Node.ANY)),

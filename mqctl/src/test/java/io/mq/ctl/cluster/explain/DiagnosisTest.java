@@ -111,7 +111,7 @@ class DiagnosisTest {
     return broken.stream()
         .filter(link -> link.peer().equals(peer))
         .findAny()
-        .orElse(new AdminState.Link(peer, true, true));
+        .orElse(new AdminState.Link(peer, true, true, Optional.empty(), Optional.empty()));
   }
 
   private void put(int number, Condition condition, Optional<AdminState> state, String trouble) {

@@ -50,7 +50,9 @@ class ClusterStateTest {
     Description description =
         Description.DEFAULT
             .with(Fields.TIMING, NodeTiming.DEFAULT)
-            .with(Fields.SNAPSHOTS, new NodeSnapshots(1 << 20, 1_000))
+            .with(
+                Fields.SNAPSHOTS,
+                new NodeSnapshots(1 << 20, 1_000, NodeSnapshots.DEFAULT.segmentBytes()))
             .with(Fields.HEAP, "256m")
             .with(Fields.JVM_OPTIONS, List.of("-Xint"));
     ClusterState state =

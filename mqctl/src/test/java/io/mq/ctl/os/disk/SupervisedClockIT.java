@@ -65,6 +65,7 @@ final class SupervisedClockIT {
             Direction.BOTH,
             new TreeSet<>(),
             new TreeSet<>(),
+            0,
             OptionalLong.of(1),
             FaultSpec.MAX_LEASE_MILLIS);
     return program.faults.add(List.of(spec)).getFirst().id();

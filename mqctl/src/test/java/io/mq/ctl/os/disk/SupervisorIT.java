@@ -73,6 +73,7 @@ final class SupervisorIT {
                 Direction.BOTH,
                 new TreeSet<>(),
                 new TreeSet<>(),
+                0,
                 OptionalLong.of(1),
                 600_000)));
   }
@@ -275,7 +276,7 @@ final class SupervisorIT {
   void a_failed_open_truncates_nothing_that_a_failed_fsync_could_lose() throws Exception {
     start("put('a', 'kept', True)");
     assertEquals("EEXIST", program.attempt("open('a', O_WRONLY | O_CREAT | O_EXCL | O_TRUNC)"));
-    inject(new FailForce(1));
+    inject(new FailForce(1, 0, false));
 
     assertEquals("EIO", program.attempt("put('a', '', True)"));
 
@@ -392,7 +393,7 @@ final class SupervisorIT {
         "put('a', 'old', True)",
         "one = open('a', O_RDWR); two = open('a', O_RDWR)",
         "write(one, b'new')");
-    inject(new FailForce(1));
+    inject(new FailForce(1, 0, false));
 
     assertEquals("EIO", program.attempt("fsync(one)"));
     program.run("put('../other', 'x', True)");
@@ -466,7 +467,7 @@ final class SupervisorIT {
   void a_fault_can_fail_a_single_call() throws Exception {
     start("pass");
     inject(new FullDisk(1));
-    inject(new FailForce(1, 1));
+    inject(new FailForce(1, 1, false));
 
     assertEquals("ENOSPC", program.attempt("put('a', '1', True)"));
     assertEquals("EIO", program.attempt("put('b', '2', True)"));

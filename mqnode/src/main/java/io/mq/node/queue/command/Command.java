@@ -395,26 +395,10 @@ public sealed interface Command {
       confirmed = Math.max(confirmed, sequence - WINDOW);
     }
 
-    /** Creates a command as the log has it. */
-    public InSession(
-        long session,
-        long sequence,
-        long confirmed,
-        long maxAnswerBytes,
-        boolean waits,
-        TopicCommand command) {
-      this(session, sequence, confirmed, maxAnswerBytes, waits, 0, command);
-    }
-
     /** A command whose client does not wait for messages. */
     public InSession(
         long session, long sequence, long confirmed, long maxAnswerBytes, TopicCommand command) {
-      this(session, sequence, confirmed, maxAnswerBytes, false, command);
-    }
-
-    /** Confirms only answers older than the window, without a heap limit. */
-    public InSession(long session, long sequence, TopicCommand command) {
-      this(session, sequence, 0, Long.MAX_VALUE, command);
+      this(session, sequence, confirmed, maxAnswerBytes, false, 0, command);
     }
 
     @Override

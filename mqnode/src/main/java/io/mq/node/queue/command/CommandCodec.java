@@ -146,6 +146,7 @@ public final class CommandCodec {
                     in.getLong(),
                     in.getLong(),
                     in.get(0) == WAITING_IN_SESSION,
+                    0,
                     read(in));
             case RETRIABLE_PUT -> {
               long maxBytes = in.position(1).getLong();

@@ -64,17 +64,7 @@ public sealed interface Result {
       BodyRef body,
       Optional<DeadLetter> deadLetter,
       MessageTimes times,
-      AheadLeases ahead) {
-    /** Creates a reference without times, to a message that was never leased ahead. */
-    public Reference(Receipt receipt, BodyRef body, Optional<DeadLetter> deadLetter) {
-      this(receipt, body, deadLetter, MessageTimes.NONE, AheadLeases.NONE);
-    }
-
-    /** Creates a reference to a message that is no dead letter. */
-    public Reference(Receipt receipt, BodyRef body) {
-      this(receipt, body, Optional.empty());
-    }
-  }
+      AheadLeases ahead) {}
 
   /** One or more messages, in queue order. */
   record Messages(List<Delivered> messages) implements Result {
@@ -91,10 +81,6 @@ public sealed interface Result {
       Optional<DeadLetter> deadLetter,
       MessageTimes times,
       AheadLeases ahead) {
-    /** Creates a message without times that was never leased ahead. */
-    public Delivered(Receipt receipt, StoredMessage stored, Optional<DeadLetter> deadLetter) {
-      this(receipt, stored, deadLetter, MessageTimes.NONE, AheadLeases.NONE);
-    }
 
     /** Returns the number of this attempt, without the leases that were returned unhandled. */
     public int attempt() {
@@ -141,18 +127,6 @@ public sealed interface Result {
       TopicSettings settings,
       long binary)
       implements Result {
-
-    /** Describes a topic without binary messages. */
-    public TopicInfo(
-        String topic,
-        long ready,
-        long leased,
-        long delayed,
-        long nextMessageId,
-        long bytes,
-        TopicSettings settings) {
-      this(topic, ready, leased, delayed, nextMessageId, bytes, settings, 0);
-    }
 
     /** Returns the number of messages. */
     public long messages() {

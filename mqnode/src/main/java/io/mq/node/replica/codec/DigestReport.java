@@ -29,7 +29,7 @@ public record DigestReport(SortedMap<Long, Long> digests) {
 
   /** Returns true if the bytes have the type of a report. They may still be damaged. */
   public static boolean isReport(ByteBuffer bytes) {
-    return bytes.remaining() > Frame.HEADER_BYTES && Frame.typeAt(bytes, bytes.position()) == TYPE;
+    return MessageCodec.typeCode(bytes) == TYPE;
   }
 
   /**

@@ -47,7 +47,6 @@ public final class MessageCodec {
 
   /** The bytes are damaged or have another version; treat the message as lost. */
   public static final class UnreadableException extends Exception {
-    private static final long serialVersionUID = 1;
 
     UnreadableException(String message) {
       super(message);
@@ -91,22 +90,38 @@ public final class MessageCodec {
    * @throws UnreadableException if the bytes are damaged or have another version
    */
   public static Message decode(ByteBuffer bytes) throws UnreadableException {
+    return decode(bytes, MessageCodec::readWhole);
+  }
+
+  interface Reader<T> {
+    T read(byte type, ByteBuffer payload) throws UnreadableException;
+  }
+
+  /** Checks a frame and reads its payload. */
+  static <T> T decode(ByteBuffer bytes, Reader<T> reader) throws UnreadableException {
     ByteBuffer buffer = bytes.slice();
     checkFrame(buffer);
     byte type = Frame.typeAt(buffer, 0);
-    ByteBuffer in = Frame.payloadAt(buffer, 0);
     try {
-      Message message = read(type, in);
-      if (in.hasRemaining()) {
-        throw new UnreadableException(
-            "unexpected bytes in message " + type + ": " + in.remaining());
-      }
-      return message;
+      return reader.read(type, Frame.payloadAt(buffer, 0));
     } catch (BufferUnderflowException e) {
       throw new UnreadableException("truncated message " + type);
     } catch (IllegalArgumentException e) {
       throw new UnreadableException(e.getMessage());
     }
+  }
+
+  private static Message readWhole(byte type, ByteBuffer in) throws UnreadableException {
+    Message message = read(type, in);
+    if (in.hasRemaining()) {
+      throw new UnreadableException("unexpected bytes in message " + type + ": " + in.remaining());
+    }
+    return message;
+  }
+
+  /** Returns the type of a frame without checking it, or 0 if it is too short to have one. */
+  static byte typeCode(ByteBuffer bytes) {
+    return bytes.remaining() <= Frame.HEADER_BYTES ? 0 : Frame.typeAt(bytes, bytes.position());
   }
 
   /** Verifies that a buffer holds exactly one intact frame. */
@@ -118,10 +133,7 @@ public final class MessageCodec {
 
   /** Returns the type of an encoded message, or empty if this version does not know it. */
   public static Optional<MessageType> typeOf(ByteBuffer bytes) {
-    if (bytes.remaining() <= Frame.HEADER_BYTES) {
-      return Optional.empty();
-    }
-    return switch (Frame.typeAt(bytes, bytes.position())) {
+    return switch (typeCode(bytes)) {
       case PRE_VOTE_REQUEST -> Optional.of(MessageType.PRE_VOTE);
       case PRE_VOTE_REPLY -> Optional.of(MessageType.PRE_VOTE_REPLY);
       case VOTE_REQUEST -> Optional.of(MessageType.VOTE);
@@ -166,18 +178,15 @@ public final class MessageCodec {
   }
 
   private static ByteBuffer append(AppendRequest request) {
-    int bytes = Math.toIntExact(6 * Long.BYTES + Entry.sizeBytes(request.entries()));
-    ByteBuffer frame = Frame.allocate(APPEND_REQUEST, bytes);
-    frame.putLong(request.term().value());
-    frame.putLong(request.prevIndex().value());
-    frame.putLong(request.prevTerm().value());
-    frame.putLong(request.commit().value());
-    frame.putLong(request.round());
-    frame.putLong(request.timeMillis());
-    for (Entry entry : request.entries()) {
-      frame.put(entry.frame());
-    }
-    return Frame.seal(frame);
+    return withEntries(
+        APPEND_REQUEST,
+        request.entries(),
+        request.term().value(),
+        request.prevIndex().value(),
+        request.prevTerm().value(),
+        request.commit().value(),
+        request.round(),
+        request.timeMillis());
   }
 
   private static AppendRequest readAppend(ByteBuffer in) {
@@ -218,19 +227,27 @@ public final class MessageCodec {
     return new Repairing(repair, answer);
   }
 
-  private static ByteBuffer longs(byte type, long... fields) {
-    ByteBuffer frame = Frame.allocate(type, fields.length * Long.BYTES);
+  static ByteBuffer longs(byte type, long... fields) {
+    return withEntries(type, List.of(), fields);
+  }
+
+  static ByteBuffer withEntries(byte type, List<Entry> entries, long... fields) {
+    int bytes = Math.toIntExact((long) fields.length * Long.BYTES + Entry.sizeBytes(entries));
+    ByteBuffer frame = Frame.allocate(type, bytes);
     for (long field : fields) {
       frame.putLong(field);
+    }
+    for (Entry entry : entries) {
+      frame.put(entry.frame());
     }
     return Frame.seal(frame);
   }
 
-  private static Term term(ByteBuffer in) {
+  static Term term(ByteBuffer in) {
     return new Term(in.getLong());
   }
 
-  private static LogIndex index(ByteBuffer in) {
+  static LogIndex index(ByteBuffer in) {
     return new LogIndex(in.getLong());
   }
 

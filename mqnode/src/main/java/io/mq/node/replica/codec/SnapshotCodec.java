@@ -1,6 +1,9 @@
 package io.mq.node.replica.codec;
 
-import io.mq.node.raft.Configuration;
+import static io.mq.node.replica.codec.MessageCodec.index;
+import static io.mq.node.replica.codec.MessageCodec.readEntries;
+import static io.mq.node.replica.codec.MessageCodec.term;
+
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.Frame;
 import io.mq.node.raft.SnapshotPoint;
@@ -10,7 +13,6 @@ import io.mq.node.replica.codec.SnapshotMessage.Piece;
 import io.mq.node.replica.codec.SnapshotMessage.Wanted;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.Term;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -29,10 +31,7 @@ public final class SnapshotCodec {
 
   /** Returns true if the bytes have the type of a snapshot message. They may still be damaged. */
   public static boolean isSnapshotMessage(ByteBuffer bytes) {
-    if (bytes.remaining() <= Frame.HEADER_BYTES) {
-      return false;
-    }
-    byte type = Frame.typeAt(bytes, bytes.position());
+    byte type = MessageCodec.typeCode(bytes);
     return type >= PIECE && type <= HEALTH;
   }
 
@@ -40,37 +39,20 @@ public final class SnapshotCodec {
   public static ByteBuffer encode(SnapshotMessage message) {
     return switch (message) {
       case Piece(Term term, SnapshotPoint point, long total, long offset, ByteBuffer bytes) -> {
-        ByteBuffer members = point.configuration().encode();
-        int size = 6 * Long.BYTES + members.remaining() + bytes.remaining();
+        ByteBuffer encoded = point.encode();
+        int size = 3 * Long.BYTES + encoded.remaining() + bytes.remaining();
         ByteBuffer frame = Frame.allocate(PIECE, size);
         frame.putLong(term.value()).putLong(total).putLong(offset);
-        frame.putLong(point.index().value()).putLong(point.term().value());
-        frame.putLong(point.timeMillis()).put(members).put(bytes.duplicate());
-        yield Frame.seal(frame);
+        yield Frame.seal(frame.put(encoded).put(bytes.duplicate()));
       }
-      case Kept(Term term, LogIndex index, LogIndex after, LogIndex upTo, List<Entry> entries) -> {
-        int size = entries.stream().mapToInt(Entry::sizeBytes).sum();
-        ByteBuffer frame = Frame.allocate(KEPT, 4 * Long.BYTES + size);
-        frame.putLong(term.value()).putLong(index.value());
-        frame.putLong(after.value()).putLong(upTo.value());
-        entries.forEach(entry -> frame.put(entry.frame()));
-        yield Frame.seal(frame);
-      }
-      case Wanted(Term term, LogIndex index, LogIndex kept, long offset) -> {
-        ByteBuffer frame = Frame.allocate(WANTED, 4 * Long.BYTES);
-        frame.putLong(term.value()).putLong(index.value());
-        frame.putLong(kept.value()).putLong(offset);
-        yield Frame.seal(frame);
-      }
-      case RepairMessage.Fetch(long after, long last) ->
-          Frame.seal(Frame.allocate(FETCH, 2 * Long.BYTES).putLong(after).putLong(last));
-      case RepairMessage.Fetched(long after, long upTo, List<Entry> entries) -> {
-        int size = entries.stream().mapToInt(Entry::sizeBytes).sum();
-        ByteBuffer frame =
-            Frame.allocate(FETCHED, 2 * Long.BYTES + size).putLong(after).putLong(upTo);
-        entries.forEach(entry -> frame.put(entry.frame()));
-        yield Frame.seal(frame);
-      }
+      case Kept(Term term, LogIndex index, LogIndex after, LogIndex upTo, List<Entry> entries) ->
+          MessageCodec.withEntries(
+              KEPT, entries, term.value(), index.value(), after.value(), upTo.value());
+      case Wanted(Term term, LogIndex index, LogIndex kept, long offset) ->
+          MessageCodec.longs(WANTED, term.value(), index.value(), kept.value(), offset);
+      case RepairMessage.Fetch(long after, long last) -> MessageCodec.longs(FETCH, after, last);
+      case RepairMessage.Fetched(long after, long upTo, List<Entry> entries) ->
+          MessageCodec.withEntries(FETCHED, entries, after, upTo);
       case RepairMessage.HealthQuery() -> Frame.seal(Frame.allocate(HEALTH_QUERY, 0));
       case RepairMessage.Health(boolean isIntact, boolean hasRoom) ->
           Frame.seal(
@@ -86,49 +68,27 @@ public final class SnapshotCodec {
    * @throws UnreadableException if the bytes are damaged or have another version
    */
   public static SnapshotMessage decode(ByteBuffer bytes) throws UnreadableException {
-    ByteBuffer buffer = bytes.slice();
-    MessageCodec.checkFrame(buffer);
-    byte type = Frame.typeAt(buffer, 0);
-    ByteBuffer in = Frame.payloadAt(buffer, 0);
-    try {
-      return switch (type) {
-        case PIECE -> readPiece(in);
-        case KEPT ->
-            new Kept(
-                new Term(in.getLong()),
-                new LogIndex(in.getLong()),
-                new LogIndex(in.getLong()),
-                new LogIndex(in.getLong()),
-                MessageCodec.readEntries(in));
-        case WANTED ->
-            new Wanted(
-                new Term(in.getLong()),
-                new LogIndex(in.getLong()),
-                new LogIndex(in.getLong()),
-                in.getLong());
-        case FETCH -> new RepairMessage.Fetch(in.getLong(), in.getLong());
-        case FETCHED ->
-            new RepairMessage.Fetched(in.getLong(), in.getLong(), MessageCodec.readEntries(in));
-        case HEALTH_QUERY -> new RepairMessage.HealthQuery();
-        case HEALTH -> new RepairMessage.Health(in.get() == 1, in.get() == 1);
-        default -> throw new UnreadableException("unknown message type " + type);
-      };
-    } catch (BufferUnderflowException e) {
-      throw new UnreadableException("truncated message " + type);
-    } catch (IllegalArgumentException e) {
-      throw new UnreadableException(e.getMessage());
-    }
+    return MessageCodec.decode(bytes, SnapshotCodec::read);
+  }
+
+  private static SnapshotMessage read(byte type, ByteBuffer in) throws UnreadableException {
+    return switch (type) {
+      case PIECE -> readPiece(in);
+      case KEPT -> new Kept(term(in), index(in), index(in), index(in), readEntries(in));
+      case WANTED -> new Wanted(term(in), index(in), index(in), in.getLong());
+      case FETCH -> new RepairMessage.Fetch(in.getLong(), in.getLong());
+      case FETCHED -> new RepairMessage.Fetched(in.getLong(), in.getLong(), readEntries(in));
+      case HEALTH_QUERY -> new RepairMessage.HealthQuery();
+      case HEALTH -> new RepairMessage.Health(in.get() == 1, in.get() == 1);
+      default -> throw new UnreadableException("unknown message type " + type);
+    };
   }
 
   private static Piece readPiece(ByteBuffer in) {
     Term term = new Term(in.getLong());
     long total = in.getLong();
     long offset = in.getLong();
-    LogIndex index = new LogIndex(in.getLong());
-    Term pointTerm = new Term(in.getLong());
-    long timeMillis = in.getLong();
-    Configuration members = Configuration.decode(in);
-    SnapshotPoint point = new SnapshotPoint(index, pointTerm, timeMillis, members);
+    SnapshotPoint point = SnapshotPoint.decode(in);
     if (offset < 0 || offset > total || in.remaining() > total - offset) {
       throw new IllegalArgumentException(
           "a piece of " + in.remaining() + " bytes at " + offset + " of " + total);

@@ -46,10 +46,7 @@ public sealed interface StopMessage {
 
   /** Returns true if the bytes have the type of such a message. They may still be damaged. */
   static boolean isStopMessage(ByteBuffer bytes) {
-    if (bytes.remaining() <= Frame.HEADER_BYTES) {
-      return false;
-    }
-    byte type = Frame.typeAt(bytes, bytes.position());
+    byte type = MessageCodec.typeCode(bytes);
     return type == Query.TYPE || type == Reply.TYPE;
   }
 

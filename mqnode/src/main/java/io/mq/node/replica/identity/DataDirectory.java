@@ -59,7 +59,6 @@ public record DataDirectory(
 
   /** A peer has shown earlier that the directory is not the one with which its node joined. */
   public static final class RefusedException extends IOException {
-    private static final long serialVersionUID = 1L;
 
     RefusedException(String reason) {
       super(reason);

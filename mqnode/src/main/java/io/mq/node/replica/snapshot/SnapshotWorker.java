@@ -57,7 +57,7 @@ public final class SnapshotWorker implements Closeable {
   /** Interval at which {@link #tick} must be called. */
   public static final int TICK_MILLIS = 100;
 
-  private static final int PIECE_BYTES = 128 << 10;
+  public static final int PIECE_BYTES = 128 << 10;
 
   private static final int ABANDONED_TICKS = 60_000 / TICK_MILLIS;
   private static final int REANNOUNCE_TICKS = 10_000 / TICK_MILLIS;
@@ -76,11 +76,6 @@ public final class SnapshotWorker implements Closeable {
 
   /** The last piece of an unreadable snapshot, kept to ignore repetitions. */
   private Optional<Piece> unusable = Optional.empty();
-
-  /** Creates a worker that sends snapshots in pieces of 128 KiB. */
-  public SnapshotWorker(SnapshotStore store, SnapshotLinks links, Consumer<SnapshotEvent> events) {
-    this(store, links, events, PIECE_BYTES);
-  }
 
   /** Creates a worker that sends snapshots in pieces of {@code pieceBytes}. */
   public SnapshotWorker(

@@ -95,19 +95,13 @@ public final class AdminApi {
     boolean incoming(NodeId peer);
 
     /** Returns why this node is not connected to {@code peer}, if that is known. */
-    default Optional<String> problem(NodeId peer) {
-      return Optional.empty();
-    }
+    Optional<String> problem(NodeId peer);
 
     /** Returns the certificates that they use, if any. */
-    default Optional<AdminState.Tls> tls() {
-      return Optional.empty();
-    }
+    Optional<AdminState.Tls> tls();
   }
 
-  private final boolean allowsFaults;
-  private final boolean isOpen;
-  private final Optional<UserDirectory> users;
+  private final NodeInfo info;
   private final AddressBook addresses;
   private final ReplicaPort replica;
   private final FoundingPort founding;
@@ -137,9 +131,7 @@ public final class AdminApi {
       Runnable leaveSharedPort,
       EventLog events,
       List<String> tokens) {
-    this.allowsFaults = info.allowsFaults();
-    this.users = info.users();
-    this.isOpen = info.isOpen();
+    this.info = info;
     this.addresses = addresses;
     this.replica = replica;
     this.founding = founding;
@@ -229,8 +221,10 @@ public final class AdminApi {
   /** Reloads the file of users without waiting for the next poll. */
   private HttpResponse reloadUsers(HttpRequest request) throws ApiException {
     UserDirectory directory =
-        users.orElseThrow(
-            () -> new ApiException(ErrorCode.NOT_FOUND, "this node was started without --users"));
+        info.users()
+            .orElseThrow(
+                () ->
+                    new ApiException(ErrorCode.NOT_FOUND, "this node was started without --users"));
     directory.reload();
     return respond(200, Json.fields(StateView.users(directory)));
   }
@@ -349,7 +343,7 @@ public final class AdminApi {
           backups.release();
           var _ = pending.thenAccept(AdminApi::close); // Also if it comes too late.
         });
-    return BackupStream.of(request, await(pending, TIMEOUT_MILLIS), isOpen);
+    return BackupStream.of(request, await(pending, TIMEOUT_MILLIS), info.isOpen());
   }
 
   private static void close(AdminOutcome<Backup> outcome) {
@@ -359,7 +353,7 @@ public final class AdminApi {
   }
 
   private void requireFaultsAllowed() throws ApiException {
-    if (!allowsFaults) {
+    if (!info.allowsFaults()) {
       throw new ApiException(
           ErrorCode.NOT_FOUND,
           "this node does not allow faults; restart it with --allow-faults to inject them");

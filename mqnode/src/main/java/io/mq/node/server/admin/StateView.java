@@ -20,29 +20,13 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
 /** Collects the state of this node for {@code GET /admin/state}. */
-final class StateView {
-
-  private final AdminApi.NodeInfo info;
-  private final AddressBook addresses;
-  private final ReplicaPort replica;
-  private final AdminApi.Links links;
-  private final FoundingPort founding;
-  private final FaultTable faults;
-
-  StateView(
-      AdminApi.NodeInfo info,
-      AddressBook addresses,
-      ReplicaPort replica,
-      AdminApi.Links links,
-      FoundingPort founding,
-      FaultTable faults) {
-    this.info = info;
-    this.addresses = addresses;
-    this.replica = replica;
-    this.links = links;
-    this.founding = founding;
-    this.faults = faults;
-  }
+record StateView(
+    AdminApi.NodeInfo info,
+    AddressBook addresses,
+    ReplicaPort replica,
+    AdminApi.Links links,
+    FoundingPort founding,
+    FaultTable faults) {
 
   /** Returns the state, with the URLs of members as {@code urls} changes them. */
   AdminState get(UnaryOperator<String> urls) {

@@ -48,6 +48,7 @@ public final class ClientApi implements AutoCloseable {
       Function<NodeId, Optional<String>> clientUrls,
       Forwarder forwarder,
       OtherApis others,
+      RequestObserver observer,
       Consumer<String> log) {
     this.portLimits = Limits.of(limits.maxInFlightRequests(), maxTransferBytes);
     int timeoutMillis = limits.requestTimeoutMillis();
@@ -68,8 +69,7 @@ public final class ClientApi implements AutoCloseable {
     routes.addAll(others.routes(client, polling, users));
     this.routes = List.copyOf(routes);
     this.server =
-        HttpServer.start(
-            "client", port, hostNames, users, routes, portLimits, others.observer(), log);
+        HttpServer.start("client", port, hostNames, users, routes, portLimits, observer, log);
   }
 
   /**
@@ -83,11 +83,6 @@ public final class ClientApi implements AutoCloseable {
   public interface OtherApis {
     /** Returns their routes. Called once, at the start. */
     List<Route> routes(ReplicaClient replica, LongPolling polling, Authenticator users);
-
-    /** Returns who is told about the responses of all routes of the port. */
-    default RequestObserver observer() {
-      return RequestObserver.NONE;
-    }
   }
 
   /** Accepts connections at a port that several nodes share. */

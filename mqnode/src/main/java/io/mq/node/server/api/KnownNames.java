@@ -2,7 +2,7 @@ package io.mq.node.server.api;
 
 import io.mq.node.server.http.ApiException;
 import io.mq.shared.json.JsonObject;
-import java.util.Arrays;
+import io.mq.shared.text.Suggestions;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -54,7 +54,7 @@ final class KnownNames {
     for (String candidate : known) {
       String word = candidate.toLowerCase(Locale.ROOT);
       if (stem.equals(withoutUnit(word))
-          || isWithin(word.length() <= SHORT_NAME ? 1 : 2, given, word)) {
+          || Suggestions.distance(given, word) <= (word.length() <= SHORT_NAME ? 1 : 2)) {
         return Optional.of(candidate);
       }
     }
@@ -63,26 +63,5 @@ final class KnownNames {
 
   private static String withoutUnit(String word) {
     return UNIT.matcher(word).replaceFirst("");
-  }
-
-  /** A typo adds, drops or replaces a letter, or swaps two. */
-  private static boolean isWithin(int typos, String a, String b) {
-    if (Math.abs(a.length() - b.length()) > typos) {
-      return false;
-    }
-    int at = Arrays.mismatch(a.toCharArray(), b.toCharArray());
-    if (at < 0 || at == a.length() || at == b.length()) {
-      return true;
-    }
-    if (typos == 0) {
-      return false;
-    }
-    String restOfA = a.substring(at + 1);
-    String restOfB = b.substring(at + 1);
-    boolean isSwap = restOfA.indexOf(b.charAt(at)) == 0 && restOfB.indexOf(a.charAt(at)) == 0;
-    return isWithin(typos - 1, restOfA, restOfB)
-        || isWithin(typos - 1, restOfA, b.substring(at))
-        || isWithin(typos - 1, a.substring(at), restOfB)
-        || (isSwap && isWithin(typos - 1, restOfA.substring(1), restOfB.substring(1)));
   }
 }

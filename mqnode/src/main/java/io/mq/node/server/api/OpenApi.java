@@ -1,7 +1,6 @@
 package io.mq.node.server.api;
 
 import io.mq.node.server.http.Access;
-import io.mq.node.server.http.ErrorResponses;
 import io.mq.node.server.http.HttpResponse;
 import io.mq.node.server.http.Route;
 import io.mq.shared.json.Json;
@@ -20,15 +19,9 @@ final class OpenApi {
 
   /** Returns the route of the description. Any node answers it. */
   static Route route(int maxBodyBytes) {
-    return new Route(
-        Route.Method.GET,
-        "/v1/openapi.json",
-        ErrorResponses.OPEN_API,
-        0,
-        Route.Admission.EXEMPT,
-        Route.Serving.JAVALIN,
-        Route.Handler.blocking(_ -> HttpResponse.json(200, json(maxBodyBytes))),
-        Access.ANY_USER);
+    Route.Handler handler = Route.Handler.blocking(_ -> HttpResponse.json(200, json(maxBodyBytes)));
+    return Route.exempt(
+        Route.Method.GET, "/v1/openapi.json", Route.Serving.JAVALIN, Access.ANY_USER, handler);
   }
 
   private static String json(int maxBodyBytes) throws IOException {

@@ -165,7 +165,9 @@ final class Subscriptions {
         return false;
       }
       Command command = new Command.Lease(lease.topic(), step.room(), lease.leaseMillis());
-      next = replica.execute(command, ReplicaClient.memory(request), step.millis());
+      next =
+          replica.execute(
+              command, ReplicaClient.memory(request), step.millis(), new CompletableFuture<>());
       if (disconnected) {
         next.complete(EMPTY);
       }

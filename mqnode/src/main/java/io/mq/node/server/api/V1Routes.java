@@ -3,6 +3,8 @@ package io.mq.node.server.api;
 import static io.mq.node.server.api.Takes.NOTHING;
 import static io.mq.node.server.api.Takes.SESSION;
 import static io.mq.node.server.http.Access.ANY_USER;
+import static io.mq.node.server.http.ErrorResponses.OPEN_API;
+import static io.mq.node.server.http.Route.Admission.COUNTED;
 import static io.mq.node.server.http.Route.Handler.blocking;
 import static io.mq.node.server.http.Route.Method.DELETE;
 import static io.mq.node.server.http.Route.Method.GET;
@@ -20,7 +22,6 @@ import io.mq.node.replica.ReplicaStatus;
 import io.mq.node.server.auth.DeniedException;
 import io.mq.node.server.http.Access;
 import io.mq.node.server.http.ApiException;
-import io.mq.node.server.http.ErrorResponses;
 import io.mq.node.server.http.HttpRequest;
 import io.mq.node.server.http.HttpResponse;
 import io.mq.node.server.http.Route;
@@ -39,7 +40,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** The {@code /v1} API, documented in {@code docs/queue/http.md}. */
-final class V1Routes {
+record V1Routes(
+    ReplicaClient replica, LongPolling polling, Subscriptions subscriptions, int maxBodyBytes) {
 
   static final long MIN_LEASE_MILLIS = 100;
   static final long MAX_LEASE_MILLIS = 43_200_000;
@@ -51,19 +53,6 @@ final class V1Routes {
 
   /** No node is behind by so many log entries, whose indexes give sessions their ids. */
   private static final long MAX_LAG = 1L << 36;
-
-  private final ReplicaClient replica;
-  private final LongPolling polling;
-  private final Subscriptions subscriptions;
-  private final int maxBodyBytes;
-
-  V1Routes(
-      ReplicaClient replica, LongPolling polling, Subscriptions subscriptions, int maxBodyBytes) {
-    this.replica = replica;
-    this.polling = polling;
-    this.subscriptions = subscriptions;
-    this.maxBodyBytes = maxBodyBytes;
-  }
 
   List<Route> routes() {
     List<Route> routes = new ArrayList<>(sessionAndTopicRoutes());
@@ -116,7 +105,8 @@ final class V1Routes {
 
   /** Returns a route that changes nothing, and so may ignore what it does not know. */
   private Route read(String path, Access access, Route.BlockingHandler handler) {
-    return route(GET, path, access, JAVALIN, blocking(handler));
+    return new Route(
+        GET, path, OPEN_API, maxBodyBytes, COUNTED, JAVALIN, blocking(handler), access);
   }
 
   private Route blockingChange(
@@ -136,24 +126,7 @@ final class V1Routes {
           takes.check(request);
           return handler.handle(request);
         };
-    return route(method, path, access, serving, checked);
-  }
-
-  private Route route(
-      Route.Method method,
-      String path,
-      Access access,
-      Route.Serving serving,
-      Route.Handler handler) {
-    return new Route(
-        method,
-        path,
-        ErrorResponses.OPEN_API,
-        maxBodyBytes,
-        Route.Admission.COUNTED,
-        serving,
-        handler,
-        access);
+    return new Route(method, path, OPEN_API, maxBodyBytes, COUNTED, serving, checked, access);
   }
 
   private HttpResponse openSession(HttpRequest request) throws ApiException, JsonException {

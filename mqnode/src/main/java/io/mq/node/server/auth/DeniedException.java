@@ -2,7 +2,6 @@ package io.mq.node.server.auth;
 
 /** A request lacks valid credentials, or its user lacks a right. The message has no secret. */
 public final class DeniedException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
 
   /** Why a request is denied. AWS has an error code for each. */
   public enum Reason {

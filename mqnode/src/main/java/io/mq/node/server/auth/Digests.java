@@ -28,7 +28,7 @@ public final class Digests {
   }
 
   /** Returns the HMAC-SHA256 of a text. */
-  static byte[] hmac(byte[] key, String text) {
+  public static byte[] hmac(byte[] key, String text) {
     try {
       Mac mac = Mac.getInstance("HmacSHA256");
       mac.init(new SecretKeySpec(key, "HmacSHA256"));

@@ -46,13 +46,10 @@ public final class FaultyDisk extends ForwardingDisk {
    * @param halt ends the process at once
    */
   public FaultyDisk(FaultTable table, Disk disk, Consumer<String> log, Runnable halt) {
-    this(table, new PowerLossDisk(disk), log, halt);
-  }
-
-  private FaultyDisk(FaultTable table, PowerLossDisk disk, Consumer<String> log, Runnable halt) {
-    super(disk);
+    PowerLossDisk tracked = new PowerLossDisk(disk);
+    super(tracked);
     this.table = table;
-    this.disk = disk;
+    this.disk = tracked;
     this.log = log;
     this.halt = halt;
     table.onChange(() -> generators.keySet().removeIf(fault -> !table.isActive(fault)));

@@ -5,6 +5,7 @@ import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 
 /**
  * A request failed. Handlers throw it or fail their future with it, and the route's API writes the
@@ -15,7 +16,6 @@ import java.util.concurrent.CompletionException;
  * trace.
  */
 public final class ApiException extends CompletionException {
-  private static final long serialVersionUID = 1L;
 
   private final ErrorCode code;
   private final String leaderUrl;
@@ -67,6 +67,18 @@ public final class ApiException extends CompletionException {
   public static ApiException noRoute(HttpRequest request) {
     return new ApiException(
         ErrorCode.NOT_FOUND, "no route " + request.method() + " " + request.path());
+  }
+
+  /** Returns the result of a call, or that of the fallback if the call fails with the code. */
+  public static <T> T recover(ErrorCode code, Supplier<T> call, Supplier<T> fallback) {
+    try {
+      return call.get();
+    } catch (ApiException e) {
+      if (e.code() != code) {
+        throw e;
+      }
+      return fallback.get();
+    }
   }
 
   @Override

@@ -35,9 +35,7 @@ public final class HttpServer implements AutoCloseable {
 
   private final Javalin javalin;
   private final RequestThreads virtualThreads;
-  private final int port;
-  private final Optional<PortTls> tls;
-  private final Limits limits;
+  private final ListeningPort port;
   private final RouteTable table;
   private final Exchange.Port shared;
 
@@ -49,11 +47,9 @@ public final class HttpServer implements AutoCloseable {
       Exchange.Port shared) {
     this.table = table;
     this.shared = shared;
-    this.limits = shared.limits();
     this.javalin = javalin;
     this.virtualThreads = virtualThreads;
-    this.port = port.port();
-    this.tls = port.tls();
+    this.port = port;
   }
 
   /** Starts a server without users, whose APIs decide alone who may call them. */
@@ -177,7 +173,7 @@ public final class HttpServer implements AutoCloseable {
             .getConnectors()[0]
             .getConnectionFactory(HttpConnectionFactory.class)
             .getHttpConfiguration();
-    Connector connector = open(server, http, more, tls, limits);
+    Connector connector = open(server, http, more, port.tls(), shared.limits());
     server.addConnector(connector);
     try {
       connector.start();
@@ -202,14 +198,14 @@ public final class HttpServer implements AutoCloseable {
 
   /** Returns the port number. */
   public int port() {
-    return port;
+    return port.port();
   }
 
   /** Closes the port and all connections, without waiting for requests in flight. */
   @Override
   public void close() {
     javalin.stop();
-    limits.connections().stop();
+    shared.limits().connections().stop();
     virtualThreads.stop();
   }
 }

@@ -10,15 +10,7 @@ import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.util.Callback;
 
 /** Gives Javalin the routes that are not hot, the WebSockets, and the requests without a route. */
-final class JavalinRoutes {
-
-  private final RouteTable table;
-  private final Exchange.Port port;
-
-  JavalinRoutes(RouteTable table, Exchange.Port port) {
-    this.table = table;
-    this.port = port;
-  }
+record JavalinRoutes(RouteTable table, Exchange.Port port) {
 
   void install(List<Route> routes, JavalinConfig config) {
     for (Route route : routes) {

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * 7239) and {@code X-Forwarded-*}. Any client can send them, so the URL may only be returned to
  * that client, and must never decide what it may do.
  */
-final class PublicUrl {
+record PublicUrl(UnaryOperator<String> headers) {
 
   private static final Pattern SCHEME = Pattern.compile("(?i)https?");
   private static final Pattern HOST =
@@ -21,12 +21,6 @@ final class PublicUrl {
   private static final Pattern PREFIX = Pattern.compile("/[\\w.~%/-]{1,255}");
   private static final Pattern PARAMETER =
       Pattern.compile("(?i)(?:^|;) *(proto|host)=\"?([^\";]*)");
-
-  private final UnaryOperator<String> headers;
-
-  private PublicUrl(UnaryOperator<String> headers) {
-    this.headers = headers;
-  }
 
   /**
    * Returns the URL without a slash at its end. Values that a URL cannot contain are ignored.

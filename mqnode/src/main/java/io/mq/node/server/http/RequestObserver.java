@@ -4,14 +4,7 @@ package io.mq.node.server.http;
 public interface RequestObserver {
 
   /** Ignores everything. */
-  RequestObserver NONE =
-      new RequestObserver() {
-        @Override
-        public void responded(Route route, boolean hasWaited, long nanos) {}
-
-        @Override
-        public void failed(String code) {}
-      };
+  RequestObserver NONE = new RequestObserver() {};
 
   /**
    * Reports that a request with a route has its response.
@@ -19,8 +12,8 @@ public interface RequestObserver {
    * @param hasWaited whether the request may have waited for messages
    * @param nanos from its first byte until the response was ready to be sent
    */
-  void responded(Route route, boolean hasWaited, long nanos);
+  default void responded(Route route, boolean hasWaited, long nanos) {}
 
   /** Reports an error response, with or without a route. Its API has a fixed set of codes. */
-  void failed(String code);
+  default void failed(String code) {}
 }

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 /**
  * One row in the table of routes of a port. What every route must state is a component of this
  * record, and what must happen to every request is a step of {@link Exchange}. The only default is
- * to deny: on a port with users, a route needs all rights unless it is {@link #allowing} more.
+ * to deny: on a port with users, a route that states no access needs all rights.
  *
  * @param path with parameters in braces, such as {@code /v1/topics/{topic}}
  * @param api decides who may call the route, and writes its errors
@@ -28,18 +28,6 @@ public record Route(
   /** The path of a hot route that gets all requests outside the paths of other APIs. */
   public static final String OTHER_PATHS = "/*";
 
-  /** Creates a route that needs all rights. */
-  public Route(
-      Method method,
-      String path,
-      Api api,
-      int maxBodyBytes,
-      Admission admission,
-      Serving serving,
-      Handler handler) {
-    this(method, path, api, maxBodyBytes, admission, serving, handler, Access.ALL_RIGHTS);
-  }
-
   /** Returns such a route for a handler that may block. Its requests count as in flight. */
   public static Route blocking(
       Method method, String path, Api api, int maxBodyBytes, BlockingHandler handler) {
@@ -50,12 +38,15 @@ public record Route(
         maxBodyBytes,
         Admission.COUNTED,
         Serving.JAVALIN,
-        Handler.blocking(handler));
+        Handler.blocking(handler),
+        Access.ALL_RIGHTS);
   }
 
-  /** Returns a copy that other users may call. */
-  public Route allowing(Access other) {
-    return new Route(method, path, api, maxBodyBytes, admission, serving, handler, other);
+  /** Creates a route that takes no body, and answers even if the port is overloaded or stopping. */
+  public static Route exempt(
+      Method method, String path, Serving serving, Access access, Handler handler) {
+    return new Route(
+        method, path, ErrorResponses.OPEN_API, 0, Admission.EXEMPT, serving, handler, access);
   }
 
   /** Returns a copy with another handler. */
@@ -81,7 +72,7 @@ public record Route(
      *
      * @throws ApiException if the caller may not use this API
      */
-    void authenticate(HttpRequest request) throws ApiException;
+    default void authenticate(HttpRequest request) throws ApiException {}
 
     /** Returns true if the API has credentials of its own, without which it does nothing. */
     default boolean needsCredentials() {

@@ -1,5 +1,9 @@
 package io.mq.node.server.http;
 
+import static io.mq.node.server.http.Route.Admission.EXEMPT;
+import static io.mq.node.server.http.Route.Method.GET;
+import static io.mq.node.server.http.Route.Serving.JAVALIN;
+
 import io.mq.shared.wire.ErrorCode;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -96,16 +100,7 @@ final class RouteTable {
                 ? CompletableFuture.completedFuture(HttpResponse.empty(200))
                 : CompletableFuture.failedFuture(noRoute(request));
     return new Match(
-        new Route(
-                Route.Method.GET,
-                "",
-                api,
-                0,
-                Route.Admission.EXEMPT,
-                Route.Serving.JAVALIN,
-                handler)
-            .allowing(Access.ANY_USER),
-        Map.of());
+        new Route(GET, "", api, 0, EXEMPT, JAVALIN, handler, Access.ANY_USER), Map.of());
   }
 
   private ApiException noRoute(HttpRequest request) {

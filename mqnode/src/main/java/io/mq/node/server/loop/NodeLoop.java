@@ -152,7 +152,11 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
             (to, piece) -> snapshotLinks.pieces().send(to, piece),
             (to, answer) -> snapshotLinks.answers().send(to, answer));
     SnapshotWorker worker =
-        new SnapshotWorker(store, currentLinks, event -> postSurely(() -> replica.handle(event)));
+        new SnapshotWorker(
+            store,
+            currentLinks,
+            event -> postSurely(() -> replica.handle(event)),
+            SnapshotWorker.PIECE_BYTES);
     this.snapshots = new SnapshotThread(self.toString(), worker, onDiskFailure);
     this.bodies = new BodyReader(self.toString(), store.kept());
     this.status = replica.status();
@@ -183,18 +187,8 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
   }
 
   @Override
-  public CompletableFuture<Answer> execute(Command command) {
-    return request(client -> replica.execute(command, client));
-  }
-
-  @Override
   public CompletableFuture<Answer> execute(Command command, AnswerMemory memory) {
     return request(client -> replica.execute(command, memory, client));
-  }
-
-  @Override
-  public CompletableFuture<Answer> execute(Command command, AnswerMemory memory, long waitMillis) {
-    return execute(command, memory, waitMillis, new CompletableFuture<>());
   }
 
   @Override

@@ -24,31 +24,19 @@ import java.util.function.ObjIntConsumer;
  */
 public interface ReplicaPort {
 
-  /** Replicates a command and completes when it is applied. */
-  CompletableFuture<Answer> execute(Command command);
-
-  /** Replicates a command, or answers BUSY if there is no memory for the messages it receives. */
-  default CompletableFuture<Answer> execute(Command command, AnswerMemory memory) {
-    return execute(command);
-  }
+  /**
+   * Replicates a command and completes when it is applied. Answers BUSY if there is no memory for
+   * the messages it receives.
+   */
+  CompletableFuture<Answer> execute(Command command, AnswerMemory memory);
 
   /**
    * Replicates a command that receives messages. If the topic is empty, waits for a message first.
    * A waiting request whose future is cancelled takes no message. It holds no memory while it
-   * waits.
+   * waits. Once {@code cutShort} completes, the answer is STOPPING, unless messages were taken.
    */
-  default CompletableFuture<Answer> execute(Command command, AnswerMemory memory, long waitMillis) {
-    return execute(command, memory);
-  }
-
-  /**
-   * The same, but once {@code cutShort} completes, the answer is STOPPING, unless messages were
-   * taken.
-   */
-  default CompletableFuture<Answer> execute(
-      Command command, AnswerMemory memory, long waitMillis, CompletableFuture<Void> cutShort) {
-    return execute(command, memory, waitMillis);
-  }
+  CompletableFuture<Answer> execute(
+      Command command, AnswerMemory memory, long waitMillis, CompletableFuture<Void> cutShort);
 
   /**
    * Like {@link #execute(Command, AnswerMemory)} for each command. They succeed or fail one by one.
@@ -103,7 +91,5 @@ public interface ReplicaPort {
   ReplicaStatus status();
 
   /** See {@link ReplicaSettings#retryRoom}. */
-  default long retryRoom() {
-    return 0;
-  }
+  long retryRoom();
 }

@@ -3,7 +3,6 @@ package io.mq.node.server.monitor;
 import io.mq.node.replica.ReplicaStatus;
 import io.mq.node.server.http.Access;
 import io.mq.node.server.http.ApiException;
-import io.mq.node.server.http.ErrorResponses;
 import io.mq.node.server.http.HttpResponse;
 import io.mq.node.server.http.Route;
 import io.mq.node.server.loop.NodeLoop;
@@ -60,15 +59,9 @@ public final class MetricsRoute {
 
   /** Returns the route. A node that admits no more clients still answers it. */
   public Route route() {
-    return new Route(
-            Route.Method.GET,
-            "/metrics",
-            ErrorResponses.OPEN_API,
-            0,
-            Route.Admission.EXEMPT,
-            Route.Serving.JAVALIN,
-            Route.Handler.blocking(request -> respond(request.caller()::sees)))
-        .allowing(Access.ANY_USER);
+    Route.Handler handler = Route.Handler.blocking(request -> respond(request.caller()::sees));
+    return Route.exempt(
+        Route.Method.GET, "/metrics", Route.Serving.JAVALIN, Access.ANY_USER, handler);
   }
 
   private HttpResponse respond(Predicate<String> isVisible) throws IOException {

@@ -4,7 +4,6 @@ import io.mq.node.raft.RaftStatus;
 import io.mq.node.replica.ReplicaStatus;
 import io.mq.node.replica.StopVerdict;
 import io.mq.node.server.http.Access;
-import io.mq.node.server.http.ErrorResponses;
 import io.mq.node.server.http.HttpResponse;
 import io.mq.node.server.http.Route;
 import io.mq.node.server.loop.NodeLoop;
@@ -58,17 +57,9 @@ public final class Probes {
   /** Probes need no thread and no admission, so that an overloaded node still answers them. */
   private static void add(
       List<Route> routes, String path, Supplier<CompletableFuture<List<String>>> objections) {
+    Route.Handler handler = _ -> objections.get().thenApply(Probes::respond);
     for (Route.Method method : List.of(Route.Method.GET, Route.Method.HEAD)) {
-      routes.add(
-          new Route(
-                  method,
-                  path,
-                  ErrorResponses.OPEN_API,
-                  0,
-                  Route.Admission.EXEMPT,
-                  Route.Serving.HOT,
-                  _ -> objections.get().thenApply(Probes::respond))
-              .allowing(Access.PROBE));
+      routes.add(Route.exempt(method, path, Route.Serving.HOT, Access.PROBE, handler));
     }
   }
 

@@ -1,10 +1,10 @@
 package io.mq.node.server.peer;
 
 import io.mq.node.replica.link.MemberAddress;
+import io.mq.node.server.auth.Digests;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.Formats;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -12,8 +12,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Mutual authentication of two nodes when a connection opens. It adds no round trip to the
@@ -291,13 +289,6 @@ final class Handshake {
             hello.channel(),
             hello.nonce(),
             challenge);
-    try {
-      Mac mac = Mac.getInstance("HmacSHA256");
-      byte[] key = secret.getBytes(StandardCharsets.UTF_8);
-      mac.init(new SecretKeySpec(key, "HmacSHA256"));
-      return HexFormat.of().formatHex(mac.doFinal(signed.getBytes(StandardCharsets.UTF_8)));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java runtime has HmacSHA256", e);
-    }
+    return HexFormat.of().formatHex(Digests.hmac(secret.getBytes(StandardCharsets.UTF_8), signed));
   }
 }

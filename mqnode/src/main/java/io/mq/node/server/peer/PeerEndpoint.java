@@ -8,8 +8,8 @@ import io.mq.node.replica.link.Greeter;
 import io.mq.node.replica.link.LinkEvents;
 import io.mq.node.replica.link.MemberAddress;
 import io.mq.node.replica.link.Receiver;
+import io.mq.node.server.http.Access;
 import io.mq.node.server.http.ApiException;
-import io.mq.node.server.http.ErrorResponses;
 import io.mq.node.server.http.HttpRequest;
 import io.mq.node.server.http.HttpResponse;
 import io.mq.node.server.http.Route;
@@ -55,9 +55,7 @@ public final class PeerEndpoint {
     void authorize(NodeId peer, Optional<String> greeting) throws ApiException;
 
     /** Returns the greeting for a peer that has been checked, whether it may connect or not. */
-    default Optional<String> greet(NodeId peer) {
-      return Optional.empty();
-    }
+    Optional<String> greet(NodeId peer);
 
     /** Returns true if a connected peer may stay connected under the current configuration. */
     boolean isAuthorized(NodeId peer);
@@ -66,9 +64,7 @@ public final class PeerEndpoint {
     default void moved(SortedMap<NodeId, MemberAddress> addresses) {}
 
     /** Returns the URL of a peer, if this node knows one. */
-    default Optional<String> url(NodeId peer) {
-      return Optional.empty();
-    }
+    Optional<String> url(NodeId peer);
   }
 
   /** Called when peers open and close their links to this node. */
@@ -81,13 +77,17 @@ public final class PeerEndpoint {
     void peerDisconnected(NodeId peer);
   }
 
-  private static final String VERIFIED_PEER = "mq-peer";
-  private static final String PEER_URL = "mq-peer-url";
-  private static final String MOVED_TO = "mq-moved-to";
-  private static final String PEER_FORMAT = "mq-peer-format";
-  private static final String CHANNEL = "mq-channel";
+  /** What the upgrade request of a connection has established. */
+  private record Admitted(
+      NodeId peer,
+      String url,
+      Optional<MemberAddress> movedTo,
+      int newestFormat,
+      Channel channel,
+      String confirmation) {}
 
-  private static final String CONFIRMATION = "mq-confirmation";
+  private static final String VERIFIED_PEER = "mq-peer";
+
   private static final String CONFIRMED = "mq-confirmed";
   private static final String LISTENER = "mq-listener";
 
@@ -149,15 +149,8 @@ public final class PeerEndpoint {
               link.onError(this::closed);
             });
     // The handler authenticates: its answer to the peer's proof is a part of the handshake.
-    return List.of(
-        new Route(
-            Route.Method.GET,
-            PATH,
-            ErrorResponses.OPEN_API,
-            0,
-            Route.Admission.EXEMPT,
-            socket,
-            Route.Handler.blocking(this::admit)));
+    Route.Handler admit = Route.Handler.blocking(this::admit);
+    return List.of(Route.exempt(Route.Method.GET, PATH, socket, Access.ALL_RIGHTS, admit));
   }
 
   /**
@@ -211,18 +204,13 @@ public final class PeerEndpoint {
 
   /** Disconnects peers that are no longer authorized. */
   public void disconnectRemoved() {
-    disconnectRemoved(links);
-    disconnectRemoved(snapshots);
-    disconnectRemoved(pipes);
-  }
-
-  private void disconnectRemoved(Map<NodeId, InboundConnection> connections) {
-    connections.forEach(
-        (peer, connection) -> {
-          if (!authorizer.isAuthorized(peer)) {
-            connection.close();
-          }
-        });
+    for (Channel channel : Channel.values()) {
+      for (var connection : connections(channel).entrySet()) {
+        if (!authorizer.isAuthorized(connection.getKey())) {
+          connection.getValue().close();
+        }
+      }
+    }
   }
 
   private HttpResponse admit(HttpRequest request) throws ApiException {
@@ -264,13 +252,12 @@ public final class PeerEndpoint {
     if (request.header("Sec-WebSocket-Version") == null) {
       throw ApiException.badRequest(PATH + " accepts WebSocket connections only");
     }
-    request.setAttribute(VERIFIED_PEER, peer);
-    request.setAttribute(PEER_URL, hello.url());
-    moved.ifPresent(address -> request.setAttribute(MOVED_TO, address));
-    request.setAttribute(PEER_FORMAT, Formats.parse(hello.version()).orElseThrow().newest());
-    request.setAttribute(CHANNEL, servedChannel(hello));
+    int newestFormat = Formats.parse(hello.version()).orElseThrow().newest();
     String challenge = Handshake.nonce();
-    request.setAttribute(CONFIRMATION, handshake.confirmation(hello, challenge));
+    String confirmation = handshake.confirmation(hello, challenge);
+    request.setAttribute(
+        VERIFIED_PEER,
+        new Admitted(peer, hello.url(), moved, newestFormat, servedChannel(hello), confirmation));
     return HttpResponse.empty(101)
         .header(Handshake.CHALLENGE, challenge)
         .header(Handshake.PROOF, handshake.answer(hello, challenge));
@@ -321,9 +308,9 @@ public final class PeerEndpoint {
 
   private void received(WsBinaryMessageContext message) {
     if (message.attribute(CONFIRMED) != null) {
-      receiver(message).received(peerOf(message), copy(message.data()));
+      receiver(message).received(admitted(message).peer(), copy(message.data()));
     } else if (Handshake.isSame(
-        message.attribute(CONFIRMATION), UTF_8.decode(message.data()).toString())) {
+        admitted(message).confirmation(), UTF_8.decode(message.data()).toString())) {
       message.attribute(CONFIRMED, true);
       message.session.setMaxBinaryMessageSize(MAX_MESSAGE_BYTES);
       connected(message);
@@ -333,8 +320,8 @@ public final class PeerEndpoint {
   }
 
   private void connected(WsContext link) {
-    NodeId peer = peerOf(link);
-    Channel channel = channelOf(link);
+    NodeId peer = admitted(link).peer();
+    Channel channel = admitted(link).channel();
     InboundConnection now = new InboundConnection(link);
     InboundConnection before = connections(channel).put(peer, now);
     if (before != null) {
@@ -345,8 +332,8 @@ public final class PeerEndpoint {
     }
     if (channel == Channel.LINK) {
       reportMoves();
-      peers.peerConnected(peer, link.attribute(PEER_URL));
-      events.supports(peer, link.<Integer>attribute(PEER_FORMAT));
+      peers.peerConnected(peer, admitted(link).url());
+      events.supports(peer, admitted(link).newestFormat());
       events.linkUp(peer);
     } else if (channel == Channel.FORWARD) {
       Pipe.Listener listener = pipeListeners.apply(peer);
@@ -357,8 +344,8 @@ public final class PeerEndpoint {
 
   private void closed(WsContext link) {
     Optional.ofNullable(link.<Pipe.Listener>attribute(LISTENER)).ifPresent(Pipe.Listener::closed);
-    NodeId peer = peerOf(link);
-    Channel channel = channelOf(link);
+    NodeId peer = admitted(link).peer();
+    Channel channel = admitted(link).channel();
     InboundConnection connection = connections(channel).get(peer);
     if (!isCurrent(link) || !connections(channel).remove(peer, connection)) {
       return;
@@ -379,7 +366,7 @@ public final class PeerEndpoint {
   }
 
   private boolean isCurrent(WsContext link) {
-    InboundConnection connection = connections(channelOf(link)).get(peerOf(link));
+    InboundConnection connection = connections(admitted(link).channel()).get(admitted(link).peer());
     return connection != null && connection.isOf(link);
   }
 
@@ -392,27 +379,19 @@ public final class PeerEndpoint {
   }
 
   private Receiver receiver(WsContext link) {
-    return switch (channelOf(link)) {
+    return switch (admitted(link).channel()) {
       case LINK -> events;
       case SNAPSHOT -> pieces;
       case FORWARD -> (_, message) -> link.<Pipe.Listener>attribute(LISTENER).received(message);
     };
   }
 
-  private static Channel channelOf(WsContext link) {
-    Channel channel = link.attribute(CHANNEL);
-    if (channel == null) {
-      throw new IllegalStateException("connection without a channel");
-    }
-    return channel;
-  }
-
-  private static NodeId peerOf(WsContext link) {
-    NodeId peer = link.attribute(VERIFIED_PEER);
-    if (peer == null) {
+  private static Admitted admitted(WsContext link) {
+    Admitted admitted = link.attribute(VERIFIED_PEER);
+    if (admitted == null) {
       throw new IllegalStateException("connection without a verified peer");
     }
-    return peer;
+    return admitted;
   }
 
   private static ByteBuffer copy(ByteBuffer message) {
@@ -429,7 +408,7 @@ public final class PeerEndpoint {
 
     InboundConnection(WsContext link) {
       this.link = link;
-      this.movedTo = Optional.ofNullable(link.attribute(MOVED_TO));
+      this.movedTo = admitted(link).movedTo();
     }
 
     boolean isOf(WsContext other) {

@@ -26,17 +26,6 @@ public record PeerIdentity(
     List<String> secrets,
     Supplier<Optional<MemberAddress>> moved) {
 
-  /** Creates the identity of a node that has not moved. */
-  public PeerIdentity(
-      NodeId node,
-      String clusterId,
-      String url,
-      String incarnation,
-      Supplier<Formats> formats,
-      List<String> secrets) {
-    this(node, clusterId, url, incarnation, formats, secrets, Optional::empty);
-  }
-
   /** Omits the secrets. */
   @Override
   public String toString() {

@@ -20,8 +20,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 
-/** The routes of a pod that runs no node: it has no name yet, or mqctl has stopped it. */
-public final class WaitingPod {
+/**
+ * The routes of a pod that runs no node: it has no name yet, or mqctl has stopped it.
+ *
+ * @param pod the name of the pod
+ */
+public record WaitingPod(String pod, Volume volume) {
 
   /** The largest cluster, as in the rules for members. */
   public static final int MAX_PODS = 31;
@@ -30,15 +34,6 @@ public final class WaitingPod {
   private static final int MAX_BODY_BYTES = 2 * PodName.BACKUP_PART_BYTES;
 
   private static final int MAX_JSON_VALUES = 100;
-
-  private final String pod;
-  private final Volume volume;
-
-  /** Creates the routes of the pod with this name and volume. */
-  public WaitingPod(String pod, Volume volume) {
-    this.pod = pod;
-    this.volume = volume;
-  }
 
   /** Returns why no node runs, and what to do. */
   public String reason() {

@@ -81,19 +81,23 @@ final class Batch {
   }
 
   void succeed(String id, Map<String, Object> result) {
-    Map<String, Object> entry = new LinkedHashMap<>();
-    entry.put("Id", id);
+    Map<String, Object> entry = Json.object("Id", id);
     entry.putAll(result);
     successful.add(entry);
   }
 
   void fail(String id, SqsException e) {
-    Map<String, Object> entry = new LinkedHashMap<>();
-    entry.put("Id", id);
-    entry.put("SenderFault", e.error().isSenderFault());
-    entry.put("Code", e.error().code());
-    entry.put("Message", e.getMessage());
-    failed.add(entry);
+    SqsError error = e.error();
+    failed.add(
+        Json.object(
+            "Id",
+            id,
+            "SenderFault",
+            error.isSenderFault(),
+            "Code",
+            error.code(),
+            "Message",
+            e.getMessage()));
   }
 
   /** Returns the results of all entries. */

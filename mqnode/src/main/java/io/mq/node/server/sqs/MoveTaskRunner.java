@@ -189,19 +189,12 @@ final class MoveTaskRunner implements AutoCloseable {
     }
 
     private long move(Optional<String> target, int max) throws ApiException {
-      try {
-        return replica
-            .execute(
-                new Command.Redrive(source, target, max, target.isPresent()), Result.Counted.class)
-            .messages();
-      } catch (ApiException e) {
-        if (e.code() != ErrorCode.NOT_UPGRADED) {
-          throw e;
-        }
-        return replica
-            .execute(new Command.Redrive(source, target, max), Result.Counted.class)
-            .messages();
-      }
+      Command.Redrive all = new Command.Redrive(source, target, max, target.isPresent());
+      return ApiException.recover(
+              ErrorCode.NOT_UPGRADED,
+              () -> replica.execute(all, Result.Counted.class),
+              () -> replica.execute(new Command.Redrive(source, target, max), Result.Counted.class))
+          .messages();
     }
   }
 

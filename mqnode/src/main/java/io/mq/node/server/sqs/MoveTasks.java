@@ -17,22 +17,12 @@ import java.util.OptionalInt;
 import java.util.UUID;
 
 /** Starts, lists and cancels {@link MoveTask}s. */
-final class MoveTasks {
+record MoveTasks(ReplicaClient replica, Queues queues, MoveTaskRunner runner) {
   private static final int MAX_RATE = 500;
   private static final int MAX_RUNNING = 100;
 
   /** A task without a rate that ends within this time is finished when its request returns. */
   private static final Duration SHORT_TASK = Duration.ofSeconds(2);
-
-  private final ReplicaClient replica;
-  private final Queues queues;
-  private final MoveTaskRunner runner;
-
-  MoveTasks(ReplicaClient replica, Queues queues, MoveTaskRunner runner) {
-    this.replica = replica;
-    this.queues = queues;
-    this.runner = runner;
-  }
 
   /** Returns the name of the queue whose tasks a request is for. */
   static String source(Request request) throws SqsException {

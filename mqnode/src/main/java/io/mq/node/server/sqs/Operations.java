@@ -58,7 +58,7 @@ final class Operations {
     Rights anyUser = _ -> _ -> {};
     all =
         Map.ofEntries(
-            row("AddPermission", manage, quick(queue::addPermission)),
+            row("AddPermission", manage, quick(request -> queue.addPermission(request, names()))),
             row(
                 "CancelMessageMoveTask",
                 needs(Right.CONSUME, MoveTasks::sourceOfHandle),

@@ -27,31 +27,11 @@ final class Permissions {
           "RemovePermission",
           "SetQueueAttributes");
 
-  private static final Set<String> FOR_OTHERS =
-      Set.of(
-          "*",
-          "CancelMessageMoveTask",
-          "ChangeMessageVisibility",
-          "ChangeMessageVisibilityBatch",
-          "DeleteMessage",
-          "DeleteMessageBatch",
-          "GetQueueAttributes",
-          "GetQueueUrl",
-          "ListDeadLetterSourceQueues",
-          "ListMessageMoveTasks",
-          "ListQueueTags",
-          "PurgeQueue",
-          "ReceiveMessage",
-          "SendMessage",
-          "SendMessageBatch",
-          "StartMessageMoveTask",
-          "TagQueue",
-          "UntagQueue");
-
   private Permissions() {}
 
   /** Returns the policy with another statement. */
-  static String add(String arn, String policy, Parameters parameters) throws SqsException {
+  static String add(String arn, String policy, Parameters parameters, Set<String> operations)
+      throws SqsException {
     String label = parameters.requiredText("Label");
     List<String> accounts = parameters.texts("AWSAccountIds");
     List<String> actions = parameters.texts("Actions");
@@ -79,7 +59,7 @@ final class Permissions {
             "SQS:" + action,
             "Only the queue owner is allowed to invoke this action.");
       }
-      if (!FOR_OTHERS.contains(action)) {
+      if (!action.equals("*") && !operations.contains(action)) {
         throw SqsException.invalid(
             "ActionName",
             "SQS:" + action,

@@ -99,7 +99,8 @@ record Queue(TopicInfo topic) {
             topic.delayed(),
             topic.nextMessageId(),
             topic.bytes(),
-            settings));
+            settings,
+            topic.binary()));
   }
 
   /** Returns the sequence number of a FIFO message. As at AWS, it does not fit into 64 bits. */

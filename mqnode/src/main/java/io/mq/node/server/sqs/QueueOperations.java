@@ -11,13 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 
 /** Creates, lists, changes and deletes queues. */
-final class QueueOperations {
+record QueueOperations(Queues queues) {
 
   private static final int MAX_LISTED = 1000;
   private static final int MAX_TAGS = 50;
@@ -30,12 +31,6 @@ final class QueueOperations {
 
   /** The attribute of a topic with the id of the request that last changed its permissions. */
   private static final String PERMISSION_REQUEST = "PermissionRequest";
-
-  private final Queues queues;
-
-  QueueOperations(Queues queues) {
-    this.queues = queues;
-  }
 
   /** Returns the name of the queue in a request that has no URL for it yet. */
   static String nameParameter(Request request) throws SqsException {
@@ -241,16 +236,19 @@ final class QueueOperations {
     return settings.withAttributes(texts);
   }
 
-  Map<String, Object> addPermission(Request request) throws SqsException, ApiException {
-    return changePolicy(request, Permissions::add);
+  Map<String, Object> addPermission(Request request, Set<String> operations)
+      throws SqsException, ApiException {
+    return changePolicy(
+        request, (arn, policy) -> Permissions.add(arn, policy, request.parameters(), operations));
   }
 
   Map<String, Object> removePermission(Request request) throws SqsException, ApiException {
-    return changePolicy(request, Permissions::remove);
+    return changePolicy(
+        request, (arn, policy) -> Permissions.remove(arn, policy, request.parameters()));
   }
 
   private interface PolicyChange {
-    String apply(String arn, String policy, Parameters parameters) throws SqsException;
+    String apply(String arn, String policy) throws SqsException;
   }
 
   private Map<String, Object> changePolicy(Request request, PolicyChange change)
@@ -262,10 +260,7 @@ final class QueueOperations {
       return Map.of();
     }
     String policy =
-        change.apply(
-            request.arn(queue.name()),
-            texts.getOrDefault(QueueAttributes.POLICY, ""),
-            request.parameters());
+        change.apply(request.arn(queue.name()), texts.getOrDefault(QueueAttributes.POLICY, ""));
     texts.compute(QueueAttributes.POLICY, (_, _) -> policy.isEmpty() ? null : policy);
     return change(queue, modified(queue.topic().settings().withAttributes(texts)));
   }

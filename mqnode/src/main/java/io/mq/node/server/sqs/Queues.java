@@ -93,14 +93,10 @@ final class Queues {
   /** Executes a command that takes effect once, however often its request is repeated. */
   <R extends Result> R once(String requestId, Command.TopicCommand command, Class<R> type)
       throws ApiException {
-    try {
-      return replica.execute(new Command.Once(requestId, command), type);
-    } catch (ApiException e) {
-      if (e.code() != ErrorCode.NOT_UPGRADED) {
-        throw e;
-      }
-      return replica.execute(command, type);
-    }
+    return ApiException.recover(
+        ErrorCode.NOT_UPGRADED,
+        () -> replica.execute(new Command.Once(requestId, command), type),
+        () -> replica.execute(command, type));
   }
 
   void delete(Request request) throws SqsException, ApiException {
@@ -154,14 +150,8 @@ final class Queues {
   }
 
   private static Optional<Queue> find(Supplier<TopicInfo> lookup) throws ApiException {
-    try {
-      return Optional.of(new Queue(lookup.get()));
-    } catch (ApiException e) {
-      if (e.code() == ErrorCode.TOPIC_UNKNOWN) {
-        return Optional.empty();
-      }
-      throw e;
-    }
+    return ApiException.recover(
+        ErrorCode.TOPIC_UNKNOWN, () -> Optional.of(new Queue(lookup.get())), Optional::empty);
   }
 
   /** Returns all queues with names that SQS allows. */

@@ -23,6 +23,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /** Receives messages, and deletes them or changes how long they stay invisible. */
 final class ReceiveOperations {
@@ -180,20 +181,9 @@ final class ReceiveOperations {
     }
   }
 
-  private interface Source {
-    Result.Messages messages() throws ApiException;
-  }
-
   /** Returns no messages if the queue is empty. */
-  private static List<Delivered> messages(Source source) throws ApiException {
-    try {
-      return source.messages().messages();
-    } catch (ApiException e) {
-      if (e.code() == ErrorCode.QUEUE_EMPTY) {
-        return List.of();
-      }
-      throw e;
-    }
+  private static List<Delivered> messages(Supplier<Result.Messages> source) throws ApiException {
+    return ApiException.recover(ErrorCode.QUEUE_EMPTY, () -> source.get().messages(), List::of);
   }
 
   private HttpResponse respond(

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
 /** Sends messages. As an operation, it is {@code SendMessage}. */
-final class SendOperations implements Operations.Operation {
+record SendOperations(ReplicaClient replica, Queues queues) implements Operations.Operation {
 
   /** The attributes of a stored message that clients do not see as such. */
   static final String SENT_TIMESTAMP = ":SentTimestamp";
@@ -43,14 +43,6 @@ final class SendOperations implements Operations.Operation {
    * @param bytes size of the body and the attributes, which counts for the limits
    */
   private record Outgoing(Message message, int bytes, Map<String, Object> digests) {}
-
-  private final ReplicaClient replica;
-  private final Queues queues;
-
-  SendOperations(ReplicaClient replica, Queues queues) {
-    this.replica = replica;
-    this.queues = queues;
-  }
 
   @Override
   public CompletableFuture<HttpResponse> run(Request request) throws SqsException, ApiException {

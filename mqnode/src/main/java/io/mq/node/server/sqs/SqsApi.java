@@ -1,7 +1,9 @@
 package io.mq.node.server.sqs;
 
+import static io.mq.node.server.http.Route.Admission.EXEMPT;
 import static io.mq.node.server.http.Route.Method.GET;
 import static io.mq.node.server.http.Route.Method.POST;
+import static io.mq.node.server.http.Route.Serving.HOT;
 
 import io.mq.node.server.api.LongPolling;
 import io.mq.node.server.api.ReplicaClient;
@@ -64,14 +66,8 @@ public final class SqsApi implements Route.Api, AutoCloseable {
    * busy node. The body names the operation, so {@link Operations} has the rights.
    */
   private Route route(Route.Method method, String path, int maxBodyBytes, Route.Handler handler) {
-    return new Route(
-            method, path, this, maxBodyBytes, Route.Admission.EXEMPT, Route.Serving.HOT, handler)
-        .allowing(Access.ANY_USER);
+    return new Route(method, path, this, maxBodyBytes, EXEMPT, HOT, handler, Access.ANY_USER);
   }
-
-  /** The port's users are all that SQS asks for. */
-  @Override
-  public void authenticate(HttpRequest http) {}
 
   private CompletableFuture<HttpResponse> handle(
       HttpRequest http, Operations operations, InFlightLimit inFlight) throws IOException {

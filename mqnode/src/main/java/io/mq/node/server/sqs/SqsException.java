@@ -2,7 +2,6 @@ package io.mq.node.server.sqs;
 
 /** A request failed with an error that AWS SDKs know. Has no stack trace, which would be slow. */
 final class SqsException extends Exception {
-  private static final long serialVersionUID = 1L;
 
   private final SqsError error;
 

@@ -35,10 +35,8 @@ final class BurstWork implements LeaseClient.Plan {
     if (createdTopics == 0) {
       return new Command.CreateTopic(SOURCE);
     }
-    TreeMap<String, String> texts = new TreeMap<>();
-    texts.put("source", SOURCE);
-    texts.put("ordered", "true");
-    return new Command.CreateTopic(SOURCE + createdTopics, TopicSettings.ofTexts(texts));
+    return new Command.CreateTopic(
+        SOURCE + createdTopics, TopicSettings.DEFAULT.with("source", SOURCE).with("ordered", true));
   }
 
   private static Command.TopicCommand put() {

@@ -125,9 +125,8 @@ final class FanOutWork implements LeaseClient.Plan {
 
   private TopicCommand toggleSubscription() {
     TopicSettings before = topics.get(FICKLE).settings;
-    TreeMap<String, String> texts = new TreeMap<>();
-    texts.put("source", before.source().isPresent() ? "" : NEWS);
-    return new Command.ChangeSettings(FICKLE, before, TopicSettings.ofTexts(texts));
+    String source = before.source().isPresent() ? "" : NEWS;
+    return new Command.ChangeSettings(FICKLE, before, before.with("source", source));
   }
 
   @Override

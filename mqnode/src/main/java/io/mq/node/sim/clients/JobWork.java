@@ -53,7 +53,7 @@ public final class JobWork implements LeaseClient.Plan {
     this.client = client;
     this.random = random;
     setup.add(new Command.CreateTopic(FAILED));
-    setup.add(new Command.CreateTopic(COPIES, copiesOf(JOBS)));
+    setup.add(new Command.CreateTopic(COPIES, TopicSettings.DEFAULT.with("source", JOBS)));
     setup.add(new Command.CreateTopic(JOBS, settings));
   }
 
@@ -73,12 +73,6 @@ public final class JobWork implements LeaseClient.Plan {
         false,
         0,
         Collections.emptySortedMap());
-  }
-
-  private static TopicSettings copiesOf(String source) {
-    TreeMap<String, String> texts = new TreeMap<>();
-    texts.put("source", source);
-    return TopicSettings.ofTexts(texts);
   }
 
   @Override

@@ -1,11 +1,10 @@
 package io.mq.node.sim.clients;
 
 import io.mq.node.queue.command.Body;
+import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Command.Acknowledge;
-import io.mq.node.queue.command.Command.Extend;
 import io.mq.node.queue.command.Command.Lease;
 import io.mq.node.queue.command.Command.Put;
-import io.mq.node.queue.command.Command.Return;
 import io.mq.node.queue.command.Command.TopicCommand;
 import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result;
@@ -80,12 +79,7 @@ final class LeaseChecker {
 
     /** Returns the receipts in the command. */
     List<Receipt> receipts() {
-      return switch (command) {
-        case Acknowledge settled -> settled.receipts();
-        case Return settled -> settled.receipts();
-        case Extend settled -> settled.receipts();
-        default -> List.of();
-      };
+      return command instanceof Command.ReceiptCommand settled ? settled.receipts() : List.of();
     }
 
     /** Returns the accepted receipts. */

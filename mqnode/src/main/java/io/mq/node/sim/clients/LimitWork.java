@@ -12,7 +12,6 @@ import io.mq.node.sim.engine.InvariantViolation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
@@ -32,11 +31,11 @@ final class LimitWork implements LeaseClient.Plan {
 
   LimitWork(RandomGenerator random) {
     this.random = random;
-    TreeMap<String, String> texts = new TreeMap<>();
-    texts.put("maxMessages", "4");
-    texts.put("maxBytes", "40");
-    texts.put("dropsOldest", Boolean.toString(random.nextBoolean()));
-    this.settings = TopicSettings.ofTexts(texts);
+    this.settings =
+        TopicSettings.DEFAULT
+            .with("maxMessages", 4)
+            .with("maxBytes", 40)
+            .with("dropsOldest", random.nextBoolean());
   }
 
   @Override

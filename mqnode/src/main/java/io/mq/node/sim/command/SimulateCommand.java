@@ -26,6 +26,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
@@ -51,11 +52,8 @@ public final class SimulateCommand implements Callable<Integer> {
   private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** The seeds from {@code first} to {@code last}, both included. */
-  private record SeedRange(long first, long last) {}
-
-  private static final class SeedRangeConverter implements ITypeConverter<SeedRange> {
-    @Override
-    public SeedRange convert(String text) {
+  record SeedRange(long first, long last) {
+    static SeedRange parse(String text) {
       int dots = text.indexOf("..");
       try {
         long first = Long.parseLong(text.substring(0, Math.max(dots, 0)));
@@ -64,21 +62,19 @@ public final class SimulateCommand implements Callable<Integer> {
           return new SeedRange(first, last);
         }
       } catch (NumberFormatException e) {
-        throw unreadable(text);
+        // Reported below.
       }
-      throw unreadable(text);
-    }
-
-    private static TypeConversionException unreadable(String text) {
-      return new TypeConversionException("expected a range such as 1..1000; got '" + text + "'");
+      throw new TypeConversionException("expected a range such as 1..1000; got '" + text + "'");
     }
   }
 
-  private static final class FaultKindConverter implements ITypeConverter<FaultKind> {
-    @Override
-    public FaultKind convert(String name) {
-      return converted(FaultKind::of, name);
-    }
+  /** Returns the command, with the readers of its options. */
+  public static CommandLine commandLine() {
+    return new CommandLine(new SimulateCommand())
+        .registerConverter(SeedRange.class, SeedRange::parse)
+        .registerConverter(FaultKind.class, name -> converted(FaultKind::of, name))
+        .registerConverter(Profile.class, name -> converted(Profile::of, name))
+        .registerConverter(BrokenRule.class, name -> converted(BrokenRule::of, name));
   }
 
   private static <T> T converted(Function<String, T> parser, String text) {
@@ -86,20 +82,6 @@ public final class SimulateCommand implements Callable<Integer> {
       return parser.apply(text);
     } catch (IllegalArgumentException e) {
       throw new TypeConversionException(e.getMessage());
-    }
-  }
-
-  private static final class ProfileConverter implements ITypeConverter<Profile> {
-    @Override
-    public Profile convert(String name) {
-      return converted(Profile::of, name);
-    }
-  }
-
-  private static final class RuleConverter implements ITypeConverter<BrokenRule> {
-    @Override
-    public BrokenRule convert(String name) {
-      return converted(BrokenRule::of, name);
     }
   }
 
@@ -112,11 +94,7 @@ public final class SimulateCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Option(
-      names = "--seeds",
-      paramLabel = "A..B",
-      converter = SeedRangeConverter.class,
-      description = "Seeds to run (default: 1..100).")
+  @Option(names = "--seeds", paramLabel = "A..B", description = "Seeds to run (default: 1..100).")
   private SeedRange seeds;
 
   @Option(names = "--seed", paramLabel = "N", description = "A single seed to run.")
@@ -138,7 +116,6 @@ public final class SimulateCommand implements Callable<Integer> {
   @Option(
       names = "--profile",
       paramLabel = "NAME",
-      converter = ProfileConverter.class,
       description =
           "Kinds of faults: default, calm, network, disk, crash, clock, churn, swap, operator, or"
               + " demo for a single client without faults (default: default; demo with --with).")
@@ -148,7 +125,6 @@ public final class SimulateCommand implements Callable<Integer> {
       names = "--without",
       paramLabel = "KIND",
       split = ",",
-      converter = FaultKindConverter.class,
       description = "Kinds of faults to leave out, such as bit-rot,power-loss.")
   private List<FaultKind> without = new ArrayList<>();
 
@@ -164,7 +140,6 @@ public final class SimulateCommand implements Callable<Integer> {
   @Option(
       names = "--break",
       paramLabel = "RULE",
-      converter = RuleConverter.class,
       description = "A rule to leave out, such as vote-twice or skip-fsync.")
   private BrokenRule broken;
 

@@ -5,8 +5,6 @@ import java.util.function.Supplier;
 /** An invariant was violated. */
 public final class InvariantViolation extends RuntimeException {
 
-  private static final long serialVersionUID = 1L;
-
   private final String invariant;
 
   /**

@@ -7,13 +7,7 @@ import java.util.random.RandomGenerator;
  * Derives a random generator for each component from one seed, so that additional draws in one
  * component do not change the others.
  */
-public final class Seeds {
-
-  private final long seed;
-
-  public Seeds(long seed) {
-    this.seed = seed;
-  }
+public record Seeds(long seed) {
 
   /** Returns a new generator for a component; equal names give equal generators. */
   public RandomGenerator of(String component) {

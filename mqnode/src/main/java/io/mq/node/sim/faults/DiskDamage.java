@@ -15,13 +15,7 @@ import java.util.random.RandomGenerator;
  * Flips bits in files, cuts them and deletes them, on only so many disks at a time that a majority
  * stays intact. What {@code mqnode inspect} finds on a disk decides whether it is intact.
  */
-public final class DiskDamage {
-
-  private final SimCluster sim;
-
-  DiskDamage(SimCluster sim) {
-    this.sim = sim;
-  }
+public record DiskDamage(SimCluster sim) {
 
   /** Returns true if a run may damage disks. */
   public static boolean occursIn(SimOptions options) {

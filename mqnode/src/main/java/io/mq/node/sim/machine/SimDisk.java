@@ -31,7 +31,6 @@ public final class SimDisk implements Disk {
 
   /** The machine lost power during an operation. */
   public static final class PowerLost extends IOException {
-    private static final long serialVersionUID = 1L;
 
     PowerLost() {
       super("power lost");

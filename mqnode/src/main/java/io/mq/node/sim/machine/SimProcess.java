@@ -288,7 +288,7 @@ public final class SimProcess implements ReplicaEnvironment, Admission.Host, Rec
                 isCancelled,
                 world.assembly.waiting(waitMillis, client));
           } else {
-            replica.execute(received, client);
+            replica.execute(received, AnswerMemory.UNLIMITED, client);
           }
           world.scheduler.after(batchNanos, this::endBatch);
         });

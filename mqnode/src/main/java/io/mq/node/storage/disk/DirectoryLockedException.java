@@ -6,8 +6,6 @@ import java.nio.file.Path;
 /** The data directory is in use by another process, or twice by this one. */
 public final class DirectoryLockedException extends IOException {
 
-  private static final long serialVersionUID = 1L;
-
   DirectoryLockedException(Path directory, Throwable cause) {
     super(
         "the data directory "

@@ -8,8 +8,6 @@ import java.io.IOException;
  */
 public final class DiskFullException extends IOException {
 
-  private static final long serialVersionUID = 1L;
-
   /** Creates the exception from the space needed and the space available. */
   public DiskFullException(long neededBytes, long usableBytes) {
     super(

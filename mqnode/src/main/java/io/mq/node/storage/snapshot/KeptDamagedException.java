@@ -9,8 +9,6 @@ import java.io.IOException;
  */
 public final class KeptDamagedException extends IOException {
 
-  private static final long serialVersionUID = 1L;
-
   KeptDamagedException(Damage damage) {
     super(damage.describe());
   }

@@ -6,8 +6,6 @@ import java.io.IOException;
 /** A snapshot file is corrupt. Its contents are unknown, not absent (lesson 16). */
 public final class SnapshotDamagedException extends IOException {
 
-  private static final long serialVersionUID = 1L;
-
   private final Damage damage;
 
   /** Creates the exception for a damaged place. */

@@ -37,10 +37,11 @@ public final class SnapshotFormat {
 
   static ByteBuffer encodeHeader(Identity identity, SnapshotPoint point, List<KeptFile> kept) {
     byte[] cluster = identity.clusterId().getBytes(StandardCharsets.UTF_8);
-    int size = 8 + 4 + 8 + 4 + 2 + cluster.length + RecordCodec.markBytes(point);
+    ByteBuffer mark = point.encode();
+    int size = 8 + 4 + 8 + 4 + 2 + cluster.length + mark.remaining();
     ByteBuffer frame = Frame.allocate(HEADER, size + KeptFile.encodedBytes(kept));
     RecordCodec.putOwner(frame, 0, identity, cluster);
-    RecordCodec.putMark(frame, point);
+    frame.put(mark);
     KeptFile.put(frame, kept);
     return Frame.seal(frame);
   }
@@ -57,7 +58,7 @@ public final class SnapshotFormat {
     ByteBuffer payload = Frame.payloadAt(frame, 0);
     try {
       LogRecord.Owner owner = RecordCodec.getOwner(payload);
-      SnapshotPoint point = RecordCodec.getMark(payload);
+      SnapshotPoint point = SnapshotPoint.decode(payload);
       return Optional.of(new Header(owner, point, KeptFile.get(payload), frame.limit()));
     } catch (BufferUnderflowException | IllegalArgumentException e) {
       return Optional.empty();

@@ -1,6 +1,8 @@
 package io.mq.node.tools.convert;
 
 import io.mq.node.queue.BackupLoader;
+import io.mq.node.queue.command.AheadLeases;
+import io.mq.node.queue.command.MessageTimes;
 import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result;
 import io.mq.node.tools.convert.OldTopic.Delivered;
@@ -11,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -181,7 +184,13 @@ final class OldSessions {
       case Messages(List<Delivered> messages) -> {
         List<Result.Reference> references = new ArrayList<>();
         for (Delivered message : messages) {
-          references.add(new Result.Reference(message.receipt(), loader.store(message.body())));
+          references.add(
+              new Result.Reference(
+                  message.receipt(),
+                  loader.store(message.body()),
+                  Optional.empty(),
+                  MessageTimes.NONE,
+                  AheadLeases.NONE));
         }
         yield new Result.References(references);
       }

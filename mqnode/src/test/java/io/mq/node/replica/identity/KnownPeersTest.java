@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Eligibility;
+import io.mq.node.raft.HardState;
 import io.mq.node.raft.RaftCore;
 import io.mq.node.raft.RaftSettings;
 import io.mq.node.raft.RaftStatus;
 import io.mq.node.raft.Restored;
 import io.mq.node.raft.Rules;
+import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.storage.disk.DiskFile;
 import io.mq.node.storage.disk.FileDisk;
 import io.mq.shared.id.LogIndex;
@@ -40,7 +42,7 @@ class KnownPeersTest {
       new RaftCore(
               N3,
               RaftSettings.DEFAULT,
-              Restored.fresh(MEMBERS),
+              new Restored(HardState.INITIAL, SnapshotPoint.initial(MEMBERS), List.of()),
               new SplittableRandom(1),
               Rules.SOUND,
               Eligibility.ALL)

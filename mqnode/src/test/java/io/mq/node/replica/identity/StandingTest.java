@@ -235,7 +235,11 @@ class StandingTest {
   }
 
   private void start(boolean hasJoined, Bootstrap bootstrap, Founding founding) {
-    start(hasJoined, bootstrap, founding, Restored.fresh(MEMBERS));
+    start(
+        hasJoined,
+        bootstrap,
+        founding,
+        new Restored(HardState.INITIAL, SnapshotPoint.initial(MEMBERS), List.of()));
   }
 
   private void start(boolean hasJoined, Bootstrap bootstrap, Founding founding, Restored found) {

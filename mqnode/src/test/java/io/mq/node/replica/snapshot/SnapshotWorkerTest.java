@@ -63,7 +63,9 @@ class SnapshotWorkerTest {
       disk = FileDisk.open(Files.createDirectories(directory.resolve(id.toString())));
       store = SnapshotStore.open(disk, new Identity("test", id), LogSettings.DEFAULT);
       Links links = (to, bytes) -> network.add(new Sent(id, to, bytes));
-      worker = new SnapshotWorker(store, SnapshotLinks.over(links), this::report);
+      worker =
+          new SnapshotWorker(
+              store, SnapshotLinks.over(links), this::report, SnapshotWorker.PIECE_BYTES);
       nodes.put(id, this);
     }
 

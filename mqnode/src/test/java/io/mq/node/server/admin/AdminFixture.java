@@ -50,6 +50,16 @@ final class AdminFixture {
     AdminApi.Links links =
         new AdminApi.Links() {
           @Override
+          public Optional<String> problem(NodeId peer) {
+            return Optional.empty();
+          }
+
+          @Override
+          public Optional<AdminState.Tls> tls() {
+            return Optional.empty();
+          }
+
+          @Override
           public boolean outgoing(NodeId peer) {
             return peer.equals(N2);
           }

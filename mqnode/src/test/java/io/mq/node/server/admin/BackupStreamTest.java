@@ -12,6 +12,7 @@ import io.mq.node.queue.command.Message;
 import io.mq.node.queue.command.StoredMessage;
 import io.mq.node.replica.snapshot.Backup;
 import io.mq.node.server.api.HttpCaller;
+import io.mq.node.server.http.Access;
 import io.mq.node.server.http.ErrorResponses;
 import io.mq.node.server.http.HttpServer;
 import io.mq.node.server.http.Limits;
@@ -66,7 +67,8 @@ final class BackupStreamTest {
             0,
             Route.Admission.COUNTED,
             Route.Serving.JAVALIN,
-            Route.Handler.blocking(request -> BackupStream.of(request, backup, false)));
+            Route.Handler.blocking(request -> BackupStream.of(request, backup, false)),
+            Access.ALL_RIGHTS);
     try (HttpServer server =
             HttpServer.start("peer", port, Set.of(), List.of(route), Limits.ofPeerPort(), _ -> {});
         HttpCaller http = new HttpCaller(server.port())) {

@@ -2,6 +2,7 @@ package io.mq.node.server.api;
 
 import io.mq.node.server.auth.Authenticator;
 import io.mq.node.server.http.ListeningPort;
+import io.mq.node.server.http.RequestObserver;
 import io.mq.shared.config.NodeLimits;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
@@ -46,6 +47,7 @@ final class ApiFixture implements AutoCloseable {
                 node.equals(new NodeId(2)) ? Optional.of("http://leader:8001") : Optional.empty(),
             FakeReplica.alone(0),
             (_, _, _) -> List.of(),
+            RequestObserver.NONE,
             log::add);
     http = new HttpCaller(api.port());
   }

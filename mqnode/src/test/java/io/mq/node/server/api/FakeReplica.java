@@ -1,11 +1,13 @@
 package io.mq.node.server.api;
 
 import io.mq.node.queue.QueueState;
+import io.mq.node.queue.command.AheadLeases;
 import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.ClusterIdentity;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.CommandCodec;
 import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.MessageTimes;
 import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result;
@@ -26,7 +28,7 @@ import io.mq.node.replica.ReplicaStatus;
 import io.mq.node.replica.snapshot.Backup;
 import io.mq.node.replica.snapshot.LogExcerpt;
 import io.mq.node.server.forward.Forwarder;
-import io.mq.node.server.loop.ReplicaPort;
+import io.mq.node.server.loop.PlainReplicaPort;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
@@ -42,7 +44,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /** An in-memory replica without sessions, whose leases do not expire. */
-public final class FakeReplica implements ReplicaPort {
+public final class FakeReplica implements PlainReplicaPort {
 
   /** The commands received, in order. */
   public final List<Command> commands = new ArrayList<>();
@@ -310,7 +312,11 @@ public final class FakeReplica implements ReplicaPort {
       Receipt receipt = new Receipt(taken.size() + 1, attempt);
       taken.add(
           new Result.Delivered(
-              receipt, new StoredMessage(queue.removeFirst(), 0), Optional.empty()));
+              receipt,
+              new StoredMessage(queue.removeFirst(), 0),
+              Optional.empty(),
+              MessageTimes.NONE,
+              AheadLeases.NONE));
     }
     return new Result.Messages(taken);
   }
@@ -341,7 +347,7 @@ public final class FakeReplica implements ReplicaPort {
 
   private Result.TopicInfo info(String topic) {
     int ready = topics.get(topic).size();
-    return new Result.TopicInfo(topic, ready, 0, 0, ready + 1, ready, settings.get(topic));
+    return new Result.TopicInfo(topic, ready, 0, 0, ready + 1, ready, settings.get(topic), 0);
   }
 
   /** Returns the forwarder of a node that has no peers. */

@@ -329,8 +329,8 @@ final class RrmqApiTest {
 
     assertEquals(
         List.of(
-            new Command.InSession(42, 1, new Command.CreateTopic("a")),
-            new Command.InSession(42, 2, new Command.Get("a", 1, true))),
+            new Command.InSession(42, 1, 0, Long.MAX_VALUE, new Command.CreateTopic("a")),
+            new Command.InSession(42, 2, 0, Long.MAX_VALUE, new Command.Get("a", 1, true))),
         node.replica.commands);
   }
 

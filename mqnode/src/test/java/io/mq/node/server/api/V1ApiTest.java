@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.node.queue.command.AheadLeases;
 import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.DeadLetter;
 import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.MessageTimes;
 import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.Result.Refusal;
@@ -142,7 +144,9 @@ final class V1ApiTest {
                 new Result.Delivered(
                     new Receipt(5, 0),
                     new StoredMessage(Message.of(Body.of("poison")), 0),
-                    Optional.of(new DeadLetter("orders", 3, 2))))));
+                    Optional.of(new DeadLetter("orders", 3, 2)),
+                    MessageTimes.NONE,
+                    AheadLeases.NONE))));
     assertEquals(
         "200 {\"messages\":[{\"id\":5,\"message\":\"poison\","
             + "\"deadLetter\":{\"topic\":\"orders\",\"id\":3,\"deliveries\":2}}]}",
@@ -272,7 +276,9 @@ final class V1ApiTest {
                 new Result.Delivered(
                     new Receipt(5, 2),
                     new StoredMessage(Message.of(Body.of("came back")), 0),
-                    Optional.empty()))));
+                    Optional.empty(),
+                    MessageTimes.NONE,
+                    AheadLeases.NONE))));
 
     assertEquals(
         "200 {\"messages\":[{\"id\":5,\"message\":\"came back\"}]}", answer("GET", MESSAGES, null));
@@ -306,8 +312,9 @@ final class V1ApiTest {
 
     assertEquals(
         List.of(
-            new Command.InSession(42, 1, new Command.CreateTopic("a")),
-            new Command.InSession(42, 2, Command.Put.of("a", List.of(Body.of("one"))))),
+            new Command.InSession(42, 1, 0, Long.MAX_VALUE, new Command.CreateTopic("a")),
+            new Command.InSession(
+                42, 2, 0, Long.MAX_VALUE, Command.Put.of("a", List.of(Body.of("one"))))),
         node.replica.commands);
   }
 
@@ -321,7 +328,8 @@ final class V1ApiTest {
     assertEquals(400, node.http.call("POST", MESSAGES, put + "1}", JSON).statusCode());
     assertEquals(
         List.of(
-            new Command.InSession(42, 2, Command.Put.of("a", List.of(Body.of("one"))))
+            new Command.InSession(
+                    42, 2, 0, Long.MAX_VALUE, Command.Put.of("a", List.of(Body.of("one"))))
                 .following(1)),
         node.replica.commands);
   }

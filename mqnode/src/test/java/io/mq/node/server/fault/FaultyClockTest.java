@@ -58,6 +58,7 @@ final class FaultyClockTest {
                 Direction.BOTH,
                 new TreeSet<>(),
                 new TreeSet<>(),
+                0,
                 OptionalLong.empty(),
                 leaseMillis)));
   }

@@ -88,7 +88,7 @@ final class FaultyDiskTest {
 
   @Test
   void fail_force_fails_each_fsync() throws Exception {
-    add(new FailForce(1));
+    add(new FailForce(1, 0, false));
 
     IOException e = assertThrows(IOException.class, file::force);
     assertEquals("fault f1: fsync failed", e.getMessage());
@@ -177,7 +177,7 @@ final class FaultyDiskTest {
 
   private static FaultSpec spec(DiskEffect effect, long seed) {
     return new FaultSpec(
-        effect, Direction.BOTH, new TreeSet<>(), new TreeSet<>(), OptionalLong.of(seed), 60_000);
+        effect, Direction.BOTH, new TreeSet<>(), new TreeSet<>(), 0, OptionalLong.of(seed), 60_000);
   }
 
   private void write(long position, String content) throws IOException {

@@ -9,6 +9,7 @@ import io.mq.node.server.api.ClientApi;
 import io.mq.node.server.api.FakeReplica;
 import io.mq.node.server.auth.Authenticator;
 import io.mq.node.server.http.ListeningPort;
+import io.mq.node.server.http.RequestObserver;
 import io.mq.node.server.peer.Pipe;
 import io.mq.node.server.sqs.SqsApi;
 import io.mq.shared.config.NodeLimits;
@@ -74,6 +75,7 @@ final class ForwardingTest {
                 _ -> Optional.of("http://127.0.0.1:1"),
                 forwarder,
                 sqs::routes,
+                RequestObserver.NONE,
                 _ -> {}));
   }
 

@@ -16,17 +16,6 @@ import org.junit.jupiter.api.Test;
 /** What a new route gets on a port with users. */
 final class AccessTest {
 
-  private static Route route(String path) {
-    return new Route(
-        Route.Method.GET,
-        path,
-        ErrorResponses.OPEN_API,
-        0,
-        Route.Admission.EXEMPT,
-        Route.Serving.HOT,
-        Route.Handler.blocking(_ -> HttpResponse.empty(204)));
-  }
-
   @Test
   void a_route_that_states_nothing_needs_all_rights() throws Exception {
     Authenticator users =
@@ -38,7 +27,16 @@ final class AccessTest {
             Path.of("users.yaml"),
             "users: [{name: a, secret: almost-all-rights, produce: '*', consume: '*', manage:"
                 + " a}]"));
-    List<Route> routes = List.of(route("/forgotten"), route("/probe").allowing(Access.PROBE));
+    Route.BlockingHandler empty = _ -> HttpResponse.empty(204);
+    List<Route> routes =
+        List.of(
+            Route.blocking(Route.Method.GET, "/forgotten", ErrorResponses.OPEN_API, 0, empty),
+            Route.exempt(
+                Route.Method.GET,
+                "/probe",
+                Route.Serving.HOT,
+                Access.PROBE,
+                Route.Handler.blocking(empty)));
     ListeningPort port = ListeningPort.bind("127.0.0.1", 0);
     try (HttpServer server =
             HttpServer.start(

@@ -93,7 +93,8 @@ final class ConnectionMemoryTest {
         10,
         Route.Admission.COUNTED,
         Route.Serving.HOT,
-        handler);
+        handler,
+        Access.ALL_RIGHTS);
   }
 
   @AfterEach

@@ -104,7 +104,8 @@ final class ConnectionPoolTest {
         10,
         Route.Admission.COUNTED,
         Route.Serving.HOT,
-        handler);
+        handler,
+        Access.ALL_RIGHTS);
   }
 
   @AfterEach

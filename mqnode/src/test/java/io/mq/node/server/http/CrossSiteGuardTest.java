@@ -37,7 +37,8 @@ final class CrossSiteGuardTest {
                     new Route.Serving.WebSocket(1024, Duration.ofMinutes(1), _ -> {}),
                     Route.Handler.blocking(
                         request ->
-                            HttpResponse.empty(request.header("Upgrade") == null ? 200 : 101)))),
+                            HttpResponse.empty(request.header("Upgrade") == null ? 200 : 101)),
+                    Access.ALL_RIGHTS)),
             Limits.ofPeerPort(),
             line -> {});
     http = new HttpCaller(server.port());

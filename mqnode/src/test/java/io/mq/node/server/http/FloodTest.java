@@ -56,7 +56,8 @@ final class FloodTest {
         1 << 20,
         Route.Admission.COUNTED,
         Route.Serving.HOT,
-        handler);
+        handler,
+        Access.ALL_RIGHTS);
   }
 
   private CompletableFuture<HttpResponse> hold() {

@@ -89,7 +89,8 @@ final class HttpServerTest {
         MAX_BODY_BYTES,
         Route.Admission.COUNTED,
         serving,
-        handler);
+        handler,
+        Access.ALL_RIGHTS);
   }
 
   private void connect() throws IOException {

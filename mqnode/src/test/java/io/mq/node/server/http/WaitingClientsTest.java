@@ -91,7 +91,8 @@ final class WaitingClientsTest {
               Call call = new Call(request, new CompletableFuture<>());
               calls.add(call);
               return call.response();
-            });
+            },
+            Access.ALL_RIGHTS);
     Exchange.Port port =
         new Exchange.Port(
             Set.of(),

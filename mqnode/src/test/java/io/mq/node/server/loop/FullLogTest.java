@@ -18,6 +18,7 @@ import io.mq.node.raft.Restored;
 import io.mq.node.raft.Rules;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.replica.Answer;
+import io.mq.node.replica.AnswerMemory;
 import io.mq.node.replica.BareEnvironment;
 import io.mq.node.replica.Replica;
 import io.mq.node.replica.ReplicaSettings;
@@ -160,7 +161,7 @@ class FullLogTest {
 
   private Answer execute(Replica replica, Command command) {
     List<Answer> answers = new ArrayList<>();
-    replica.execute(command, answers::add);
+    replica.execute(command, AnswerMemory.UNLIMITED, answers::add);
     settle(replica);
     return answers.getFirst();
   }

@@ -10,6 +10,7 @@ import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.Result.Refusal;
 import io.mq.node.replica.Answer;
+import io.mq.node.replica.AnswerMemory;
 import io.mq.shared.wire.ErrorCode;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -120,7 +121,7 @@ class FullQueuesTest {
   }
 
   private static Command take(long session, long sequence) {
-    return new Command.InSession(session, sequence, new Command.Get("t", 240));
+    return new Command.InSession(session, sequence, 0, Long.MAX_VALUE, new Command.Get("t", 240));
   }
 
   private static Result done(Answer answer) {
@@ -153,6 +154,6 @@ class FullQueuesTest {
   }
 
   private Answer execute(Command command) throws Exception {
-    return cluster.awaitLeader().execute(command).get();
+    return cluster.awaitLeader().execute(command, AnswerMemory.UNLIMITED).get();
   }
 }

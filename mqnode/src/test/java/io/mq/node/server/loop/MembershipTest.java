@@ -12,6 +12,7 @@ import io.mq.node.raft.Configuration;
 import io.mq.node.raft.RaftStatus;
 import io.mq.node.replica.AdminOutcome;
 import io.mq.node.replica.Answer;
+import io.mq.node.replica.AnswerMemory;
 import io.mq.node.replica.MemberChange;
 import io.mq.node.replica.ReplicaSettings;
 import io.mq.node.replica.ReplicaSettings.SnapshotSettings;
@@ -150,7 +151,7 @@ class MembershipTest {
   }
 
   private void done(Command command) throws Exception {
-    Answer answer = cluster.awaitLeader().execute(command).get();
+    Answer answer = cluster.awaitLeader().execute(command, AnswerMemory.UNLIMITED).get();
     switch (answer) {
       case Answer.Done(Result ignored, _) -> {}
       case Answer.Failed failed -> fail("expected an answer to " + command + "; got " + failed);

@@ -96,7 +96,7 @@ class NodeLoopTest {
   }
 
   private static Answer quietly(NodeLoop node, Command command) {
-    return node.execute(command).join();
+    return node.execute(command, AnswerMemory.UNLIMITED).join();
   }
 
   @Test
@@ -277,7 +277,8 @@ class NodeLoopTest {
   private static List<CompletableFuture<Answer>> putAll(NodeLoop node, int count) {
     List<CompletableFuture<Answer>> puts = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      puts.add(node.execute(Command.Put.of("t", List.of(Body.of("m" + i)))));
+      puts.add(
+          node.execute(Command.Put.of("t", List.of(Body.of("m" + i))), AnswerMemory.UNLIMITED));
     }
     return puts;
   }
@@ -290,7 +291,7 @@ class NodeLoopTest {
   }
 
   private static Answer answer(NodeLoop node, Command command) throws Exception {
-    return node.execute(command).get();
+    return node.execute(command, AnswerMemory.UNLIMITED).get();
   }
 
   private static Result query(NodeLoop node, Query query) throws Exception {

@@ -12,6 +12,7 @@ import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Result;
 import io.mq.node.raft.Configuration;
 import io.mq.node.replica.Answer;
+import io.mq.node.replica.AnswerMemory;
 import io.mq.node.replica.ReplicaSettings.SnapshotSettings;
 import io.mq.node.replica.snapshot.DiskRecovery;
 import io.mq.node.storage.Identity;
@@ -225,7 +226,7 @@ class RepairTest {
     NodeLoop leader = cluster.awaitLeader();
     cluster.await(() -> !leader.status().disk().damaged().isEmpty(), "the damage is reported");
 
-    Answer answer = leader.execute(new Command.Get("t", 1)).get();
+    Answer answer = leader.execute(new Command.Get("t", 1), AnswerMemory.UNLIMITED).get();
 
     assertEquals(ErrorCode.BUSY, assertInstanceOf(Answer.Failed.class, answer).code());
     assertEquals(10, leader.status().messages());
@@ -268,7 +269,8 @@ class RepairTest {
   private void takeAllFrom(NodeId node) throws Exception {
     makeLeader(node);
     for (int taken = 0; taken < 150; ) {
-      Answer answer = cluster.node(node).execute(new Command.Get("t", 1)).get();
+      Answer answer =
+          cluster.node(node).execute(new Command.Get("t", 1), AnswerMemory.UNLIMITED).get();
       if (answer instanceof Answer.Done(Result.Messages messages, _)) {
         assertEquals("m-" + taken++ + "-", messages.messages().getFirst().body().text());
       } else {
@@ -425,7 +427,7 @@ class RepairTest {
   }
 
   private Result done(Command command) throws Exception {
-    Answer answer = cluster.awaitLeader().execute(command).get();
+    Answer answer = cluster.awaitLeader().execute(command, AnswerMemory.UNLIMITED).get();
     return switch (answer) {
       case Answer.Done(Result result, _) -> result;
       case Answer.Failed failed -> fail("expected an answer to " + command + "; got " + failed);

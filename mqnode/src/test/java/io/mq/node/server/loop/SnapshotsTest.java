@@ -234,7 +234,8 @@ class SnapshotsTest {
     NodeLoop leader = cluster.awaitLeader();
     List<CompletableFuture<Answer>> answers = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      answers.add(leader.execute(Command.Put.of("t", List.of(Body.of("m")))));
+      answers.add(
+          leader.execute(Command.Put.of("t", List.of(Body.of("m"))), AnswerMemory.UNLIMITED));
     }
     for (CompletableFuture<Answer> answer : answers) {
       assertInstanceOf(Answer.Done.class, answer.get());
@@ -269,7 +270,7 @@ class SnapshotsTest {
   }
 
   private Result done(Command command) throws Exception {
-    Answer answer = cluster.awaitLeader().execute(command).get();
+    Answer answer = cluster.awaitLeader().execute(command, AnswerMemory.UNLIMITED).get();
     return switch (answer) {
       case Answer.Done(Result result, _) -> result;
       case Answer.Failed failed -> fail("expected an answer to " + command + "; got " + failed);

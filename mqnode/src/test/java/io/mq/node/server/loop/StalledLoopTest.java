@@ -4,6 +4,7 @@ import static io.mq.node.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.queue.command.Command;
+import io.mq.node.replica.AnswerMemory;
 import io.mq.node.server.api.HttpCaller;
 import io.mq.node.server.http.HttpServer;
 import io.mq.node.server.http.Limits;
@@ -23,7 +24,7 @@ class StalledLoopTest {
     LocalCluster cluster = new LocalCluster(directory, 1);
     cluster.startAll();
     NodeLoop loop = cluster.awaitLeader();
-    loop.execute(new Command.CreateTopic("t")).join();
+    loop.execute(new Command.CreateTopic("t"), AnswerMemory.UNLIMITED).join();
     Probes probes = new Probes(loop, 200);
     ListeningPort port = ListeningPort.bind("127.0.0.1", 0);
     CompletableFuture<Boolean> release = new CompletableFuture<>();

@@ -9,6 +9,7 @@ import io.mq.node.queue.command.Command;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.replica.AdminOutcome;
 import io.mq.node.replica.Answer;
+import io.mq.node.replica.AnswerMemory;
 import io.mq.node.replica.MemberChange;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
@@ -125,7 +126,9 @@ class DivergenceTest {
 
   private Answer create(int node) {
     List<Answer> answers = new ArrayList<>();
-    cluster.node(node).execute(new Command.CreateTopic("t" + topics++), answers::add);
+    cluster
+        .node(node)
+        .execute(new Command.CreateTopic("t" + topics++), AnswerMemory.UNLIMITED, answers::add);
     cluster.tick(10);
     return answers.getFirst();
   }

@@ -8,6 +8,7 @@ import io.mq.node.raft.Output;
 import io.mq.node.raft.Restored;
 import io.mq.node.raft.Rules;
 import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.replica.AnswerMemory;
 import io.mq.node.replica.BareEnvironment;
 import io.mq.node.replica.Replica;
 import io.mq.node.replica.ReplicaSettings;
@@ -72,7 +73,7 @@ final class Replicas {
   }
 
   void execute(Command command) {
-    node(1).execute(command, _ -> {});
+    node(1).execute(command, AnswerMemory.UNLIMITED, _ -> {});
     tick(1);
   }
 

@@ -30,4 +30,14 @@ final class FakeAuthorizer implements PeerEndpoint.Authorizer {
   public boolean isAuthorized(NodeId peer) {
     return !removed.contains(peer);
   }
+
+  @Override
+  public Optional<String> greet(NodeId peer) {
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<String> url(NodeId peer) {
+    return Optional.empty();
+  }
 }

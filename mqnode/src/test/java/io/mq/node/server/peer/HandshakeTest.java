@@ -260,7 +260,13 @@ final class HandshakeTest {
   private static Handshake saying(NodeId node, String url, String incarnation) {
     return new Handshake(
         new PeerIdentity(
-            node, "blue", url, incarnation, () -> TwoNodes.FORMATS, List.of("secret")));
+            node,
+            "blue",
+            url,
+            incarnation,
+            () -> TwoNodes.FORMATS,
+            List.of("secret"),
+            Optional::empty));
   }
 
   private static Hello with(

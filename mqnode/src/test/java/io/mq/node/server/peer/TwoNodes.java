@@ -191,7 +191,8 @@ final class TwoNodes {
         "http://127.0.0.1:7",
         "c0ffee",
         () -> FORMATS,
-        Optional.ofNullable(secret).stream().toList());
+        Optional.ofNullable(secret).stream().toList(),
+        Optional::empty);
   }
 
   static ByteBuffer message(String text) {

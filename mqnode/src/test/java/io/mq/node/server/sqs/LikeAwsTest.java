@@ -9,6 +9,7 @@ import io.mq.node.server.api.FakeReplica;
 import io.mq.node.server.api.HttpCaller;
 import io.mq.node.server.auth.Authenticator;
 import io.mq.node.server.http.ListeningPort;
+import io.mq.node.server.http.RequestObserver;
 import io.mq.shared.config.NodeLimits;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
@@ -53,6 +54,7 @@ final class LikeAwsTest {
             _ -> Optional.empty(),
             FakeReplica.alone(0),
             sqs::routes,
+            RequestObserver.NONE,
             _ -> {});
     http = new HttpCaller(api.port());
   }

@@ -9,6 +9,7 @@ import io.mq.node.server.api.FakeReplica;
 import io.mq.node.server.api.HttpCaller;
 import io.mq.node.server.auth.Authenticator;
 import io.mq.node.server.http.ListeningPort;
+import io.mq.node.server.http.RequestObserver;
 import io.mq.shared.config.NodeLimits;
 import io.mq.shared.wire.Formats;
 import java.net.http.HttpResponse;
@@ -130,6 +131,7 @@ final class ParsersTest {
             _ -> Optional.empty(),
             FakeReplica.alone(0),
             sqs::routes,
+            RequestObserver.NONE,
             internalErrors::add);
     http = new HttpCaller(api.port());
     assertEquals(201, http.call("PUT", "/v1/topics/q", "").statusCode());

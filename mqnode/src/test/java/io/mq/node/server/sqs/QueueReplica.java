@@ -16,7 +16,7 @@ import io.mq.node.replica.ReplicaStatus;
 import io.mq.node.replica.snapshot.Backup;
 import io.mq.node.replica.snapshot.LogExcerpt;
 import io.mq.node.server.api.FakeReplica;
-import io.mq.node.server.loop.ReplicaPort;
+import io.mq.node.server.loop.PlainReplicaPort;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The real queues without a log: commands take effect at once. */
-final class QueueReplica implements ReplicaPort {
+final class QueueReplica implements PlainReplicaPort {
 
   private final FakeReplica others = new FakeReplica();
   private final QueueState queues = new QueueState();

@@ -7,6 +7,7 @@ import io.mq.node.server.api.FakeReplica;
 import io.mq.node.server.api.HttpCaller;
 import io.mq.node.server.auth.Authenticator;
 import io.mq.node.server.http.ListeningPort;
+import io.mq.node.server.http.RequestObserver;
 import io.mq.shared.config.NodeLimits;
 import io.mq.shared.wire.Formats;
 import java.io.IOException;
@@ -31,6 +32,7 @@ final class UnlistedHostTest {
                 _ -> Optional.empty(),
                 FakeReplica.alone(0),
                 sqs::routes,
+                RequestObserver.NONE,
                 _ -> {});
         HttpCaller http = new HttpCaller(api.port())) {
       return http.callRaw(4_000, lines);

@@ -4,7 +4,6 @@ import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryRecorder;
 import io.mq.shared.history.HistoryWriter;
-import io.mq.shared.history.Operation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +30,7 @@ final class SampleRun {
     long first = -1;
     long second = -1;
     try (HistoryWriter writer =
-        new HistoryWriter(Files.newOutputStream(folder.history()), History.Header.ofSeed(5))) {
+        new HistoryWriter(Files.newOutputStream(folder.history()), History.Header.of("queue", 5))) {
       HistoryRecorder recorder = new HistoryRecorder(writer);
       long fault = -1;
       for (int i = 0; i < 100; i++) {
@@ -94,12 +93,12 @@ final class SampleRun {
   }
 
   private static void put(HistoryRecorder recorder, long time, String value) {
-    long op = recorder.invoke(time, "c1", Operation.Kind.ENQUEUE, "q", value);
+    long op = recorder.invoke(time, "c1", "enqueue", "q", value);
     recorder.ok(time + SECOND / 50, op, value, "n1", 200);
   }
 
   private static long get(HistoryRecorder recorder, long time, String value) {
-    long op = recorder.invoke(time, "c2", Operation.Kind.DEQUEUE, "q", null);
+    long op = recorder.invoke(time, "c2", "dequeue", "q", null);
     recorder.ok(time + SECOND / 60, op, value, "n1", 200);
     return op;
   }

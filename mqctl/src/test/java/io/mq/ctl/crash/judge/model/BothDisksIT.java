@@ -121,6 +121,7 @@ class BothDisksIT {
                   Direction.BOTH,
                   new TreeSet<>(),
                   new TreeSet<>(),
+                  0,
                   OptionalLong.of(1),
                   600_000)));
       assertIterableEquals(
