@@ -5,7 +5,6 @@ import io.mq.ctl.cluster.config.ClusterFile.NodeOverrides;
 import io.mq.ctl.cluster.config.Description;
 import io.mq.ctl.cluster.config.Field;
 import io.mq.ctl.cluster.config.Fields;
-import io.mq.ctl.cluster.state.ClusterAccess;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
@@ -71,21 +70,13 @@ public final class ChangedSettings {
       return wanted.find(Fields.SHARED_PORT).filter(port -> port != state.sharedPort()).isPresent();
     }
     if (field.equals(Fields.TLS)) {
-      return wanted.isGiven(field) && wanted.get(Fields.TLS) != tls(state.access().tls());
+      return wanted.isGiven(field) && wanted.get(Fields.TLS) != state.access().tls().inFile();
     }
     if (field.equals(Fields.PEERS_DIAL) && !wanted.isGiven(field)) {
       return false;
     }
     return !Objects.equals(
         wanted.fields().get(field.name()), state.description().fields().get(field.name()));
-  }
-
-  private static ClusterFile.Tls tls(ClusterAccess.Tls tls) {
-    return switch (tls) {
-      case OFF -> ClusterFile.Tls.OFF;
-      case STARTING, OPTIONAL, REQUIRED -> ClusterFile.Tls.ON;
-      case MUTUAL -> ClusterFile.Tls.MUTUAL;
-    };
   }
 
   private static List<String> ofNode(

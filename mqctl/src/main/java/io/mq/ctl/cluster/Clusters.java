@@ -87,16 +87,12 @@ public final class Clusters {
         && backup.isEmpty()
         && !folder.exists()
         && file.filter(PeerPortFinder::isNeeded).isPresent()) {
-      return file.get().isTemporary()
-          ? peerPorts.start(name, file.get(), timeoutMillis, progress)
-          : up(
-              folder,
-              folder::disown,
-              file.map(it -> peerPorts.completed(it, timeoutMillis, progress)),
-              backup,
-              true,
-              timeoutMillis,
-              progress);
+      if (file.get().isTemporary()) {
+        return peerPorts.start(name, file.get(), timeoutMillis, progress);
+      }
+      Optional<ClusterFile> whole =
+          file.map(it -> peerPorts.completed(it, timeoutMillis, progress));
+      return up(folder, folder::disown, whole, backup, true, timeoutMillis, progress);
     }
     return file.filter(ClusterFile::isTemporary).isPresent()
         ? new TemporaryClusters(this)
@@ -130,13 +126,7 @@ public final class Clusters {
           var _ = NodeUser.inSandbox(settings.program().orElseThrow());
         }
         ClusterState state =
-            folder
-                .tls()
-                .with(
-                    new NewCluster(home)
-                        .create(name, settings)
-                        .with(NodeSetup.of(settings, environment)),
-                    tls(settings));
+            completed(new NewCluster(home).create(name, settings), settings, folder);
         NodeProcesses.requireOwnSharedPort(state);
         DataFolder.requireUnused(state, home.folders());
         ClusterUsers.prepare(folder, state);
@@ -215,13 +205,7 @@ public final class Clusters {
     check(name, existing, file, backup);
     ClusterFile settings = file.orElse(ClusterFile.ofSize(DEFAULT_SIZE));
     ClusterState state =
-        existing.orElseGet(
-            () ->
-                folder
-                    .tls()
-                    .with(
-                        NewCluster.draft(name, settings).with(NodeSetup.of(settings, environment)),
-                        tls(settings)));
+        existing.orElseGet(() -> completed(NewCluster.draft(name, settings), settings, folder));
     if (existing.isEmpty()) {
       DataFolder.requireUnused(state, home.folders());
     }
@@ -244,6 +228,11 @@ public final class Clusters {
       case ON -> Tls.REQUIRED;
       case MUTUAL -> Tls.MUTUAL;
     };
+  }
+
+  /** Gives a new cluster its TLS files, and the variables of mqctl that it remembers. */
+  private ClusterState completed(ClusterState state, ClusterFile file, ClusterFolder folder) {
+    return folder.tls().with(state.with(NodeSetup.of(file, environment)), tls(file));
   }
 
   private static void checkTls(Optional<ClusterState> existing, ClusterFile file) {

@@ -116,8 +116,9 @@ public final class NodeProcesses {
             POLL_MILLIS,
             millis,
             () ->
-                cluster.health().nodes().stream()
-                    .flatMap(node -> node.state().stream())
+                cluster
+                    .health()
+                    .states()
                     .allMatch(
                         state ->
                             state.links().stream().filter(AdminState.Link::outgoing).count()
@@ -130,12 +131,10 @@ public final class NodeProcesses {
    */
   private void awaitFollowers() {
     var _ =
-        Threads.poll(
+        Threads.await(
             POLL_MILLIS,
             FOLLOW_MILLIS,
-            () ->
-                Optional.of(cluster.health())
-                    .filter(health -> health.nodes().stream().noneMatch(this::seeksLeader)));
+            () -> cluster.health().nodes().stream().noneMatch(this::seeksLeader));
   }
 
   private boolean seeksLeader(NodeHealth node) {

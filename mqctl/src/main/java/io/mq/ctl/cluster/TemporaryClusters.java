@@ -11,15 +11,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Makes sure that a temporary cluster is removed, also if its mqctl has no chance to do that. */
-public final class TemporaryClusters {
+public record TemporaryClusters(Clusters clusters) {
 
   private static final long POLL_MILLIS = 100;
-
-  private final Clusters clusters;
-
-  public TemporaryClusters(Clusters clusters) {
-    this.clusters = clusters;
-  }
 
   /**
    * Starts a cluster under a guard, which {@link Cluster#down} dismisses. First removes the

@@ -1,5 +1,7 @@
 package io.mq.ctl.support;
 
+import io.mq.shared.id.NodeId;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -8,29 +10,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Puts the names of services in the place of n1 and n2, in texts for people. */
-public final class NodeNames {
+public record NodeNames(Map<String, String> byNode) {
 
   /** A node that is a word of its own, or else a text in quotes, which is the user's. */
   private static final Pattern NODE =
       Pattern.compile("\"[^\"]*\"|(?<![\\w/.=-])n[0-9]+(?![\\w/=-]|\\.\\w)");
 
-  private final Map<String, String> names;
-
   /** Takes the name of each node that has one, by its id. */
-  public NodeNames(Map<String, String> names) {
-    this.names = Map.copyOf(names);
-  }
-
-  /** Returns the name of each node that has one, by its id. */
-  public Map<String, String> byNode() {
-    return names;
+  public NodeNames {
+    byNode = Map.copyOf(byNode);
   }
 
   /** Returns a text with the names of services. */
   public String in(String text) {
     return NODE.matcher(text)
         .replaceAll(
-            found -> Matcher.quoteReplacement(names.getOrDefault(found.group(), found.group())));
+            found -> Matcher.quoteReplacement(byNode.getOrDefault(found.group(), found.group())));
   }
 
   /** Does the same with several, except for lines of output, which begin with a bar. */
@@ -50,5 +45,10 @@ public final class NodeNames {
   /** Returns the same failure with the names of services. */
   public ClusterException in(ClusterException failure) {
     return failure.withMessage(inMessage(failure.getMessage()));
+  }
+
+  /** Returns the ids, such as {@code n1, n2}, with a separator between them. */
+  public static String join(String separator, Collection<NodeId> nodes) {
+    return nodes.stream().map(NodeId::toString).collect(Collectors.joining(separator));
   }
 }

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.cluster.StateHome;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.fault.Faults;
-import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.shared.fault.Effect.Block;
@@ -43,7 +42,9 @@ class FaultApiContractIT {
       NodeRecord node = state.nodes().getFirst();
       try (AdminClient admin = new AdminClient(state);
           Faults faults = new Faults(state);
-          AdminClient stranger = new AdminClient("wrong", Host.of(state))) {
+          AdminClient stranger =
+              new AdminClient(
+                  new ClusterState("both", "id", "secret", "wrong", 0, state.nodes()))) {
         FaultSpec delay = FaultSpec.network(new Delay(1, 0), LEASE_MILLIS);
         FaultSpec block = FaultSpec.network(new Block(), LEASE_MILLIS);
 

@@ -15,7 +15,6 @@ import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.script.Interpreter.CapturedOutput;
-import io.mq.ctl.cluster.state.Attachment;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.support.ClusterException;
@@ -33,7 +32,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
@@ -289,7 +287,7 @@ public abstract class BaseCommand implements Callable<Integer> {
   }
 
   private void askToDisturb(Cluster cluster) {
-    boolean isRelease = cluster.state().attachment().flatMap(Attachment::release).isPresent();
+    boolean isRelease = cluster.state().release().isPresent();
     requireConsent(
         cluster.folder().name() + " is attached and",
         isRelease ? "" : ", or attach it with --testing");
@@ -343,6 +341,15 @@ public abstract class BaseCommand implements Callable<Integer> {
   }
 
   protected Progress progress() {
+    return progress(true);
+  }
+
+  /** Like {@link #progress}, for a command whose result says what became of each node. */
+  protected Progress briefProgress() {
+    return progress(isVerbose());
+  }
+
+  private Progress progress(boolean showsNodes) {
     boolean showsSteps = context().terminals().err() || isVerbose();
     return new Progress() {
       @Override
@@ -353,31 +360,15 @@ public abstract class BaseCommand implements Callable<Integer> {
       }
 
       @Override
-      public void deleted(String sentence) {
-        BaseCommand.this.note(sentence);
-      }
-    };
-  }
-
-  /** Like {@link #progress}, for a command whose result says what became of each node. */
-  protected Progress briefProgress() {
-    Progress all = progress();
-    return new Progress() {
-      @Override
-      public void note(String sentence) {
-        all.note(sentence);
-      }
-
-      @Override
       public void node(NodeId node, String what) {
-        if (isVerbose()) {
-          all.node(node, what);
+        if (showsNodes) {
+          Progress.super.node(node, what);
         }
       }
 
       @Override
       public void deleted(String sentence) {
-        all.deleted(sentence);
+        BaseCommand.this.note(sentence);
       }
     };
   }
@@ -493,7 +484,7 @@ public abstract class BaseCommand implements Callable<Integer> {
   }
 
   protected static String names(List<NodeId> nodes) {
-    return nodes.stream().map(NodeId::toString).collect(Collectors.joining(", "));
+    return NodeNames.join(", ", nodes);
   }
 
   /** Returns a phrase such as "n1 is paused" or "n1, n2 are paused". */

@@ -2,6 +2,7 @@ package io.mq.ctl.cli.base;
 
 import io.mq.ctl.chaos.faults.FaultWords;
 import io.mq.ctl.cluster.script.Keywords;
+import io.mq.ctl.support.Resources;
 import io.mq.shared.text.Suggestions;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -23,42 +25,9 @@ public final class UnknownCommand {
 
   /** What other tools call our commands. A name stands for all commands that end in it. */
   private static final Map<String, String> SYNONYMS =
-      Map.ofEntries(
-          Map.entry("ls", "list"),
-          Map.entry("ps", "status"),
-          Map.entry("nodes", "status"),
-          Map.entry("info", "status,show"),
-          Map.entry("describe", "show,explain"),
-          Map.entry("view", "show"),
-          Map.entry("top", "watch"),
-          Map.entry("tail", "logs"),
-          Map.entry("rm", "delete,remove,clear"),
-          Map.entry("del", "delete,remove"),
-          Map.entry("delete", "remove,down,clear"),
-          Map.entry("destroy", "down"),
-          Map.entry("remove", "delete,clear"),
-          Map.entry("new", "create,up"),
-          Map.entry("create", "up,add"),
-          Map.entry("add", "create"),
-          Map.entry("start", "up"),
-          Map.entry("stop", "down,clear"),
-          Map.entry("switch", "use"),
-          Map.entry("send", "put"),
-          Map.entry("publish", "put"),
-          Map.entry("produce", "put"),
-          Map.entry("push", "put"),
-          Map.entry("receive", "get"),
-          Map.entry("pop", "get"),
-          Map.entry("subscribe", "consume"),
-          Map.entry("queue", "topic"),
-          Map.entry("queues", "topic list"),
-          Map.entry("topics", "topic list"),
-          Map.entry("clusters", "cluster list"),
-          Map.entry("faults", "fault list"),
-          Map.entry("users", "user list"),
-          Map.entry("leader", "select leader,kill-leader"),
-          Map.entry("shell", "repl"),
-          Map.entry("?", "help"));
+      Resources.entries(UnknownCommand.class, "synonyms.txt")
+          .map(line -> line.split("=", 2))
+          .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
 
   /** The commands below which a word may be meant as a fault. In topic drop, it is not. */
   private static final List<String> ABOUT_FAULTS = List.of("", "fault ", "fault add ", "node ");

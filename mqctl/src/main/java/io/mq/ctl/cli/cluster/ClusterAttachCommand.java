@@ -98,8 +98,8 @@ final class ClusterAttachCommand extends BaseCommand {
         new Attacher(context().clusters(), name, access, token(), this::warn).attach(urls);
     printer().rows(StatusCommand.table(health, isTable()));
     FoundingFindings.of(health).forEach(this::note);
-    health.nodes().stream()
-        .flatMap(node -> node.state().stream())
+    health
+        .states()
         .filter(state -> tokenFile != null && state.lastTerm() > 0)
         .findFirst()
         .flatMap(state -> ServerFolder.around(tokenFile, state.clusterId()))

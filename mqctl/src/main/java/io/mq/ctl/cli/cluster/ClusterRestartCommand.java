@@ -31,7 +31,7 @@ final class ClusterRestartCommand extends BaseCommand {
     Cluster cluster = cluster();
     if (rolling) {
       List<NodeId> restarted =
-          RollingRestart.run(cluster, STOP_MILLIS, timeout.millis(), progress());
+          new RollingRestart(cluster, STOP_MILLIS, timeout.millis(), progress()).run();
       note("Restarted " + names(restarted) + ", one at a time.");
     } else {
       List<NodeId> all = cluster.state().nodeIds();

@@ -139,7 +139,7 @@ final class ClusterUpCommand extends BaseCommand {
     }
     Optional<ClusterFile> settings = settings();
     String cluster = chooseName(settings);
-    Optional<HelmRelease> release = kube.release(context().clusters().home().folder(cluster));
+    Optional<HelmRelease> release = kube.release(folder(cluster));
     boolean hasTopics =
         settings.filter(it -> !it.description().get(Fields.TOPICS).isEmpty()).isPresent();
     if (noWait && (release.isPresent() || backup != null || hasTopics)) {
@@ -150,14 +150,10 @@ final class ClusterUpCommand extends BaseCommand {
       return upOnKubernetes(release.get());
     }
     if (electionTimeout != null) {
-      settings =
-          Optional.of(
-              settings
-                  .orElseGet(() -> ClusterFile.ofSize(size(cluster)))
-                  .with(Fields.TIMING, timing()));
+      settings = Optional.of(orPlain(settings, cluster).with(Fields.TIMING, timing()));
     }
     if (tls) {
-      settings = Optional.of(settings.orElseGet(() -> ClusterFile.ofSize(size(cluster))).withTls());
+      settings = Optional.of(orPlain(settings, cluster).withTls());
     }
     if (!temporary) {
       requireSameSettings(cluster, settings);
@@ -173,8 +169,7 @@ final class ClusterUpCommand extends BaseCommand {
     }
     settings = withUsers(cluster, settings);
     if (temporary) {
-      settings =
-          Optional.of(settings.orElseGet(() -> ClusterFile.ofSize(size(cluster))).temporary());
+      settings = Optional.of(orPlain(settings, cluster).temporary());
     }
     if (dryRun) {
       return showPlan(cluster, settings);
@@ -206,7 +201,7 @@ final class ClusterUpCommand extends BaseCommand {
 
   private void start(
       String cluster, Optional<ClusterFile> settings, Optional<BackupSummary> restored) {
-    ClusterFolder folder = context().clusters().home().folder(cluster);
+    ClusterFolder folder = folder(cluster);
     boolean existed = folder.exists();
     if (existed && mayBeOpen()) {
       ClusterUsers.allowOpen(folder);
@@ -255,7 +250,7 @@ final class ClusterUpCommand extends BaseCommand {
 
   /** Without this, a user who has changed the file would take the old cluster for the new one. */
   private void requireSameSettings(String cluster, Optional<ClusterFile> settings) {
-    ClusterFolder folder = context().clusters().home().folder(cluster);
+    ClusterFolder folder = folder(cluster);
     if (!folder.exists()) {
       return;
     }
@@ -294,7 +289,7 @@ final class ClusterUpCommand extends BaseCommand {
   private void closeToStrangers(Cluster cluster, long millis) {
     if (cluster.health().nodes().stream()
         .anyMatch(node -> node.state().flatMap(AdminState::users).isEmpty())) {
-      List<NodeId> restarted = RollingRestart.run(cluster, STOP_MILLIS, millis, progress());
+      List<NodeId> restarted = new RollingRestart(cluster, STOP_MILLIS, millis, progress()).run();
       note("Restarted " + names(restarted) + ", one at a time, so that they serve only users.");
     }
   }
@@ -328,7 +323,7 @@ final class ClusterUpCommand extends BaseCommand {
   }
 
   private String leftRunning(String cluster) {
-    ClusterFolder folder = context().clusters().home().folder(cluster);
+    ClusterFolder folder = folder(cluster);
     Optional<ClusterState> state = Host.load(folder);
     if (state.isEmpty()) {
       return "no cluster was created.";
@@ -371,7 +366,7 @@ final class ClusterUpCommand extends BaseCommand {
     Optional<PodRestore.Source> from =
         Optional.ofNullable(backup).map(path -> new PodRestore.Source(path, Backup.verify(path)));
     long millis = timeoutMillis("5m");
-    boolean existed = context().clusters().home().folder(release.name()).exists();
+    boolean existed = folder(release.name()).exists();
     Cluster started =
         tellingInterrupt(
             () -> HelmInstall.up(context().clusters(), release, settings, from, millis, progress()),
@@ -388,7 +383,7 @@ final class ClusterUpCommand extends BaseCommand {
   }
 
   private String leftInstalled(HelmRelease release) {
-    if (!context().clusters().home().folder(release.name()).exists()) {
+    if (!folder(release.name()).exists()) {
       return "nothing was installed.";
     }
     return ("what Helm has installed of release %1$s stays in %2$s. To continue, run mqctl cluster"
@@ -398,7 +393,7 @@ final class ClusterUpCommand extends BaseCommand {
 
   /** Hands a new cluster to the script or shell, which removes it at its end. */
   private void useTemporary(String cluster) {
-    if (context().clusters().home().folder(cluster).exists()) {
+    if (folder(cluster).exists()) {
       throw ClusterException.usage(
           "cluster " + cluster + " exists; --temporary only works with a new cluster.");
     }
@@ -413,11 +408,9 @@ final class ClusterUpCommand extends BaseCommand {
 
   private Optional<ClusterFile> settings() throws ConfigException {
     requireSize(nodes, files.first());
-    if (electionTimeout != null) {
-      if (files.source().isPresent()) {
-        throw ClusterException.usage(
-            "--election-timeout and -f exclude each other; set timing in the file.");
-      }
+    if (electionTimeout != null && files.source().isPresent()) {
+      throw ClusterException.usage(
+          "--election-timeout and -f exclude each other; set timing in the file.");
     }
     return files.source().isPresent()
         ? Optional.of(readCluster(files.source().orElseThrow()))
@@ -432,14 +425,16 @@ final class ClusterUpCommand extends BaseCommand {
                     "--election-timeout must be 110ms to 10m; got " + electionTimeout + "."));
   }
 
-  private int size(String cluster) {
-    return context()
-        .clusters()
-        .home()
-        .folder(cluster)
-        .read()
-        .map(state -> state.nodes().size())
-        .orElse(Clusters.DEFAULT_SIZE);
+  /** Without settings, a cluster keeps its size, and a new one has the default size. */
+  private ClusterFile orPlain(Optional<ClusterFile> settings, String cluster) {
+    return settings.orElseGet(
+        () ->
+            ClusterFile.ofSize(
+                folder(cluster).read().map(it -> it.nodes().size()).orElse(Clusters.DEFAULT_SIZE)));
+  }
+
+  private ClusterFolder folder(String cluster) {
+    return context().clusters().home().folder(cluster);
   }
 
   /**
@@ -453,7 +448,7 @@ final class ClusterUpCommand extends BaseCommand {
     if (wanted.isEmpty()) {
       return settings;
     }
-    ClusterFolder folder = context().clusters().home().folder(cluster);
+    ClusterFolder folder = folder(cluster);
     if (!folder.exists()) {
       return Optional.of(
           settings.orElse(ClusterFile.ofSize(Clusters.DEFAULT_SIZE)).with(Fields.USERS, wanted));
@@ -489,8 +484,7 @@ final class ClusterUpCommand extends BaseCommand {
       throw ClusterException.usage("name only one cluster; got " + argument + " and " + name + ".");
     }
     boolean isNumber = argument.matches("[0-9]+");
-    boolean exists =
-        ClusterFolder.isName(argument) && context().clusters().home().folder(argument).exists();
+    boolean exists = ClusterFolder.isName(argument) && folder(argument).exists();
     if (!exists && (isNumber || argument.matches("(?i).*\\.(ya?ml|json)"))) {
       throw ClusterException.usage(
           "%s looks like a %s; write %s before it, or --name if it is the name of a cluster."

@@ -1,7 +1,6 @@
 package io.mq.ctl.cli.cluster;
 
 import io.mq.ctl.cluster.change.HelmInstall;
-import io.mq.ctl.cluster.state.Attachment;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.HelmRelease;
@@ -44,7 +43,7 @@ final class KubeOptions {
     if (settings(Optional.empty()).hasValues()) {
       throw ClusterException.usage("--image, --values and --set need --kube CONTEXT/NAMESPACE.");
     }
-    return cluster.read().flatMap(ClusterState::attachment).flatMap(Attachment::release);
+    return cluster.read().flatMap(ClusterState::release);
   }
 
   HelmInstall.Settings settings(Optional<Integer> nodes) {

@@ -52,19 +52,14 @@ public final class SidecarCommand extends BaseCommand {
     SidecarConfig plan = SidecarConfig.parse(Files.readString(file));
     ClusterFolder folder = new ClusterFolder(file.toAbsolutePath().getParent());
     if (folder.read().filter(ClusterState::isSandboxed).isPresent()) {
-      return runSandbox(plan, folder);
-    }
-    try (Sidecar _ = Sidecar.start(plan, ProxyNetwork::new, Hosts.THIS_MACHINE, this::log)) {
-      log(plan.links().size() + " proxies, control port " + plan.controlPort());
-      new CountDownLatch(1).await(); // Runs until the process is terminated.
-    }
-    return ExitCode.OK;
-  }
-
-  private ExitCode runSandbox(SidecarConfig plan, ClusterFolder folder)
-      throws IOException, InterruptedException {
-    try (Sidecar _ = startSandbox(plan, folder.path())) {
-      new CountDownLatch(1).await();
+      try (Sidecar _ = startSandbox(plan, folder.path())) {
+        new CountDownLatch(1).await();
+      }
+    } else {
+      try (Sidecar _ = Sidecar.start(plan, ProxyNetwork::new, Hosts.THIS_MACHINE, this::log)) {
+        log(plan.links().size() + " proxies, control port " + plan.controlPort());
+        new CountDownLatch(1).await(); // Runs until the process is terminated.
+      }
     }
     return ExitCode.OK;
   }

@@ -21,12 +21,9 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /** Completes command lines. Thread-safe if {@link Names} is. */
-public final class Completions {
+public record Completions(CommandSpec root, Names names) {
 
   private static final int MAX_FILES = 500;
-
-  private final CommandSpec root;
-  private final Names names;
 
   /** The names that exist now and can be completed. */
   public interface Names {
@@ -69,11 +66,6 @@ public final class Completions {
     private Completion withPrefix(String prefix) {
       return new Completion(prefix + word, description, complete);
     }
-  }
-
-  public Completions(CommandSpec root, Names names) {
-    this.root = root;
-    this.names = names;
   }
 
   /**

@@ -44,17 +44,15 @@ final class FaultListCommand extends BaseCommand {
             ? (node, view) -> addLinks(table, node, view)
             : (node, view) -> add(table, node, view);
     ClusterState state = cluster().currentState();
-    try (Faults faults = new Faults(state)) {
-      Faults.Outcome result = faults.list();
-      result.succeeded().forEach((node, views) -> views.forEach(view -> add.accept(node, view)));
-      if (isTable() && !byLink && !isVerbose()) {
-        printer().rows(summary(result, state));
-      } else {
-        printer().rows(byLink ? table : table.optional(duration, "effect"));
-      }
-      result.failed().forEach((node, why) -> warn("cannot reach " + node + ": " + why + "."));
-      return result.succeeded().isEmpty() ? ExitCode.UNREACHABLE : ExitCode.OK;
+    Faults.Outcome result = Faults.list(state);
+    result.succeeded().forEach((node, views) -> views.forEach(view -> add.accept(node, view)));
+    if (isTable() && !byLink && !isVerbose()) {
+      printer().rows(summary(result, state));
+    } else {
+      printer().rows(byLink ? table : table.optional(duration, "effect"));
     }
+    result.failed().forEach((node, why) -> warn("cannot reach " + node + ": " + why + "."));
+    return result.succeeded().isEmpty() ? ExitCode.UNREACHABLE : ExitCode.OK;
   }
 
   private static Table summary(Faults.Outcome listed, ClusterState state) {

@@ -43,10 +43,7 @@ public final class ExplainCommand extends BaseCommand {
     Cluster cluster = cluster();
     ClusterHealth health = cluster.health();
     ClusterState state = cluster.state();
-    Map<NodeId, List<FaultView>> active;
-    try (Faults faults = new Faults(state)) {
-      active = faults.list().succeeded();
-    }
+    Map<NodeId, List<FaultView>> active = Faults.list(state).succeeded();
     Vocabulary words = Vocabulary.of(state);
     Diagnosis diagnosis = Diagnosis.of(health, active, words, wiped(cluster, health));
     if (isTable()) {

@@ -86,7 +86,7 @@ public final class StatusCommand extends BaseCommand {
    */
   public static Table table(Cluster cluster, ClusterHealth health, boolean isForPeople) {
     ClusterState state = cluster.state();
-    List<NodeId> ids = health.nodes().stream().map(NodeHealth::id).toList();
+    List<NodeId> ids = health.ids();
     Table table = table(health, isForPeople);
     if (!state.description().get(Fields.PER_NODE).isEmpty()) {
       OtherProgram program = state.program().orElseThrow().program();

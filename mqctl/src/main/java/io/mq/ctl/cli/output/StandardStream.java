@@ -32,11 +32,7 @@ public final class StandardStream extends PrintWriter {
         isTerminal && descriptor == FileDescriptor.err);
   }
 
-  StandardStream(OutputStream bytes, boolean isTerminal) {
-    this(bytes, isTerminal, false);
-  }
-
-  private StandardStream(OutputStream bytes, boolean isTerminal, boolean wrapsComplaints) {
+  StandardStream(OutputStream bytes, boolean isTerminal, boolean wrapsComplaints) {
     super(bytes, false, StandardCharsets.UTF_8);
     this.wrapsComplaints = wrapsComplaints;
     this.bytes = bytes;

@@ -12,9 +12,6 @@ import java.util.function.IntSupplier;
  */
 public record Style(boolean colored, boolean terminal, IntSupplier columns) {
 
-  /** For pipes and files: prints data unchanged. */
-  static final Style PLAIN = new Style(false, false);
-
   /**
    * Stands for ESC in our own colors, which tells them from escape sequences in the text of others.
    * Unicode reserves this noncharacter for such internal use.

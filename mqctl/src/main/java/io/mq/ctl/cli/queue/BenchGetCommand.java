@@ -41,7 +41,7 @@ final class BenchGetCommand extends BenchmarkCommand implements Destructive {
   @Override
   void prepare(MqSession session) {
     requireRange("--prefill", prefill, 0, MAX_PREFILL);
-    createTopic(session);
+    super.prepare(session);
     int batchSize = Math.clamp(BATCH_BYTES / Math.max(1, size), 1, 1_000);
     List<String> messages = Collections.nCopies(batchSize, "x".repeat(size));
     for (int left = prefill; left > 0; left -= batchSize) {

@@ -1,7 +1,6 @@
 package io.mq.ctl.cli.queue;
 
 import io.mq.ctl.cluster.bench.BenchPlan;
-import io.mq.shared.client.MqSession;
 import picocli.CommandLine.Command;
 
 /** {@code mqctl bench put}. */
@@ -13,10 +12,5 @@ final class BenchPutCommand extends BenchmarkCommand {
 
   BenchPutCommand() {
     super(BenchPlan.Operation.PUT);
-  }
-
-  @Override
-  void prepare(MqSession session) {
-    createTopic(session);
   }
 }

@@ -101,7 +101,9 @@ abstract class BenchmarkCommand extends BaseCommand {
   }
 
   /** Prepares the topic for the measurement. */
-  abstract void prepare(MqSession session);
+  void prepare(MqSession session) {
+    createTopic(session);
+  }
 
   @Override
   protected final ExitCode run() throws InterruptedException {
@@ -223,7 +225,7 @@ abstract class BenchmarkCommand extends BaseCommand {
     }
   }
 
-  final void createTopic(MqSession session) {
+  private void createTopic(MqSession session) {
     if (urls == null) {
       beginWait(cluster(), "the leader");
     }

@@ -8,6 +8,7 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.MqSession;
 import io.mq.shared.client.Outcome;
 import io.mq.shared.client.PutSeries;
+import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -157,10 +158,7 @@ public final class PutCommand extends ClientCommand {
     if (isTable()) {
       note("Put " + count(count, "message") + ".");
     } else {
-      Map<String, Object> record = new LinkedHashMap<>();
-      record.put("topic", topic);
-      record.put("count", count);
-      printer().record(record);
+      printer().record(Json.object("topic", topic, "count", count));
     }
     return ExitCode.OK;
   }

@@ -13,7 +13,7 @@ import org.jline.utils.AttributedStringBuilder;
 import org.jline.utils.AttributedStyle;
 
 /** Colors a line while it is typed. Unknown commands and options are red. */
-final class LineHighlighter implements Highlighter {
+record LineHighlighter(Completions completions) implements Highlighter {
 
   private static final AttributedStyle PLAIN = AttributedStyle.DEFAULT;
   private static final AttributedStyle COMMAND = PLAIN.bold();
@@ -23,12 +23,6 @@ final class LineHighlighter implements Highlighter {
   private static final AttributedStyle QUOTED = PLAIN.foreground(AttributedStyle.YELLOW);
   private static final AttributedStyle COMMENT =
       PLAIN.foreground(AttributedStyle.BRIGHT + AttributedStyle.BLACK);
-
-  private final Completions completions;
-
-  LineHighlighter(Completions completions) {
-    this.completions = completions;
-  }
 
   @Override
   public AttributedString highlight(LineReader reader, String buffer) {

@@ -7,6 +7,7 @@ import io.mq.ctl.cluster.script.LineReader.Line;
 import io.mq.ctl.cluster.script.Pitfalls;
 import io.mq.ctl.cluster.script.ScriptException;
 import io.mq.ctl.cluster.script.Words;
+import io.mq.ctl.support.Resources;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayDeque;
@@ -26,28 +27,7 @@ public final class Shell {
   private static final int FAILED = 1;
 
   /** Fits a screen of 80 by 24, unlike the list of all commands. */
-  private static final String HELP =
-      """
-      Type any command of mqctl. To begin:
-        cluster up -n 5          start a cluster; cluster down stops it
-        status, watch            show its nodes; also explain, entries and logs
-        topic create orders      then: put orders hello, get orders
-        kill-leader              or kill n2; start all starts them again
-        pause n2                 resume all resumes them
-        block n1 n2              unblock n1 n2 reconnects them
-        partition leader         heal reconnects them
-        run FILE                 run a script of such commands; demo lists ours
-
-      In this shell:
-        help                     list the everyday commands; help --all lists all
-        help faults              list the faults that work on this cluster
-        help COMMAND             describe one; help run has repeat, expect and let
-        history [N]              list the lines typed so far, or the last N
-        clear                    clear the screen
-        exit                     leave, like Ctrl-D; clusters keep running
-
-      Tab completes, Ctrl-R searches the history, and Ctrl-C cancels a command.
-      """;
+  private static final String HELP_FILE = "help.txt";
 
   private final Interpreter interpreter;
   private final PrintWriter out;
@@ -158,7 +138,7 @@ public final class Shell {
           if (!rest.isEmpty()) {
             return interpreter.run("help " + rest);
           }
-          out.print(HELP);
+          out.print(Resources.text(Shell.class, HELP_FILE));
         }
         case "history" -> printHistory(rest);
         case "clear" -> {

@@ -4,18 +4,16 @@ import io.mq.ctl.cli.complete.Completions;
 import io.mq.ctl.cli.complete.Completions.Completion;
 import io.mq.ctl.cluster.script.Keywords;
 import io.mq.ctl.cluster.script.Words;
+import io.mq.ctl.support.LocalFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.jline.keymap.KeyMap;
 import org.jline.reader.Candidate;
@@ -45,8 +43,6 @@ public final class TerminalLines implements io.mq.ctl.cluster.script.LineReader 
 
   private static final int MAX_DESCRIBED = 20;
   private static final String REDRAW = "redraw-prompt";
-  private static final Set<PosixFilePermission> OWNER_ONLY =
-      PosixFilePermissions.fromString("rw-------");
   private static final AttributedStyle NORMAL = AttributedStyle.DEFAULT.bold();
   private static final AttributedStyle ALERT = NORMAL.foreground(AttributedStyle.RED);
 
@@ -139,10 +135,10 @@ public final class TerminalLines implements io.mq.ctl.cluster.script.LineReader 
     try {
       Files.createDirectories(file.getParent());
       if (Files.notExists(file)) {
-        Files.createFile(file, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+        LocalFiles.createPrivately(file);
       }
       repair(file);
-      Files.setPosixFilePermissions(file, OWNER_ONLY);
+      Files.setPosixFilePermissions(file, LocalFiles.PRIVATE_FILE);
       return true;
     } catch (IOException | UnsupportedOperationException e) {
       return false;

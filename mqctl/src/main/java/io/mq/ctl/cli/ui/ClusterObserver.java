@@ -106,7 +106,7 @@ final class ClusterObserver implements AutoCloseable {
     synchronized (this) {
       Instant now = Instant.now();
       words = found.words();
-      List<NodeId> ids = found.health().nodes().stream().map(NodeHealth::id).toList();
+      List<NodeId> ids = found.health().ids();
       nodes.keySet().retainAll(ids);
       for (NodeHealth node : found.health().nodes()) {
         change(node.id(), state(node, tails.get(node.id())), now);

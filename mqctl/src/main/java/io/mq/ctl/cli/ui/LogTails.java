@@ -40,12 +40,7 @@ final class LogTails implements AutoCloseable {
    * ends where the longest log ended the last time.
    */
   Map<NodeId, LogExcerpt> read(ClusterHealth health) {
-    long last =
-        health.nodes().stream()
-            .flatMap(node -> node.state().stream())
-            .mapToLong(AdminState::lastIndex)
-            .max()
-            .orElse(UNKNOWN);
+    long last = health.states().mapToLong(AdminState::lastIndex).max().orElse(UNKNOWN);
     boolean isBusy = lastOfAll != UNKNOWN && last - lastOfAll > LENGTH;
     long after = Math.max(0, (isBusy ? lastOfAll : last) - LENGTH);
     lastOfAll = last;

@@ -6,6 +6,7 @@ import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.events.Actions;
 import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.os.process.ProcessIdentity;
+import io.mq.ctl.support.Resources;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
 import io.mq.shared.wire.NodeEvent;
@@ -32,33 +33,6 @@ final class Frame {
           "h heal",
           "? help",
           "q quit");
-
-  private static final String HELP =
-      """
-      KEYS                  Press any key to go back.
-      up, down, 1-9         select a node
-      k                     kill it with SIGKILL
-      r                     restart it with SIGTERM, or start it if it is down
-      p                     pause it, or resume it
-      i                     isolate it from the other nodes
-      h                     heal: clear all faults
-      Page Up, Page Down    scroll the events
-      q                     quit; the cluster keeps running
-      A key that harms a node asks first.
-
-      COLUMNS
-      TERM, VOTE            the latest election, and the node's vote in it
-      LAST                  the last entry in its log
-      COMMIT                the last entry that it knows to be safe on a majority
-      APPLIED, LAG          the last entry in its queues, and how many it is behind
-      QUEUE                 messages in all topics
-      FAULTS                injected faults that are active
-
-      LINKS                 from the node of the row to the node of the column
-      o                     messages pass
-      x                     the link is cut
-      .                     unknown, because one of the two does not answer
-      """;
 
   /** The columns that a narrow screen loses, in this order. A cut number would be a wrong one. */
   private static final List<String> OPTIONAL =
@@ -88,12 +62,7 @@ final class Frame {
     this.width = width;
     this.snapshot = snapshot;
     this.words = snapshot.words();
-    this.commit =
-        snapshot.health().nodes().stream()
-            .flatMap(node -> node.state().stream())
-            .mapToLong(AdminState::commitIndex)
-            .max()
-            .orElse(0);
+    this.commit = snapshot.health().states().mapToLong(AdminState::commitIndex).max().orElse(0);
   }
 
   /**
@@ -107,7 +76,11 @@ final class Frame {
 
   /** Returns the page that explains the keys, columns and marks. */
   static List<AttributedString> help(int width, int height) {
-    return HELP.lines().limit(height).map(line -> cut(new AttributedString(line), width)).toList();
+    return Resources.text(Frame.class, "help.txt")
+        .lines()
+        .limit(height)
+        .map(line -> cut(new AttributedString(line), width))
+        .toList();
   }
 
   private static AttributedString cut(AttributedString line, int width) {
@@ -298,7 +271,7 @@ final class Frame {
 
   /** Shows o for a link that works, x for one that does not, and a dot if it is unknown. */
   private List<AttributedString> links() {
-    List<NodeId> ids = snapshot.health().nodes().stream().map(NodeHealth::id).toList();
+    List<NodeId> ids = snapshot.health().ids();
     List<List<Cell>> rows = new ArrayList<>();
     List<Cell> heading = new ArrayList<>(List.of(Cell.left("FROM \\ TO").in(BOLD)));
     ids.forEach(id -> heading.add(name(id)));
@@ -332,8 +305,7 @@ final class Frame {
   }
 
   private boolean answers(NodeId id) {
-    return snapshot.health().nodes().stream()
-        .anyMatch(node -> node.id().equals(id) && node.answers());
+    return snapshot.health().node(id).filter(NodeHealth::answers).isPresent();
   }
 
   private List<AttributedString> events(int room) {

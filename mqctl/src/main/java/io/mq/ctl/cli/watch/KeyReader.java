@@ -8,7 +8,7 @@ import org.jline.utils.NonBlockingReader;
  * Reads what a terminal sends for one key, and never waits long. JLine's reader of bindings waits
  * without end for the rest of an escape sequence, and takes the end of an unknown one for keys.
  */
-final class KeyReader {
+record KeyReader(NonBlockingReader reader) {
 
   private static final char ESCAPE = 0x1B;
   private static final String CTRL_D = "\u0004";
@@ -17,12 +17,6 @@ final class KeyReader {
   private static final int SEQUENCE_MILLIS = 100;
 
   private static final int MAX_SEQUENCE_LENGTH = 32;
-
-  private final NonBlockingReader reader;
-
-  KeyReader(NonBlockingReader reader) {
-    this.reader = reader;
-  }
 
   /** Returns the next key if one comes in time, or Ctrl-D if the terminal is gone. */
   Optional<String> next(long timeoutMillis) {

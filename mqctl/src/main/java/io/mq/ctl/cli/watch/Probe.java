@@ -125,10 +125,7 @@ public final class Probe implements AutoCloseable {
 
   private void poll() {
     ClusterHealth health = cluster.health();
-    Map<NodeId, List<FaultView>> faults;
-    try (Faults known = new Faults(cluster.state())) {
-      faults = known.list().succeeded();
-    }
+    Map<NodeId, List<FaultView>> faults = Faults.list(cluster.state()).succeeded();
     meter.measure(health, System.nanoTime());
     Observation latest =
         new Observation(Vocabulary.of(cluster.state()), health, faults, meter.traffic());
@@ -158,16 +155,15 @@ public final class Probe implements AutoCloseable {
 
   /** Returns the nodes; empty once the cluster is removed. */
   List<NodeId> nodes() {
-    return found
-        .map(last -> last.health().nodes().stream().map(NodeHealth::id).toList())
-        .orElse(List.of());
+    return found.map(last -> last.health().ids()).orElse(List.of());
   }
 
   /** Returns true if the node was in that condition when the probe last asked. */
   boolean is(NodeId node, Condition condition) {
-    return found.stream()
-        .flatMap(last -> last.health().nodes().stream())
-        .anyMatch(each -> each.id().equals(node) && each.condition() == condition);
+    return found
+        .flatMap(last -> last.health().node(node))
+        .filter(it -> it.condition() == condition)
+        .isPresent();
   }
 
   /** Returns the current frame as plain text; empty once the cluster is removed. */

@@ -1,7 +1,6 @@
 package io.mq.ctl.cli.watch;
 
 import io.mq.ctl.cluster.admin.ClusterHealth;
-import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.shared.wire.AdminState;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -52,8 +51,8 @@ public record Traffic(List<Double> puts, List<Double> gets) {
       if (started && nanos - lastNanos < STEP_NANOS) {
         return;
       }
-      health.nodes().stream()
-          .flatMap((NodeHealth node) -> node.state().stream())
+      health
+          .states()
           .max(Comparator.comparingLong(AdminState::appliedIndex))
           .ifPresent(state -> measure(state, nanos));
     }

@@ -6,7 +6,6 @@ import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.os.sidecar.ProgramStatus;
 import io.mq.shared.backup.BackupWriter;
-import io.mq.shared.client.Credentials;
 import io.mq.shared.client.Http;
 import io.mq.shared.client.HttpRequest;
 import io.mq.shared.client.HttpResponse;
@@ -96,23 +95,14 @@ public final class AdminClient implements AutoCloseable {
 
   /** Creates a client that authenticates with the cluster's admin token. */
   public AdminClient(ClusterState cluster) {
-    this(cluster.adminToken(), Host.of(cluster), cluster.credentials());
-  }
-
-  /** Creates a client with any token, which asks the host whether a node is paused. */
-  public AdminClient(String token, Host host) {
-    this(token, host, Credentials.NONE);
-  }
-
-  private AdminClient(String token, Host host, Credentials credentials) {
+    this.token = cluster.adminToken();
+    this.host = Host.of(cluster);
     this.http =
         new Http(
             CONNECT_TIMEOUT_MILLIS + host.route().extraMillis(),
             MAX_IDLE_CONNECTIONS,
-            credentials,
+            cluster.credentials(),
             host.route().dialer());
-    this.token = token;
-    this.host = host;
   }
 
   /**

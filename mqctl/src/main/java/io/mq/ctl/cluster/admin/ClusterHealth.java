@@ -10,6 +10,7 @@ import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.os.sidecar.ProgramStatus;
 import io.mq.ctl.os.sidecar.StatusFeed.Answer;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.NodeNames;
 import io.mq.shared.client.CallThreads;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
@@ -25,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The status of all nodes of a cluster, sorted by id. */
 public record ClusterHealth(List<NodeHealth> nodes) {
@@ -108,6 +109,19 @@ public record ClusterHealth(List<NodeHealth> nodes) {
                 .thenComparingLong(NodeHealth::term));
   }
 
+  public List<NodeId> ids() {
+    return nodes.stream().map(NodeHealth::id).toList();
+  }
+
+  public Optional<NodeHealth> node(NodeId id) {
+    return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
+  }
+
+  /** Returns what the nodes of mqnode that answer say about themselves. */
+  public Stream<AdminState> states() {
+    return nodes.stream().flatMap(node -> node.state().stream());
+  }
+
   /** Returns the id of the founding, if all nodes that know one agree. */
   public Optional<String> foundingId() {
     List<String> ids =
@@ -117,9 +131,8 @@ public record ClusterHealth(List<NodeHealth> nodes) {
 
   /** Returns true if the nodes that answer are empty, and found a cluster only on an order. */
   public boolean awaitsInit() {
-    List<AdminState> states = nodes.stream().flatMap(node -> node.state().stream()).toList();
-    return states.stream().anyMatch(AdminState::awaitsInit)
-        && states.stream().allMatch(state -> state.lastTerm() == 0);
+    return states().anyMatch(AdminState::awaitsInit)
+        && states().allMatch(state -> state.lastTerm() == 0);
   }
 
   /** Returns true if there is no leader, but enough nodes answer to elect one. */
@@ -178,10 +191,7 @@ public record ClusterHealth(List<NodeHealth> nodes) {
   }
 
   private String names(Predicate<NodeHealth> which) {
-    return nodes.stream()
-        .filter(which)
-        .map(node -> node.id().toString())
-        .collect(Collectors.joining(" "));
+    return NodeNames.join(" ", nodes.stream().filter(which).map(NodeHealth::id).toList());
   }
 
   /**

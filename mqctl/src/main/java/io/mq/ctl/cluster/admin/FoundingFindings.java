@@ -62,7 +62,7 @@ public final class FoundingFindings {
 
   /** Leaves out peers that do not answer at all, unless they were refused before they stopped. */
   public static List<String> brokenLinks(ClusterHealth health) {
-    List<AdminState> states = states(health);
+    List<AdminState> states = health.states().toList();
     List<String> sentences = new ArrayList<>();
     Set<List<String>> said = new HashSet<>();
     for (AdminState state : states) {
@@ -86,12 +86,7 @@ public final class FoundingFindings {
     return sentences;
   }
 
-  private static List<AdminState> states(ClusterHealth health) {
-    return health.nodes().stream().flatMap(node -> node.state().stream()).toList();
-  }
-
   private static String names(ClusterHealth health, Predicate<AdminState> condition) {
-    return String.join(
-        " ", states(health).stream().filter(condition).map(AdminState::node).toList());
+    return String.join(" ", health.states().filter(condition).map(AdminState::node).toList());
   }
 }

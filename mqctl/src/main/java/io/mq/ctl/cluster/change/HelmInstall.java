@@ -112,8 +112,7 @@ public final class HelmInstall {
     if (known.isPresent()) {
       place =
           known
-              .flatMap(ClusterState::attachment)
-              .flatMap(Attachment::release)
+              .flatMap(ClusterState::release)
               .filter(place::isAt)
               .orElseThrow(
                   () ->

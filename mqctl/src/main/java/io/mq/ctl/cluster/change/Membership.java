@@ -10,27 +10,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Adds, removes and replaces the nodes of a running cluster of mqnode. */
-public final class Membership {
+/**
+ * Adds, removes and replaces the nodes of a running cluster of mqnode.
+ *
+ * @param startMillis lets a caller with short timeouts wait longer for a new node's process on this
+ *     machine; if it is empty, that start is part of the change's timeout
+ */
+public record Membership(Cluster cluster, OptionalLong startMillis) {
 
   /** For changes that stop no node. */
   private static final long NO_GRACE = 0;
 
-  private final Cluster cluster;
-  private final OptionalLong startMillis;
-
   public Membership(Cluster cluster) {
     this(cluster, OptionalLong.empty());
-  }
-
-  /**
-   * Lets a caller with short timeouts wait longer for a new node's process on this machine.
-   *
-   * @param startMillis the limit for that start, which is otherwise part of the change's timeout
-   */
-  public Membership(Cluster cluster, OptionalLong startMillis) {
-    this.cluster = cluster;
-    this.startMillis = startMillis;
   }
 
   /**

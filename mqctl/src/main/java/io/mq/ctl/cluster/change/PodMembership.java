@@ -8,7 +8,6 @@ import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.config.ClusterFile.NodeOverrides;
 import io.mq.ctl.cluster.kube.Pods;
 import io.mq.ctl.cluster.kube.ReleaseStatus.Pod;
-import io.mq.ctl.cluster.state.Attachment;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
@@ -70,7 +69,7 @@ final class PodMembership implements MemberChanges {
 
   PodMembership(Cluster cluster, long timeoutMillis, Progress progress) {
     this.cluster = cluster;
-    this.pods = Pods.of(cluster.state().attachment().flatMap(Attachment::release).orElseThrow());
+    this.pods = Pods.of(cluster.state().release().orElseThrow());
     this.client = cluster.admin().pods(Pods.INTERNAL_PORT);
     this.change = new MembershipChange(cluster, cluster.admin(), timeoutMillis, progress);
     this.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
@@ -154,8 +153,7 @@ final class PodMembership implements MemberChanges {
   @Override
   public NodeId rejoin(NodeId node) {
     NodeRecord record = cluster.state().node(node);
-    if (cluster.health().nodes().stream()
-        .anyMatch(it -> it.id().equals(node) && it.hasDiverged())) {
+    if (cluster.health().node(node).filter(NodeHealth::hasDiverged).isPresent()) {
       throw ClusterException.failed(
           ("%s has diverged and may hold the only copy of some messages; save its volume, delete"
                   + " the volume claim %s and the pod, and try again.")

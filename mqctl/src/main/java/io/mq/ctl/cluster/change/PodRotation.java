@@ -4,7 +4,6 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.kube.ClusterSecret;
 import io.mq.ctl.cluster.kube.Pods;
-import io.mq.ctl.cluster.state.Attachment;
 import io.mq.ctl.cluster.state.ClusterLock;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.HelmRelease;
@@ -48,8 +47,7 @@ public final class PodRotation {
     HelmRelease release =
         cluster
             .state()
-            .attachment()
-            .flatMap(Attachment::release)
+            .release()
             .orElseThrow(
                 () ->
                     ClusterException.usage(

@@ -23,7 +23,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** Restarts all nodes one by one while the cluster keeps serving. */
-public final class RollingRestart {
+public record RollingRestart(
+    Cluster cluster, long graceMillis, long timeoutMillis, Progress progress) {
 
   private static final long POLL_MILLIS = 25;
 
@@ -35,18 +36,6 @@ public final class RollingRestart {
 
   private static final int INSPECT_FAILED = 1;
 
-  private final Cluster cluster;
-  private final long graceMillis;
-  private final long timeoutMillis;
-  private final Progress progress;
-
-  private RollingRestart(Cluster cluster, long graceMillis, long timeoutMillis, Progress progress) {
-    this.cluster = cluster;
-    this.graceMillis = graceMillis;
-    this.timeoutMillis = timeoutMillis;
-    this.progress = progress;
-  }
-
   /**
    * Restarts all nodes one by one, the leader last, while the cluster keeps serving. Each node must
    * catch up before the next one is restarted.
@@ -54,12 +43,7 @@ public final class RollingRestart {
    * @return the nodes in the order of their restarts
    * @throws ClusterException if a node does not come back; the remaining nodes are not restarted
    */
-  public static List<NodeId> run(
-      Cluster cluster, long graceMillis, long timeoutMillis, Progress progress) {
-    return new RollingRestart(cluster, graceMillis, timeoutMillis, progress).run();
-  }
-
-  private List<NodeId> run() {
+  public List<NodeId> run() {
     cluster.host().require(Ability.PROCESSES, "restart nodes");
     OlderNodes.requireNone(cluster);
     List<NodeId> order = leaderLast();
@@ -197,9 +181,10 @@ public final class RollingRestart {
 
   /** Returns -1 if it is unknown or the node repairs its disk. */
   private long applied(NodeId node) {
-    return cluster.health().nodes().stream()
-        .filter(view -> view.id().equals(node) && !view.isRepairing())
-        .findFirst()
+    return cluster
+        .health()
+        .node(node)
+        .filter(view -> !view.isRepairing())
         .flatMap(NodeHealth::appliedIndex)
         .orElse(-1L);
   }

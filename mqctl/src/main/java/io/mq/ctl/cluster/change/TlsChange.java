@@ -79,7 +79,7 @@ public final class TlsChange {
     String wanted = (tls == Tls.STARTING ? Tls.OPTIONAL : tls).word();
     if (!cluster.health().nodes().stream().allMatch(node -> mode(node).equals(wanted))) {
       progress.note("Restarting the nodes one by one, with TLS " + wanted + ".");
-      RollingRestart.run(cluster, graceMillis, timeoutMillis, progress);
+      new RollingRestart(cluster, graceMillis, timeoutMillis, progress).run();
     }
   }
 
@@ -153,10 +153,7 @@ public final class TlsChange {
   }
 
   private Optional<AdminState.Tls> tlsOf(NodeId id) {
-    return cluster.health().nodes().stream()
-        .filter(node -> node.id().equals(id))
-        .findFirst()
-        .flatMap(NodeHealth::tls);
+    return cluster.health().node(id).flatMap(NodeHealth::tls);
   }
 
   /** Issues a client certificate, and returns its files. */

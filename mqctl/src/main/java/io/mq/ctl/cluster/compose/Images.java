@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * image gets no tag, and an image that exists is never pulled again, so no tag of the user's ever
  * moves.
  */
-final class Images {
+record Images(Tools tools, Consumer<String> progress) {
 
   private static final String PODMAN = "podman";
   private static final String DOCKER = "docker";
@@ -40,14 +40,6 @@ final class Images {
     ConfigValue healthCheck() throws ConfigException {
       return details.field("Healthcheck").orElse(Values.object(config(), "Healthcheck"));
     }
-  }
-
-  private final Tools tools;
-  private final Consumer<String> progress;
-
-  Images(Tools tools, Consumer<String> progress) {
-    this.tools = tools;
-    this.progress = progress;
   }
 
   /** Returns the image of each service. A service may name the image that another one builds. */

@@ -2,8 +2,8 @@ package io.mq.ctl.cluster.config;
 
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.ConfigValue;
+import io.mq.shared.json.Json;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -38,11 +38,7 @@ public record MemberCommands(List<String> remove, List<String> add, boolean star
   }
 
   private Map<String, Object> fields() {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put(REMOVE, remove);
-    fields.put(ADD, add);
-    fields.put(START_FIRST, startsFirst);
-    return fields;
+    return Json.object(REMOVE, remove, ADD, add, START_FIRST, startsFirst);
   }
 
   private MemberCommands at(Path folder) {

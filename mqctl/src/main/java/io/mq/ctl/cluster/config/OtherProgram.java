@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -29,17 +30,11 @@ public record OtherProgram(Description description) {
   /** The port that the nodes of another program use among each other. */
   public enum PeerPort {
     /** The client port. */
-    PORT("port"),
+    PORT,
     /** The internal port. */
-    INTERNAL_PORT("internal_port"),
+    INTERNAL_PORT,
     /** Both ports. */
-    BOTH("both");
-
-    private final String word;
-
-    PeerPort(String word) {
-      this.word = word;
-    }
+    BOTH;
 
     /** Returns the single ports that this stands for. */
     public List<PeerPort> each() {
@@ -48,17 +43,12 @@ public record OtherProgram(Description description) {
 
     /** Returns the name in configuration files. */
     public String word() {
-      return word;
+      return name().toLowerCase(Locale.ROOT);
     }
 
     /** Parses a name in a configuration file. */
     public static Optional<PeerPort> parse(String word) {
-      for (PeerPort each : values()) {
-        if (each.word.equals(word)) {
-          return Optional.of(each);
-        }
-      }
-      return Optional.empty();
+      return Stream.of(values()).filter(each -> each.word().equals(word)).findFirst();
     }
   }
 

@@ -14,6 +14,7 @@ import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.os.process.ProcessIdentity;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.LocalFiles;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
@@ -34,8 +35,6 @@ final class ClusterChecks {
   private static final String LOOPBACK = "127.0.0.1";
   private static final List<String> SECRET_FILES =
       List.of("cluster.json", "cluster.json.new", "proxies.json", "proxies.json.new", "users.yaml");
-  private static final Set<PosixFilePermission> OWNER =
-      PosixFilePermissions.fromString("rwx------");
 
   private ClusterChecks() {}
 
@@ -85,7 +84,7 @@ final class ClusterChecks {
   }
 
   static Optional<CheckResult> secret(Path file, Set<PosixFilePermission> permissions) {
-    return OWNER.containsAll(permissions)
+    return LocalFiles.PRIVATE_FOLDER.containsAll(permissions)
         ? Optional.empty()
         : Optional.of(
             CheckResult.problem(
@@ -250,28 +249,21 @@ final class ClusterChecks {
 
   private static void addFaults(ClusterState cluster, List<CheckResult> failures) {
     String name = cluster.name();
-    Faults.Outcome listed;
-    try (Faults faults = new Faults(cluster)) {
-      listed = faults.list();
-    }
+    Faults.Outcome listed = Faults.list(cluster);
     listed
         .succeeded()
         .forEach((node, faults) -> faults.forEach(each -> failures.add(active(name, node, each))));
     Map<NodeId, RunState> states = Host.of(cluster).states(cluster.nodes());
     for (NodeRecord node : cluster.nodes()) {
-      if (states.get(node.id()) == RunState.PAUSED) {
+      RunState state = states.get(node.id());
+      String failure = listed.failed().get(node.id());
+      if (state == RunState.PAUSED) {
         failures.add(paused(name, node.id()));
-      } else if (states.get(node.id()) == RunState.RUNNING
-          && listed.failed().containsKey(node.id())) {
-        failures.add(silent(name, node.id(), listed.failed().get(node.id())));
-      } else if (states.get(node.id()) == RunState.UNKNOWN
-          && listed.failed().containsKey(node.id())) {
-        failures.add(
-            CheckResult.warning(
-                "faults",
-                "%s of cluster %s does not answer: %s"
-                    .formatted(node.id(), name, listed.failed().get(node.id())),
-                "mqctl explain --cluster " + name));
+      } else if (state == RunState.RUNNING && failure != null) {
+        failures.add(silent(name, node.id(), failure));
+      } else if (state == RunState.UNKNOWN && failure != null) {
+        String found = "%s of cluster %s does not answer: %s".formatted(node.id(), name, failure);
+        failures.add(CheckResult.warning("faults", found, "mqctl explain --cluster " + name));
       }
     }
   }

@@ -17,7 +17,6 @@ import java.util.stream.Stream;
  */
 final class InstallationChecks {
 
-  private static final int MIN_JAVA = 25;
   private static final List<String> PROGRAMS = List.of("mqctl", "mqnode");
   private static final String USE_LAUNCHER = "start mqctl with its launcher, mqctl/bin/mqctl";
   private static final String REBUILD = "run mvn -Dquick package; until then starts are slower";
@@ -28,22 +27,8 @@ final class InstallationChecks {
   private InstallationChecks() {}
 
   static CheckResult java(Optional<Path> project) {
-    return java(
-        Runtime.version().feature(),
-        Runtime.version().toString(),
-        Path.of(System.getProperty("java.home")),
-        project.isPresent());
-  }
-
-  static CheckResult java(int feature, String version, Path home, boolean launched) {
-    String found = "JDK " + version + " in " + home;
-    if (feature < MIN_JAVA) {
-      return CheckResult.problem(
-          "java",
-          found + " is too old",
-          "install JDK " + MIN_JAVA + " or later, or set MQ_JAVA_HOME to its directory");
-    }
-    return launched
+    String found = "JDK " + Runtime.version() + " in " + Path.of(System.getProperty("java.home"));
+    return project.isPresent()
         ? CheckResult.ok("java", found)
         : CheckResult.warning("java", found + ", but nodes may use another one", USE_LAUNCHER);
   }

@@ -3,6 +3,7 @@ package io.mq.ctl.cluster.explain;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.FoundingFindings;
 import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.ctl.support.NodeNames;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
@@ -36,12 +37,9 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
           + " backup --offline FILE; on servers, stop the nodes and run mqnode backup FILE DIR."
           + " Then start a new cluster from it: mqctl cluster up --from FILE --name NEW.";
 
-  /** Diagnoses a cluster from the status and the active faults of its nodes. */
-  public static Diagnosis of(ClusterHealth health, Map<NodeId, List<FaultView>> faults) {
-    return new Reasoning(health, faults, Set.of()).conclude();
-  }
-
-  /** Like {@link #of(ClusterHealth, Map)}, in the words that fit the cluster. */
+  /**
+   * Diagnoses a cluster from the status and the active faults of its nodes, in words that fit it.
+   */
   public static Diagnosis of(
       ClusterHealth health, Map<NodeId, List<FaultView>> faults, Vocabulary words) {
     return of(health, faults, words, Set.of());
@@ -86,7 +84,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
   }
 
   private static String names(Collection<NodeId> nodes) {
-    return nodes.stream().map(NodeId::toString).collect(Collectors.joining(" "));
+    return NodeNames.join(" ", nodes);
   }
 
   /** Returns the reason for a fault in force. */
@@ -124,8 +122,8 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
 
     /** Trusts the serving node with the highest term and commit. If none answers, all vote. */
     private void findVoters() {
-      health.nodes().stream()
-          .flatMap(node -> node.state().stream())
+      health
+          .states()
           .max(
               Comparator.comparing((AdminState state) -> state.divergence() == null)
                   .thenComparingLong(AdminState::term)
@@ -137,7 +135,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
                       .flatMap(member -> NodeId.parse(member.node()).stream())
                       .forEach(voters::add));
       if (voters.isEmpty()) {
-        health.nodes().forEach(node -> voters.add(node.id()));
+        voters.addAll(health.ids());
       }
     }
 
@@ -151,7 +149,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
       health.nodes().forEach(this::addCondition);
       reasons.addAll(FoundingFindings.of(health));
       addConnections(groups);
-      health.nodes().forEach(node -> node.state().ifPresent(this::addOldAddresses));
+      health.states().forEach(this::addOldAddresses);
       Optional<NodeHealth> leader = health.leader();
       boolean serves = serves();
       addOtherLeaders(leader.filter(_ -> serves));
@@ -329,8 +327,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
               .filter(node -> voters.contains(node.id()) && !wiped.contains(node.id()))
               .filter(node -> node.condition() != NodeHealth.Condition.UNREACHABLE)
               .count();
-      return inReach < majority
-          && (!wiped.isEmpty() || health.nodes().stream().anyMatch(it -> it.state().isPresent()));
+      return inReach < majority && (!wiped.isEmpty() || health.states().findAny().isPresent());
     }
 
     private void addCondition(NodeHealth node) {
@@ -404,8 +401,8 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
     private void addOldAddresses(AdminState node) {
       for (AdminState.Link link : node.links()) {
         Optional<String> expected = peerUrl(node, link.peer());
-        health.nodes().stream()
-            .flatMap(each -> each.state().stream())
+        health
+            .states()
             .filter(peer -> peer.node().equals(link.peer()) && !link.outgoing())
             .flatMap(peer -> peerUrl(peer, peer.node()).stream())
             .filter(actual -> expected.isPresent() && !expected.get().equals(actual))
@@ -446,8 +443,8 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
 
     private void addLongestLog() {
       if (health.leader().isEmpty()) {
-        health.nodes().stream()
-            .flatMap(node -> node.state().stream())
+        health
+            .states()
             .max(
                 Comparator.comparingLong(AdminState::lastTerm)
                     .thenComparingLong(AdminState::lastIndex))

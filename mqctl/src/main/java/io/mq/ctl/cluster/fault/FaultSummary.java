@@ -1,6 +1,7 @@
 package io.mq.ctl.cluster.fault;
 
 import io.mq.ctl.cluster.config.Durations;
+import io.mq.ctl.support.NodeNames;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.FaultSpec;
@@ -18,7 +19,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -66,7 +66,7 @@ public record FaultSummary(
     }
 
     String text() {
-      String others = peers.stream().map(NodeId::toString).collect(Collectors.joining(" "));
+      String others = NodeNames.join(" ", peers);
       return switch (fault.spec().direction()) {
         case BOTH -> node + " <-> " + others + " blocked";
         case OUT -> node + " -> " + others + " blocked";

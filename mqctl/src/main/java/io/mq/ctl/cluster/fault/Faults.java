@@ -7,6 +7,7 @@ import io.mq.ctl.cluster.events.Actions;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.support.NodeNames;
 import io.mq.shared.client.CallThreads;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect;
@@ -29,7 +30,6 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** Injects, lists and clears the faults of a cluster. */
 public final class Faults implements AutoCloseable {
@@ -117,13 +117,10 @@ public final class Faults implements AutoCloseable {
     return outcome;
   }
 
-  private static String words(Collection<NodeId> nodes) {
-    return nodes.stream().map(NodeId::toString).collect(Collectors.joining(" "));
-  }
-
   /** Clears all faults of some nodes. */
   public Outcome heal(Collection<NodeId> nodes) {
-    record(nodes.containsAll(cluster.get().nodeIds()) ? "heal" : "heal " + words(nodes));
+    record(
+        nodes.containsAll(cluster.get().nodeIds()) ? "heal" : "heal " + NodeNames.join(" ", nodes));
     return noting("has not confirmed the repair", onAll(nodes(nodes), admin::clearFaults));
   }
 
@@ -148,7 +145,7 @@ public final class Faults implements AutoCloseable {
   /** Ends the blocks of some links, which come in both directions, and returns those blocks. */
   public Outcome unblock(Set<Link> links) {
     List<NodeRecord> ends = nodes(links.stream().map(Link::from).toList());
-    record("unblock " + words(ends.stream().map(NodeRecord::id).toList()));
+    record("unblock " + NodeNames.join(" ", ends.stream().map(NodeRecord::id).toList()));
     return noting("has not confirmed the repair", onAll(ends, node -> unblock(node, links)));
   }
 
@@ -202,6 +199,13 @@ public final class Faults implements AutoCloseable {
   /** Lists the active faults of some nodes. */
   public Outcome list(Collection<NodeId> nodes) {
     return onAll(nodes(nodes), admin::faults);
+  }
+
+  /** Asks all nodes once, over connections of its own. */
+  public static Outcome list(ClusterState cluster) {
+    try (Faults faults = new Faults(cluster)) {
+      return faults.list();
+    }
   }
 
   /** Returns true if a node says that it has such a fault. */

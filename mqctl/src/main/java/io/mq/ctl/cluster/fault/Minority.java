@@ -1,6 +1,7 @@
 package io.mq.ctl.cluster.fault;
 
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.NodeNames;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,11 +37,7 @@ public record Minority(int nodes, Set<NodeId> damaged) {
       throw ClusterException.usage(
           ("not %s: a majority must keep its data, so faults may damage only a minority of the"
                   + " nodes, but that would make %d of %d: %s.")
-              .formatted(
-                  done,
-                  all.size(),
-                  nodes,
-                  String.join(", ", all.stream().map(NodeId::toString).toList())));
+              .formatted(done, all.size(), nodes, NodeNames.join(", ", all)));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.mq.ctl.cluster.fault;
 
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.NodeNames;
 import io.mq.shared.fault.Effect.Block;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
@@ -85,11 +86,7 @@ public record Partition(List<List<NodeId>> groups) {
 
   /** Returns the partition in the format that {@link #parse} accepts. */
   public String describe() {
-    return String.join(
-        " | ",
-        groups.stream()
-            .map(group -> String.join(" ", group.stream().map(NodeId::toString).toList()))
-            .toList());
+    return String.join(" | ", groups.stream().map(group -> NodeNames.join(" ", group)).toList());
   }
 
   private static ClusterException invalid(String reason, String text) {

@@ -14,11 +14,10 @@ import io.mq.ctl.os.sandbox.UserNamespace;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.ExternalCommand;
 import io.mq.ctl.support.NodeNames;
+import io.mq.ctl.support.Resources;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,7 +29,6 @@ import java.util.UUID;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * The nodes of a cluster that comes from a compose file. Each runs {@code container.sh}, which runs
@@ -47,7 +45,7 @@ import java.util.stream.Collectors;
  * n1/data/volumes/          the private mounts, on which faults of the disk act
  * </pre>
  */
-public final class Containers {
+public record Containers(ClusterFolder folder, ClusterState state) {
 
   private static final String SCRIPT = "container.sh";
   private static final String FIND_NEW_FILE =
@@ -55,14 +53,6 @@ public final class Containers {
   private static final long LOAD_MILLIS = 3_600_000;
   private static final long STOP_MILLIS = 10_000;
   private static final int LOG_LINES = 8;
-
-  private final ClusterFolder folder;
-  private final ClusterState state;
-
-  Containers(ClusterFolder folder, ClusterState state) {
-    this.folder = folder;
-    this.state = state;
-  }
 
   /** Returns the container of a node; empty if the cluster does not come from a compose file. */
   public static Optional<Container> of(ClusterState state, NodeId node) {
@@ -189,7 +179,7 @@ public final class Containers {
     }
     return named.isEmpty() || NodeId.parse(word).filter(state.nodeIds()::contains).isPresent()
         ? word
-        : named.stream().map(NodeId::toString).collect(Collectors.joining(","));
+        : NodeNames.join(",", named);
   }
 
   /**
@@ -346,9 +336,9 @@ public final class Containers {
    * @param environment that of mqctl, with which podman and docker find the user's images
    */
   void install(Container container, Map<String, String> environment) {
-    try (InputStream script = Containers.class.getResourceAsStream(SCRIPT)) {
+    try {
       ClusterFolder.writePrivately(
-          common().resolve(SCRIPT), new String(script.readAllBytes(), StandardCharsets.UTF_8));
+          common().resolve(SCRIPT), Resources.text(Containers.class, SCRIPT));
       Lock lock = Files.isSymbolicLink(storeLink()) ? SharedImages.LOADING : new ReentrantLock();
       lock.lockInterruptibly();
       try {

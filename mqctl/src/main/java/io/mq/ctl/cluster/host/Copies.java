@@ -27,22 +27,12 @@ import java.util.UUID;
  * The {@code copies} and {@code inputs} of a cluster file in one data folder. A record of each
  * tells later whether the original or the copy has changed.
  */
-public final class Copies {
+public record Copies(ClusterFolder folder, ClusterState state, Path data) {
 
   private static final String DATA = "{data}";
 
   /** The fingerprints of an original and of its copy, when that was made. */
   public record Made(String original, String copy, boolean hasContents) {}
-
-  private final ClusterFolder folder;
-  private final ClusterState state;
-  private final Path data;
-
-  Copies(ClusterFolder folder, ClusterState state, Path data) {
-    this.folder = folder;
-    this.state = state;
-    this.data = data;
-  }
 
   /** Returns the command of the client, whose {@code {data}} is a folder of the cluster. */
   public static List<String> clientCommand(ClusterFolder folder, ClusterState state) {

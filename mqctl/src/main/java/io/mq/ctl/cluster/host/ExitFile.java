@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
  * of the node writes the exit code to it. mqctl deletes it before it stops the node, and the parent
  * keeps it open from the start, so a deliberate end can leave no record.
  */
-public final class ExitFile {
+public record ExitFile(ClusterFolder folder, NodeId node) {
 
   private static final int LAST_LINES = 1_000;
   private static final int MAX_EXITS = 1_000;
@@ -49,14 +49,6 @@ public final class ExitFile {
           .filter(line -> !line.isBlank() && !line.startsWith("mqctl: "))
           .toList();
     }
-  }
-
-  private final ClusterFolder folder;
-  private final NodeId node;
-
-  public ExitFile(ClusterFolder folder, NodeId node) {
-    this.folder = folder;
-    this.node = node;
   }
 
   private Path path() {

@@ -16,7 +16,6 @@ public final class FileLease implements AutoCloseable {
   private static final int F_GETLEASE = 1025;
   private static final int F_RDLCK = 0;
   private static final int F_UNLCK = 2;
-  private static final int O_NONBLOCK = 0x800;
 
   /** Is ignored, unlike SIGIO, with which Linux would announce a writer. */
   private static final int SIGURG = 23;
@@ -34,7 +33,7 @@ public final class FileLease implements AutoCloseable {
     }
     try (Arena arena = Arena.ofConfined()) {
       long name = arena.allocateFrom(file.toString()).address();
-      int descriptor = Linux.call("open", name, Linux.O_CLOEXEC | O_NONBLOCK);
+      int descriptor = Linux.call("open", name, Linux.O_CLOEXEC | Linux.O_NONBLOCK);
       if (descriptor < 0) {
         return Optional.empty();
       }

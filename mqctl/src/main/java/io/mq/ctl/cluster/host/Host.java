@@ -56,15 +56,10 @@ public interface Host {
     BY_OPERATOR
   }
 
-  /** Returns this machine, where new clusters run. */
-  static Host local() {
-    return LocalHost.INSTANCE;
-  }
-
   /** Returns where the nodes of a cluster run. */
   static Host of(ClusterState cluster) {
     if (ThisMachine.runs(cluster)) {
-      return cluster.isSandboxed() ? new SandboxHost(cluster) : local();
+      return cluster.isSandboxed() ? new SandboxHost(cluster) : LocalHost.INSTANCE;
     }
     Optional<HelmRelease> release = cluster.attachment().get().release();
     return release.isPresent() ? new PodHost(cluster, release.get()) : new AttachedHost(cluster);

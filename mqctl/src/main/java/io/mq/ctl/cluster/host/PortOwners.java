@@ -1,6 +1,7 @@
 package io.mq.ctl.cluster.host;
 
 import io.mq.ctl.os.sidecar.Sockets;
+import io.mq.ctl.support.Excerpt;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,11 +17,10 @@ public final class PortOwners {
 
     /** Returns the pid and a shortened command line, such as {@code pid 42 (python3 -m pip)}. */
     public String describe() {
-      String text = String.join(" ", withoutJvmOptions());
       return "pid "
           + pid
           + " ("
-          + (text.length() > MAX_LENGTH ? text.substring(0, MAX_LENGTH) + "..." : text)
+          + Excerpt.of(String.join(" ", withoutJvmOptions()), MAX_LENGTH)
           + ")";
     }
 

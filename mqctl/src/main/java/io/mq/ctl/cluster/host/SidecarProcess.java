@@ -33,7 +33,7 @@ import java.util.function.BooleanSupplier;
  * Starts and stops the sidecar of nodes that run another program: {@code mqctl sidecar FILE}.
  * Callers hold the cluster's lock.
  */
-public final class SidecarProcess {
+public record SidecarProcess(ClusterFolder folder, ClusterState state) {
 
   private static final long MIN_START_MILLIS = 60_000;
   private static final long POLL_MILLIS = 20;
@@ -49,14 +49,6 @@ public final class SidecarProcess {
 
   private static final String NEEDS_LINUX =
       "they need Linux, whose /proc tells which node has opened a connection";
-
-  private final ClusterFolder folder;
-  private final ClusterState state;
-
-  public SidecarProcess(ClusterFolder folder, ClusterState state) {
-    this.folder = folder;
-    this.state = state;
-  }
 
   /** Returns true if the process runs or is paused. */
   public static boolean isRunning(ProgramState program) {

@@ -108,39 +108,34 @@ public final class SupervisorClient {
   private static HttpRequest silent(String route, Optional<List<NodeId>> told) {
     Map<String, Object> body = new LinkedHashMap<>();
     told.ifPresent(hosts -> body.put("told", hosts.stream().map(NodeId::toString).toList()));
+    return post(route, body);
+  }
+
+  private static HttpRequest post(String route, Map<String, Object> body) {
     return HttpRequest.json("POST", "/admin/" + route, Json.write(body));
   }
 
   /** Hides the coming end of a node of a sandbox from all but some hosts. */
   public static void unplug(
       ClusterState state, NodeId node, Optional<List<NodeId>> told, boolean closes) {
-    try {
-      var _ = send(state, node, silent(closes ? "deafen" : "unplug", told));
-    } catch (IOException e) {
-      throw failed("unplug", node, e);
-    }
+    var _ =
+        require(
+            "unplug", node, () -> send(state, node, silent(closes ? "deafen" : "unplug", told)));
   }
 
   /**
    * Sets the status of a node's stand-in, or 0 for none, and returns what the last one has done.
    */
   public static FaultEvidence standIn(ClusterState state, NodeId node, int status) {
-    String body = Json.write(Json.object("status", status, "owner", ProcessHandle.current().pid()));
-    try {
-      return send(state, node, HttpRequest.json("POST", "/admin/stand-in", body))
-          .as(FaultEvidence.class);
-    } catch (IOException e) {
-      throw failed("answer in the place of", node, e);
-    }
+    HttpRequest request =
+        post("stand-in", Json.object("status", status, "owner", ProcessHandle.current().pid()));
+    return require(
+        "answer in the place of", node, () -> send(state, node, request).as(FaultEvidence.class));
   }
 
   /** Gives a node of a sandbox a new address. */
   public static void move(ClusterState state, NodeId node) {
-    try {
-      var _ = ask(state, node, "POST", "move");
-    } catch (IOException e) {
-      throw failed("change the address of", node, e);
-    }
+    var _ = require("change the address of", node, () -> ask(state, node, "POST", "move"));
   }
 
   /**
@@ -179,39 +174,27 @@ public final class SupervisorClient {
       long port = ask(state, state.nodeIds().getFirst(), "GET", "feed").number("port");
       return new StatusFollower((int) port, state.adminToken());
     } catch (IOException e) {
-      throw ClusterException.failed(
-          ("cannot follow the nodes: the sidecar %s. If an earlier release has started it, run"
-                  + " mqctl cluster down, then mqctl cluster up, which keeps the data.")
-              .formatted(e.getMessage()));
+      throw ClusterException.failed("cannot follow the nodes: the sidecar " + e.getMessage() + ".");
     }
   }
 
   /** Returns true if traffic between the nodes has passed the proxies, so that faults reach it. */
   public static boolean carriesPeers(ClusterState state) {
     NodeId any = state.nodeIds().getFirst();
-    try {
-      return Boolean.TRUE.equals(ask(state, any, "GET", "peers").fields().get("carried"));
-    } catch (IOException e) {
-      throw failed("ask about the peers of", any, e);
-    }
+    return require("ask about the peers of", any, () -> ask(state, any, "GET", "peers"))
+        .truth("carried", false);
   }
 
   /** Counts all that a node has written so far as synced. */
   public static void sync(ClusterState state, NodeId node) {
-    try {
-      var _ = ask(state, node, "POST", "sync");
-    } catch (IOException e) {
-      throw failed("sync the disk of", node, e);
-    }
+    var _ = require("sync the disk of", node, () -> ask(state, node, "POST", "sync"));
   }
 
   /** Returns what has happened on a node's disk since a time, in milliseconds since the epoch. */
   public static DiskRecord record(ClusterState state, NodeId node, long sinceMillis) {
-    try {
-      return ask(state, node, "GET", "disk?since=" + sinceMillis).as(DiskRecord.class);
-    } catch (IOException e) {
-      throw failed("ask about the disk of", node, e);
-    }
+    String route = "disk?since=" + sinceMillis;
+    return require(
+        "ask about the disk of", node, () -> ask(state, node, "GET", route).as(DiskRecord.class));
   }
 
   /**
@@ -255,8 +238,7 @@ public final class SupervisorClient {
     return send(
         state,
         host.orElse(state.nodeIds().getFirst()),
-        HttpRequest.json(
-            "POST", host.isPresent() ? "/admin/tests" : "/admin/client-tests", Json.write(order)));
+        post(host.isPresent() ? "tests" : "client-tests", order));
   }
 
   /** Returns true if the supervisors can move the clocks of the nodes. */
@@ -278,10 +260,7 @@ public final class SupervisorClient {
   /** Makes a request about the points of all nodes. */
   public static JsonObject points(ClusterState state, Map<String, Object> request)
       throws IOException {
-    return send(
-        state,
-        state.nodeIds().getFirst(),
-        HttpRequest.json("POST", "/admin/points", Json.write(request)));
+    return send(state, state.nodeIds().getFirst(), post("points", request));
   }
 
   private static JsonObject ask(ClusterState state, NodeId node, String method, String route)
@@ -324,6 +303,19 @@ public final class SupervisorClient {
               + (answer.detail().isEmpty() ? "" : ": " + answer.detail()));
     }
     return answer.json();
+  }
+
+  private interface Call<T> {
+    T make() throws IOException;
+  }
+
+  /** Makes a call without which an action fails. */
+  private static <T> T require(String action, NodeId node, Call<T> call) {
+    try {
+      return call.make();
+    } catch (IOException e) {
+      throw failed(action, node, e);
+    }
   }
 
   private static ClusterException failed(String action, NodeId node, IOException cause) {

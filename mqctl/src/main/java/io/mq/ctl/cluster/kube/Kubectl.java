@@ -18,8 +18,10 @@ import java.util.stream.Stream;
 /**
  * Runs {@code kubectl} and {@code helm}, always with the context and namespace of one release. All
  * methods throw a {@link ClusterException} with the program's own error message. Thread-safe.
+ *
+ * @param release need not exist
  */
-public final class Kubectl {
+public record Kubectl(HelmRelease release) {
 
   private static final long KUBECTL_SECONDS = 60;
   private static final long HELM_SECONDS = 300;
@@ -29,13 +31,6 @@ public final class Kubectl {
   private static final Set<String> READS = Set.of("get", "logs", "status");
 
   private static final AtomicLong CHANGES = new AtomicLong();
-
-  private final HelmRelease release;
-
-  /** Creates a runner for a release, which need not exist. */
-  public Kubectl(HelmRelease release) {
-    this.release = release;
-  }
 
   /**
    * Returns the number of commands of this process that have ended and may have changed a release.

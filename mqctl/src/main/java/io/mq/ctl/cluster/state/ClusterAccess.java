@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster.state;
 
+import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.shared.client.Credentials;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
@@ -37,6 +38,15 @@ public record ClusterAccess(Tls tls, Credentials credentials, Optional<Attachmen
     /** Returns true if mqctl uses {@code https}. */
     public boolean isUsed() {
       return this != OFF && this != STARTING;
+    }
+
+    /** Returns the nearest mode that a cluster file can name. */
+    public ClusterFile.Tls inFile() {
+      return switch (this) {
+        case OFF -> ClusterFile.Tls.OFF;
+        case STARTING, OPTIONAL, REQUIRED -> ClusterFile.Tls.ON;
+        case MUTUAL -> ClusterFile.Tls.MUTUAL;
+      };
     }
 
     public String word() {

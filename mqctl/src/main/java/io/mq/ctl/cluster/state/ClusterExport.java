@@ -34,12 +34,7 @@ public final class ClusterExport {
 
   /** Returns the settings of an existing cluster. */
   static ClusterFile file(ClusterState state) {
-    ClusterFile.Tls tls =
-        switch (state.access().tls()) {
-          case OFF -> ClusterFile.Tls.OFF;
-          case STARTING, OPTIONAL, REQUIRED -> ClusterFile.Tls.ON;
-          case MUTUAL -> ClusterFile.Tls.MUTUAL;
-        };
+    ClusterFile.Tls tls = state.access().tls().inFile();
     // Each node names its own data folder.
     Description description =
         state.description().without(field -> field.is(Field.Trait.SECRET) || field == Fields.DATA);

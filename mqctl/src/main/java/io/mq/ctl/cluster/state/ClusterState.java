@@ -5,6 +5,7 @@ import io.mq.ctl.cluster.config.DiskSettings;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.os.process.ProcessIdentity;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.NodeNames;
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.Credentials;
 import io.mq.shared.config.NodeTiming;
@@ -88,6 +89,11 @@ public record ClusterState(
     return access.attachment();
   }
 
+  /** Returns the Helm release of a cluster on Kubernetes. */
+  public Optional<HelmRelease> release() {
+    return attachment().flatMap(Attachment::release);
+  }
+
   public ClusterState with(ClusterAccess other) {
     return with(other, setup);
   }
@@ -122,21 +128,14 @@ public record ClusterState(
         .orElseThrow(
             () ->
                 ClusterException.usage(
-                    "cluster " + name + " has no node " + id + ", only " + nodeNames() + "."));
-  }
-
-  /** Returns the names of all nodes, such as {@code n1 to n5}. */
-  public String nodeNames() {
-    return names(nodeIds());
+                    "cluster " + name + " has no node " + id + ", only " + names(nodeIds()) + "."));
   }
 
   public static String names(List<NodeId> ids) {
     NodeId first = ids.getFirst();
     NodeId last = ids.getLast();
     boolean consecutive = last.number() - first.number() == ids.size() - 1;
-    return ids.size() > 2 && consecutive
-        ? first + " to " + last
-        : String.join(", ", ids.stream().map(NodeId::toString).toList());
+    return ids.size() > 2 && consecutive ? first + " to " + last : NodeNames.join(", ", ids);
   }
 
   /** Returns the ids of all nodes. */

@@ -13,8 +13,10 @@ import java.util.regex.Pattern;
 /**
  * The output of a node. Readers do not get the values of the variables that a JVM announces at its
  * start: they may hold a password, and no flag of mqnode or the supervisor can turn that line off.
+ *
+ * @param update appends to the file before it is read, if it is a copy of output that is elsewhere
  */
-public final class NodeLog {
+public record NodeLog(Path file, Runnable update) {
 
   private static final int MAX_TAIL_BYTES = 256 * 1024;
   private static final int MAX_COPY = 8 << 20;
@@ -22,18 +24,9 @@ public final class NodeLog {
   private static final Pattern JVM_OPTIONS =
       Pattern.compile("(Picked up (?:JAVA_TOOL|JDK_JAVA|_JAVA)_OPTIONS: )([^\\n]*)");
 
-  private final Path file;
-  private final Runnable update;
-
   /** Uses a file that need not exist. */
   public NodeLog(Path file) {
     this(file, () -> {});
-  }
-
-  /** Uses a copy of output that is elsewhere; {@code update} appends to it before it is read. */
-  public NodeLog(Path file, Runnable update) {
-    this.file = file;
-    this.update = update;
   }
 
   /** Returns the size in bytes. */

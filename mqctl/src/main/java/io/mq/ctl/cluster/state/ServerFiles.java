@@ -20,7 +20,6 @@ import java.io.OutputStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -400,8 +399,7 @@ public final class ServerFiles {
 
   private static void createFolder(Path path) {
     try {
-      Files.setPosixFilePermissions(
-          Files.createDirectories(path), PosixFilePermissions.fromString("rwx------"));
+      Files.setPosixFilePermissions(Files.createDirectories(path), LocalFiles.PRIVATE_FOLDER);
     } catch (IOException e) {
       throw ClusterException.failed("cannot create the folder " + path + ".");
     }

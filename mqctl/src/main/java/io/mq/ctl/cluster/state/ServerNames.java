@@ -15,21 +15,12 @@ import java.util.function.Function;
  * Names the servers to which a cluster file gives no name. A server must keep its name when the
  * list changes around it, because its data is under that name. And a new one needs a name that no
  * node has had, because a cluster never admits a name twice (lesson 26).
+ *
+ * @param folder holds the files of the servers, and need not exist
+ * @param notes gets a sentence for each new server that does not get the name of its position
  */
-public final class ServerNames implements Function<List<Server>, List<NodeId>> {
-
-  private final Path folder;
-  private final Consumer<String> notes;
-
-  /**
-   * Creates the naming for the files in a folder, which need not exist.
-   *
-   * @param notes gets a sentence for each new server that does not get the name of its position
-   */
-  public ServerNames(Path folder, Consumer<String> notes) {
-    this.folder = folder;
-    this.notes = notes;
-  }
+public record ServerNames(Path folder, Consumer<String> notes)
+    implements Function<List<Server>, List<NodeId>> {
 
   @Override
   public List<NodeId> apply(List<Server> servers) {

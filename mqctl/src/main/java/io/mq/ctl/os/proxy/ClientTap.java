@@ -120,17 +120,7 @@ public final class ClientTap implements AutoCloseable {
             : Stream.empty();
     return Stream.concat(closures.stream(), current)
         .filter(each -> each.toMillis() >= sinceMillis)
-        .map(
-            each ->
-                new Contact(
-                    node.toString(),
-                    each.fromMillis(),
-                    false,
-                    0,
-                    0,
-                    0,
-                    each.toMillis(),
-                    Contact.End.UNSEEN))
+        .map(each -> Contact.unseen(node.toString(), each.fromMillis(), each.toMillis()))
         .toList();
   }
 

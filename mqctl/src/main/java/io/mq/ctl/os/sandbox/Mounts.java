@@ -15,6 +15,7 @@ import io.mq.ctl.os.sandbox.Layout.Own;
 import io.mq.ctl.os.sandbox.Layout.Shared;
 import io.mq.ctl.os.sandbox.Layout.Text;
 import io.mq.ctl.os.sandbox.Layout.Writes;
+import io.mq.ctl.support.LocalFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.stream.Stream;
 
 /**
  * Turns a {@link Layout} into the root of the calling thread, which has a mount namespace of its
@@ -88,7 +88,7 @@ final class Mounts {
    * change. So the way to each folder that is meant to change exists beforehand.
    */
   private void prepareOverlays() throws IOException {
-    delete(work); // Linux refuses the working folder of an earlier volatile mount.
+    LocalFiles.deleteTree(work); // Linux refuses the working folder of an earlier volatile mount.
     for (Map.Entry<Path, Entry> entry : layout.entrySet()) {
       if (entry.getValue() instanceof Shared shared && needsOverlay(shared)) {
         createFolders(store, entry.getKey());
@@ -98,17 +98,6 @@ final class Mounts {
 
   private static boolean needsOverlay(Shared shared) {
     return shared.writes() == Writes.TO_OWN_FILES && Files.isDirectory(shared.source());
-  }
-
-  private static void delete(Path path) throws IOException {
-    if (Files.isDirectory(path, NOFOLLOW_LINKS)) {
-      try (Stream<Path> entries = Files.list(path)) {
-        for (Path entry : entries.toList()) {
-          delete(entry);
-        }
-      }
-    }
-    Files.deleteIfExists(path);
   }
 
   /**

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
  * <p>A library would cost more than it saves. Loading dnsjava 3.7.1 takes about 50 ms of processor
  * time at the first query, where this class takes 3, and a search starts new sidecars all the time.
  */
-final class Zone {
+record Zone(List<Names> containers, Predicate<Names> isUp, Function<NodeId, String> addresses) {
 
   private static final int HEADER_BYTES = 12;
   private static final int MAX_LABEL_BYTES = 63;
@@ -45,16 +45,6 @@ final class Zone {
   private static final int RECORD_BYTES = 12;
 
   private static final int TTL_SECONDS = 600;
-
-  private final List<Names> containers;
-  private final Predicate<Names> isUp;
-  private final Function<NodeId, String> addresses;
-
-  Zone(List<Names> containers, Predicate<Names> isUp, Function<NodeId, String> addresses) {
-    this.addresses = addresses;
-    this.containers = containers;
-    this.isUp = isUp;
-  }
 
   /** Returns the response of at most a given size; empty for a message that is no query. */
   Optional<byte[]> answer(byte[] query, int maxBytes) {

@@ -101,11 +101,9 @@ public final class ClientProgram implements AutoCloseable {
     process = started;
     read(started.getInputStream(), this::receive, () -> ended(started));
     read(started.getErrorStream(), errors.andThen(line -> lastError = line), () -> {});
-    Map<String, Object> init = new LinkedHashMap<>();
-    init.put("type", "init");
-    init.put("node_id", name);
-    init.put("node_ids", List.copyOf(addresses.keySet()));
-    init.put("addresses", addresses);
+    List<String> ids = List.copyOf(addresses.keySet());
+    Map<String, Object> init =
+        Json.object("type", "init", "node_id", name, "node_ids", ids, "addresses", addresses);
     var _ = exchange(name, init, START_MILLIS);
   }
 
@@ -152,10 +150,7 @@ public final class ClientProgram implements AutoCloseable {
   private void send(String node, long id, Map<String, Object> body) throws IOException {
     Map<String, Object> numbered = new LinkedHashMap<>(body);
     numbered.put("msg_id", id);
-    Map<String, Object> message = new LinkedHashMap<>();
-    message.put("src", name);
-    message.put("dest", node);
-    message.put("body", numbered);
+    Map<String, Object> message = Json.object("src", name, "dest", node, "body", numbered);
     try {
       OutputStream out = process.getOutputStream();
       out.write((Json.write(message) + "\n").getBytes(StandardCharsets.UTF_8));

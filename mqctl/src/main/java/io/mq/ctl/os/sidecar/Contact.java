@@ -28,31 +28,6 @@ public record Contact(
     int request,
     int answers) {
 
-  /** Creates a contact whose contents are not known. */
-  public Contact(
-      String node,
-      long openedMillis,
-      boolean isAccepted,
-      long firstAnswerMillis,
-      long lastAnswerMillis,
-      long askedMillis,
-      long endedMillis,
-      End end) {
-    this(
-        node,
-        openedMillis,
-        isAccepted,
-        firstAnswerMillis,
-        lastAnswerMillis,
-        askedMillis,
-        endedMillis,
-        end,
-        List.of(),
-        0,
-        0,
-        lastAnswerMillis == 0 ? 0 : 1);
-  }
-
   /**
    * An HTTP request, and the status of its answer.
    *
@@ -97,6 +72,11 @@ public record Contact(
     BROKEN,
     /** No connection, but a period in which the port was closed, so that none could be seen. */
     UNSEEN
+  }
+
+  /** Stands for the contacts that a closed port may have refused between two times. */
+  public static Contact unseen(String node, long fromMillis, long toMillis) {
+    return new Contact(node, fromMillis, false, 0, 0, 0, toMillis, End.UNSEEN, List.of(), 0, 0, 0);
   }
 
   /** Returns true if the test has certainly tried to get an answer here, and got none. */

@@ -23,7 +23,7 @@ class PrintersTest {
   private static String printed(Printer.Format format, Consumer<Printer> results) {
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text);
-    results.accept(format.printer(out, Style.PLAIN));
+    results.accept(format.printer(out, new Style(false, false)));
     out.flush();
     return text.toString();
   }
@@ -211,7 +211,7 @@ class PrintersTest {
 
   private static String streamed(boolean isTerminal, Consumer<PrintWriter> print) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (PrintWriter out = new StandardStream(bytes, isTerminal)) {
+    try (PrintWriter out = new StandardStream(bytes, isTerminal, false)) {
       print.accept(out);
     }
     return bytes.toString(StandardCharsets.UTF_8);
@@ -233,7 +233,8 @@ class PrintersTest {
   @Test
   void a_pipe_gets_data_unchanged_and_reports_escaped() {
     String text = "a\u001b[2J";
-    assertEquals(text, streamed(false, out -> out.print(Style.PLAIN.data(text))));
-    assertEquals("a\\u001b[2J", streamed(false, out -> out.print(Style.PLAIN.text(text))));
+    assertEquals(text, streamed(false, out -> out.print(new Style(false, false).data(text))));
+    assertEquals(
+        "a\\u001b[2J", streamed(false, out -> out.print(new Style(false, false).text(text))));
   }
 }

@@ -36,12 +36,10 @@ class ChecksTest {
   }
 
   @Test
-  void java_must_be_25_or_later() {
-    Path home = Path.of("/j");
-    assertResult(Level.OK, "JDK 25.0.3 in /j", InstallationChecks.java(25, "25.0.3", home, true));
-    assertResult(Level.OK, "JDK 26", InstallationChecks.java(26, "26", home, true));
-    assertResult(Level.PROBLEM, "MQ_JAVA_HOME", InstallationChecks.java(24, "24.0.1", home, true));
-    assertResult(Level.WARNING, "launcher", InstallationChecks.java(25, "25.0.3", home, false));
+  void nodes_are_known_to_use_the_same_java_only_under_the_launcher() {
+    assertResult(
+        Level.OK, "JDK " + Runtime.version(), InstallationChecks.java(Optional.of(temporary)));
+    assertResult(Level.WARNING, "launcher", InstallationChecks.java(Optional.empty()));
   }
 
   private Path file(String name, long modifiedMillis, String text) throws Exception {

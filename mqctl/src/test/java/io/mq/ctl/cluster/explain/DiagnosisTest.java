@@ -8,6 +8,7 @@ import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.support.NodeNames;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect.Block;
 import io.mq.shared.fault.FaultSpec;
@@ -130,7 +131,8 @@ class DiagnosisTest {
   }
 
   private Diagnosis diagnose() {
-    return Diagnosis.of(new ClusterHealth(List.copyOf(nodes.values())), faults);
+    Vocabulary ofMqnode = new Vocabulary(new NodeNames(Map.of()), true, true);
+    return Diagnosis.of(new ClusterHealth(List.copyOf(nodes.values())), faults, ofMqnode);
   }
 
   @Test

@@ -87,7 +87,7 @@ class ClusterStateTest {
     folder.write(state);
 
     assertEquals(3, folder.read().orElseThrow().lastNumber());
-    assertEquals("n1, n2", state.nodeNames());
+    assertEquals("n1, n2", ClusterState.names(state.nodeIds()));
   }
 
   @Test

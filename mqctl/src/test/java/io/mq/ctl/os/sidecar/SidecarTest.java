@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.HttpServer;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.config.ClusterFile.NodeOverrides;
-import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.StatusFollower;
+import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.shared.check.raft.RaftState;
 import io.mq.shared.fault.FaultJson;
@@ -64,7 +64,8 @@ class SidecarTest {
   }
 
   private final Duplicator network = new Duplicator();
-  private final AdminClient admin = new AdminClient("token", Host.local());
+  private final AdminClient admin =
+      new AdminClient(new ClusterState("c", "id", "secret", "token", 0, List.of()));
   private volatile String said = "{\"role\":\"Leader\",\"term\":3}";
   private HttpServer program;
   private Sidecar sidecar;

@@ -29,7 +29,6 @@ final class Cable implements AutoCloseable {
   private static final int SOL_PACKET = 263;
   private static final int PACKET_STATISTICS = 6;
   private static final int PACKET_QDISC_BYPASS = 20;
-  private static final int EAGAIN = 11;
 
   /** For packets that the switch has not read yet. Linux caps it at {@code net.core.rmem_max}. */
   private static final int QUEUE_BYTES = 4 << 20;
@@ -69,7 +68,7 @@ final class Cable implements AutoCloseable {
   /** Reads the host's next packet into native memory, and returns its length; 0 if none came. */
   int receive(MemorySegment buffer) throws IOException {
     int length = Linux.call("read", socket, buffer.address(), buffer.byteSize());
-    if (length < 0 && length != -EAGAIN && length != -Linux.EINTR) {
+    if (length < 0 && length != -Linux.EAGAIN && length != -Linux.EINTR) {
       throw new IOException("read failed with errno " + -length);
     }
     return Math.max(0, length);

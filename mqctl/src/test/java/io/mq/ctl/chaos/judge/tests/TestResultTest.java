@@ -43,12 +43,37 @@ public class TestResultTest {
 
   /** A request at some time that is answered at once. */
   private static Contact answered(long millis) {
-    return new Contact(
+    return withoutHttp(
         "n1", millis, true, millis + 1, millis + 1, 0, millis + 2, Contact.End.BY_TEST);
   }
 
   private static Contact refused(long millis) {
-    return new Contact("n1", millis, false, 0, 0, 0, millis, Contact.End.BROKEN);
+    return withoutHttp("n1", millis, false, 0, 0, 0, millis, Contact.End.BROKEN);
+  }
+
+  private static Contact withoutHttp(
+      String node,
+      long opened,
+      boolean isAccepted,
+      long firstAnswer,
+      long lastAnswer,
+      long asked,
+      long ended,
+      Contact.End end) {
+    int answers = lastAnswer == 0 ? 0 : 1;
+    return new Contact(
+        node,
+        opened,
+        isAccepted,
+        firstAnswer,
+        lastAnswer,
+        asked,
+        ended,
+        end,
+        List.of(),
+        0,
+        0,
+        answers);
   }
 
   static TestCase failed(String message, long fromMillis, long toMillis) {
@@ -108,8 +133,8 @@ public class TestResultTest {
 
   @Test
   void a_goodbye_is_no_request_and_a_long_wait_is_a_loss() {
-    Contact goodbye = new Contact("n1", 100, true, 110, 110, 120, 121, Contact.End.BY_TEST);
-    Contact timeout = new Contact("n1", 100, true, 110, 110, 120, 390, Contact.End.BY_TEST);
+    Contact goodbye = withoutHttp("n1", 100, true, 110, 110, 120, 121, Contact.End.BY_TEST);
+    Contact timeout = withoutHttp("n1", 100, true, 110, 110, 120, 390, Contact.End.BY_TEST);
 
     assertEquals(TestEnd.FAILED, end(1, "", goodbye));
     assertEquals(TestEnd.UNREACHABLE, end(1, "", timeout));
@@ -117,7 +142,7 @@ public class TestResultTest {
 
   @Test
   void what_the_connections_leave_open_neither_convicts_nor_acquits() {
-    Contact idle = new Contact("n1", 100, true, 110, 110, 0, 410, Contact.End.BY_NODE);
+    Contact idle = withoutHttp("n1", 100, true, 110, 110, 0, 410, Contact.End.BY_NODE);
 
     assertEquals(TestEnd.UNCLEAR, end(1, "", idle));
     assertEquals(TestEnd.UNCLEAR, end(1, "ConnectionError", refused(500), answered(700)));
@@ -429,7 +454,7 @@ public class TestResultTest {
   @Test
   void an_error_that_the_suite_also_gets_without_faults_excuses_nothing() {
     Contact order = http(800, "POST /a", 201);
-    Contact longPoll = new Contact("n2", 650, true, 0, 0, 650, 900, Contact.End.BY_TEST);
+    Contact longPoll = withoutHttp("n2", 650, true, 0, 0, 650, 900, Contact.End.BY_TEST);
     for (Contact usual :
         List.of(
             http(700, "GET /error", 500),
